@@ -1,9 +1,13 @@
 ---
-# The guides of the documentation site, in this order; rst/ has their text.
+# The contents of the documentation site. `cargo xtask dist` converts docs/guides and docs/reference to rst/ in the tarball.
 sections:
+  - title: Start
+    toctree:
+      - install
+      - first_cluster
+      - pigsty
   - title: Run clusters
     toctree:
-      - first_cluster
       - members
       - certificates
       - backups
@@ -11,8 +15,9 @@ sections:
       - maintenance
   - title: When something is wrong
     toctree:
+      - status
       - recovery
-      - refusals
+      - restore
   - title: Around a cluster
     toctree:
       - clients
@@ -20,3 +25,16 @@ sections:
       - alerts
       - performance
       - awx
+  - title: Reference
+    toctree:
+      - commands
+      - variables
+      - tags
+      - modules
+      - safety
+      - refusals
+      - overrides
+      - files
+      - metrics
+      - limits
+      - benchmarks

@@ -1,7 +1,18 @@
-//! The generated files: a stub for each module, documentation fragments, the routing of modules to the native runner, and what roles say
-//! of their variables. All come from tables; they are committed, and a test fails when one is stale.
+//! The generated files: a stub for each module, documentation fragments, the routing of modules to the native runner, what roles say
+//! of their variables, and the reference of the manual. All come from tables; they are committed, and a test fails when one is stale.
 
-use crate::{docsite, readme, root};
+/// Markdown for the texts of tables.
+mod markup;
+/// The values of `etcd_force`.
+mod overrides;
+/// The generated parts of the manual.
+mod reference;
+/// What is refused, and why.
+pub(crate) mod refusals;
+/// The tags of the roles.
+mod tags;
+
+use crate::root;
 use ansible_protocol::{Entry, Opt, stub};
 use anyhow::{Context, Result, bail};
 use etcd_variables::{ROLES, Read, read_as};
@@ -66,9 +77,7 @@ fn generated() -> Result<BTreeMap<PathBuf, String>> {
         files.insert(directory.join("defaults/main.yml"), stub::role_defaults(role.name, &options));
     }
     files.insert("roles/etcd/vars/main/variables.yml".into(), variables());
-    let readme = readme::text()?;
-    files.insert(docsite::REFUSALS.into(), docsite::refusals(&readme)?);
-    files.insert("README.md".into(), readme);
+    files.extend(reference::files()?);
     Ok(files)
 }
 

@@ -1,6 +1,6 @@
 ---
-# Alerts for the clusters of quorum.etcd. docs/docsite/rst/alerts.rst has a section for each, with what to check and how to repair it.
-# docs/docsite/rst/monitoring.rst says how to set up the job "etcd" and the metrics of backups, which they need.
+# Alerts for the clusters of quorum.etcd. docs/guides/alerts.md has a section for each, with what to check and how to repair it.
+# docs/guides/monitoring.md says how to set up the job "etcd" and the metrics of backups, which they need.
 #
 # Every alert has the label "cluster", which is also the group in the inventory to limit playbooks to. Other clusters of etcd, such as those of
 # Kubernetes, have no label "cls", and no alerts here.

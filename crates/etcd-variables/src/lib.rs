@@ -1,5 +1,5 @@
 //! The variables of the roles. Each is declared here and nowhere else: `cargo xtask docs` writes the roles' defaults and argument
-//! specifications, the tables of README.md and the list of variables that module `etcd_inventory` reads.
+//! specifications, the tables of the manual and the list of variables that module `etcd_inventory` reads.
 
 mod backup;
 mod consumers;
@@ -30,7 +30,7 @@ pub struct Role {
     pub variables: &'static [Variable],
 }
 
-/// All roles, in the order of README.md.
+/// All roles, in the order of the manual.
 pub const ROLES: [Role; 9] = [
     etcd::ROLE,
     status::ROLE,
