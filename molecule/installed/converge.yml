@@ -3,6 +3,6 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    - name: Build and install the collection, and run the commands of the guides
+    - name: Install the collection, and run the commands of the guides
       ansible.builtin.raw: "{{ root }}/molecule/installed/walk {{ bed }}"
       changed_when: true
