@@ -112,6 +112,11 @@ mod tests {
     }
 
     #[test]
+    fn make_test_proves_every_refusal_of_the_manual() {
+        check().unwrap();
+    }
+
+    #[test]
     fn each_refusal_has_a_row_with_a_test() {
         let (gone, used) =
             ("| a cluster that is gone | `one: a` <br> `two: b` |\n", "| a cluster that is used | `c: d` |\n");
