@@ -15,9 +15,9 @@ tools:
 	@requirements/venv main
 
 stage: tools  ## what a run from the checkout needs: virtual environment, executable, staged collection
-	@cargo xtask stage
+	@cargo run --quiet --locked --package xtask-stage -- collection
 
-demo: stage  ## three hosts and a cluster on them; ETCD=3.5, 3.6 or 3.7 instead of the distribution's package
+demo:  ## three hosts and a cluster on them; ETCD=3.5, 3.6 or 3.7 instead of the distribution's package
 	@testbed/demo up $(ETCD)
 
 demo-down:  ## removes the demo's hosts
@@ -26,7 +26,7 @@ demo-down:  ## removes the demo's hosts
 test:  ## all kinds of tests, and what each part took; test-all runs the remaining cases
 	@.ci/everything
 
-check: tools  ## formatting, lints, licences, generated files, size and linkage of the executable, Ansible's gates
+check: tools  ## formatting, lints, licences, generated files, Ansible's gates
 	@testbed/setup cargo-deny
 	@cargo xtask check
 	@$(MAKE) --no-print-directory dist OPTIONS=--quick
@@ -49,6 +49,7 @@ test-all: stage  ## every Rust test and scenario with every etcd, on both Debian
 	@FURTHER=yes .ci/gates rebuild
 	@FURTHER=yes molecule/run $$(molecule/crossed)
 
+bench: export QUORUM_ETCD_PROFILE = release
 bench: stage  ## timings beside a plain playbook's and the floor, as ratios; large snapshots
 	@testbed/setup bench
 	@testbed/etcd/build 3.6 >/dev/null

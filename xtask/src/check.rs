@@ -1,6 +1,6 @@
-//! What must hold of the code and of the staged collection, beyond its tests.
+//! What must hold of the code, beyond its tests.
 
-use crate::{docs, executable, files, root, run, testing};
+use crate::{docs, files, linked, root, run, testing};
 use anyhow::{Result, bail};
 use std::process::Command;
 use std::time::Instant;
@@ -10,17 +10,19 @@ pub(crate) fn all() -> Result<()> {
     step("rustfmt", || cargo(&["fmt", "--all", "--check"]))?;
     step("generated", docs::check)?;
     step("testing", testing::check)?;
+    step("linked", linked::check)?;
     step("described", described)?;
     step("clippy", || cargo(&["clippy", "--quiet", "--workspace", "--all-targets", "--", "--deny", "warnings"]))?;
+    // --all-targets leaves out targets with `test = false`.
+    step("clippy-live", || cargo(&["clippy", "--quiet", "--workspace", "--test", "live", "--", "--deny", "warnings"]))?;
     // The advisory database cannot be had everywhere; where it can, `cargo deny check` runs all of it.
-    step("deny", || cargo(&["deny", "--log-level", "error", "check", "bans", "licenses", "sources"]))?;
-    step("executable", || executable::build(std::env::consts::ARCH, false).map(drop))
+    step("deny", || cargo(&["deny", "--log-level", "error", "check", "bans", "licenses", "sources"]))
 }
 
 /// Fails with the Rust files that do not begin by saying what they are responsible for.
 fn described() -> Result<()> {
     let mut silent = Vec::new();
-    for directory in ["crates", "modules", "xtask"] {
+    for directory in ["crates", "modules", "testbed", "xtask"] {
         for path in files(&root().join(directory), "rs")? {
             if !std::fs::read_to_string(&path)?.starts_with("//! ") {
                 silent.push(path.strip_prefix(root()).unwrap_or(&path).display().to_string());

@@ -2,7 +2,7 @@
 
 use crate::executable::{ARCHES, NAME};
 use crate::{output, root};
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use cargo_metadata::{DependencyKind, MetadataCommand, NodeDep, Package, PackageId};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -67,16 +67,16 @@ fn is_normal(used: &NodeDep) -> bool {
     used.dep_kinds.iter().any(|kind| kind.kind == DependencyKind::Normal)
 }
 
-#[cfg(test)]
-mod tests {
-    use super::crates;
-
-    #[test]
-    fn only_what_is_linked() {
-        let crates = crates().unwrap();
-        let has = |name: &str| crates.iter().any(|found| found.name == name);
-        assert!(has("quorum-etcd") && has("etcd_plan") && has("ring"));
-        // A macro, a compiler for build scripts, a library for tests, and one that a library for tests needs.
-        assert!(!has("serde_derive") && !has("cc") && !has("insta") && !has("encoding_rs"));
+/// Checks the list against crates that are known to be linked or not. It is no test, because it runs cargo.
+pub(crate) fn check() -> Result<()> {
+    let crates = crates()?;
+    let has = |name: &str| crates.iter().any(|found| found.name == name);
+    for name in [NAME, "etcd_plan", "ring"] {
+        ensure!(has(name), "the list of linked crates lacks {name}");
     }
+    // A macro, a compiler for build scripts, a library for tests, and one that a library for tests needs.
+    for name in ["serde_derive", "cc", "insta", "encoding_rs"] {
+        ensure!(!has(name), "the list of linked crates has {name}, which the executable should not contain");
+    }
+    Ok(())
 }

@@ -1,17 +1,19 @@
 //! The collection's tarball, and what must hold before it is published.
 
-use crate::{digest, executable, output, root, run, stage, tarball, tool};
+use crate::{contents, digest, output, root, run, tarball, tool};
 use anyhow::{Context, Result, bail};
 use std::process::Command;
 
 /// The Rust that releases are built with: another one builds other executables from the same sources.
 const RUST: &str = "1.95.0";
+/// The largest tarball that Galaxy accepts, in bytes.
+const MAX_TARBALL: usize = 20_000_000;
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// Builds for every architecture, and writes the tarball and its checksum to target/dist. What `ships` is optimized as a
 /// whole. The others are for tests, and go to target/quick, so that they never take the place of a release.
 pub(crate) fn build(ships: bool) -> Result<()> {
-    let stage = stage::assemble("target/collection-dist", executable::ARCHES, ships)?;
+    let stage = contents::assemble(ships)?;
     let dist = root().join(if ships { "target/dist" } else { "target/quick" });
     std::fs::create_dir_all(&dist)?;
     // A process that reads the old tarball can finish.
@@ -22,12 +24,11 @@ pub(crate) fn build(ships: bool) -> Result<()> {
     let path = new.path().join(&name);
     tarball::normalize(&path)?;
     let bytes = std::fs::read(&path)?;
-    if bytes.len() as u64 > executable::MAX_TARBALL {
-        bail!("{} has {} bytes, more than the {} allowed", path.display(), bytes.len(), executable::MAX_TARBALL);
+    if ships && bytes.len() > MAX_TARBALL {
+        bail!("{} has {} bytes, more than the {MAX_TARBALL} that Galaxy accepts", path.display(), bytes.len());
     }
     for file in std::fs::read_dir(&dist)? {
         let file = file?;
-        // cargo builds there, too, for it calls the directory of the profile `dist` the same.
         if file.file_type()?.is_dir() {
             std::fs::remove_dir_all(file.path())?;
         } else if file.file_name() != name.as_str() {

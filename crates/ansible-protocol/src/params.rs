@@ -1,6 +1,5 @@
 //! Converts checked options to a module's typed parameters.
 
-use crate::table::spec_of;
 use crate::{Failure, Module, Object};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{DeserializeOwned, DeserializeSeed, IntoDeserializer, MapAccess};
@@ -13,7 +12,7 @@ use serde_json::{Error, Value};
 /// Kind `invalid_option`, with the problem.
 pub(crate) fn of<M: Module>(options: Object) -> Result<M::Params, Failure> {
     read(options)
-        .map_err(|error| Failure::invalid_option(format!("invalid options of {}: {error}", spec_of::<M>().name)))
+        .map_err(|error| Failure::invalid_option(format!("invalid options of {}: {error}", M::SPEC.name)))
 }
 
 /// Reads the parameters.

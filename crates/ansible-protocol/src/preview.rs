@@ -1,6 +1,5 @@
 //! What a module would change, for other modules.
 
-use crate::table::spec_of;
 use crate::{Failure, Masker, Module, Object, params, read_arguments};
 
 /// What a module would change.
@@ -14,7 +13,7 @@ pub struct Preview {
 
 /// Converts the options of module `M` to its parameters. The masker knows their secrets.
 pub fn parameters<M: Module>(options: Object) -> (Result<M::Params, Failure>, Masker) {
-    let (arguments, masker) = read_arguments(spec_of::<M>(), options);
+    let (arguments, masker) = read_arguments(&M::SPEC, options);
     (arguments.and_then(|arguments| params::of::<M>(arguments.options)), masker)
 }
 

@@ -3,9 +3,6 @@
 use crate::{Failure, Object, Outcome, params};
 use serde::de::DeserializeOwned;
 
-/// Whether the tables have the texts that only the generated documentation needs. The executable that ships does without.
-const DOCUMENTED: bool = option_env!("QUORUM_ETCD_WITHOUT_DOCUMENTATION").is_none();
-
 /// The type of an option, in Ansible's terms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
@@ -109,8 +106,7 @@ impl Opt {
         Self {
             name,
             kind,
-            // `--help` has the first one.
-            doc: if DOCUMENTED || doc.len() < 2 { doc } else { doc.split_at(1).0 },
+            doc,
             required: false,
             default: None,
             choices: &[],
@@ -297,17 +293,6 @@ impl ModuleSpec {
     }
 }
 
-/// The table of module `M`.
-pub(crate) const fn spec_of<M: Module>() -> &'static ModuleSpec {
-    const {
-        &if DOCUMENTED {
-            M::SPEC
-        } else {
-            ModuleSpec { description: &[], notes: &[], examples: "", returns: &[], ..M::SPEC }
-        }
-    }
-}
-
 /// The modes of a call.
 #[derive(Clone, Debug, std::default::Default)]
 pub struct Context {
@@ -347,7 +332,7 @@ impl Entry {
     /// The entry of module `M`.
     #[must_use]
     pub const fn of<M: Module>() -> Self {
-        Self { spec: spec_of::<M>(), call: call::<M> }
+        Self { spec: &M::SPEC, call: call::<M> }
     }
 }
 

@@ -1,4 +1,4 @@
-//! Queries systemd with systemctl, because a D-Bus library would add a third to the size of the executable.
+//! Queries systemd with systemctl, which also works on hosts without a D-Bus daemon.
 
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};

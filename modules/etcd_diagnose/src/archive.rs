@@ -3,10 +3,9 @@
 
 use crate::readme::Host;
 use ansible_protocol::clock;
+use flate2::{Compression, write::GzEncoder};
 use pem::{EncodeConfig, LineEnding, Pem};
 use std::io::{self, Write};
-use std::process::{Command, Stdio};
-use std::thread;
 use tar::{EntryType, Header};
 
 /// The size of a block in tar archives.
@@ -34,16 +33,11 @@ impl Archive {
         Ok(())
     }
 
-    /// Compresses the files with gzip, which every system has: flate2 would add 25 kB to the executable. There is no
-    /// temporary file, because a full disk may be the problem.
+    /// Compresses the files in memory, because a full disk may be the problem.
     fn compress(self) -> io::Result<Vec<u8>> {
-        let mut child = Command::new("gzip").stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
-        let input = child.stdin.take();
-        // gzip does not read on while its output waits.
-        let writer = thread::spawn(move || input.map_or(Ok(()), |mut input| input.write_all(&self.tar)));
-        let output = child.wait_with_output()?;
-        let written = writer.join().unwrap_or_else(|_| Err(io::ErrorKind::BrokenPipe.into()));
-        written.and(if output.status.success() { Ok(output.stdout) } else { Err(io::Error::other("gzip failed")) })
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+        encoder.write_all(&self.tar)?;
+        encoder.finish()
     }
 
     /// The files for the result of the module.
@@ -74,6 +68,7 @@ pub(crate) fn join(readme: &str, hosts: &[Host<'_>]) -> io::Result<Vec<u8>> {
 mod tests {
     use super::*;
     use serde_json::json;
+    use std::process::Command;
 
     #[test]
     fn tar_unpacks_joined_archives() {

@@ -3,81 +3,70 @@
 //! A stage is brought up to date, not made anew: what has not changed keeps its time stamps, and what no longer
 //! belongs is removed.
 
-use crate::executable::{self, NAME};
-use crate::{digest, docs, licences, linked, readme, release, root, sbom};
+use crate::digest;
+use crate::executable::{self, NAME, Profile};
+use crate::toolchain::Toolchain;
 use anyhow::{Context, Result};
-use quorum_etcd::MODULES;
 use std::collections::BTreeSet;
+use std::env::consts::ARCH;
 use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
 /// What the collection consists of: a path in the checkout, and its place in the collection.
 const PARTS: &[(&str, &str)] = &[
+    ("galaxy.yml", "galaxy.yml"),
+    ("README.md", "README.md"),
+    ("CONTRIBUTING.md", "CONTRIBUTING.md"),
+    ("SECURITY.md", "SECURITY.md"),
+    ("CODE_OF_CONDUCT.md", "CODE_OF_CONDUCT.md"),
     ("REUSE.toml", "REUSE.toml"),
     ("CHANGELOG.rst", "CHANGELOG.rst"),
     ("LICENSES", "LICENSES"),
     // In a collection's bin, ansible-test takes everything for Python.
     ("bin", "scripts"),
     ("collection", ""),
-    ("docs/docsite", "docs/docsite"),
+    ("docs", "docs"),
     ("roles", "roles"),
 ];
 
-/// The complete collection, as playbooks use it, below that directory of the checkout. What ships has one of its own: runs
-/// from the checkout may go on meanwhile.
-pub(crate) fn assemble(base: &str, arches: &[&str], ships: bool) -> Result<PathBuf> {
-    let mut stage = Stage::open(base)?;
-    let crates = linked::crates()?;
-    stage.text(&galaxy()?, Path::new("galaxy.yml"))?;
-    stage.text(&readme::installed(&readme::text()?)?, Path::new("README.md"))?;
-    stage.text(&licences::third_party(&crates)?, Path::new("LICENSES/third-party.txt"))?;
-    stage.text(&sbom::cyclonedx(&crates, &release::rust()?)?, Path::new("sbom.cdx.json"))?;
-    let standard_library = licences::standard_library()?;
-    // Only rustup brings it.
-    if ships || standard_library.exists() {
-        stage.file(&standard_library, Path::new("LICENSES/rust-standard-library.html"))?;
-    }
-    let dependencies = sbom::auditable(&crates)?;
-    for arch in arches {
-        let executable = executable::build(arch, ships)?;
-        let executable = executable::describe(&executable, arch, &dependencies)?;
-        let place = Path::new("plugins/plugin_utils/_bin").join(arch);
-        let digest = stage.file(&executable, &place.join(NAME))?;
-        stage.text(&format!("{digest}\n"), &place.join(format!("{NAME}.sha256")))?;
-        for module in MODULES {
-            stage.link(NAME, &place.join(module.spec.name))?;
-        }
-    }
-    stage.finish()
+/// Assembles target/collection with the executable for this machine, for runs from the checkout.
+pub fn stage(root: &Path) -> Result<()> {
+    let executable = executable::build(root, &Toolchain::install(ARCH)?, Profile::requested()?)?;
+    let mut stage = Stage::open(root, "target/collection")?;
+    stage.executable(&executable, ARCH)?;
+    stage.finish().map(drop)
 }
 
-/// galaxy.yml without the dependency that keeps `ansible-galaxy` from installing the repository.
-fn galaxy() -> Result<String> {
-    let text = std::fs::read_to_string(root().join("galaxy.yml"))?;
-    let (before, rest) =
-        text.split_once("\n# The repository has no executables").context("galaxy.yml: no dependency")?;
-    let (_, after) = rest.split_once(": '<0.0.0'\n").context("galaxy.yml: no end of the dependency")?;
-    Ok(format!("{before}\ndependencies: {{}}\n{after}"))
-}
-
-struct Stage {
+/// A collection that is being assembled.
+pub struct Stage {
     directory: PathBuf,
     kept: BTreeSet<PathBuf>,
 }
 
 impl Stage {
-    fn open(base: &str) -> Result<Self> {
-        docs::write()?;
-        let directory = root().join(base).join("ansible_collections/quorum/etcd");
+    /// Copies the checkout's parts of the collection to a collections path `base` in the checkout.
+    pub fn open(root: &Path, base: &str) -> Result<Self> {
+        let directory = root.join(base).join("ansible_collections/quorum/etcd");
         std::fs::create_dir_all(&directory)?;
         let mut stage = Self { directory, kept: BTreeSet::new() };
         for (from, to) in PARTS {
-            let from = root().join(from);
+            let from = root.join(from);
             if from.exists() {
                 stage.tree(&from, Path::new(to))?;
             }
         }
         Ok(stage)
+    }
+
+    /// Adds an executable, its digest, and a link for each module that has a documentation stub.
+    pub fn executable(&mut self, executable: &Path, arch: &str) -> Result<()> {
+        let place = Path::new("plugins/plugin_utils/_bin").join(arch);
+        let digest = self.file(executable, &place.join(NAME))?;
+        self.text(&format!("{digest}\n"), &place.join(format!("{NAME}.sha256")))?;
+        let modules = self.directory.join("plugins/modules");
+        let stubs = self.kept.iter().filter(|path| path.starts_with(&modules));
+        let links: Vec<PathBuf> = stubs.filter_map(|stub| Some(place.join(stub.file_stem()?))).collect();
+        links.iter().try_for_each(|link| self.link(NAME, link))
     }
 
     fn tree(&mut self, from: &Path, to: &Path) -> Result<()> {
@@ -95,14 +84,15 @@ impl Stage {
     }
 
     /// Puts a file in place unless it is there already, and returns its SHA-256.
-    fn file(&mut self, from: &Path, to: &Path) -> Result<String> {
+    pub fn file(&mut self, from: &Path, to: &Path) -> Result<String> {
         let bytes = std::fs::read(from).with_context(|| from.display().to_string())?;
         let mode = std::fs::metadata(from)?.permissions().mode() & 0o777;
         self.bytes(&bytes, mode, to)?;
         Ok(digest(&bytes))
     }
 
-    fn text(&mut self, text: &str, to: &Path) -> Result<()> {
+    /// Puts a file with this content in place.
+    pub fn text(&mut self, text: &str, to: &Path) -> Result<()> {
         self.bytes(text.as_bytes(), 0o644, to)
     }
 
@@ -141,7 +131,7 @@ impl Stage {
     }
 
     /// Removes what no longer belongs.
-    fn finish(self) -> Result<PathBuf> {
+    pub fn finish(self) -> Result<PathBuf> {
         self.sweep(&self.directory)?;
         Ok(self.directory)
     }

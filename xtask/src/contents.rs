@@ -1,0 +1,30 @@
+//! The contents of the tarball: the collection with all executables, the manual, the licences of others, and the SBOM.
+
+use crate::executable::{self, ARCHES};
+use crate::{docs, docsite, licences, linked, release, root, sbom};
+use anyhow::Result;
+use std::path::{Path, PathBuf};
+use xtask_stage::collection::Stage;
+
+/// Assembles them apart from target/collection, which runs from the checkout may be using.
+pub(crate) fn assemble(ships: bool) -> Result<PathBuf> {
+    docs::write()?;
+    let mut stage = Stage::open(root(), "target/collection-dist")?;
+    let crates = linked::crates()?;
+    for (path, text) in docsite::pages()? {
+        stage.text(&text, &path)?;
+    }
+    stage.text(&licences::third_party(&crates)?, Path::new("LICENSES/third-party.txt"))?;
+    stage.text(&sbom::cyclonedx(&crates, &release::rust()?)?, Path::new("sbom.cdx.json"))?;
+    let standard_library = licences::standard_library()?;
+    // Only rustup brings it.
+    if ships || standard_library.exists() {
+        stage.file(&standard_library, Path::new("LICENSES/rust-standard-library.html"))?;
+    }
+    let dependencies = sbom::auditable(&crates)?;
+    for arch in ARCHES {
+        let executable = executable::build(arch, ships)?;
+        stage.executable(&executable::describe(&executable, arch, &dependencies)?, arch)?;
+    }
+    stage.finish()
+}
