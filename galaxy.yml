@@ -19,10 +19,7 @@ tags:
   - raft
   - cluster
   - linux
-# The repository has no executables, so installing it from a git address would succeed and nothing would work. ansible-galaxy refuses, and
-# quotes this name, which no version can satisfy. What ships has no dependencies.
-dependencies:
-  build_it_with_make_dist.or_install_a_released_tarball: '<0.0.0'
+dependencies: {}
 # Placeholders for the public addresses, like the one of the authors above. `make release` refuses to build while one of them is here.
 repository: https://example.invalid/quorum.etcd
 documentation: https://example.invalid/quorum.etcd/docs
@@ -36,3 +33,13 @@ build_ignore:
   - __pycache__
   - .pytest_cache
   - tests/output
+  # An install from git copies the repository, except for what only a checkout uses. Every crate has to stay, for Cargo.lock.
+  - .ansible
+  - .ci
+  - .venv
+  - ansible.cfg
+  - collection/galaxy.yml
+  - etcd*.yml
+  - files
+  - molecule
+  - target

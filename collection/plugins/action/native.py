@@ -86,6 +86,7 @@ class ActionModule(ActionBase):
     """Runs module NAME as `quorum-etcd NAME -` on the target."""
 
     _supports_check_mode = True
+    sources = None  # Their root, if the collection was installed from git.
 
     def run(self, tmp=None, task_vars=None):
         """Runs the task's module, and returns its result."""
@@ -117,7 +118,7 @@ class ActionModule(ActionBase):
         if self.cache_dir and not self.cache_dir.startswith("/"):
             rare().refuse(self, "relative", self.cache_dir)
         if not self.executables:
-            rare().refuse(self, "empty", BIN_DIR)
+            rare().use_sources(self, BIN_DIR)
         if getattr(self._connection._shell, "_IS_WINDOWS", False):
             rare().refuse(self, "windows")
 

@@ -10,6 +10,9 @@ import os
 import re
 import shlex
 
+from ansible.utils.display import Display
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _source_build
+
 try:  # ansible-core 2.19 and later: tagged and vaulted values.
     from ansible.module_utils.common.json import Direction, get_module_encoder
     plain = get_module_encoder("legacy", Direction.CONTROLLER_TO_MODULE)().default
@@ -65,11 +68,31 @@ def runnable(text):
     return text.replace(" bin/etcd-", f" {SCRIPTS}/etcd-")
 
 
+def use_sources(action, bin_dir):
+    """Gives a collection without executables those that are built from its sources."""
+    action.sources = _source_build.find_sources(os.path.dirname(bin_dir))
+    if not action.sources:
+        refuse(action, "empty", bin_dir)
+    build(action, os.uname().machine)
+
+
+def build(action, arch):
+    """Adds the executable for an architecture. Tasks run in forks, so the parent process is the run."""
+    try:
+        action.executables = _source_build.executables(action.sources, arch, os.getppid(), lambda text: Display().display(text, stderr=True))
+    except _source_build.BuildError as error:
+        action.fail(str(error))
+
+
 def run_nonetheless(action, done):
     """What to do when the executable was not there, or could not be called."""
     word, detail = answer(done)
     if word == "terminal" or "must have a tty" in done["stderr"]:  # sudo says so with requiretty.
         return run_from_files(action)
+    if word == "arch" and action.sources:
+        build(action, detail)
+        done = action.script(action.args)
+        word, detail = answer(done)
     if word in ("home", "upload") and (executable := in_collection(action)):
         command = shlex.join([executable, action.module, "-"])
         return action.pipe(f"{action._compute_environment_string()} {command}".strip(), action.args)
@@ -126,6 +149,8 @@ def run_from_files(action):
     """The slow way: everything in the task's temporary directory, which is removed in any case."""
     arch = (action._low_level_execute_command("uname -m", sudoable=False)["stdout"].split() or ["unknown"])[-1]
     arch = {"amd64": "x86_64", "arm64": "aarch64"}.get(arch, arch)
+    if arch not in action.executables and action.sources:
+        build(action, arch)
     if arch not in action.executables:
         refuse(action, "arch", arch)
     shell = action._connection._shell

@@ -54,9 +54,7 @@ def shells():
     """The shells that stand behind /bin/sh on one distribution or another."""
     found = [pytest.param(["/bin/sh"], id="sh")]
     for command in (["dash"], ["bash", "--posix"], ["busybox", "sh"]):
-        path = shutil.which(command[0])
-        found.append(pytest.param([path, *command[1:]], id=command[0],
-                                  marks=pytest.mark.skipif(not path, reason=f"no {command[0]} here")))
+        found.append(pytest.param([shutil.which(command[0]) or command[0], *command[1:]], id=command[0]))
     return found
 
 
@@ -162,13 +160,13 @@ def target(tmp_path, monkeypatch):
 
 @pytest.fixture
 def mounted():
-    """Mounts small file systems, where the machine lets us."""
+    """Mounts small file systems."""
     mounts = []
 
     def mount(path, options):
         path.mkdir(exist_ok=True, parents=True)
         if subprocess.run(["mount", "-t", "tmpfs", "-o", options, "tmpfs", path], capture_output=True, check=False).returncode:
-            pytest.skip("mounting is not allowed here")
+            pytest.fail("needs root to mount a file system")
         mounts.append(path)
         return path
 
@@ -232,7 +230,7 @@ def test_options_that_only_look_like_a_terminal(target):
 def test_busybox_tools_are_enough(target, tmp_path):
     busybox = shutil.which("busybox")
     if not busybox:
-        pytest.skip("no busybox here")
+        pytest.fail("needs busybox; run: apt-get install busybox")
     tools = tmp_path / "tools"
     tools.mkdir()
     for applet in subprocess.check_output([busybox, "--list"], text=True).split():
@@ -401,7 +399,7 @@ def test_leftovers_of_interrupted_uploads_go(target):
 def test_a_home_of_another_user_is_not_used(target, monkeypatch):
     """sudo without -H keeps HOME; the one in the user database counts then."""
     if os.geteuid():
-        pytest.skip("needs root to make another user's directory")
+        pytest.fail("needs root to make another user's directory")
     os.chown(target.home, 12345, 12345)
     result = target.run()
     assert not result["by"].startswith(str(target.home))
@@ -449,7 +447,7 @@ def test_symlinked_cache_is_refused(target, tmp_path):
 
 def test_cache_of_another_user_is_refused(target):
     if os.geteuid():
-        pytest.skip("needs root to make another user's directory")
+        pytest.fail("needs root to make another user's directory")
     target.cache.mkdir(parents=True)
     os.chown(target.cache, 12345, 12345)
     assert "does not belong to user root" in target.refused()
