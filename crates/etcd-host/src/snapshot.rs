@@ -1,11 +1,14 @@
 //! Snapshot files: a member's database, followed by its SHA-256.
 
-mod bolt;
-mod contents;
+#[doc(hidden)] // Public for tests/live.
+pub mod bolt;
+#[doc(hidden)] // Public for tests/live.
+pub mod contents;
 mod fingerprint;
 #[cfg(test)]
 mod tests;
-mod tree;
+#[doc(hidden)] // Public for tests/live.
+pub mod tree;
 /// Verification of snapshot files.
 mod verify;
 

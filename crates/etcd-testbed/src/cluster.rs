@@ -57,6 +57,11 @@ impl Cluster {
         let all: Vec<String> = cluster.members.iter().map(Member::initial_cluster).collect();
         for member in &cluster.members {
             member.configure("initial-cluster", &all.join(","));
+            if members > 1 {
+                // A leader that has to wait for a processor must stay the leader.
+                member.configure("heartbeat-interval", "100");
+                member.configure("election-timeout", "1000");
+            }
             for (key, value) in &options.config {
                 member.configure(key, value);
             }
@@ -65,6 +70,10 @@ impl Cluster {
         cluster.spawn(started);
         if started == members {
             cluster.wait_healthy();
+            // Tests save and compare the data of single members. With several, the leader may take seconds for this.
+            if let [only] = cluster.members() {
+                only.wait_cluster_version();
+            }
             cluster.enable_auth();
         }
         cluster
@@ -210,7 +219,7 @@ impl Cluster {
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("ETCDCTL_")) {
             command.env_remove(name);
         }
-        command.args(["--command-timeout", "20s"]).stdin(Stdio::null());
+        command.args(["--command-timeout", "20s", "--dial-timeout", "20s"]).env("GOGC", "400").stdin(Stdio::null());
         if !arguments.iter().any(|argument| argument.starts_with("--endpoints")) {
             let running: Vec<String> =
                 self.members.iter().filter(|member| member.pid().is_some()).map(Member::client_url).collect();

@@ -17,6 +17,8 @@
 mod cluster;
 /// One member: its process and its files.
 mod member;
+/// Root and programs that tests need.
+mod needs;
 /// Certificates, valid and invalid ones.
 mod pki;
 /// Ports that no other test uses.
@@ -30,7 +32,9 @@ mod writes;
 
 pub use cluster::{Cluster, Options};
 pub use member::Member;
+pub use needs::{program, require_root};
 pub use pki::{CertFiles, Leaf, Pki};
+pub use ports::free_port;
 pub use version::Version;
 
 use std::time::{Duration, Instant};

@@ -30,6 +30,8 @@ struct State {
     version: Version,
     config: BTreeMap<String, String>,
     child: Option<Child>,
+    /// Where the log of the latest process begins.
+    log_start: usize,
 }
 
 impl Member {
@@ -42,7 +44,7 @@ impl Member {
             client: Port::claim(),
             peer: Port::claim(),
             metrics: Port::claim(),
-            state: Mutex::new(State { version, config: BTreeMap::new(), child: None }),
+            state: Mutex::new(State { version, config: BTreeMap::new(), child: None, log_start: 0 }),
         };
         fs::create_dir_all(&member.directory).expect("make the member's directory");
         for (key, value) in member.basics() {
@@ -186,6 +188,7 @@ impl Member {
     pub fn spawn(&self) {
         assert!(self.pid().is_none(), "{} runs already", self.name);
         let mut state = self.state();
+        state.log_start = self.log().len();
         let log = OpenOptions::new().create(true).append(true).open(self.log_file()).expect("open the log");
         let mut command = process::mortal(&state.version.executable("etcd"));
         command.arg("--config-file").arg(self.config_file()).stdin(Stdio::null());
@@ -194,6 +197,8 @@ impl Member {
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("ETCD_")) {
             command.env_remove(name);
         }
+        // etcd collects garbage several times while it starts, which tests do hundreds of times.
+        command.env("GOGC", "400");
         state.child = Some(process::spawn(command).expect("start etcd"));
     }
 
@@ -269,6 +274,21 @@ impl Member {
     /// When it ends, or does not within [`PATIENCE`]; with its log.
     pub fn wait_healthy(&self) {
         self.wait("serve", || self.is_healthy());
+        // The metrics port answers /health as soon as Raft works. Only then does the member publish its name and URLs, and
+        // after that it creates the gRPC server for clients, which since 3.6 is what registers the metrics of gRPC.
+        let start = self.state().log_start;
+        self.wait("publish itself", || self.log()[start..].contains("published "));
+        self.wait("start its gRPC server", || self.has_metric("grpc_server_handled_total"));
+    }
+
+    /// Waits until its cluster has the member's version. The leader sets it after the cluster has begun to serve.
+    pub(crate) fn wait_cluster_version(&self) {
+        let metric = format!("etcd_cluster_version{{cluster_version=\"{}", self.version().series());
+        self.wait("learn the version of its cluster", || self.has_metric(&metric));
+    }
+
+    fn has_metric(&self, prefix: &str) -> bool {
+        self.metrics().is_some_and(|body| body.lines().any(|line| line.starts_with(prefix)))
     }
 
     /// Waits until its process answers, with or without a leader.
@@ -286,7 +306,7 @@ impl Member {
             let name = &self.name;
             assert!(self.pid().is_some(), "{name} ended before it could {what}:\n{}", self.log_tail());
             assert!(start.elapsed() < PATIENCE, "{name} does not {what}:\n{}", self.log_tail());
-            std::thread::sleep(Duration::from_millis(20));
+            std::thread::sleep(Duration::from_millis(50));
         }
     }
 

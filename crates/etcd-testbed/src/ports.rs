@@ -1,5 +1,6 @@
 //! Free ports.
 
+use std::mem::ManuallyDrop;
 use std::net::TcpListener;
 use std::ops::Range;
 use std::os::linux::net::SocketAddrExt;
@@ -33,6 +34,13 @@ impl Port {
         }
         panic!("no port is free between {} and {}", RANGE.start, RANGE.end);
     }
+}
+
+/// A port for a server that the test starts itself, reserved until this process ends. A port that the kernel chooses could be
+/// taken by an outgoing connection before the server binds it.
+#[must_use]
+pub fn free_port() -> u16 {
+    ManuallyDrop::new(Port::claim()).number
 }
 
 fn claim(number: u16) -> Option<UnixListener> {

@@ -11,11 +11,7 @@ type Job = (Command, Sender<io::Result<Child>>);
 
 /// A command that the kernel kills when this process ends for any reason.
 pub(crate) fn mortal(program: &Path) -> Command {
-    let setpriv = Path::new("/usr/bin/setpriv");
-    if !setpriv.is_file() {
-        return Command::new(program);
-    }
-    let mut command = Command::new(setpriv);
+    let mut command = crate::program("setpriv", "util-linux");
     command.args(["--pdeathsig", "KILL", "--"]).arg(program);
     command
 }

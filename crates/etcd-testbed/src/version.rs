@@ -1,6 +1,5 @@
 //! The versions of etcd, and the paths of their executables.
 
-use std::hash::{DefaultHasher, Hash, Hasher};
 use std::path::PathBuf;
 
 /// A minor version of etcd.
@@ -20,17 +19,22 @@ impl Version {
     /// All versions, oldest first.
     pub const ALL: [Self; 4] = [Self::V3_4, Self::V3_5, Self::V3_6, Self::V3_7];
 
-    /// The versions to run the current test with: an old and a new one, which depend on the test's name, so that the tests together use
-    /// all. With `ETCD_VERSIONS=all`, as in `make test-all`, every test runs with every version.
+    /// The versions that a test states, or all four with `ETCD_VERSIONS=all`.
+    ///
+    /// A test states one version if it proves our own logic, an old and a new one if it depends on etcd's messages, files or
+    /// behaviour, and each version for which it expects something else.
+    ///
+    /// # Panics
+    ///
+    /// When none is stated, or `ETCD_VERSIONS` has another value.
     #[must_use]
-    pub fn tested() -> Vec<Self> {
-        if std::env::var_os("ETCD_VERSIONS").is_some_and(|versions| versions == "all") {
-            return Self::ALL.to_vec();
+    pub fn tested(stated: &[Self]) -> Vec<Self> {
+        assert!(!stated.is_empty(), "a test without a version proves nothing: state at least one");
+        match std::env::var_os("ETCD_VERSIONS").filter(|value| !value.is_empty()) {
+            None => stated.to_vec(),
+            Some(value) if value == "all" => Self::ALL.to_vec(),
+            Some(value) => panic!("ETCD_VERSIONS is {}: set it to `all`, or unset it", value.display()),
         }
-        let mut hasher = DefaultHasher::new();
-        std::thread::current().name().hash(&mut hasher);
-        let [old, new] = [hasher.finish() & 1, hasher.finish() >> 1 & 1];
-        vec![if old == 0 { Self::V3_4 } else { Self::V3_5 }, if new == 0 { Self::V3_6 } else { Self::V3_7 }]
     }
 
     /// `3.6` and so on.

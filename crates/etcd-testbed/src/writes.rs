@@ -25,7 +25,7 @@ impl Cluster {
                         acknowledged.fetch_add(1, Ordering::Relaxed);
                     }
                     // Without a pause, starting etcdctl takes a whole core from the servers.
-                    std::thread::sleep(Duration::from_millis(20));
+                    std::thread::sleep(Duration::from_millis(100));
                 }
             });
             let more = |than: usize| wait_for("writes", || acknowledged.load(Ordering::Relaxed) > than);

@@ -150,32 +150,6 @@ mod tests {
     use super::*;
 
     #[test]
-    fn calls_are_recorded_in_order() {
-        let dir = tempfile::tempdir().unwrap();
-        let [a, b, c] = ["a", "b", "c"].map(|name| dir.path().join(name));
-        let script = "use IO::Handle; open(my $f, '>', $ARGV[0]); syswrite($f, 'x'); syswrite($f, 'y'); $f->sync; \
-                      link($ARGV[0], $ARGV[1]); chdir($ARGV[3]); rename('a', $ARGV[2]); open(my $d, '<', '.'); $d->sync; \
-                      unlink('b')";
-        let mut perl = Command::new("/usr/bin/perl");
-        perl.args(["-e", script]).args([&a, &b, &c]).arg(dir.path());
-        let (linked, renamed) =
-            (Event::Name { from: a.clone(), to: b.clone() }, Event::Name { from: a.clone(), to: c });
-        let wanted = [
-            Event::Write(a.clone()),
-            Event::Sync(a),
-            linked,
-            renamed,
-            Event::Sync(dir.path().into()),
-            Event::Remove(b.clone()),
-        ];
-        let events = watch(&perl).unwrap();
-        assert_eq!(events, wanted);
-        let wanted = format!("{} was not on disk after it got the name {}", dir.path().display(), b.display());
-        assert_eq!(unsafe_names(&events), [wanted]);
-        assert!(watch(Command::new("/bin/sh").args(["-c", "exit 3"])).is_err());
-    }
-
-    #[test]
     fn files_must_be_on_disk_before_they_are_renamed() {
         let (write, sync) = (|| Event::Write("/d/new/a".into()), || Event::Sync("/d/new/a".into()));
         let name = || Event::Name { from: "/d/new".into(), to: "/d/old".into() };

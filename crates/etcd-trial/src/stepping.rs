@@ -121,31 +121,3 @@ impl Call {
         Some(Self { number: number.parse().ok()?, arguments })
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use std::io::Write as _;
-    use std::process::{Command, Stdio};
-
-    /// Creates two directories, one after the other, after it has read its input.
-    fn mkdirs(kill_at: Option<u64>) -> (Walked, Vec<bool>) {
-        let dir = tempfile::tempdir().unwrap();
-        let script = "<STDIN>; mkdir 'one'; mkdir 'two'";
-        let mut perl = Command::new("/usr/bin/perl");
-        let mut child = perl.args(["-e", script]).current_dir(&dir).stdin(Stdio::piped()).spawn().unwrap();
-        let begin = |child: &mut Child| Ok(child.stdin.take().unwrap().write_all(b"go\n")?);
-        let walked = walk(&mut child, begin, kill_at).unwrap();
-        (walked, ["one", "two"].map(|name| dir.path().join(name).exists()).to_vec())
-    }
-
-    #[test]
-    fn a_process_is_killed_before_and_after_each_of_its_calls() {
-        let made = [vec![false, false], vec![true, false], vec![true, false], vec![true, true]];
-        for (step, made) in (1..).zip(made) {
-            assert_eq!(mkdirs(Some(step)), (Walked { steps: step, code: None }, made));
-        }
-        assert_eq!(mkdirs(None), (Walked { steps: 4, code: Some(0) }, vec![true, true]));
-        assert_eq!(mkdirs(Some(9)), mkdirs(None));
-    }
-}

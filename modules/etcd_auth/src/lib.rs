@@ -4,7 +4,8 @@
 //! options.
 
 /// Applies the steps of a plan.
-mod apply;
+#[doc(hidden)] // Public for tests/live.
+pub mod apply;
 /// The types of the current and the desired state, and the steps between them.
 mod model;
 /// Reads a cluster's users, roles and permissions.

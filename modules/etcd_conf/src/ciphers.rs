@@ -7,7 +7,7 @@ use etcd_config::catalogue::Problem;
 
 const KEY: &str = "cipher-suites";
 /// All names that etcd knows: those of Go, including weak ones, and two of its own.
-pub(crate) const SUITES: &[&str] = &[
+pub const SUITES: &[&str] = &[
     "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
     "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256",
     "TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384",

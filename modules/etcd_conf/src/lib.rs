@@ -7,7 +7,8 @@
 /// Applies the steps of a plan.
 mod apply;
 /// Checks the cipher suites.
-mod ciphers;
+#[doc(hidden)] // Public for tests/live.
+pub mod ciphers;
 /// The content of files.
 mod content;
 /// Finds contradictions in a configuration.
@@ -37,7 +38,8 @@ mod steps;
 #[cfg(test)]
 mod tests;
 /// Tests a configuration with etcd before it replaces the current one.
-mod trial;
+#[doc(hidden)] // Public for tests/live.
+pub mod trial;
 /// The timers among the files.
 mod units;
 /// URLs in the format that etcd accepts.

@@ -119,7 +119,7 @@ fn is_file(output: &str) -> bool {
 }
 
 /// Starts etcd, and returns why it exits; none if it serves. Uses only the TLS files that `exists` confirms.
-fn complaint(
+pub fn complaint(
     config: &Object,
     etcd: &Path,
     owner: (u32, u32),
@@ -240,10 +240,7 @@ fn scratch(text: &str, (user, group): (u32, u32)) -> io::Result<TempDir> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::ciphers::SUITES;
     use etcd_config::catalogue::KEYS;
-    use etcd_testbed::Version;
-    use nix::unistd::Gid;
     use proptest::prelude::*;
     use std::collections::BTreeSet;
 
@@ -268,15 +265,6 @@ mod tests {
             "listen-metrics-urls": "http://127.0.0.1:3", "heartbeat-interval": 10, "election-timeout": 50, "unsafe-no-fsync": true,
         }));
         assert_eq!(translated(&config, [1, 2, 3], |path| path == Path::new("/c")), wanted);
-    }
-
-    #[test]
-    fn all_versions_accept_all_cipher_suites() {
-        for version in Version::tested() {
-            let config = object(json!({ "name": "a", "cipher-suites": SUITES }));
-            let owner = (Uid::effective().as_raw(), Gid::effective().as_raw());
-            assert_eq!(complaint(&config, &version.executable("etcd"), owner, Path::exists).unwrap(), None);
-        }
     }
 
     proptest! {

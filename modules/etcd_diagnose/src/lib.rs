@@ -8,7 +8,8 @@ mod log;
 /// The host's files and programs.
 mod parts;
 /// Known problems in the log.
-mod patterns;
+#[doc(hidden)] // Public for tests/live.
+pub mod patterns;
 #[cfg(test)]
 mod patterns_tests;
 /// The table of contents, with the findings.

@@ -100,9 +100,9 @@ pub(crate) const PATTERNS: [Pattern; 30] = [
 
 /// The lines of a member's log that fit a pattern.
 #[derive(Clone, Debug, Serialize)]
-pub(crate) struct Finding {
+pub struct Finding {
     /// The name of the pattern.
-    pub(crate) pattern: String,
+    pub pattern: String,
     /// How many lines there are.
     pub(crate) count: u64,
     /// The time of the first one.
@@ -121,7 +121,7 @@ impl Pattern {
 }
 
 /// Counts the lines that fit a pattern.
-pub(crate) fn count<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Finding> {
+pub fn count<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Finding> {
     // The number of lines, the first and the last one.
     let mut found = [(0, "", ""); PATTERNS.len()];
     for line in lines {

@@ -6,9 +6,9 @@ use etcd_client::{Client, Error, MemberAddOptions};
 use etcd_cluster::client::MemberClient;
 
 /// Success, or a refusal of etcd.
-pub(crate) type Answer = Result<Result<(), Refusal>, Failure>;
+pub type Answer = Result<Result<(), Refusal>, Failure>;
 
-pub(crate) async fn add(client: &MemberClient, what: &str, urls: &[String], is_learner: bool) -> Answer {
+pub async fn add(client: &MemberClient, what: &str, urls: &[String], is_learner: bool) -> Answer {
     let voter = MemberAddOptions::new();
     let options = if is_learner { voter.with_is_learner() } else { voter };
     ask(client, what, async |mut etcd| etcd.member_add(urls, Some(options.clone())).await).await
@@ -18,11 +18,11 @@ pub(crate) async fn update(client: &MemberClient, what: &str, id: u64, urls: &[S
     ask(client, what, async |mut etcd| etcd.member_update(id, urls).await).await
 }
 
-pub(crate) async fn promote(client: &MemberClient, what: &str, id: u64) -> Answer {
+pub async fn promote(client: &MemberClient, what: &str, id: u64) -> Answer {
     ask(client, what, async |mut etcd| etcd.member_promote(id).await).await
 }
 
-pub(crate) async fn remove(client: &MemberClient, what: &str, id: u64) -> Answer {
+pub async fn remove(client: &MemberClient, what: &str, id: u64) -> Answer {
     ask(client, what, async |mut etcd| etcd.member_remove(id).await).await
 }
 

@@ -5,10 +5,8 @@
 /// Applies the steps.
 mod apply;
 /// The calls that change the member list.
-mod calls;
-/// Tests with real clusters.
-#[cfg(test)]
-mod live_tests;
+#[doc(hidden)] // Public for tests/live.
+pub mod calls;
 /// The options, converted to the desired state.
 mod params;
 /// Plans the steps from the current state to the desired one.
@@ -17,7 +15,8 @@ mod plan;
 #[cfg(test)]
 mod plan_tests;
 /// etcd's refusals to change the member list.
-mod refusal;
+#[doc(hidden)] // Public for tests/live.
+pub mod refusal;
 /// The result.
 mod report;
 /// The option table and documentation.

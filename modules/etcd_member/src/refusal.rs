@@ -5,7 +5,7 @@ use ansible_protocol::{ErrorKind, Failure};
 /// Why etcd does not change the member list. For a removed member and one that never existed, clients get the same
 /// error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Refusal {
+pub enum Refusal {
     TooManyLearners,
     NotInSync,
     NotLearner,
@@ -87,5 +87,34 @@ impl Refusal {
             Self::NotLeader => (ErrorKind::NoLeader, "the leader has just changed; run it again"),
         };
         Failure::new(kind, format!("cannot {what} on {endpoint}: {cause} (etcd: {})", self.text()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_refusal_has_its_own_message() {
+        let all = [
+            (Refusal::TooManyLearners, ErrorKind::Conflict, "wait until it is promoted"),
+            (Refusal::NotInSync, ErrorKind::Timeout, "is not in sync"),
+            (Refusal::NotLearner, ErrorKind::Conflict, "is already a voter"),
+            (Refusal::NotFound, ErrorKind::Conflict, "was removed from it"),
+            (Refusal::Unhealthy, ErrorKind::QuorumRisk, "can reach each other's peer URLs"),
+            (Refusal::NotEnoughStarted, ErrorKind::QuorumRisk, "have been started"),
+            (Refusal::IdExists, ErrorKind::Conflict, "in the same second"),
+            (Refusal::PeerUrlExists, ErrorKind::Conflict, "has one of these peer URLs"),
+            (Refusal::NotLeader, ErrorKind::NoLeader, "the leader has just changed"),
+        ];
+        for (refusal, kind, part) in all {
+            let failure = refusal.explain("add etcd-2", "https://x:1");
+            assert_eq!(failure.kind, kind);
+            assert!(
+                failure.msg.starts_with("cannot add etcd-2 on https://x:1: ") && failure.msg.contains(part),
+                "{failure}"
+            );
+            assert_eq!(Refusal::of(&failure.msg), Some(refusal), "{failure}");
+        }
     }
 }

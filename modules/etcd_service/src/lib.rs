@@ -6,27 +6,28 @@
 
 /// The state `alone`: one start with `force-new-cluster`.
 mod alone;
-/// Tests with real clusters.
-#[cfg(test)]
-mod live_tests;
 /// Predicted results of earlier tasks, in check mode.
 mod predicted;
 /// The record of the member that serves.
 mod record;
 /// Restarts one member while the cluster keeps serving.
-mod restart;
+#[doc(hidden)] // Public for tests/live.
+pub mod restart;
 /// The option table and documentation.
 mod spec;
 /// Starts a member, or restarts it if it does not serve.
-mod start;
+#[doc(hidden)] // Public for tests/live.
+pub mod start;
 /// Stops a member, also after it has left its cluster.
 mod stop;
 /// A run of etcd with a temporary configuration.
 mod transient;
 /// The state `upgraded`: another release of etcd.
-mod upgrade;
+#[doc(hidden)] // Public for tests/live.
+pub mod upgrade;
 /// Waits until the member serves, or explains why it does not.
-mod wait;
+#[doc(hidden)] // Public for tests/live.
+pub mod wait;
 
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Module, ModuleSpec, Outcome};
 use etcd_cluster::block_on;
@@ -113,7 +114,8 @@ impl Params {
     }
 
     /// A session whose endpoints include the URLs that this member was started with.
-    fn session(&self) -> Result<Session, Failure> {
+    #[doc(hidden)] // Public for tests/live.
+    pub fn session(&self) -> Result<Session, Failure> {
         Ok(Session::new(&self.connection)?.beside(&self.started().client_urls))
     }
 }
@@ -180,7 +182,8 @@ impl Module for EtcdService {
 }
 
 /// Brings the unit to the desired state.
-fn converge(params: &Params, unit: Unit, context: &Context) -> Result<Outcome, Failure> {
+#[doc(hidden)] // Public for tests/live.
+pub fn converge(params: &Params, unit: Unit, context: &Context) -> Result<Outcome, Failure> {
     if params.state == State::Alone {
         return alone::run(params, &unit, context);
     }

@@ -18,7 +18,7 @@ const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL: Duration = Duration::from_millis(50);
 
 /// A restart that passed the checks, or that is forced.
-pub(crate) struct Guarded {
+pub struct Guarded {
     /// The cluster, if it answered.
     pub(crate) view: Option<ClusterView>,
     id: Option<u64>,
@@ -83,7 +83,7 @@ impl Guarded {
 /// # Errors
 ///
 /// Kind `quorum_risk`, with the members that are down, and the override.
-pub(crate) async fn guard(params: &Params, session: &Session) -> Result<Guarded, Failure> {
+pub async fn guard(params: &Params, session: &Session) -> Result<Guarded, Failure> {
     let local = local_id(session).await;
     let id = local.or_else(|| own_id(params));
     let observed = ClusterView::observe(session).await;
@@ -155,7 +155,7 @@ pub(crate) async fn wait_for_exit(unit: &Unit) -> Result<(), Failure> {
 }
 
 /// Transfers leadership to another voter, if this member is the leader.
-pub(crate) async fn hand_over(session: &Session, guarded: &Guarded) -> Result<(), Failure> {
+pub async fn hand_over(session: &Session, guarded: &Guarded) -> Result<(), Failure> {
     let (Some(view), Some(id)) = (&guarded.view, guarded.id) else { return Ok(()) };
     leader::hand_over(session, view, id).await.map(drop)
 }

@@ -23,7 +23,7 @@ const POLL: Duration = Duration::from_millis(50);
 
 /// Whether the quorum depends on a running member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum QuorumRole {
+pub enum QuorumRole {
     /// It has a leader, or the others need its vote. A restart requires a check.
     Needed,
     /// It does not serve, and the others are a quorum without it.
@@ -66,7 +66,7 @@ pub(crate) fn steps(request: Request, unit: &Unit, pending: bool, quorum_role: Q
 ///
 /// Kind `tls` if members answer only with the CA that this one was started with. After a restart it would trust only
 /// the new one, and members would reject each other.
-pub(crate) async fn quorum_role(params: &Params, unit: &Unit, session: &Session) -> Result<QuorumRole, Failure> {
+pub async fn quorum_role(params: &Params, unit: &Unit, session: &Session) -> Result<QuorumRole, Failure> {
     let answered = if unit.is_active() { follows(params, session).await } else { None };
     if answered == Some(true) {
         return Ok(QuorumRole::Needed);
@@ -128,7 +128,7 @@ async fn follows(params: &Params, session: &Session) -> Option<bool> {
 }
 
 /// Whether the other members keep writing while this one, which does not serve, restarts.
-pub(crate) async fn is_dispensable(params: &Params, session: &Session) -> bool {
+pub async fn is_dispensable(params: &Params, session: &Session) -> bool {
     let others = ClusterView::observe(&session.avoiding(&params.own_urls())).await;
     others.is_ok_and(|view| view.leader.is_some() && role_in(&view, own_id(params)) == QuorumRole::Dispensable)
 }

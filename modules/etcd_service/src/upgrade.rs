@@ -40,7 +40,8 @@ use tokio::time::Instant;
 const POLL: Duration = Duration::from_millis(200);
 
 /// The member's unit. Tests run etcd without systemd.
-pub(crate) trait Control {
+#[expect(async_fn_in_trait, reason = "modules run on one thread")]
+pub trait Control {
     fn show(&self) -> Result<Unit, Failure>;
     /// Makes systemd read the unit file again.
     fn reload(&self) -> Result<(), Failure>;
@@ -170,7 +171,7 @@ impl Found {
 ///
 /// Returns the refusal of the guard, before anything is changed. If the member does not serve with the new release, the
 /// message has the cause, and which release it has now.
-pub(crate) async fn run(params: &Params, control: &impl Control, context: &Context) -> Result<Outcome, Failure> {
+pub async fn run(params: &Params, control: &impl Control, context: &Context) -> Result<Outcome, Failure> {
     let to = params.release()?;
     let mut session = params.session()?;
     let mut found = Found::observe(control, &session).await?;

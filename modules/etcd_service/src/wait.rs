@@ -21,7 +21,7 @@ const LINES: usize = 200;
 
 /// Which process of the unit to wait for, by systemd's invocation ID.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Run<'a> {
+pub enum Run<'a> {
     /// Any process.
     Any,
     /// The one after this. Until it has started, answers may come from the old process, and its exit status does not
@@ -33,7 +33,7 @@ pub(crate) enum Run<'a> {
 
 /// Why the member does not serve.
 #[derive(Debug)]
-pub(crate) enum Trouble {
+pub enum Trouble {
     /// The process that was already starting has exited. It may have read a configuration that was corrected since.
     EarlierRunEnded(Box<Unit>),
     /// Any other problem.
@@ -64,7 +64,7 @@ impl From<Trouble> for Failure {
 ///
 /// Kind `io` as soon as the process has failed, with etcd's own message; `timeout` or the member's own problem at the
 /// deadline.
-pub(crate) async fn until_serving(
+pub async fn until_serving(
     params: &Params,
     session: &Session,
     run: Run<'_>,

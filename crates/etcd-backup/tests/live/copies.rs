@@ -10,6 +10,7 @@ use std::process::Command;
 
 #[test]
 fn copies_need_a_mounted_directory() {
+    etcd_testbed::require_root();
     let site = Site::start(Version::V3_6, 1, Options::tls());
     let (plain, mounted) = (site.disks.path().join("plain"), site.disks.path().join("mounted"));
     let config = |copy_to: serde_json::Value| site.configure(0, &json!({ "window": 1, "keep": 2, "copy_to": copy_to }));

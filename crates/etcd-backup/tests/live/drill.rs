@@ -51,7 +51,7 @@ fn script(path: &Path, text: &str) {
 
 #[test]
 fn every_version_serves_the_restored_data() {
-    for version in Version::tested() {
+    for version in Version::ALL {
         for options in [Options::default(), Options::tls(), Options::auth("S3cret!")] {
             let (tls, auth) = (options.tls, options.root_password.is_some());
             let site = Site::start(version, 1, options);
@@ -89,7 +89,8 @@ fn every_version_serves_the_restored_data() {
 /// The user that etcd runs as has no access to a parent directory of the data.
 #[test]
 fn etcd_runs_as_its_own_user() {
-    for version in Version::tested() {
+    etcd_testbed::require_root();
+    for version in Version::tested(&[Version::V3_5]) {
         let site = Site::start(version, 1, Options::default());
         site.configure_drill(&json!({ "user": "nobody" }));
         site.write();

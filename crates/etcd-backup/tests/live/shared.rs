@@ -8,7 +8,7 @@ use serde_json::json;
 /// takes none, and one at another time does.
 #[test]
 fn one_member_takes_it_and_all_know() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let options = if version >= Version::V3_6 { Options::auth("S3cret!") } else { Options::tls() };
         let site = Site::start(version, 3, options);
         site.cluster.etcdctl(&["put", "key", "value"]);

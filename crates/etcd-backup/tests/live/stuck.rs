@@ -47,15 +47,15 @@ impl Frozen {
         let (image, dir) = (site.disks.path().join("image"), site.disks.path().join("frozen"));
         fs::create_dir(&dir).unwrap();
         fs::File::create(&image).unwrap().set_len(64 << 20).unwrap();
-        call(Command::new("mkfs.ext4").args(["-q", "-F"]).arg(&image));
+        call(etcd_testbed::program("mkfs.ext4", "e2fsprogs").args(["-q", "-F"]).arg(&image));
         call(Command::new("mount").args(["-o", "loop"]).arg(&image).arg(&dir));
         let frozen = Self { dir };
-        call(Command::new("fsfreeze").arg("--freeze").arg(&frozen.dir));
+        call(etcd_testbed::program("fsfreeze", "util-linux").arg("--freeze").arg(&frozen.dir));
         frozen
     }
 
     fn unfreeze(&self) -> Command {
-        let mut command = Command::new("fsfreeze");
+        let mut command = etcd_testbed::program("fsfreeze", "util-linux");
         command.arg("--unfreeze").arg(&self.dir);
         command
     }
@@ -81,6 +81,7 @@ fn call(command: &mut Command) {
 /// The leader's destination for copies hangs. The leader reports that within its time limit, and another member takes the backup.
 #[test]
 fn a_hanging_copy_is_reported_and_another_member_takes_the_backup() {
+    etcd_testbed::require_root();
     let site = Site::start(Version::V3_6, 3, Options::tls());
     let frozen = Frozen::make(&site);
     site.configure_all(&json!({ "timeout": 5 }));

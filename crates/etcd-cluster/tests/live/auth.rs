@@ -9,7 +9,7 @@ use etcd_testbed::{Cluster, Options, Version};
 
 #[test]
 fn the_authentication_status_needs_no_login_on_any_version() {
-    for version in Version::tested() {
+    for version in Version::ALL {
         for (root_password, wanted) in [(None, AuthState::Off), (Some("secret"), AuthState::On)] {
             let cluster = Cluster::start(version, 1, Options { tls: true, root_password, ..Options::default() });
             for login in [None, login("root", "secret"), login("root", "wrong")] {
@@ -50,7 +50,7 @@ fn the_authentication_status_crashes_no_old_member() {
 
 #[test]
 fn a_client_logs_in_only_if_required_and_again_after_its_token_expires() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         let session = session(&cluster).with_login(login("root", "secret"));
         run(async {
@@ -70,7 +70,7 @@ fn a_client_logs_in_only_if_required_and_again_after_its_token_expires() {
 
 #[test]
 fn an_expired_token_does_not_prevent_a_new_login() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         cluster.etcdctl(&["user", "add", "admin:secret"]);
         cluster.etcdctl(&["user", "grant-role", "admin", "root"]);
@@ -97,7 +97,7 @@ fn an_expired_token_does_not_prevent_a_new_login() {
 
 #[test]
 fn there_is_no_login_while_authentication_is_off() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         let session = session(&cluster).with_login(login("root", "whatever"));
         run(async {
@@ -113,7 +113,7 @@ fn there_is_no_login_while_authentication_is_off() {
 
 #[test]
 fn a_wrong_and_a_missing_password_have_different_messages() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         let list = |login| {
             let session = session(&cluster).with_login(login);
@@ -139,7 +139,7 @@ fn a_wrong_and_a_missing_password_have_different_messages() {
 
 #[test]
 fn the_cluster_can_be_inspected_with_authentication() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         cluster.etcdctl(&["user", "add", "reader:secret"]);
         for user in ["root", "reader"] {
@@ -157,7 +157,7 @@ fn the_cluster_can_be_inspected_with_authentication() {
 
 #[test]
 fn without_a_login_the_list_is_returned_or_a_login_required() {
-    for version in Version::tested() {
+    for version in Version::ALL {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         let anonymous = session(&cluster);
         let listed = run(async { ClusterView::observe(&anonymous).await });

@@ -30,7 +30,7 @@ fn root(cluster: &Cluster, password: &str) -> Connection {
 
 #[test]
 fn one_run_has_the_turn_at_a_time_and_releases_it() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let (inside, taken) = (AtomicUsize::new(0), AtomicUsize::new(0));
         std::thread::scope(|scope| {

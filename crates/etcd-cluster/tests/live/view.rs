@@ -16,7 +16,7 @@ fn observe(cluster: &Cluster) -> ClusterView {
 
 #[test]
 fn all_members_serve() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let view = observe(&cluster);
         assert_eq!(view.auth, Some(AuthState::Off));
@@ -51,7 +51,7 @@ fn one_member_is_down_even_the_first_one() {
 
 #[test]
 fn without_quorum_no_member_is_healthy_but_all_are_listed() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.member(0).kill();
         cluster.member(1).kill();
@@ -107,7 +107,7 @@ fn raise_corrupt(cluster: &Cluster, member_id: u64) {
 
 #[test]
 fn with_the_alarm_corrupt_each_member_is_checked_by_itself() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let before = observe(&cluster);
         let odd = before.members[2].id;
@@ -151,7 +151,7 @@ fn an_alarm_without_a_member_is_reported_as_such() {
 
 #[test]
 fn a_refused_login_is_reported_even_if_a_member_is_down() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         cluster.member(2).kill();
         let look = |password| {

@@ -3,7 +3,7 @@
 use super::*;
 use serde_json::json;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use test_case::test_case;
 
 fn object(value: Value) -> Object {
@@ -75,37 +75,6 @@ fn the_table_is_what_etcd_reads(release: &str) {
     for (name, kind) in table {
         let go = read[name.as_str()];
         assert!(fits(kind, go), "{name} is a {go} to etcd {release}, and {kind:?} in the table");
-    }
-}
-
-/// Executables contain the JSON tags of their structs. This covers releases without published source modules, such as a
-/// distribution's 3.4.
-#[test_case("3.4")]
-#[test_case("3.5")]
-#[test_case("3.6")]
-#[test_case("3.7")]
-fn the_table_is_what_the_executable_reads(series: &str) {
-    let cache = std::env::var_os("QUORUM_ETCD_CACHE").unwrap_or_else(|| "/var/cache/quorum.etcd".into());
-    let program = PathBuf::from(cache).join("etcd").join(series).join("etcd");
-    let bytes = std::fs::read(&program)
-        .unwrap_or_else(|why| panic!("{}: {why}; build it with testbed/etcd/build {series}", program.display()));
-    let output = std::process::Command::new(&program).arg("--version").output().unwrap();
-    let at = Version::from_output(&String::from_utf8_lossy(&output.stdout)).unwrap();
-    let text = String::from_utf8_lossy(&bytes);
-    let tags: std::collections::BTreeSet<&str> = text
-        .split("json:\"")
-        .skip(1)
-        .filter_map(|rest| rest.split(['"', ',']).next())
-        .filter(|tag| tag.len() < 64)
-        .collect();
-    for key in KEYS.iter().chain(SECURITY) {
-        // Short names are also used by other structs, so their presence proves nothing.
-        let telling = key.name.contains('-');
-        if key.known_by(Some(at)) {
-            assert!(tags.contains(key.name), "etcd {at} does not know {}", key.name);
-        } else if telling {
-            assert!(!tags.contains(key.name), "etcd {at} knows {}", key.name);
-        }
     }
 }
 

@@ -19,7 +19,7 @@ const PAGE_SIZES: std::ops::RangeInclusive<u32> = 9..=16;
 
 /// An open database.
 #[derive(Debug)]
-pub(super) struct Bolt<'a> {
+pub struct Bolt<'a> {
     file: &'a File,
     pub(super) page_size: u64,
     /// The number of pages, including free ones.
@@ -40,7 +40,7 @@ struct Meta {
 
 impl<'a> Bolt<'a> {
     /// Reads the meta pages. `None` if the file is not a bbolt database.
-    pub(super) fn open(file: &'a File) -> Result<Option<Self>, Damage> {
+    pub fn open(file: &'a File) -> Result<Option<Self>, Damage> {
         let mut begins = false;
         let mut at = |offset: u64| -> Result<Option<Meta>, Damage> {
             let Some(page) = read_start(file, offset)? else { return Ok(None) };

@@ -59,9 +59,9 @@ impl SavedMember {
 
 /// The revisions of the last finished and the last scheduled compaction.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Compaction {
-    pub(super) finished: i64,
-    pub(super) scheduled: i64,
+pub struct Compaction {
+    pub finished: i64,
+    pub scheduled: i64,
 }
 
 impl Contents {
@@ -121,7 +121,7 @@ fn alarm_of(message: &[u8]) -> Option<String> {
 }
 
 /// Reads the last compactions from the bucket `meta`.
-pub(super) fn compaction(walk: &mut Walk<'_>, meta: &Bucket) -> Result<Compaction, Damage> {
+pub fn compaction(walk: &mut Walk<'_>, meta: &Bucket) -> Result<Compaction, Damage> {
     let mut found = Compaction::default();
     walk.entries(meta, &mut |key, value| {
         match key {

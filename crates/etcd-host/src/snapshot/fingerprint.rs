@@ -87,7 +87,12 @@ impl Fingerprint {
         Self::read_by(file, AT_ONCE)
     }
 
-    fn read_by(file: &File, at_once: u64) -> Result<Self, Damage> {
+    /// Like [`Self::read`], with at most `at_once` keys in one pass.
+    ///
+    /// # Errors
+    ///
+    /// When the database is damaged or cannot be read.
+    pub fn read_by(file: &File, at_once: u64) -> Result<Self, Damage> {
         let bolt = Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))?;
         let contents = Contents::read(&bolt, true)?;
         let hash = hash(&bolt, &contents, at_once)?;
@@ -289,5 +294,14 @@ impl Crc {
 }
 
 #[cfg(test)]
-#[path = "fingerprint_tests.rs"]
-mod tests;
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_sum_is_castagnoli_s() {
+        let mut crc = Crc::default();
+        crc.add(b"1234");
+        crc.add(b"56789");
+        assert_eq!(crc.0, 0xE306_9283);
+    }
+}

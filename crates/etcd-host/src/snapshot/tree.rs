@@ -18,17 +18,17 @@ const MAX_DEPTH: usize = 40;
 const MAX_PAGE: u64 = 256 << 20;
 
 /// A callback for each key and value.
-pub(super) type Visit<'v> = dyn FnMut(&[u8], &[u8]) -> Result<(), Damage> + 'v;
+pub type Visit<'v> = dyn FnMut(&[u8], &[u8]) -> Result<(), Damage> + 'v;
 
 /// A top-level bucket.
-pub(super) struct Bucket {
-    pub(super) name: Vec<u8>,
+pub struct Bucket {
+    pub name: Vec<u8>,
     /// The ID of the root page, or 0 and the inline page.
     value: Vec<u8>,
 }
 
 /// Reads trees. Each page may occur only once.
-pub(super) struct Walk<'a> {
+pub struct Walk<'a> {
     bolt: &'a Bolt<'a>,
     /// One bit for each page.
     seen: Vec<u64>,
@@ -45,13 +45,13 @@ struct Order {
 }
 
 impl<'a> Walk<'a> {
-    pub(super) fn new(bolt: &'a Bolt<'a>) -> Self {
+    pub fn new(bolt: &'a Bolt<'a>) -> Self {
         let words = usize::try_from(bolt.pages / 64 + 1).unwrap_or(0);
         Self { bolt, seen: vec![0; words], spare: Vec::new() }
     }
 
     /// The buckets, sorted by name.
-    pub(super) fn buckets(&mut self) -> Result<Vec<Bucket>, Damage> {
+    pub fn buckets(&mut self) -> Result<Vec<Bucket>, Damage> {
         let mut buckets = Vec::new();
         self.tree(self.bolt.root, &mut Order::default(), 0, &mut |flags, name, value| {
             if flags & BUCKET == 0 {
@@ -64,7 +64,7 @@ impl<'a> Walk<'a> {
     }
 
     /// Visits all keys and values of a bucket in order.
-    pub(super) fn entries(&mut self, bucket: &Bucket, visit: &mut Visit<'_>) -> Result<(), Damage> {
+    pub fn entries(&mut self, bucket: &Bucket, visit: &mut Visit<'_>) -> Result<(), Damage> {
         let name = || String::from_utf8_lossy(&bucket.name).into_owned();
         let mut visit = |flags, key: &[u8], value: &[u8]| {
             if flags & BUCKET == 0 {

@@ -24,7 +24,7 @@ fn founding_ids(cluster: &Cluster) -> (Vec<u64>, u64) {
 
 #[test]
 fn finished_and_unfinished_bootstraps_are_distinguished() {
-    for version in Version::tested() {
+    for version in Version::ALL {
         let cluster = Cluster::start(version, 3, Options { only: Some(1), ..Options::tls() });
         assert_eq!(datadir::observe(&cluster.member(1).data_dir(), None), DataDir::Absent);
         cluster.member(0).wait_up();
@@ -93,7 +93,7 @@ fn a_long_log_whose_start_was_deleted_is_read() {
 
 #[test]
 fn a_failed_start_leaves_no_member_data() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         let spare = cluster.spare("etcd-2");
         let both = format!("{},{}", cluster.member(0).initial_cluster(), spare.initial_cluster());
@@ -110,7 +110,7 @@ fn a_failed_start_leaves_no_member_data() {
 /// etcd writes down a commit with the next entry. Told to end, it writes down the last one, too; killed, it does not.
 #[test]
 fn a_killed_member_may_have_applied_more_than_its_log_has_as_committed() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::default());
         let member = cluster.member(cluster.follower());
         let end = || datadir::log_end(&member.data_dir(), None).unwrap();

@@ -3,4 +3,6 @@
 #![expect(clippy::unwrap_used, reason = "tests")]
 
 mod datadir;
+mod fingerprint;
+mod snapshot;
 mod startup;

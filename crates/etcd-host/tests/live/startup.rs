@@ -40,7 +40,7 @@ fn joins(cluster: &Cluster, member: &Member) {
 
 #[test]
 fn a_host_that_was_not_added() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let spare = cluster.spare("etcd-2");
         joins(&cluster, &spare);
@@ -56,7 +56,7 @@ fn a_host_that_was_not_added() {
 
 #[test]
 fn a_host_that_was_added_with_other_urls() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let (spare, elsewhere) = (cluster.spare("etcd-2"), cluster.spare("elsewhere"));
         cluster.etcdctl(&["member", "add", "etcd-2", "--peer-urls", &elsewhere.peer_url()]);
@@ -67,7 +67,7 @@ fn a_host_that_was_added_with_other_urls() {
 
 #[test]
 fn a_member_without_its_data_and_then_its_peers() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 2, Options::default());
         cluster.member(1).stop();
         fs::remove_dir_all(cluster.member(1).data_dir()).unwrap();
@@ -80,7 +80,7 @@ fn a_member_without_its_data_and_then_its_peers() {
 
 #[test]
 fn a_member_that_was_removed() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::default());
         let list = cluster.etcdctl(&["member", "list"]);
         let id = list.lines().find(|line| line.contains("etcd-3")).and_then(|line| line.split(',').next()).unwrap();
@@ -99,7 +99,7 @@ fn a_member_that_was_removed() {
 
 #[test]
 fn members_of_different_clusters() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 2, Options { only: Some(0), ..Options::default() });
         cluster.member(1).configure("initial-cluster-token", "other");
         cluster.members().iter().for_each(Member::spawn);
@@ -126,7 +126,7 @@ fn an_etcd_that_is_older_than_its_data() {
 
 #[test]
 fn an_address_in_use() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let spare = cluster.spare("etcd-2");
         spare.configure("listen-client-urls", &cluster.member(0).client_url());
@@ -137,7 +137,8 @@ fn an_address_in_use() {
 
 #[test]
 fn data_that_belongs_to_another_user() {
-    for version in Version::tested() {
+    etcd_testbed::require_root();
+    for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options { only: Some(0), ..Options::default() });
         let member = cluster.member(0);
         fs::create_dir(member.data_dir()).unwrap();
@@ -199,7 +200,7 @@ fn damage_of_each_file_is_reported() {
         ("a database with wrong pages", |db| db[8192..].chunks_mut(4096).for_each(|page| page[..16].fill(0xFF))),
         ("a database that was cut", |db| db.truncate(9000)),
     ];
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         for (what, damage) in damages {
             let cluster = whole(version);
             let member = cluster.member(0);
@@ -228,7 +229,8 @@ fn started_under(member: &Member, prefix: &[&str]) -> Vec<String> {
 
 #[test]
 fn problems_of_the_host_are_not_damage() {
-    for version in Version::tested() {
+    etcd_testbed::require_root();
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = whole(version);
         let member = cluster.member(0);
         let data_dir = member.data_dir();
@@ -254,7 +256,7 @@ fn problems_of_the_host_are_not_damage() {
 
 #[test]
 fn different_data_is_reported_and_not_damage() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         // Up to 3.5, a member that has taken no snapshot does not know its peers yet when it is to ask them.
         let config = vec![("snapshot-count", "5".to_owned())];
         let cluster = Cluster::start(version, 3, Options { config, ..Options::default() });

@@ -1,27 +1,9 @@
 //! Secrets are masked in every part of a result.
 
+use super::support::{STARS, shows_none_of, talkative};
 use super::{call, one_file, quorum_etcd, result};
-use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 use test_case::test_case;
-
-const STARS: &str = "********";
-
-/// Everything that may be shown is asked for.
-fn talkative(mut options: Value) -> Value {
-    options["_ansible_verbosity"] = json!(3);
-    options["_ansible_diff"] = json!(true);
-    options
-}
-
-#[track_caller]
-fn shows_none_of(value: &Value, secrets: &[&str]) {
-    let text = value.to_string();
-    for secret in secrets {
-        assert!(!text.contains(secret), "{secret} is in {text}");
-    }
-    assert!(text.contains(STARS), "{text}");
-}
 
 #[test]
 fn a_sensitive_file_is_seen_nowhere_but_on_the_disk() {
@@ -88,22 +70,6 @@ fn a_password_from_the_environment_is_masked_too() {
     let value = result(&command.output().unwrap());
     assert_eq!(value["failed"], true);
     shows_none_of(&value, &["hunter2"]);
-}
-
-#[test]
-fn passwords_are_set_and_not_shown() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
-    let options = talkative(json!({
-        "endpoints": cluster.endpoints(), "root_password": "hunter2", "previous_password": "xyzzy42",
-        "users": [{ "name": "app", "password": "plugh77", "roles": ["app"] }], "roles": [{ "name": "app" }],
-    }));
-    let value = call("etcd_auth", &options);
-    assert_eq!((&value["changed"], &value["auth"]["enabled"]), (&json!(true), &json!(true)), "{value}");
-    shows_none_of(&value, &["hunter2", "xyzzy42", "plugh77"]);
-    let arguments = &value["invocation"]["module_args"];
-    assert_eq!((&arguments["root_password"], &arguments["users"][0]["password"]), (&json!(STARS), &json!(STARS)));
-    assert_eq!(arguments["users"][0]["name"], "app");
-    cluster.etcdctl_as(Some("root:hunter2"), &["user", "get", "app"]).unwrap();
 }
 
 /// `etcd_info` gets the options of other modules, and does not know which of them are secrets.

@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "helpers of tests")]
 
 mod consumers;
+mod enabling;
 mod record;
 mod state;
 mod trouble;

@@ -6,7 +6,7 @@ use serde_json::json;
 
 #[test]
 fn enabling_on_a_fresh_cluster_and_disabling_again() {
-    for version in Version::tested() {
+    for version in Version::ALL {
         let cluster = single(version);
         let done = converge(&cluster, &json!({ "root_password": "S3cret!" }));
         let wanted = ["add role root", "add user root", "grant role root to user root", "enable authentication"];
@@ -50,7 +50,7 @@ fn check_mode_predicts_the_state_of_a_cluster_that_does_not_exist_yet() {
 
 #[test]
 fn users_roles_and_permissions_are_created_changed_and_deleted() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = single(version);
         let role = |permission: &str| {
             json!({ "name": "app", "permissions": [
@@ -117,7 +117,7 @@ fn roles_in_results_are_valid_options() {
 
 #[test]
 fn a_password_is_set_only_if_the_user_cannot_log_in_with_it() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = single(version);
         let options =
             |password: &str| json!({ "root_password": "S3cret!", "users": [{ "name": "app", "password": password }] });
@@ -132,7 +132,7 @@ fn a_password_is_set_only_if_the_user_cannot_log_in_with_it() {
 
 #[test]
 fn users_switch_between_password_and_certificate() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = single(version);
         let options = |user| json!({ "root_password": "S3cret!", "users": [user] });
         let by_certificate = json!({ "name": "app", "no_password": true, "roles": ["root"] });
@@ -147,7 +147,7 @@ fn users_switch_between_password_and_certificate() {
 
 #[test]
 fn enabling_authentication_sets_the_passwords_of_existing_users() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5]) {
         let cluster = single(version);
         for arguments in [
             &["user", "add", "app:other"] as &[&str],
@@ -182,7 +182,7 @@ fn enabling_authentication_sets_the_passwords_of_existing_users() {
 
 #[test]
 fn another_administrator_can_reset_the_password_of_root() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         cluster.etcdctl(&["user", "add", "admin:adm1n"]);
         cluster.etcdctl(&["user", "grant-role", "admin", "root"]);

@@ -7,7 +7,7 @@ use serde_json::json;
 
 #[test]
 fn a_wrong_password_fails_and_changes_nothing() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         let before = revisions(&cluster);
         let endpoint = &cluster.endpoints()[0];
@@ -30,7 +30,7 @@ fn a_wrong_password_fails_and_changes_nothing() {
 
 #[test]
 fn a_user_without_permission_is_refused() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         cluster.etcdctl(&["user", "add", "app:xyzzy"]);
         let failure = call(&cluster, &json!({ "login_user": "app", "login_password": "xyzzy" })).unwrap_err();
@@ -41,7 +41,7 @@ fn a_user_without_permission_is_refused() {
 
 #[test]
 fn the_password_of_root_is_changed_and_verified() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("S3cret!"));
         let options = json!({
             "root_password": "n3w",
@@ -93,7 +93,7 @@ fn the_module_waits_for_an_election() {
 
 #[test]
 fn a_single_follower_is_enough_as_endpoint() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let follower = cluster.member(cluster.follower()).client_url();
         let options = json!({
@@ -123,11 +123,11 @@ fn an_endpoint_that_is_down_or_hangs_is_skipped() {
 #[test]
 fn outdated_tokens_are_renewed() {
     // Signed tokens contain the auth revision, which every step raises.
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let directory = std::env::temp_dir().join(format!("etcd-auth-jwt-{}-{version:?}", std::process::id()));
         std::fs::create_dir_all(&directory).unwrap();
         let key = directory.join("jwt.key");
-        let made = std::process::Command::new("openssl")
+        let made = etcd_testbed::program("openssl", "openssl")
             .args(["genpkey", "-algorithm", "RSA", "-pkeyopt", "rsa_keygen_bits:2048", "-out"])
             .arg(&key)
             .output()

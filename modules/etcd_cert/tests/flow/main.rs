@@ -5,8 +5,6 @@
 mod authorities;
 /// Interrupted and concurrent runs.
 mod interrupted;
-/// Real etcd servers and clients with issued certificates.
-mod real;
 /// When certificates are renewed.
 mod renewal;
 /// A host and a controller.

@@ -5,7 +5,6 @@ use etcd_cert::EtcdCert;
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Output};
 
 /// Calls the module like Ansible.
 pub(crate) fn call(options: &Value) -> Result<Outcome, Failure> {
@@ -17,7 +16,7 @@ pub(crate) fn call(options: &Value) -> Result<Outcome, Failure> {
 
 /// A controller with a CA directory and a host with a configuration directory.
 pub(crate) struct Scene {
-    dir: tempfile::TempDir,
+    pub(crate) dir: tempfile::TempDir,
     pub(crate) common_name: String,
     pub(crate) names: Vec<String>,
     pub(crate) check: bool,
@@ -82,13 +81,6 @@ impl Scene {
         call(&self.host_options("requested", &json!({ "ca_certificate": ca })))
     }
 
-    /// Creates a CA with `openssl`: a key with this command, and a certificate with this subject and these arguments.
-    pub(crate) fn make_authority(&self, key: &str, subject: &str) {
-        std::fs::create_dir_all(self.ca_dir()).unwrap();
-        openssl(&self.ca_dir(), key);
-        openssl(&self.ca_dir(), &format!("req -new -x509 -key ca.key -days 900 -out ca.crt -subj {subject}"));
-    }
-
     pub(crate) fn signed(&self, csr: &Value) -> Result<Outcome, Failure> {
         let more = json!({ "csr": csr, "ca_dir": self.ca_dir(),
                            "common_name": self.common_name, "subject_alt_names": self.names });
@@ -137,17 +129,6 @@ impl Scene {
         files.sort();
         files
     }
-
-    pub(crate) fn openssl(&self, words: &str) -> Output {
-        openssl(self.dir.path(), words)
-    }
-}
-
-/// Runs `openssl` in the directory; it must succeed.
-pub(crate) fn openssl(dir: &Path, words: &str) -> Output {
-    let output = Command::new("openssl").args(words.split_whitespace()).current_dir(dir).output().unwrap();
-    assert!(output.status.success(), "openssl {words}: {}", String::from_utf8_lossy(&output.stderr));
-    output
 }
 
 pub(crate) fn mode(path: &Path) -> u32 {

@@ -23,18 +23,15 @@ fn options(directory: &Path, letter: char) -> Value {
     })
 }
 
-/// Not a test: the test below starts this function in another process, and kills it.
-#[test]
-fn writer() {
-    let Some(directory) = std::env::var_os(DIRECTORY).map(PathBuf::from) else { return };
-    for letter in ['a', 'b'].into_iter().cycle() {
-        run(options(&directory, letter)).unwrap();
-    }
-}
-
 /// After an interruption at any point, all files are complete, and the next run deletes temporary files.
 #[test]
 fn an_interrupted_run_leaves_no_incomplete_file() {
+    // The test starts itself again as the process to kill, which never leaves this loop.
+    if let Some(directory) = std::env::var_os(DIRECTORY).map(PathBuf::from) {
+        for letter in ['a', 'b'].into_iter().cycle() {
+            run(options(&directory, letter)).unwrap();
+        }
+    }
     let directory = tempfile::tempdir().unwrap();
     let path = |name: &str| directory.path().join(name);
     run(options(directory.path(), 'a')).unwrap();
@@ -49,7 +46,7 @@ fn an_interrupted_run_leaves_no_incomplete_file() {
             break;
         }
         let mut child = Command::new(std::env::current_exe().unwrap())
-            .args(["--exact", "killed::writer"])
+            .args(["--exact", "killed::an_interrupted_run_leaves_no_incomplete_file"])
             .env(DIRECTORY, directory.path())
             .stdout(Stdio::null())
             .spawn()

@@ -1,7 +1,6 @@
 //! Merging keys into the existing configuration.
 
-use super::writing::options;
-use super::{run, run_thrice};
+use super::{options, run, run_thrice};
 use ansible_protocol::ErrorKind;
 use serde_json::{Value, json};
 use std::fs;

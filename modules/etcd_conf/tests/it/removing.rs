@@ -1,7 +1,7 @@
 //! Removing files and directories.
 
-use super::writing::{Mount, names, options, set_mode};
-use super::{checked, run, run_thrice};
+use super::writing::set_mode;
+use super::{checked, names, options, run, run_thrice};
 use ansible_protocol::{ErrorKind, Outcome};
 use serde_json::{Value, json};
 use std::fs;
@@ -130,25 +130,6 @@ fn paths_of_the_wrong_type_are_refused_and_nothing_is_removed() {
     );
     assert_eq!((failure.msg, failure.kind), (wanted, ErrorKind::Io));
     assert_eq!(names(directory.path()), ["dir", "elsewhere", "file", "link", "plain"]);
-}
-
-#[test]
-fn mount_points_and_links_to_directories_are_kept() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = |name: &str| directory.path().join(name);
-    let _mount = Mount::new(&path("disk"), "64k");
-    fs::create_dir(path("real")).unwrap();
-    symlink(path("real"), path("link")).unwrap();
-    let gone = |name: &str| json!({ "path": path(name), "state": "absent" });
-    let outcome = run(json!({ "directories": [gone("disk"), gone("link")] })).unwrap();
-    assert!(!outcome.changed);
-    let here = directory.path().display();
-    let wanted = [
-        format!("{here}/disk is not removed, because it is a mount point"),
-        format!("{here}/link is not removed, because it is a symbolic link to {here}/real"),
-    ];
-    assert_eq!(outcome.warnings, wanted);
-    assert_eq!(names(directory.path()), ["disk", "link", "real"]);
 }
 
 #[test]

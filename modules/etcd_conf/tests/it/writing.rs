@@ -1,34 +1,15 @@
 //! Writing files and directories.
 
-use super::{checked, me, preview, run, run_thrice};
+use super::{checked, me, names, options, preview, run, run_thrice};
 use ansible_protocol::ErrorKind;
 use etcd_host::programs;
 use serde_json::{Value, json};
 use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
-use std::process::Command;
-
-pub(crate) fn options(directory: &Path, content: &str) -> Value {
-    let (owner, group) = me();
-    let path = |name: &str| directory.join(name);
-    json!({
-        "directories": [{ "path": path("etc"), "mode": "0750", "owner": owner, "group": group }],
-        "files": [{ "path": path("etc/etcd.pass"), "content": content, "mode": "0640", "owner": owner, "group": group, "sensitive": true }],
-        "config": { "name": "etcd-1", "quota-backend-bytes": "1000", "log-level": "info" },
-        "config_file": path("etc/etcd.conf"), "owner": owner, "group": group, "version": "3.6.16",
-    })
-}
 
 fn mode(path: &Path) -> u32 {
     fs::metadata(path).unwrap().mode() & 0o7777
-}
-
-pub(crate) fn names(directory: &Path) -> Vec<String> {
-    let mut names: Vec<String> =
-        fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect();
-    names.sort();
-    names
 }
 
 pub(crate) fn set_mode(path: &Path, mode: u32) {
@@ -273,70 +254,4 @@ fn only_temporary_files_of_interrupted_runs_are_deleted() {
     let outcome = run_thrice(&options);
     assert!(outcome.changed);
     assert_eq!(names(&etc), [ours, ".other", "etcd.conf", "etcd.pass"]);
-}
-
-/// A separate file system, which is unmounted when dropped.
-pub(crate) struct Mount(PathBuf);
-
-impl Mount {
-    pub(crate) fn new(path: &Path, size: &str) -> Self {
-        fs::create_dir_all(path).unwrap();
-        let status =
-            Command::new("mount").args(["-t", "tmpfs", "-o", &format!("size={size}"), "tmpfs"]).arg(path).status();
-        assert!(status.unwrap().success(), "this test mounts a file system: run it as root");
-        Self(path.to_owned())
-    }
-
-    fn make_read_only(&self) {
-        let status = Command::new("mount").args(["-o", "remount,ro"]).arg(&self.0).status().unwrap();
-        assert!(status.success());
-    }
-}
-
-impl Drop for Mount {
-    fn drop(&mut self) {
-        let _ = Command::new("umount").arg("-l").arg(&self.0).status();
-    }
-}
-
-#[test]
-fn a_full_disk_leaves_all_files_unchanged() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("small");
-    let _mount = Mount::new(&path, "32k");
-    let mut options = options(&path, "old secret");
-    run(options.clone()).unwrap();
-    let etc = path.join("etc");
-    let before = (names(&etc), fs::read(etc.join("etcd.conf")).unwrap(), fs::read(etc.join("etcd.pass")).unwrap());
-    options["config"]["log-level"] = json!("debug");
-    options["files"][0]["content"] = json!("new secret");
-    let (owner, group) = me();
-    let big = json!({ "path": etc.join("big"), "content": "x".repeat(100_000), "owner": owner, "group": group });
-    options["files"].as_array_mut().unwrap().push(big);
-    let failure = run(options.clone()).unwrap_err();
-    let wanted = format!(
-        "cannot write {}: No space left on device (os error 28); nothing was changed; free space on that file system and \
-         run again",
-        etc.join("big").display()
-    );
-    assert_eq!((failure.msg, failure.kind), (wanted, ErrorKind::Io));
-    let after = (names(&etc), fs::read(etc.join("etcd.conf")).unwrap(), fs::read(etc.join("etcd.pass")).unwrap());
-    assert_eq!(before, after);
-
-    options["files"][1]["content"] = json!("small");
-    run_thrice(&options);
-}
-
-#[test]
-fn a_read_only_file_system_is_reported() {
-    let directory = tempfile::tempdir().unwrap();
-    let path = directory.path().join("frozen");
-    let mount = Mount::new(&path, "64k");
-    run(options(&path, "old")).unwrap();
-    mount.make_read_only();
-    assert!(!run(options(&path, "old")).unwrap().changed);
-    let failure = run(options(&path, "new")).unwrap_err().msg;
-    let wanted = "Read-only file system (os error 30); nothing was changed; remount that file system read-write and run \
-                  again";
-    assert!(failure.ends_with(wanted), "{failure}");
 }

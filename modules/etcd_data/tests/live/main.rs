@@ -78,7 +78,7 @@ fn refused(options: &Value, parts: &[&str]) {
 
 #[test]
 fn data_in_use_is_refused_with_the_name_of_the_process() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let member = cluster.member(0);
         let user = format!("it is in use by etcd (process {})", member.pid().unwrap());
@@ -105,7 +105,7 @@ fn data_in_use_is_refused_with_the_name_of_the_process() {
 
 #[test]
 fn data_of_another_member_or_cluster_is_refused() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let (member_id, cluster_id) = ids(&cluster);
         cluster.member(0).stop();
@@ -120,7 +120,7 @@ fn data_of_another_member_or_cluster_is_refused() {
 
 #[test]
 fn a_member_starts_empty_after_its_data_is_removed() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let (member_id, cluster_id) = ids(&cluster);
         cluster.etcdctl(&["put", "key", "value"]);
@@ -140,7 +140,7 @@ fn a_member_starts_empty_after_its_data_is_removed() {
 
 #[test]
 fn renamed_data_is_complete() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let (member_id, _) = ids(&cluster);
         cluster.etcdctl(&["put", "key", "value"]);
@@ -189,6 +189,7 @@ struct Mount(PathBuf);
 impl Mount {
     fn new(path: &Path) -> Self {
         fs::create_dir_all(path).unwrap();
+        etcd_testbed::require_root();
         let status = Command::new("mount").args(["-t", "tmpfs", "-o", "size=200m", "tmpfs"]).arg(path).status();
         assert!(status.unwrap().success(), "this test mounts a file system: run it as root");
         Self(path.to_owned())

@@ -10,7 +10,7 @@ const ALL: [&str; 3] = ["etcd-1", "etcd-2", "etcd-3"];
 
 #[test]
 fn three_members_serve_and_hold_the_same() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.etcdctl(&["put", "key", "value"]);
         let facts = observe(&cluster, 1, &json!({ "hash": true }));
@@ -49,7 +49,7 @@ fn three_members_serve_and_hold_the_same() {
 
 #[test]
 fn what_a_cluster_holds_is_told_as_of_a_revision() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         cluster.etcdctl(&["put", "one", "1"]);
         let login = json!({ "login_user": "root", "login_password": "secret", "contents_at": 2 });
@@ -67,7 +67,7 @@ fn what_a_cluster_holds_is_told_as_of_a_revision() {
 
 #[test]
 fn authentication_is_told_with_and_without_a_login() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let login = json!({ "login_user": "root", "login_password": "secret", "hash": true });
         let facts = observe(&cluster, 0, &login);
@@ -85,7 +85,7 @@ fn authentication_is_told_with_and_without_a_login() {
 
 #[test]
 fn a_member_that_is_down_is_named_with_the_reason_on_its_own_host_too() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.member(0).kill();
         let _ = cluster.leader();
@@ -105,7 +105,7 @@ fn a_member_that_is_down_is_named_with_the_reason_on_its_own_host_too() {
 
 #[test]
 fn without_quorum_every_member_is_named_with_its_own_trouble() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.member(0).kill();
         cluster.member(1).kill();
@@ -166,7 +166,7 @@ fn logins(cluster: &Cluster) -> f64 {
 
 #[test]
 fn a_host_that_looks_at_itself_logs_in_nowhere_and_at_its_cluster_once() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let login = json!({ "login_user": "root", "login_password": "secret" });
         let look = |closely: bool| {
@@ -207,7 +207,7 @@ fn a_member_with_an_alarm_does_not_count_as_serving() {
 /// One that lost its newest revisions is equal to the others at its own.
 #[test]
 fn a_member_that_is_behind_is_told_by_its_revision() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.etcdctl(&["put", "key", "value"]);
         let (leader, behind) = (cluster.leader(), cluster.follower());

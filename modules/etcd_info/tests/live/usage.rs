@@ -33,7 +33,7 @@ fn fill(cluster: &Cluster, prefix: &str, count: usize) {
 
 #[test]
 fn nobody_uses_a_fresh_cluster() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let leases = json!({ "count": 0, "sample": [] });
         let wanted = json!({ "leases": leases, "clients": [], "keys": 0, "complete": true, "revision": 1 });
@@ -45,7 +45,7 @@ fn nobody_uses_a_fresh_cluster() {
 
 #[test]
 fn leases_and_clients_are_named() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let lease = cluster.etcdctl(&["lease", "grant", "600"]);
         let id = lease.split_whitespace().nth(1).unwrap();
@@ -75,7 +75,7 @@ fn leases_and_clients_are_named() {
 /// They come back with a backup, and its claim does so with its lease.
 #[test]
 fn what_this_collection_keeps_in_a_cluster_is_no_use_of_it() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let lease = |key: &str| {
             let granted = cluster.etcdctl(&["lease", "grant", "600"]);
@@ -107,7 +107,7 @@ fn whoever_may_not_read_everything_is_told_so() {
 
 #[test]
 fn many_keys_are_looked_through_page_by_page() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::default());
         fill(&cluster, "/first/", 2100);
         fill(&cluster, "/registry/pods/", 2100);

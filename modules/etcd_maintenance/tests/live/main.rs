@@ -47,7 +47,7 @@ fn alarms(cluster: &Cluster) -> String {
 
 #[test]
 fn a_full_cluster_becomes_writable_again() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = small(version);
         fill(&cluster, false);
         assert!(alarms(&cluster).contains("NOSPACE"));
@@ -70,7 +70,7 @@ fn a_full_cluster_becomes_writable_again() {
 
 #[test]
 fn an_alarm_that_would_be_raised_again_is_not_disarmed() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_7]) {
         let cluster = small(version);
         fill(&cluster, true);
         let restart_all = |quota: u64| {

@@ -31,7 +31,7 @@ fn operations(result: &Value) -> Vec<&str> {
 #[test]
 fn the_leader_writes_and_cleans_up() {
     let dir = tempfile::tempdir().unwrap();
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("Secret.1"));
         let active = json!({ "mode": "active" });
         let results: Vec<Value> = (0..3).map(|member| call(&cluster, member, dir.path(), &active)).collect();

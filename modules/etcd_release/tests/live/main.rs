@@ -104,7 +104,7 @@ fn real_releases_are_installed_kept_and_put_back() {
     let host = Host::new();
     let archive = host.path("etcd.tar.gz");
     let mut versions = Vec::new();
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         pack(&archive, "etcd-linux", &release(version));
         let done = host.run(&json!({ "archive": archive })).unwrap();
         assert_eq!(done.values["release"]["previous"], versions.last().cloned().map_or(Value::Null, Value::String));

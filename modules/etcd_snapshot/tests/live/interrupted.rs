@@ -15,13 +15,12 @@ const CALL: &str = "QUORUM_TEST_CALL";
 /// A cluster with one member and a database of this size.
 pub(super) fn large(megabytes: usize) -> Cluster {
     let cluster = Cluster::start(Version::V3_6, 1, Options::default());
-    let mut value = vec![0; 1 << 20];
     etcd_cluster::block_on(async {
         let mut client = Client::connect(cluster.endpoints(), None).await.unwrap();
         for key in 0..megabytes {
-            value.iter_mut().enumerate().for_each(|(at, byte)| *byte = (at * (key + 7) / 3) as u8);
+            let block: Vec<u8> = (0..1024).map(|at| (at * (key + 7) / 3) as u8).collect();
             let key = format!("/large/{key}");
-            client.put(key, value.clone(), None).await.unwrap();
+            client.put(key, block.repeat(1024), None).await.unwrap();
         }
         Ok(())
     })
@@ -75,6 +74,7 @@ pub(super) struct Tmpfs(PathBuf);
 impl Tmpfs {
     pub(super) fn mount(dir: &Path, size: &str) -> Self {
         let options = format!("size={size},mode=0700");
+        etcd_testbed::require_root();
         let mounted = Command::new("mount").args(["-t", "tmpfs", "-o", &options, "tmpfs"]).arg(dir).status().unwrap();
         assert!(mounted.success(), "this test mounts a file system: run it as root");
         Self(dir.to_owned())
@@ -118,11 +118,9 @@ fn no_file_is_left_if_the_disk_is_full() {
     ok(&cluster, &options);
 }
 
-/// Not a test: other tests start this function in another process.
-#[test]
-fn process() {
-    let Some(options) = std::env::var_os(CALL) else { return };
-    let done = run(&serde_json::from_str(options.to_str().unwrap()).unwrap()).unwrap();
+/// The work of the process that [`command`] starts.
+fn process(options: &str) {
+    let done = run(&serde_json::from_str(options).unwrap()).unwrap();
     println!("by {}", done["restored"]["tool"]);
     let status = fs::read_to_string("/proc/self/status").unwrap();
     println!("{}", status.lines().find(|line| line.starts_with("VmHWM:")).unwrap());
@@ -131,7 +129,9 @@ fn process() {
 /// A process that calls the module.
 pub(super) fn command(options: &Value) -> Command {
     let mut command = Command::new(std::env::current_exe().unwrap());
-    command.args(["--exact", "interrupted::process", "--nocapture"]).env(CALL, options.to_string());
+    command
+        .args(["--exact", "interrupted::an_interrupted_run_leaves_only_complete_snapshots", "--nocapture"])
+        .env(CALL, options.to_string());
     command.stdout(Stdio::piped());
     command
 }
@@ -142,6 +142,10 @@ pub(super) fn spawn(options: &Value) -> Child {
 
 #[test]
 fn an_interrupted_run_leaves_only_complete_snapshots() {
+    // A test executable has no entry point but its tests, so `command` enters here.
+    if let Ok(options) = std::env::var(CALL) {
+        return process(&options);
+    }
     let cluster = large(40);
     let dir = tempfile::tempdir().unwrap();
     let options = json!({ "endpoints": cluster.endpoints(), "dir": dir.path(), "cluster_name": "main", "keep": 2 });

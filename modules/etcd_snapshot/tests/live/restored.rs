@@ -150,7 +150,7 @@ fn saved_members(cluster: &Cluster) -> Value {
 
 #[test]
 fn restored_clusters_of_all_versions_serve_the_saved_data() {
-    for version in Version::tested() {
+    for version in Version::ALL {
         let auth = Options::auth("S3cret!");
         let source = Cluster::start(version, 3, auth.clone());
         fill(&source);

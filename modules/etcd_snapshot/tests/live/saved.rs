@@ -36,7 +36,7 @@ fn write(cluster: &Cluster) {
 
 #[test]
 fn snapshots_of_all_versions_match_the_status_of_etcdutl() {
-    for version in Version::tested() {
+    for version in Version::ALL {
         for root_password in [None, Some("S3cret!")] {
             let cluster = Cluster::start(version, 3, Options { tls: true, root_password, ..Options::default() });
             write(&cluster);

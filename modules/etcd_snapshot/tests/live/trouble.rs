@@ -73,7 +73,7 @@ fn only_a_snapshot_is_replaced() {
 
 #[test]
 fn saving_requires_the_role_root() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         cluster.etcdctl(&["user", "add", "app:xyzzy"]);
         let dir = tempfile::tempdir().unwrap();
@@ -138,7 +138,7 @@ fn the_snapshot_is_taken_from_the_requested_member() {
 
 #[test]
 fn the_data_of_the_last_member_is_saved_only_with_force() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.etcdctl(&["put", "key", "value"]);
         let dir = tempfile::tempdir().unwrap();
@@ -176,7 +176,7 @@ fn saving_fails_if_no_member_answers() {
 /// A member sends a damaged database with a matching SHA-256.
 #[test]
 fn a_damaged_database_of_a_member_is_detected() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         cluster.etcdctl(&["put", "key", "a value to be found in its page"]);
         // Enough keys that no later write changes that page.

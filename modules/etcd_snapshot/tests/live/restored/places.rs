@@ -45,6 +45,7 @@ fn aside(done: &Value, name: &str) -> PathBuf {
 
 #[test]
 fn owner_and_permissions_are_kept_or_set() {
+    etcd_testbed::require_root();
     let (file, cluster) = single(Version::V3_6);
     let data_dir = cluster.member(0).data_dir();
     let options = options(&cluster, cluster.member(0), &file);
@@ -103,7 +104,7 @@ fn a_symbolic_link_is_followed_and_kept() {
 
 #[test]
 fn a_separate_log_is_restored_to_its_own_directory() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let (file, cluster) = single(version);
         // The parent directory does not exist yet.
         let wal = cluster.directory().join("log/etcd");
@@ -177,6 +178,7 @@ fn the_tool_of_the_installed_etcd_is_found() {
 /// The next run completes a restore that was interrupted after any step.
 #[test]
 fn an_interrupted_restore_is_completed_after_any_step() {
+    etcd_testbed::require_root();
     let (file, cluster) = single(Version::V3_6);
     let data_dir = cluster.member(0).data_dir();
     let wal = cluster.directory().join("log");

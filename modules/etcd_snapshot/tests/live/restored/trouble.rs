@@ -143,7 +143,7 @@ fn a_snapshot_of_a_newer_version_is_refused() {
 
 #[test]
 fn a_token_that_was_used_before_is_refused() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::default());
         cluster.etcdctl(&["put", "key", "value"]);
         let (file, member) = (save(&cluster), cluster.member(0));
@@ -165,7 +165,7 @@ fn a_token_that_was_used_before_is_refused() {
 /// All members of a cluster must be restored from the same snapshot, also after an interruption.
 #[test]
 fn another_snapshot_with_the_same_token_is_refused() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_7]) {
         let source = Cluster::start(version, 1, Options::default());
         let cluster = fresh(version, 1, Options::default());
         let member = cluster.member(0);
@@ -195,7 +195,7 @@ fn another_snapshot_with_the_same_token_is_refused() {
 /// With different revisions, members would serve different data.
 #[test]
 fn another_bump_with_the_same_token_is_refused() {
-    for version in Version::tested() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let (file, cluster) = single(version);
         let member = cluster.member(0);
         let raised = |bump: u64| with(&options(&cluster, member, &file), &json!({ "bump_revision": bump }));

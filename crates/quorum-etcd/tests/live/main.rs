@@ -1,0 +1,8 @@
+//! The executable with real etcd servers.
+
+#![expect(clippy::unwrap_used, reason = "test helpers")]
+
+mod alerts;
+mod secrets;
+#[path = "../calls/support.rs"]
+mod support;

@@ -1,0 +1,9 @@
+//! The module with OpenSSL and real etcd servers.
+
+#![expect(clippy::unwrap_used, reason = "test helpers")]
+
+mod authorities;
+mod openssl;
+mod real;
+#[path = "../flow/scene.rs"]
+mod scene;

@@ -1,0 +1,63 @@
+//! The patterns match the logs of real servers.
+
+#![expect(clippy::unwrap_used, reason = "test helpers")]
+
+use etcd_cluster::block_on;
+use etcd_cluster::connection::{Connection, Session};
+use etcd_diagnose::patterns::count;
+use etcd_testbed::{Cluster, Options, Pki, Version, wait_for};
+use std::io::{Read, Write};
+use std::net::TcpStream;
+
+const QUOTA: usize = 2 << 20;
+
+/// Connects with a certificate of another authority.
+fn connect_as_stranger(cluster: &Cluster) {
+    let stranger = Pki::create(&cluster.directory().join("stranger"), "stranger").client();
+    let connection = Connection {
+        endpoints: cluster.endpoints()[..1].to_vec(),
+        ca_cert: Some(cluster.pki().ca_cert()),
+        client_cert: Some(stranger.cert),
+        client_key: Some(stranger.key),
+        login_user: None,
+        login_password: None,
+        timeout: 10,
+        dial_timeout: 3,
+    };
+    let connected = block_on(async { Session::new(&connection)?.connect_any().await.map(|_| ()) });
+    assert!(connected.is_err());
+}
+
+#[test]
+fn the_logs_of_real_servers_have_known_problems() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_5, Version::V3_7]) {
+        let config = vec![("quota-backend-bytes", QUOTA.to_string())];
+        let cluster = Cluster::start(version, 3, Options { config, ..Options::tls() });
+        if version == Version::V3_4 {
+            // Its default is plain text.
+            cluster.member(0).configure("logger", "capnslog");
+            cluster.member(0).restart();
+        }
+        let address = cluster.member(0).client_url().replace("https://", "");
+        let mut plain = TcpStream::connect(&address).unwrap();
+        plain.write_all(b"GET / HTTP/1.1\r\n\r\n").unwrap();
+        let _ = plain.read_to_end(&mut Vec::new());
+        connect_as_stranger(&cluster);
+        drop(TcpStream::connect(&address).unwrap());
+        let value = "x".repeat(QUOTA / 20);
+        let put = |number: usize| cluster.etcdctl_as(None, &["put", &format!("key-{number}"), &value]);
+        assert!((0..40).any(|number| put(number).is_err()));
+        cluster.member(cluster.leader()).kill();
+        // Newer versions log neither closed connections nor the alarm.
+        let mut expected = vec!["election", "no_leader", "no_tls", "peer", "wrong_ca"];
+        expected.extend((version <= Version::V3_5).then_some("quota"));
+        expected.extend((version == Version::V3_4).then_some("closed"));
+        let mut found = Vec::new();
+        wait_for(&format!("the log of etcd {version:?}"), || {
+            let logs: String = cluster.members().iter().map(etcd_testbed::Member::log).collect();
+            found = count(logs.lines()).into_iter().map(|finding| finding.pattern).collect();
+            expected.iter().all(|name| found.iter().any(|found| found == name))
+        });
+        assert!(!found.iter().any(|name| name == "crash" || name == "corrupt"), "{found:?}");
+    }
+}
