@@ -1,0 +1,41 @@
+//! Refusals, from facts that real hosts have returned. A test takes a recorded situation, varies the inventory or the command line, and
+//! runs the modules that a playbook runs before its first change. `molecule/recordings` makes the recordings.
+
+#![expect(clippy::unwrap_used, reason = "a helper that fails fails its test")]
+
+/// Certificate authorities on the controller.
+mod authorities;
+/// The configuration of etcd.
+mod configuration;
+/// Creating and joining clusters.
+mod founding;
+/// Other instances, and other problems of hosts.
+mod hosts;
+/// Mistakes in the inventory.
+mod inventory;
+/// `etcd-maintain.yml` and `etcd-status.yml`.
+mod maintain;
+/// The data, names and versions of existing members.
+mod members;
+/// The calls that each playbook makes.
+mod playbooks;
+/// Reads recordings.
+mod recording;
+/// `etcd-recover.yml`.
+mod recover;
+/// `etcd-rm.yml`.
+mod remove;
+/// `etcd-restore.yml`.
+mod restore;
+/// The inventory and the command line of a run.
+mod run;
+/// `etcd-upgrade.yml`.
+mod upgrade;
+/// Assertions on results.
+mod verdict;
+
+/// The hosts of all recordings.
+const FIRST: &str = "192.0.2.11";
+const SECOND: &str = "192.0.2.12";
+const THIRD: &str = "192.0.2.13";
+const HOSTS: [&str; 3] = [FIRST, SECOND, THIRD];

@@ -1,0 +1,45 @@
+//! Maintenance that would interrupt a cluster, and what the status reports.
+
+use crate::FIRST;
+use crate::run::Run;
+use crate::verdict::{Verdict, says};
+use serde_json::{Value, json};
+use test_case::test_case;
+
+#[test]
+fn no_defragmentation_while_a_member_is_down() {
+    fragmented("member_down").maintain("all").refused(&["etcd-3", "does not serve", "./etcd-status.yml -l etcd"]);
+    says(&fragmented("healthy").maintain("all").accepted()["table"], &["defragment"]);
+}
+
+#[test]
+fn parts_of_a_cluster_are_not_stopped() {
+    let run = Run::on("healthy");
+    run.limit(&[FIRST]).maintain("etcd_stop").refused(&["cluster etcd is stopped as a whole"]);
+    assert_eq!(run.maintain("etcd_stop").accepted()["outage"], true);
+}
+
+#[test]
+fn a_cluster_in_use_is_stopped_only_by_force() {
+    let run = Run::on("in_use");
+    run.maintain("etcd_stop").refused(&["cluster etcd is in use", "-e etcd_force=in_use"]);
+    assert_eq!(run.force("in_use").maintain("etcd_stop").accepted()["outage"], true);
+}
+
+#[test_case("fresh", true, "CRITICAL: cluster etcd does not exist yet: create it with ./etcd.yml"; "fresh")]
+#[test_case("healthy", false, "cluster etcd serves, with 3 of 3 members"; "healthy")]
+fn the_status_is_critical_without_a_cluster(situation: &str, critical: bool, line: &str) {
+    let status = Run::on(situation).status().accepted();
+    assert_eq!(status["critical"], critical);
+    says(&status["report"], &[line]);
+}
+
+/// The situation with a gigabyte of unused space in each database. Sizes are not recorded.
+fn fragmented(situation: &str) -> Run {
+    Run::on(situation).edit(|_, facts| {
+        let members = facts["cluster"].get_mut("members").and_then(Value::as_array_mut);
+        for size in members.into_iter().flatten().filter_map(|member| member.pointer_mut("/status/db_size")) {
+            *size = json!(1_000_000_000);
+        }
+    })
+}

@@ -1,0 +1,62 @@
+//! Reads the files in `recordings`. `molecule/recordings/format.jq` describes their format.
+
+use ansible_protocol::Object;
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+#[derive(Deserialize)]
+struct File {
+    variables: Object,
+    calls: Vec<Call>,
+}
+
+#[derive(Deserialize)]
+struct Call {
+    host: String,
+    task: String,
+    changes: Object,
+}
+
+/// What modules returned in one situation.
+#[derive(Clone)]
+pub(crate) struct Recording {
+    /// The variables with which it was recorded, for `all` or by host.
+    pub(crate) variables: Object,
+    /// The results by host and task.
+    pub(crate) results: BTreeMap<String, Object>,
+}
+
+impl Recording {
+    /// Reads a situation in which the authority with this fingerprint has issued the certificates.
+    pub(crate) fn read(situation: &str, authority: &str) -> Self {
+        let mut previous: Object = parse("baseline", authority);
+        let File { variables, calls } = parse(situation, authority);
+        let mut results: BTreeMap<String, Object> = BTreeMap::new();
+        for Call { host, task, changes } in calls {
+            let mut result = previous[&host].clone();
+            for (pointer, value) in changes {
+                *result.pointer_mut(&pointer).unwrap() = value;
+            }
+            if result.get("etcd").is_some() {
+                previous[&host] = result.clone();
+            }
+            results.entry(host).or_default().insert(task, result);
+        }
+        Self { variables, results }
+    }
+
+    pub(crate) fn result(&self, host: &str, task: &str) -> Value {
+        let result = self.results[host].get(task).cloned();
+        result.unwrap_or_else(|| {
+            panic!("task {task} is not recorded for {host}: add it in molecule/recordings/situations.sh")
+        })
+    }
+}
+
+fn parse<T: DeserializeOwned>(name: &str, authority: &str) -> T {
+    let path = format!("{}/tests/recorded/recordings/{name}.json", env!("CARGO_MANIFEST_DIR"));
+    let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
+    serde_json::from_str(&text.replace("AUTHORITY", authority)).unwrap()
+}

@@ -1,0 +1,57 @@
+//! Upgrades of a healthy cluster that are refused before the first member stops.
+
+use crate::run::Run;
+use crate::verdict::Verdict;
+use crate::{FIRST, THIRD};
+use serde_json::json;
+use std::fs;
+
+/// A run that asks for this version. The plan reads only the names of the archives.
+fn to(version: &str) -> Run {
+    let run = Run::on("healthy");
+    for release in ["3.5.35", "3.6.3", "3.6.16"] {
+        fs::write(run.path(&format!("etcd-v{release}.tar.gz")), "").unwrap();
+    }
+    let archive = run.path("etcd-v{version}.tar.gz");
+    run.set(json!({ "etcd_version": version, "etcd_install_method": "archive", "etcd_archive": archive }))
+}
+
+#[test]
+fn a_healthy_cluster_is_upgraded_one_member_at_a_time() {
+    assert_eq!(to("3.5").upgrade().accepted()["wave_count"], 3);
+}
+
+#[test]
+fn several_steps_need_etcd_upgrade_path() {
+    let run = to("3.6");
+    run.upgrade().refused(&[
+        "cluster etcd has etcd 3.5.16, and does not get 3.6.",
+        "upgrade to 3.5.",
+        "-e etcd_upgrade_path=true",
+    ]);
+    assert_eq!(run.set(json!({ "etcd_upgrade_path": true })).upgrade().accepted()["again"], true);
+}
+
+#[test]
+fn a_release_that_is_known_to_fail_needs_force() {
+    let run = to("3.6.3").set(json!({ "etcd_upgrade_path": true }));
+    run.upgrade().refused(&["would get etcd 3.6.3, which may not start", "-e etcd_force=release"]);
+    assert_eq!(run.force("release").upgrade().accepted()["acts"], true);
+}
+
+#[test]
+fn packages_are_not_upgraded() {
+    Run::on("healthy")
+        .set(json!({ "etcd_version": "3.5.35" }))
+        .upgrade()
+        .refused(&["etcd_install_method of cluster etcd is package", "-e etcd_install_method=archive"]);
+}
+
+#[test]
+fn an_upgrade_needs_all_hosts_of_the_cluster() {
+    let run = to("3.5");
+    run.limit(&[FIRST])
+        .upgrade()
+        .refused(&["of cluster etcd are not in this run, and all its members are upgraded together", "-l etcd"]);
+    run.without_ssh(THIRD).upgrade().refused(&["192.0.2.13 cannot be reached over SSH", "bring it back"]);
+}

@@ -1,0 +1,35 @@
+//! Assertions on the result of a run.
+
+use ansible_protocol::{Failure, Outcome};
+use serde_json::Value;
+
+pub(crate) trait Verdict {
+    /// Asserts a refusal with all these parts, and returns its message.
+    fn refused(self, parts: &[&str]) -> String;
+    /// Asserts success, and returns the values with the `warnings`.
+    fn accepted(self) -> Value;
+}
+
+impl Verdict for Result<Outcome, Failure> {
+    #[track_caller]
+    fn refused(self, parts: &[&str]) -> String {
+        let message = self.unwrap_err().msg;
+        says(&message.as_str().into(), parts);
+        message
+    }
+
+    #[track_caller]
+    fn accepted(self) -> Value {
+        self.unwrap().into_object(false).into()
+    }
+}
+
+/// Asserts that a string, or a list of strings, has all these parts.
+#[track_caller]
+pub(crate) fn says(value: &Value, parts: &[&str]) {
+    let lines = value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice);
+    let text = lines.iter().filter_map(Value::as_str).collect::<Vec<_>>().join("\n");
+    for part in parts {
+        assert!(text.contains(part), "{part:?} is missing in: {text}");
+    }
+}

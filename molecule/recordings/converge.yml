@@ -1,0 +1,9 @@
+---
+- name: Recorded facts
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Real hosts return what is recorded
+      ansible.builtin.command:
+        argv: ["{{ playbook_dir }}/record", "{{ bed }}"]
+      changed_when: true

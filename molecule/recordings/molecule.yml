@@ -1,0 +1,10 @@
+---
+# Fails if real hosts no longer return the facts in modules/etcd_plan/tests/recorded/recordings. RECORD=yes rewrites them.
+ansible:
+  env:
+    # The recordings belong to one kind of host.
+    ETCD: package
+    FLAVOUR: debian-13
+scenario:
+  name: recordings
+  test_sequence: [create, converge, destroy]
