@@ -153,6 +153,18 @@ impl Campaign {
         output(Command::new(self.root.join("molecule/shared/state")).args(options).arg(&self.bed).args(hosts))
     }
 
+    /// The audit of testbed/audit, with these variables of the last run.
+    pub(crate) fn audit(&self, inventory: Option<&Path>, words: &[&str]) -> Result<()> {
+        let mut command = Command::new(self.root.join("target/debug/etcd-audit"));
+        command.envs(inventory.map(|inventory| ("INVENTORY", inventory)));
+        output(command.args([&self.bed, "--"]).args(words)).map(drop)
+    }
+
+    /// The file with the writes that the audit expects.
+    pub(crate) fn ledger(&self) -> Result<PathBuf> {
+        Ok(self.directory()?.join("etcd.ledger"))
+    }
+
     /// An undisturbed run.
     pub(crate) fn play(&self, play: &Play<'_>) -> Result<Played> {
         let mut command = Command::new(self.program());

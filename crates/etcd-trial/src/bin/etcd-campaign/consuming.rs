@@ -48,6 +48,7 @@ impl Campaign {
                 let words = ["exec", &self.bed, &host, "sh", "-c", CHECK, "check", &password(number)];
                 self.hosts(&words).with_context(|| told.clone())?;
             }
+            self.audit(None, &["-e", &settings]).with_context(|| told.clone())?;
             say(&told);
         }
         Ok(())

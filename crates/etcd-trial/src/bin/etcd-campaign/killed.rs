@@ -77,6 +77,7 @@ impl Campaign {
         self.run(words).context("the run after the killed one")?;
         let changes = self.run(words).context("the run after that")?;
         ensure!(changes == 0, "the second run after the killed one still made {changes} changes");
+        self.audit(None, words)?;
         let state = self.state()?;
         ensure!(state.clusters.len() == 1, "not one cluster but {:?}", state.clusters);
         ensure!(state.members.len() == 3 && state.voters == 9, "not three members that all list: {:?}", state.members);

@@ -83,6 +83,7 @@ impl Campaign {
         for host in names() {
             self.hosts(&["exec", &self.bed, &host, "sh", "-c", script])?;
         }
+        self.audit(None, &WORDS[2..]).with_context(|| told.clone())?;
         Ok((told, kills))
     }
 }

@@ -98,10 +98,13 @@ impl Campaign {
                     self.finish(&words).with_context(|| told.clone())?;
                 }
                 self.settled(KEY, SAVED, Some(saved.keys)).with_context(|| told.clone())?;
+                // The snapshot is older than all audits.
+                File::create(self.ledger()?)?;
             }
             Ok((told, killed.kills))
         })?;
         judge(&answers, before, &old, SAVED).with_context(|| told.clone())?;
+        self.audit(None, &[]).with_context(|| told.clone())?;
         for host in names() {
             self.hosts(&["exec", &self.bed, &host, "sh", "-c", "rm -rf /data/etcd.*"])?;
         }

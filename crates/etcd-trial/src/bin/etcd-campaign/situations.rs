@@ -116,6 +116,7 @@ impl Ground<'_> {
         // If both fail, the observation of the members shows the cause.
         self.check(situation, &watch.stop()?, &taken, revision)?;
         story.told.push(proved?);
+        self.campaign.audit(Some(&self.inventory(ground::Inventory::default())?), &[])?;
         self.clean_up(situation)
     }
 

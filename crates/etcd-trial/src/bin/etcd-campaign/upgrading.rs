@@ -70,6 +70,7 @@ impl Campaign {
         // With power back, the host may still boot.
         self.reach(archive, then, if dark.is_some() { REFUSALS } else { 0 })
             .with_context(|| format!("to {first}, {}; then to {then}", killed.told))?;
+        self.audit(None, &["-e", COMMON, "-e", &format!("etcd_version={then}")])?;
         Ok((format!("to {first}, {}; then to {then}", killed.told), killed.kills))
     }
 

@@ -1,0 +1,86 @@
+//! Runs commands on the hosts of a bed, and Ansible with its inventory.
+
+use crate::inventory::Member;
+use anyhow::{Context, Result, ensure};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+/// Long enough for a busy machine.
+pub(crate) const TIMEOUTS: [&str; 2] = ["--dial-timeout=30s", "--command-timeout=30s"];
+
+/// The hosts that testbed/hosts has made under one name.
+pub(crate) struct Bed {
+    name: String,
+    pub(crate) directory: PathBuf,
+    /// For each run of Ansible.
+    options: Vec<String>,
+}
+
+/// An entry of hosts.json.
+#[derive(Deserialize)]
+struct Host {
+    address: String,
+    flavour: String,
+    etcd: String,
+}
+
+impl Bed {
+    pub(crate) fn open(name: &str, options: Vec<String>) -> Result<Self> {
+        let directory = output(script("testbed/hosts").args(["dir", name]))?.trim().into();
+        Ok(Self { name: name.to_owned(), directory, options })
+    }
+
+    /// The series of etcd that the host's image has.
+    pub(crate) fn series(&self, address: &str) -> Result<String> {
+        let hosts: Vec<Host> = serde_json::from_slice(&std::fs::read(self.directory.join("hosts.json"))?)?;
+        let host = hosts.iter().find(|host| host.address == address).context("the bed has no such host")?;
+        let series = match (host.etcd.as_str(), host.flavour.as_str()) {
+            ("package" | "repository", "debian-12") => "3.4",
+            ("package" | "repository", _) => "3.5",
+            (series, _) => series,
+        };
+        Ok(series.to_owned())
+    }
+
+    /// Runs a playbook, or ansible-inventory.
+    pub(crate) fn ansible(&self, what: &str, arguments: &[&str]) -> Result<String> {
+        output(script("molecule/shared/play").args([&self.name, what]).args(arguments).args(&self.options))
+    }
+
+    pub(crate) fn on(&self, host: &str, command: &[&str]) -> Result<String> {
+        output(script("testbed/hosts").args(["exec", &self.name, host]).args(command))
+    }
+
+    /// Asks this member alone, with its certificate and without a login.
+    pub(crate) fn etcdctl(&self, member: &Member, arguments: &[&str]) -> Result<String> {
+        let tls = ["--cacert=/etc/etcd/ca.crt", "--cert=/etc/etcd/server.crt", "--key=/etc/etcd/server.key"];
+        self.on(&member.host, &[&["etcdctl", "--endpoints", &member.url()], &tls[..], &TIMEOUTS, arguments].concat())
+    }
+
+    /// The same, with the root password of the inventory.
+    pub(crate) fn as_root(&self, member: &Member, arguments: &[&str]) -> Result<String> {
+        let login = ["--user=root", "--password", member.root_password()];
+        self.etcdctl(member, &[&login, arguments].concat()).with_context(|| format!("etcdctl {}", arguments.join(" ")))
+    }
+
+    /// The same, parsed.
+    pub(crate) fn query<T: DeserializeOwned>(&self, member: &Member, arguments: &[&str]) -> Result<T> {
+        let answer = self.as_root(member, &[arguments, &["--write-out=json"]].concat())?;
+        serde_json::from_str(&answer).with_context(|| answer.clone())
+    }
+}
+
+/// A script of the checkout.
+pub(crate) fn script(path: &str) -> Command {
+    Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path))
+}
+
+/// What a command prints. If it fails, the error has that.
+pub(crate) fn output(command: &mut Command) -> Result<String> {
+    let output = command.stdin(Stdio::null()).output().with_context(|| format!("{command:?}"))?;
+    let printed = String::from_utf8_lossy(&output.stdout).into_owned();
+    ensure!(output.status.success(), "{}: {printed}{}", output.status, String::from_utf8_lossy(&output.stderr).trim());
+    Ok(printed)
+}

@@ -1,0 +1,145 @@
+//! What the inventory asks for, as ansible-inventory reads it, with the defaults that the manual states.
+//!
+//! Hosts are named by their addresses, and groups list their hosts directly, as in the inventories of testbed/hosts.
+
+use crate::bed::Bed;
+use anyhow::{Context, Result, ensure};
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// It has at least one member.
+pub(crate) struct Cluster {
+    pub(crate) members: Vec<Member>,
+}
+
+impl Cluster {
+    /// For the settings that all members share.
+    pub(crate) fn first(&self) -> &Member {
+        &self.members[0]
+    }
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Member {
+    #[serde(skip)]
+    pub(crate) host: String,
+    etcd_seq: u32,
+    etcd_cluster: Option<String>,
+    etcd_port: Option<u16>,
+    etcd_root_password: Option<String>,
+    #[serde(rename = "etcd_version")]
+    pub(crate) version: Option<String>,
+    #[serde(rename = "etcd_users", default)]
+    pub(crate) users: Vec<User>,
+    #[serde(rename = "etcd_roles", default)]
+    pub(crate) roles: Vec<Role>,
+    #[serde(rename = "etcd_consumers", default)]
+    pub(crate) consumers: Vec<Consumer>,
+}
+
+impl Member {
+    pub(crate) fn cluster(&self) -> &str {
+        self.etcd_cluster.as_deref().unwrap_or("etcd")
+    }
+
+    pub(crate) fn name(&self) -> String {
+        format!("{}-{}", self.cluster(), self.etcd_seq)
+    }
+
+    pub(crate) fn url(&self) -> String {
+        format!("https://{}:{}", self.host, self.etcd_port.unwrap_or(2379))
+    }
+
+    pub(crate) fn root_password(&self) -> &str {
+        self.etcd_root_password.as_deref().unwrap_or("Etcd.Root")
+    }
+}
+
+/// Here and below, a key that the audit would not check is an error.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct User {
+    pub(crate) name: String,
+    pub(crate) password: String,
+    #[serde(default)]
+    pub(crate) roles: Vec<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Role {
+    pub(crate) name: String,
+    #[serde(default)]
+    pub(crate) permissions: Vec<Permission>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Permission {
+    pub(crate) permission: Access,
+    pub(crate) key: String,
+    #[serde(default)]
+    pub(crate) prefix: bool,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(rename_all = "lowercase")]
+pub(crate) enum Access {
+    Read,
+    Write,
+    ReadWrite,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Consumer {
+    pub(crate) name: String,
+    /// A group or host, or a list of them.
+    #[serde(rename = "hosts", default)]
+    patterns: Value,
+    /// Empty if its files are on the controller.
+    #[serde(skip)]
+    pub(crate) addresses: Vec<String>,
+    pub(crate) user: Option<Prefixes>,
+    pub(crate) endpoints: Option<Endpoints>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Prefixes {
+    pub(crate) read: Vec<String>,
+    pub(crate) readwrite: Vec<String>,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Endpoints {
+    pub(crate) format: Option<String>,
+    pub(crate) path: String,
+}
+
+pub(crate) fn read(bed: &Bed) -> Result<Vec<Cluster>> {
+    let inventory: Value = serde_json::from_str(&bed.ansible("ansible-inventory", &["--list"])?)?;
+    let mut clusters = BTreeMap::<String, Vec<Member>>::new();
+    for host in hosts(&inventory, &inventory["etcd"]["hosts"]) {
+        let variables = &inventory["_meta"]["hostvars"][&host];
+        let mut member = Member::deserialize(variables).with_context(|| format!("the variables of {host}"))?;
+        member.host = host;
+        for consumer in &mut member.consumers {
+            consumer.addresses = hosts(&inventory, &consumer.patterns);
+        }
+        clusters.entry(member.cluster().to_owned()).or_default().push(member);
+    }
+    ensure!(!clusters.is_empty(), "the group etcd has no hosts");
+    Ok(clusters.into_values().map(|members| Cluster { members }).collect())
+}
+
+fn hosts(inventory: &Value, patterns: &Value) -> Vec<String> {
+    match patterns {
+        Value::Array(patterns) => patterns.iter().flat_map(|pattern| hosts(inventory, pattern)).collect(),
+        Value::String(name) => match inventory.get(name) {
+            Some(group) => hosts(inventory, &group["hosts"]),
+            None => vec![name.clone()],
+        },
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,82 @@
+//! The audit: whether everything that a green playbook has installed on the hosts of a bed works.
+//!
+//! It compares the inventory with what etcdctl, systemctl and the applications report. It shares no code with the collection, because it
+//! would share its mistakes.
+
+use anyhow::{Context, Result, ensure};
+use bed::Bed;
+use clap::{Arg, ArgAction, Command};
+use inventory::{Cluster, Member};
+
+/// Whether the applications can use their cluster.
+mod applications;
+/// Commands on the hosts, and Ansible.
+mod bed;
+/// What the inventory asks for.
+mod inventory;
+/// Who can log in.
+mod logins;
+/// Membership, units and releases.
+mod members;
+/// Users, roles and permissions.
+mod permissions;
+/// Scheduled services.
+mod timers;
+/// Acknowledged writes.
+mod writes;
+
+fn main() -> Result<()> {
+    let matches = Command::new("etcd-audit")
+        .about("Checks that the clusters of a bed work as its inventory says. INVENTORY names another one.")
+        .arg(Arg::new("bed").required(true))
+        .arg(
+            Arg::new("pending")
+                .long("pending")
+                .action(ArgAction::SetTrue)
+                .help("The run has left changes to the next one, so check mode has to predict some"),
+        )
+        .arg(Arg::new("options").last(true).num_args(0..).help("Options for Ansible, such as -e"))
+        .get_matches();
+    let options = matches.get_many::<String>("options").into_iter().flatten().cloned().collect();
+    let bed = Bed::open(matches.get_one::<String>("bed").context("which bed?")?, options)?;
+
+    let mut results: Vec<_> = inventory::read(&bed)?.iter().flat_map(|cluster| audit(&bed, cluster)).collect();
+    results.push(check_mode(&bed, matches.get_flag("pending")).context("check mode"));
+    let findings: Vec<_> = results.into_iter().filter_map(Result::err).map(|error| format!("{error:#}")).collect();
+    ensure!(findings.is_empty(), "the audit has found:\n* {}", findings.join("\n* "));
+    Ok(())
+}
+
+fn audit(bed: &Bed, cluster: &Cluster) -> Vec<Result<()>> {
+    let mut results = on_each(cluster, "membership", |member| members::serves(bed, cluster, member));
+    // All else would only time out.
+    if results.iter().any(Result::is_err) {
+        return results;
+    }
+    results.extend(on_each(cluster, "release", |member| members::release(bed, member)));
+    results.extend(on_each(cluster, "logins", |member| logins::check(bed, member)));
+    results.extend(on_each(cluster, "timers", |member| timers::check(bed, member)));
+    results.push(writes::check(bed, cluster).context("writes"));
+    results.push(permissions::check(bed, cluster).context("permissions"));
+    for consumer in &cluster.first().consumers {
+        results.push(applications::check(bed, consumer).with_context(|| format!("application {}", consumer.name)));
+    }
+    results
+}
+
+/// On all members at once, which is also how their timers fire.
+fn on_each(cluster: &Cluster, subject: &str, check: impl Fn(&Member) -> Result<()> + Sync) -> Vec<Result<()>> {
+    let named = |member: &Member| check(member).with_context(|| format!("{subject} of {}", member.name()));
+    std::thread::scope(|scope| {
+        let threads: Vec<_> = cluster.members.iter().map(|member| scope.spawn(|| named(member))).collect();
+        threads.into_iter().map(|thread| thread.join().ok().context("a check has panicked")?).collect()
+    })
+}
+
+fn check_mode(bed: &Bed, pending: bool) -> Result<()> {
+    let output = bed.ansible("etcd.yml", &["--check", "--diff"])?;
+    let (_, recap) = output.rsplit_once("PLAY RECAP").with_context(|| format!("no recap in:\n{output}"))?;
+    let changes = recap.split_whitespace().any(|word| word.starts_with("changed=") && word != "changed=0");
+    ensure!(changes == pending, "it predicts {} changes:\n{output}", if changes { "further" } else { "no" });
+    Ok(())
+}
