@@ -1,11 +1,10 @@
 ---
-# What all scenarios have in common. Each runs the checkout's playbooks as a person would (molecule/shared/play) against
+# What all scenarios have in common. All but `default` run the checkout's playbooks as a person would (molecule/shared/play) against
 # systemd hosts of its own (testbed/hosts), from one host of Molecule's: this machine.
 #
 #   ETCD     package (the default), 3.5, 3.6 or 3.7
 #   FLAVOUR  debian-13 (the default) or debian-12
 #   CORE     the ansible-core that runs the playbooks: main (the default), oldest or newest
-#   FURTHER  yes also runs the cases that `make test` leaves out
 #   BED      the name of the hosts' bed, so that one scenario can run several times side by side
 prerun: false
 dependency:

@@ -17,7 +17,7 @@
             echo 'etcd_election_timeout: 5000' >>{{ bed_dir }}/group_vars/all.yml
 
     - name: Check mode
-      ansible.builtin.include_tasks: ../no_python/proved.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
         case:
           name: Check mode writes nothing, and takes nothing
@@ -65,7 +65,7 @@
       changed_when: false
 
     - name: A second run
-      ansible.builtin.include_tasks: ../no_python/proved.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
         case:
           name: A second run changes nothing, and counts as the same backup
@@ -75,19 +75,8 @@
           recap: 0
           proves: "{{ tools }}\nis 1 count"
 
-    - name: A wrong schedule
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case:
-          name: A schedule that systemd cannot parse does not change the timer
-          playbook: etcd-backup.yml
-          args: "{{ install + ['-e', 'etcd_backup_schedule=\"every day\"'] }}"
-          fails: true
-          leaves: []
-          says: [nothing was written, etcd_backup_schedule is not a valid OnCalendar expression, every day, systemd.time(7)]
-
     - name: The timers
-      ansible.builtin.include_tasks: ../no_python/proved.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
         case:
           name: The timers fire on all members, and one of them takes each backup
@@ -123,7 +112,7 @@
     backup: {playbook: etcd-backup.yml}
   tasks:
     - name: Take backups
-      ansible.builtin.include_tasks: ../no_python/proved.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
         case: "{{ {'playbook': 'etcd-backup.yml', 'args': settings + item.more | default([]), 'prepare': tools ~ (item.first | default(''))}
           | combine(item, {'proves': tools ~ item.proves ~ '\n' ~ item.last | default('')}) }}"

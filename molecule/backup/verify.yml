@@ -7,7 +7,7 @@
     fetched: "{{ bed_dir }}/fetched"
   tasks:
     - name: Fetch and restore snapshots
-      ansible.builtin.include_tasks: ../no_python/proved.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
         case: "{{ {'playbook': 'etcd-backup.yml', 'args': settings + item.more | default([]), 'prepare': tools ~ (item.first | default(''))}
           | combine(item, {'proves': tools ~ item.proves ~ '\n' ~ item.last | default('')}) }}"
@@ -160,7 +160,7 @@
         label: "{{ item.name }}"
 
     - name: Remove the cluster
-      ansible.builtin.include_tasks: ../no_python/proved.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
         case:
           name: Its timers are removed, and the backups are kept

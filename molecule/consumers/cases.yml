@@ -52,6 +52,7 @@ cases:
         on $host sh -c 'mkdir -p /etc/systemd/system/patroni.service.d
           printf "[Service]\nEnvironment=PYTHONPATH=/opt/patroni\n" >/etc/systemd/system/patroni.service.d/newest.conf; systemctl daemon-reload'
       done
+      on etcd-1 cat /usr/bin/etcdctl | on etcd-7 sh -c 'cat >/usr/bin/etcdctl; chmod +x /usr/bin/etcdctl'
       on etcd-7 sh -c 'cat >/usr/local/bin/through_haproxy; chmod +x /usr/local/bin/through_haproxy' <<'VERSION'
       #!/usr/bin/python3
       import ssl, urllib.request
@@ -99,6 +100,10 @@ cases:
     restore: |
       {{ settled }}
       knows {{ addresses[3] }} {{ addresses[4] }}
+    # They leave the inventory too. The files of the other members list them until the next run.
+    proves: |
+      sed -Ei "s/'[0-9.]+': .etcd_seq: [123].,//g" {{ bed_dir }}/case.yml
+    pending: true
 
   - name: Members do not leave while a host of PostgreSQL is down
     playbook: etcd-rm.yml
@@ -112,7 +117,9 @@ cases:
   - name: Other passwords reach the hosts that are up
     members: [4, 5]
     password: Pg.Second
-    args: [-e, etcd_root_password=Root.Second, -e, etcd_root_password_previous=Etcd.Root]
+    set: {etcd_root_password: Root.Second}
+    args: [-e, etcd_root_password_previous=Etcd.Root]
+    unaudited: the run names a host that it could not reach
     says: ["{{ addresses[6] }}", UNREACHABLE]
     restore: |
       {{ settled }}
@@ -123,7 +130,7 @@ cases:
     members: [4, 5]
     password: Pg.Second
     playbook: etcd-consumers.yml
-    args: [-e, etcd_root_password=Root.Second, -e, etcd_cert_validity=3650, -e, etcd_cert_renew_before=99]
+    args: [-e, etcd_cert_validity=3650, -e, etcd_cert_renew_before=99]
     prepare: on etcd-6 cp /etc/patroni/etcd/client.crt /root/before.crt
     restore: |
       {{ settled }}
@@ -137,7 +144,8 @@ cases:
     playbook: etcd-upgrade.yml
     prepare: |
       "{{ root }}/testbed/etcd/archives" "{{ bed_dir }}/releases"
-    args: [-e, etcd_root_password=Root.Second, -e, etcd_version=3.6, -e, etcd_install_method=archive,
+    set: {etcd_version: '3.6'}
+    args: [-e, etcd_install_method=archive,
            -e, "etcd_archive={{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"]
     restore: |
       {{ settled }}
@@ -151,7 +159,7 @@ cases:
     prepare: |
       on etcd-6 systemctl stop writes
       own etcd-4 snapshot save /root/it.db
-    args: [-e, etcd_root_password=Root.Second, -e, "etcd_snapshot={{ addresses[3] }}:/root/it.db", -e, etcd_force=in_use]
+    args: [-e, "etcd_snapshot={{ addresses[3] }}:/root/it.db", -e, etcd_force=in_use]
     restore: |
       await on etcd-6 su postgres -c 'psql -c "insert into written values (now())"'
       await on etcd-7 patroni_api replica

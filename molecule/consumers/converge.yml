@@ -45,11 +45,11 @@
       changed_when: true
 
     - name: Run
-      ansible.builtin.include_tasks: ../shared/case.yml
+      ansible.builtin.include_tasks: ../shared/step.yml
       vars:
         members: "{{ item.members }}"
         password: "{{ item.password | default('Pg.First') }}"
-        case: "{{ item | combine({'inventory': clusters, 'alone': true}) }}"
+        step: "{{ item | combine({'inventory': clusters, 'alone': true}) }}"
       loop: "{{ cases }}"
       loop_control:
         label: "{{ item.name }}"

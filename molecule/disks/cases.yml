@@ -31,7 +31,6 @@ cases:
       - "-e etcd_force=found"
 
   - name: Check mode fails in the same way
-    further: true
     args: [--check]
     fails: true
     unasked: true

@@ -2,7 +2,6 @@
 # Each case starts with the hosts as the previous one left them.
 helpers: |
   hosts='etcd-1 etcd-2 etcd-3'
-  all() { for host in $hosts; do on $host "$@"; done; }
   sub_state() { [[ $(on "$1" systemctl show --property SubState --value etcd) == "$2" ]]; }
   says() { [[ $(on "$1" journalctl --boot --unit etcd --output cat) == *"$2"* ]]; }
 
@@ -44,11 +43,6 @@ cases:
     omits: [rejected connection]
 
   - name: Once it is corrected, one run starts the member
-    args: []
-
-  - name: With one fork, all members are started before the run waits for one
-    prepare: all systemctl stop etcd
-    settings: {ANSIBLE_FORKS: 1}
     args: []
 
   - name: A member that starts slowly is reported, and no other one is restarted

@@ -20,13 +20,13 @@
 
     # The processes and files are searched continuously. The executable's own path must be found too.
     - name: Create
-      ansible.builtin.include_tasks: proved.yml
+      ansible.builtin.include_tasks: ../shared/step.yml
       vars:
-        case:
+        step:
           name: Root, and a user who may become root, create the cluster
           inventory: |
             etcd: {hosts: {'{{ addresses[1] }}': {ansible_user: admin}, '{{ addresses[2] }}': {ansible_user: admin}}}
-          args: [-e, "etcd_root_password={{ password }}"]
+          set: {etcd_root_password: "{{ password }}"}
           prepare: |
             for host in etcd-1 etcd-2; do
               on $host sh -c 'mkdir -m 700 /run/seen; echo "$0" >/run/seen/secret; echo /.ansible/quorum.etcd/ >/run/seen/executable' '{{ password }}'
@@ -51,17 +51,13 @@
             done
 
     - name: Run again
-      ansible.builtin.include_tasks: proved.yml
+      ansible.builtin.include_tasks: ../shared/step.yml
       loop:
         - name: A second run as a user who may become root changes nothing
-          args: [-e, "etcd_root_password={{ password }}", -e, ansible_user=admin]
+          args: [-e, ansible_user=admin]
           recap: 0
           leaves: []
           proves: for host in etcd-1 etcd-2; do on $host sh -c '{{ find }} | sort | diff /run/seen/before -'; done
-        - name: A second run as root changes nothing
-          args: [-e, "etcd_root_password={{ password }}"]
-          recap: 0
-          leaves: []
       loop_control:
-        loop_var: case
-        label: "{{ case.name }}"
+        loop_var: step
+        label: "{{ step.name }}"

@@ -9,7 +9,7 @@
       changed_when: true
 
     - name: Call
-      ansible.builtin.include_tasks: proved.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       loop: "{{ cases }}"
       loop_control:
         loop_var: case

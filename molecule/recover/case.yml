@@ -16,5 +16,5 @@
     done
   args:
     executable: /bin/bash
-  when: run is not skipped and recovery.kept | default(true)
+  when: recovery.kept | default(true)
   changed_when: false

@@ -20,14 +20,12 @@
           says: [cluster etcd has a quorum, without etcd_recover_from]
 
         - name: A recovery needs all hosts of a cluster
-          further: true
           args: [-l, "{{ addresses[0] }}"]
           fails: true
           leaves: []
           says: [run it without -l]
 
         - name: etcd_snapshot with a quorum
-          further: true
           args: [-e, etcd_snapshot=/nowhere.db]
           fails: true
           leaves: []
@@ -66,14 +64,12 @@
           says: [the data of etcd-3, is damaged, "{{ addresses[2] }} keeps the data of member"]
 
         - name: A damaged database
-          further: true
           prepare: |
             on etcd-1 sh -c 'systemctl stop etcd; dd if=/dev/urandom of=/data/etcd/member/snap/db bs=4096 count=2 conv=notrunc'
           leaves: "{{ ['^etcd-1 '] + elsewhere }}"
           says: [the data of etcd-1, is damaged]
 
         - name: A member whose data differs
-          further: true
           prepare: |
             etcdctl etcd-1 put /odd AAAAneedleAAAA
             own etcd-2 get /odd; on etcd-2 sh -c 'systemctl stop etcd; f=/data/etcd/member/snap/db
@@ -150,7 +146,6 @@
           says: [has the alarm NOSPACE]
 
         - name: The cluster accepts writes again
-          further: true
           prepare: etcdctl etcd-1 put /written again
           args: ["-e", "{{ small | to_json }}"]
           leaves: []
@@ -212,7 +207,6 @@
           says: [cluster etcd has lost its quorum, "{{ addresses[2] }}", ./etcd-recover.yml -e etcd_snapshot=FILE, "-e etcd_recover_from={{ addresses[0] }}"]
 
         - name: etcd_snapshot and etcd_recover_from together
-          further: true
           unasked: true
           args: "{{ from_first + ['-e', 'etcd_snapshot=' ~ addresses[0] ~ ':/var/tmp/kept.db'] }}"
           fails: true
@@ -275,14 +269,12 @@
           says: ["{{ addresses[2] }} is no longer in the member list of cluster etcd"]
 
         - name: etcd_recover_from is refused again
-          further: true
           args: [-e, "etcd_recover_from={{ addresses[0] }}"]
           fails: true
           leaves: []
           says: [cluster etcd has a quorum]
 
         - name: No problems remain
-          further: true
           leaves: []
           recap: 0
 
@@ -339,7 +331,6 @@
           says: [all data of cluster etcd is lost, ./etcd-recover.yml -e etcd_snapshot=FILE]
 
         - name: A file that is not a snapshot
-          further: true
           args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/tmp/large"]
           fails: true
           leaves: []
@@ -347,7 +338,6 @@
           says: [is not a snapshot of etcd]
 
         - name: Check mode predicts the restore
-          further: true
           args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/tmp/kept.db", --check, --diff]
           leaves: []
           kept: false
@@ -358,7 +348,6 @@
           says: [all data of cluster etcd is lost]
 
         - name: With a quorum, etcd_snapshot is refused again
-          further: true
           args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/tmp/kept.db"]
           fails: true
           leaves: []

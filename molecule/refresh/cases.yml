@@ -23,38 +23,12 @@ cases:
     alters: *configurations
     recap: 3
 
-  - name: A run without changes fails if a host fails
-    args: []
-    inventory: "all: {hosts: {'{{ addresses[1] }}': {quorum_etcd_cache_dir: nowhere}}}"
-    fails: true
-    leaves: []
-    recap: 0
-    says: [quorum_etcd_cache_dir is 'nowhere']
-
-  - name: Owner and mode are corrected
-    prepare: on etcd-2 sh -c 'chmod 666 /etc/etcd/etcd.pass; chown etcd /etc/etcd/etcd.conf; rm /etc/profile.d/etcdctl.sh'
-    args: [-t, etcd_conf]
-    leaves: [etcd-2 file]
-    alters: [etcd-2 file /etc/etcd/etcd.pass root:etcd 640, etcd-2 file /etc/etcd/etcd.conf root:etcd 640, etcd-2 file /etc/profile.d/etcdctl.sh root:root 755]
-    recap: 1
-
   - name: etcd_env writes only the environment
     prepare: for host in etcd-1 etcd-2 etcd-3; do on $host sh -c 'echo other >/etc/profile.d/etcdctl.sh'; done
     args: [-t, etcd_env, -e, etcd_heartbeat_interval=160]
     leaves: [file /etc/profile.d/etcdctl.sh]
     alters: [etcd-1 file /etc/profile.d/etcdctl.sh, etcd-2 file /etc/profile.d/etcdctl.sh, etcd-3 file /etc/profile.d/etcdctl.sh]
     recap: 3
-
-  - name: A run for one host
-    args: [-t, etcd_conf, -e, etcd_heartbeat_interval=150, -l, "{{ addresses[1] }}"]
-    leaves: [etcd-2 file /etc/etcd/etcd.conf]
-    alters: [etcd-2 file /etc/etcd/etcd.conf]
-    recap: 1
-    omits: ["{{ addresses[0] }} :", "{{ addresses[2] }} :"]
-
-  - name: The configuration is changed back
-    args: [-t, etcd_conf]
-    leaves: [etcd-2 file /etc/etcd/etcd.conf]
 
   - name: Valid certificates are not renewed
     args: [-t, etcd_cert, -e, etcd_cert_validity=100, -e, etcd_cert_renew_before=50]
@@ -64,10 +38,9 @@ cases:
   - name: Certificates that expire soon are renewed with the same keys, and nothing restarts
     args: [-t, etcd_cert, -e, etcd_cert_validity=300, -e, etcd_cert_renew_before=200]
     leaves: [file /etc/etcd/server.crt]
-    alters: &certificates [etcd-1 file /etc/etcd/server.crt, etcd-2 file /etc/etcd/server.crt, etcd-3 file /etc/etcd/server.crt]
+    alters: [etcd-1 file /etc/etcd/server.crt, etcd-2 file /etc/etcd/server.crt, etcd-3 file /etc/etcd/server.crt]
 
   - name: A second run does not renew them again
-    further: true
     args: [-t, etcd_cert, -e, etcd_cert_validity=300, -e, etcd_cert_renew_before=200]
     leaves: []
     recap: 0
@@ -91,44 +64,17 @@ cases:
     leaves: []
     recap: 0
 
-  - name: A wrong root password is reported
-    further: true
-    args: [-t, etcd_auth, -e, etcd_root_password=Not.The.One]
-    fails: true
-    leaves: []
-    says: [password]
-    omits: [Not.The.One]
-
   - name: Check mode does not change the password
-    further: true
     args: [--check, -e, etcd_root_password=Next.Root, -e, etcd_root_password_previous=Etcd.Root]
     leaves: []
 
-  - name: The root password is changed, and nothing restarts
-    args: &rotated [-e, etcd_root_password=Next.Root, -e, etcd_root_password_previous=Etcd.Root]
-    leaves: [authentication, file /etc/etcd/etcd.pass]
-    alters: [etcd-1 file /etc/etcd/etcd.pass, etcd-2 file /etc/etcd/etcd.pass, etcd-3 file /etc/etcd/etcd.pass]
-
-  - name: The new password logs in
-    further: true
-    prepare: on etcd-2 bash -lc 'etcdctl user get root'
-    args: *rotated
-    leaves: []
-    recap: 0
-
-  - name: The root password is changed back
-    args: [-e, etcd_root_password_previous=Next.Root]
-    leaves: [authentication, file /etc/etcd/etcd.pass]
-
   - name: With --skip-tags etcd_env, the environment is not written
-    further: true
     args: [-t, etcd_conf, --skip-tags, etcd_env, -e, etcd_heartbeat_interval=170]
     prepare: on etcd-1 rm /etc/profile.d/etcdctl.sh
     leaves: [file /etc/etcd/etcd.conf]
     alters: *configurations
 
   - name: A tag of the play selects the whole role
-    further: true
     playbook: "{{ bed_dir }}/site.yml"
     prepare: |
       cat >{{ bed_dir }}/site.yml <<'PLAY'
@@ -188,22 +134,6 @@ cases:
     fails: true
     leaves: []
     says: ["{{ addresses[0] }} is etcd-1 and would be etcd-2 by the inventory"]
-
-  - name: A certificate authority that was lost is replaced, and members trust the new one first
-    prepare: rm -r {{ bed_dir }}/files/pki/ca
-    args: &new_ca [-e, etcd_force=new_ca]
-    leaves: [process, revision, ' file ']
-    says: [protect and back up]
-
-  - name: A second run replaces the certificates
-    args: *new_ca
-    leaves: [revision, file /etc/etcd/server.crt]
-    alters: *certificates
-
-  - name: A third run changes nothing
-    args: []
-    leaves: []
-    recap: 0
 
   - name: Check mode predicts that a stopped member starts before others restart
     prepare: on etcd-2 systemctl stop etcd

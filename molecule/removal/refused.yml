@@ -1,10 +1,6 @@
 ---
 # A running cluster of five. Refusals change nothing.
 cases:
-  - name: A protected cluster
-    args: [-e, etcd_safeguard=true]
-    says: ["etcd_safeguard is true on {{ addresses[0] }}", -e etcd_safeguard=false]
-
   - name: A cluster in use
     prepare: |
       lease=$(etcdctl etcd-1 lease grant 600 | sed 's/^lease \([0-9a-f]*\) .*/\1/')
@@ -54,7 +50,6 @@ cases:
     says: [cannot remove member etcd-3, 2 of 4 remaining voters would be below the quorum of 3, etcd-4, etcd-5]
 
   - name: The last member that serves
-    further: true
     unasked: true
     prepare: |
       {{ testbed }} cut {{ bed }} etcd-2

@@ -102,7 +102,6 @@
           omits: [its root password is that of the snapshot]
 
         - name: A run then changes nothing
-          further: true
           playbook: etcd.yml
           args: [-e, etcd_root_password=Other.Pass1]
           recap: 0

@@ -30,10 +30,6 @@
           own etcd-1 snapshot save /var/backups/etcd/it.db
           on etcd-1 test -d /data/log/wal
           on etcd-1 cat /var/backups/etcd/it.db >{{ bed_dir }}/it.db
-          # Change one byte in the middle.
-          cp {{ bed_dir }}/it.db {{ bed_dir }}/flipped.db
-          printf '\377' | dd of={{ bed_dir }}/flipped.db bs=1 seek=5000 conv=notrunc
-          if cmp -s {{ bed_dir }}/it.db {{ bed_dir }}/flipped.db; then exit 1; fi
           etcdctl etcd-1 put key1 after
           etcdctl etcd-1 put key6 after
           own etcd-1 snapshot save /var/backups/etcd/other.db

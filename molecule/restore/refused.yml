@@ -2,16 +2,10 @@
 # A running cluster. Refusals change nothing.
 cases:
   - name: No snapshot
-    further: true
     args: []
     says: [etcd_snapshot is not set, "-e etcd_snapshot=HOST:/FILE"]
 
-  - name: A snapshot with one byte changed
-    args: [-e, "etcd_snapshot={{ bed_dir }}/flipped.db"]
-    says: [do not restore from it]
-
   - name: A missing snapshot
-    further: true
     args: [-e, "etcd_snapshot={{ addresses[1] }}:/var/backups/etcd/it.db"]
     says: ["on {{ addresses[1] }}: cannot verify", No such file, "etcd_snapshot=HOST:/FILE"]
 
@@ -57,15 +51,7 @@ cases:
     args: [-e, "etcd_snapshot={{ bed_dir }}/it.db"]
     says: [cluster etcd is as it was, "{{ addresses[1] }}: there is no etcdutl on this host", run the same command again]
 
-  - name: A host without space for the copy
-    prepare: on etcd-2 sh -c 'mkdir -p /var/lib/etcd-restore && mount -t tmpfs -o size=4k none /var/lib/etcd-restore'
-    restore: on etcd-2 sh -c 'umount /var/lib/etcd-restore'
-    args: [-e, "etcd_snapshot={{ bed_dir }}/it.db"]
-    says: [cluster etcd is as it was, "{{ addresses[1] }}: not enough space in /var/lib/etcd-restore"]
-    omits: [Send the snapshot]
-
   - name: A host without etcd's user
-    further: true
     prepare: on etcd-2 sed -i.kept s/^etcd:/former:/ /etc/passwd
     restore: on etcd-2 mv /etc/passwd.kept /etc/passwd
     args: [-e, "etcd_snapshot={{ bed_dir }}/it.db"]
@@ -73,11 +59,9 @@ cases:
     omits: [Send the snapshot]
 
   - name: The copy of another restore
-    further: true
     args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/lib/etcd-restore/.quorum-restore-0123456789abcdef.db"]
     says: [rename it first]
 
   - name: A rollback without a restore
-    further: true
     args: [-t, etcd_rollback]
     says: [nothing to roll back]

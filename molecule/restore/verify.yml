@@ -3,7 +3,7 @@
 - name: Interrupted restores
   hosts: localhost
   gather_facts: false
-  vars_files: [interrupted.yml]
+  vars_files: [../shared/interrupted.yml]
   vars:
     snapshot: "-e etcd_snapshot={{ bed_dir }}/it.db --skip-tags etcd_pause"
     rollback: -t etcd_rollback --skip-tags etcd_pause
@@ -20,49 +20,41 @@
       ansible.builtin.include_tasks: ../shared/case.yml
       loop:
         - name: Killed while the restore is recorded
-          further: true
           cut: killed 'Record the restore'; all systemctl is-active --quiet etcd
 
         - name: Killed while members stop
-          further: true
           cut: killed 'Stop all members'; noted restoring; fenced
 
         - name: Killed while data is replaced, which continues on the hosts
           cut: slow; killed_inside; noted restoring; fenced; all_data old; go_on; all_data new
 
         - name: Killed while data is replaced, on one host before the others
-          further: true
           cut: |
             slow; begin 'Restore the member'; await waits; on etcd-1 rm /run/tool-slow; await data new etcd-1
             sever; noted restoring; fenced; data old etcd-2; go_on
 
         - name: Killed while etcd is allowed to start
-          further: true
           cut: killed 'Let etcd start again'; all_data new
 
         - name: Killed while members start
           cut: killed 'Start the members'; noted starting; open
 
         - name: Killed before the cluster is checked
-          further: true
           cut: killed 'Inspect the restored cluster'; noted starting; open
 
         - name: A host without power while the snapshot is sent
-          further: true
           cut: unpowered 'Send the snapshot'; open; all_data old
 
         - name: A host without power while members stop
           cut: unpowered 'Stop all members'; noted restoring; fenced
 
         - name: A host without power while data is replaced
-          further: true
           cut: |
             slow; begin 'Restore the member'; await waits; {{ testbed }} power-cut {{ bed }} etcd-2
             on etcd-1 rm /run/tool-slow; on etcd-3 rm /run/tool-slow
             ended; {{ testbed }} power-on {{ bed }} etcd-2; noted restoring; fenced; data old etcd-2; data new etcd-3
 
         - name: Killed while data is replaced, then a rollback
-          further: true
           cut: slow; killed_inside; go_on; all_data new
           back: true
 
@@ -74,7 +66,7 @@
           back: true
       vars:
         case: "{{ (back if item.back | default(false) else again) | combine({
-            'name': item.name, 'further': item.further | default(false),
+            'name': item.name,
             'prepare': interrupted ~ 'tidy; fresh\nbegun=(' ~ snapshot ~ ')\n' ~ item.cut ~ '\nnever_mixed',
             'restore': interrupted ~ ('returned' if item.back | default(false) else 'restored') ~ '; nothing_sent'}) }}"
       loop_control:
@@ -114,7 +106,6 @@
           restore: "{{ interrupted }}\nreturned"
 
         - name: A rollback that was interrupted while members start is checked by the next run
-          further: true
           prepare: |
             {{ interrupted }}
             tidy; fresh; begun=({{ snapshot }}); killed 'Start the members'
@@ -136,7 +127,6 @@
           restore: "{{ interrupted }}\nrestored; nothing_sent"
 
         - name: A restore that was never checked does not block the next one
-          further: true
           prepare: |
             {{ interrupted }}
             tidy; fresh; begun=({{ snapshot }}); killed 'Inspect the restored cluster'; noted starting

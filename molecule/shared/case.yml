@@ -5,6 +5,7 @@
 #   args      the arguments of the command line
 #   playbook  etcd.yml when not given; may be a script in bin/
 #   inventory another inventory, in addition to the bed's own; with `alone`, instead of it
+#   set       variables that the group etcd has from now on
 #   prepare   commands in bash to run before, with the prelude of inventory.yml; `restore` is always run
 #             afterwards
 #   settings  settings of an ansible.cfg, as environment variables
@@ -16,7 +17,7 @@
 #   unasked   whether not to query members for these facts, because there is no quorum
 #   alters    facts that have to change
 #   recap     the number of changes on all hosts together
-#   further   whether only `make test-all` runs it, because other tests prove the same
+#   proves    commands in bash that have to succeed at the end
 #
 # Afterwards, `run.stdout` has the output of the run, and `after` the facts. All of a case is one task, for each takes a tenth of a second of a
 # processor; and it is `raw`, because a module would take fifteen times as long to start.
@@ -37,6 +38,8 @@
       exit $rc
     }
     trap over EXIT
+    {% for variable, value in case.set | default({}) | items %}setting {{ variable }} {{ value | to_json | quote }}
+    {% endfor %}
     ({{ case.prepare | default(':') }}
     ) 3>&- 4>&-
     {% if case.inventory is defined %}printf '%s\n' {{ case.inventory | quote }} >{{ dir }}/case.yml
@@ -57,12 +60,10 @@
       {{ dir ~ '/case.yml' if case.alone | default(false) else dir ~ '/inventories/prod/'
       if case.inventory_directory | default(false) else '' }}
     beside: "{{ ['-i', dir ~ '/case.yml'] if case.inventory is defined else [] }}"
-  when: further or not case.further | default(false)
   changed_when: true
   register: run
 
 - name: Check the results
-  when: run is not skipped
   ansible.builtin.assert:
     that:
       - rc == 0 or case.fails | default(false)
@@ -96,3 +97,10 @@
     allowed: "{{ case.leaves | default([]) | join('|') | default('^$', true) }}"
     others: "{{ differing | reject('search', allowed) }}"
     unaltered: "{{ case.alters | default([]) | reject('in', differing | join('\n')) }}"
+
+- name: Check the hosts
+  ansible.builtin.raw: "{{ prelude }}\n{{ case.proves }}"
+  args:
+    executable: /bin/bash
+  when: case.proves is defined
+  changed_when: false

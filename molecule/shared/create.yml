@@ -3,6 +3,11 @@
   hosts: localhost
   gather_facts: false
   tasks:
+    - name: Install and build what the scenario needs, unless molecule/run has
+      ansible.builtin.command: "{{ root }}/molecule/needs {{ lookup('env', 'MOLECULE_SCENARIO_NAME') }}"
+      when: not lookup('env', 'PREPARED')
+      changed_when: true
+
     - name: Remove old hosts
       ansible.builtin.command: "{{ shared }}/down {{ bed }}"
       changed_when: true

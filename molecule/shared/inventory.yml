@@ -9,7 +9,6 @@ all:
     bed: "{{ lookup('env', 'BED') or 'molecule-' ~ lookup('env', 'MOLECULE_SCENARIO_NAME') | replace('_', '-') }}"
     etcd: "{{ lookup('env', 'ETCD') or 'package' }}"
     flavour: "{{ lookup('env', 'FLAVOUR') or 'debian-13' }}"
-    further: "{{ lookup('env', 'FURTHER') == 'yes' }}"
     testbed: "{{ root }}/testbed/hosts"
     shared: "{{ root }}/molecule/shared"
     # What `testbed/hosts dir` prints, without a process for each use.
@@ -22,6 +21,16 @@ all:
       set -Eeuo pipefail
       trap 'echo "failed: $BASH_COMMAND" >&2' ERR
       on() { "{{ testbed }}" exec "{{ bed }}" "$@"; }
+      all() { local host; for host in etcd-1 etcd-2 etcd-3; do on $host "$@" || return; done; }
+      audit() { "{{ root }}/target/debug/etcd-audit" "{{ bed }}" "$@"; }
+      # Gives the group etcd a variable, whose value is in YAML.
+      setting() { mkdir -p "{{ bed_dir }}/group_vars/etcd"; printf '%s: %s\n' "$1" "$2" >"{{ bed_dir }}/group_vars/etcd/$1.yml"; }
+      # The inventory has the hosts with these numbers from now on.
+      members() (
+        cd "{{ bed_dir }}"
+        sed -i /etcd_seq/d inventory.yml
+        for seq; do echo "        $(<etcd-$seq/address): {etcd_seq: $seq}"; done >>inventory.yml
+      )
       # The timeout for connections includes the login, which takes long on a busy machine.
       patient='export ETCDCTL_DIAL_TIMEOUT=15s ETCDCTL_COMMAND_TIMEOUT=20s'
       etcdctl() { local host=$1; shift; on "$host" bash -lc "$patient; "'exec etcdctl "$@"' etcdctl "$@"; }

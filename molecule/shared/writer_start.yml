@@ -1,5 +1,5 @@
 ---
-# Starts a writer (built by molecule/run) on this machine, which puts a key every 50 ms. It uses the certificates of host `writer`.
+# Starts a writer on this machine, which puts a key every 50 ms. It uses the certificates of host `writer`.
 - name: Start the writer
   ansible.builtin.shell:
     cmd: |

@@ -2,7 +2,10 @@
 # Stops the writer of `writer`, and checks its writes. How long they had to wait is only reported: molecule/shared/restarts checks that one
 # member at a time was down, and that leaders transferred their leadership before.
 - name: Stop the writer
-  ansible.builtin.shell: kill -TERM "$(cat {{ bed_dir }}/writer-{{ writer[0] }}.pid)"
+  ansible.builtin.shell: |
+    kill -TERM "$(cat {{ bed_dir }}/writer-{{ writer[0] }}.pid)" || exit
+    # The next writer must not be taken for started because of it.
+    rm {{ bed_dir }}/writer-{{ writer[0] }}.log
   changed_when: true
 
 - name: Read everything back

@@ -1,12 +1,5 @@
 ---
 cases:
-  - name: There is no cluster yet
-    args: [-e, etcd_status_strict=true]
-    fails: true
-    leaves: []
-    recap: 0
-    says: ["CRITICAL: cluster etcd does not exist yet: create it with ./etcd.yml"]
-
   - name: Hosts on which etcd would lose its files, and one that others cannot reach
     prepare: on etcd-3 ip route add unreachable {{ addresses[0] }}
     args: [-t, etcd_preflight, -e, etcd_data=/dev/shm/etcd]
@@ -38,7 +31,6 @@ cases:
     says: ["serves: true", "role: leader", "urgency: warning"]
     restore: |
       grep -q 'serves, with 3 of 3 members' "{{ bed_dir }}/status.html"
-      "{{ root }}/testbed/setup" browser
       said=$(chromium --headless --no-sandbox --user-data-dir="{{ bed_dir }}/browser" --enable-logging=stderr --dump-dom \
         "file://{{ bed_dir }}/status.html" 2>&1)
       grep -q '>leader' <<<"$said"
@@ -163,7 +155,6 @@ cases:
     says: [defragment, "of its database are unused"]
 
   - name: Then nothing is left to do
-    further: true
     playbook: etcd-maintain.yml
     args: *little
     leaves: []
@@ -182,20 +173,6 @@ cases:
     args: [-t, etcd_compact]
     says: [clients that read or watch those start again]
     restore: '! own etcd-1 get --rev 2 key'
-
-  - name: Members check by themselves whether they need defragmentation
-    playbook: etcd-maintain.yml
-    args: [-e, etcd_defrag_schedule=Sun 03:00 UTC]
-    restore: |
-      on etcd-2 systemctl --quiet is-active etcd-defrag.timer
-      on etcd-2 systemctl start etcd-defrag
-
-  - name: Parts of a cluster are not stopped
-    playbook: etcd-maintain.yml
-    args: [-t, etcd_stop, -l, "{{ addresses[0] }}"]
-    fails: true
-    leaves: []
-    says: ["cluster etcd is stopped as a whole"]
 
   - name: The whole cluster is
     playbook: etcd-maintain.yml

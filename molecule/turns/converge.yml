@@ -3,9 +3,7 @@
   hosts: localhost
   gather_facts: false
   vars:
-    apart: "{{ root }}/molecule/turns/apart {{ bed }} etcd-1 etcd-2 etcd-3"
-    processes: ['etcd-1 process', 'etcd-2 process', 'etcd-3 process']
-    restarted: ['process', 'revision', '/etc/etcd/etcd.conf']
+    apart: "{{ shared }}/apart {{ bed }} etcd-1 etcd-2 etcd-3"
   tasks:
     - name: Create the cluster
       ansible.builtin.include_tasks: ../shared/case.yml
@@ -27,20 +25,6 @@
         executable: /bin/bash
       changed_when: true
 
-    - name: Restart with the strategy free in ansible.cfg
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case:
-          name: The playbooks use linear, whatever ansible.cfg says
-          settings: {ANSIBLE_STRATEGY: free}
-          args: [-e, etcd_heartbeat_interval=120]
-          alters: "{{ processes }}"
-          leaves: "{{ restarted }}"
-
-    - name: Check that they restarted one by one
-      ansible.builtin.command: "{{ apart }}"
-      changed_when: false
-
     - name: Run another play with such a strategy
       ansible.builtin.include_tasks: ../shared/case.yml
       vars:
@@ -58,42 +42,7 @@
           fails: true
           leaves: []
           says: ["the play has strategy {{ item }}, in which hosts do not wait for each other", "strategy: ansible.builtin.linear"]
-      loop: [free, ansible.builtin.host_pinned]
-
-    - name: Restart while another run has the turn
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case:
-          name: A turn that another run has, and that ends with its lease
-          # The turn of a run that has died, whose lease is not renewed.
-          prepare: |
-            lease=$(etcdctl etcd-1 lease grant 60 | cut -d ' ' -f 2)
-            etcdctl etcd-1 put --lease $lease /quorum.etcd/turn '{"host":"db-7","operation":"restart","member":"elsewhere","since":"2026-11-21T01:04:47Z"}'
-          args: [-l, "{{ addresses[0] }}", -e, etcd_heartbeat_interval=130, -e, etcd_timeout=2]
-          fails: true
-          leaves: ['revision', '/etc/etcd/etcd.conf']
-          says:
-            - "the restart of {{ addresses[0] }} has waited"
-            - since 2026-11-21T01:04:47Z a run on db-7 has been doing the restart of elsewhere
-            - the member was not changed; run the same command again once that run has ended
-
-    - name: Restart once it is over
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case:
-          name: The next run continues once the turn has expired
-          # The same with a shorter lease, to wait less.
-          prepare: |
-            etcdctl etcd-1 lease revoke $(etcdctl etcd-1 lease list | tail -n 1)
-            lease=$(etcdctl etcd-1 lease grant 5 | cut -d ' ' -f 2)
-            etcdctl etcd-1 put --lease $lease /quorum.etcd/turn '{}'
-          args: [-e, etcd_heartbeat_interval=130]
-          alters: "{{ processes }}"
-          leaves: "{{ restarted }}"
-
-    - name: Check that they restarted one by one
-      ansible.builtin.command: "{{ apart }}"
-      changed_when: false
+      loop: [ansible.builtin.host_pinned]
 
 - name: Batches
   hosts: localhost
@@ -108,25 +57,6 @@
         roles: [quorum.etcd.etcd]
       PLAY
   tasks:
-    - name: Start a cluster host by host
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case:
-          name: A cluster that does not run, and serial
-          playbook: "{{ bed_dir }}/site.yml"
-          prepare: |
-            {{ site }}
-            for host in etcd-1 etcd-2 etcd-3; do on $host systemctl stop etcd & done; wait
-          restore: |
-            for host in etcd-1 etcd-2 etcd-3; do on $host systemctl start --no-block etcd; done
-            for host in etcd-1 etcd-2 etcd-3; do await own $host endpoint health; done
-          unasked: true
-          fails: true
-          leaves: []
-          says:
-            - "cluster etcd does not run, and with serial the play ends on {{ addresses[0] }} before it begins on"
-            - remove serial from the play, or start the cluster first
-
     - name: Restart a cluster host by host
       ansible.builtin.include_tasks: ../shared/case.yml
       vars:
@@ -198,5 +128,4 @@
           leaves: []
           says: ["the run has not inspected the inventory and the hosts: run the playbook from its start, without --start-at-task"]
       loop:
-        - [etcd.yml, Carry out the plan]
         - [etcd-rm.yml, Stop and disable etcd]

@@ -1,111 +1,53 @@
 ---
-# The leader must not change by itself, even on a busy machine.
-common: [-e, '{"etcd_election_timeout": 5000, "etcd_config_extra": {"bcrypt-cost": 4}}']
-stop: for host in etcd-1 etcd-2 etcd-3; do on $host systemctl kill --signal=KILL etcd; on $host systemctl stop etcd; done
-archives: [-e, etcd_install_method=archive, -e, "etcd_archive={{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"]
+upgraded: [revision, process, /opt/etcd, /usr/local/bin/etcd, /etc/systemd/system/etcd.service]
 
-refusals:
+steps:
+  - name: Packages are installed, and the cluster is created
+    # The leader must not change by itself, even on a busy machine.
+    set: {etcd_election_timeout: 5000}
+
   - name: Several steps without etcd_upgrade_path
-    args: "{{ archives + ['-e', 'etcd_version=3.6'] }}"
+    prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
+    set:
+      etcd_install_method: archive
+      etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
+      etcd_version: '3.6'
+    playbook: etcd-upgrade.yml
+    fails: true
+    leaves: []
     says: ["cluster etcd has etcd 3.5.16, and does not get 3.6.", "upgrade to 3.5.", "-e etcd_upgrade_path=true"]
 
-  - name: A release that is known to fail
-    args: "{{ archives + ['-e', 'etcd_version=3.6.3', '-e', 'etcd_upgrade_path=true'] }}"
-    says: ["would get etcd 3.6.3, which may not start", "-e etcd_force=release"]
-
-  - name: Packages
-    args: [-e, etcd_version=3.5.35]
-    says: [etcd_install_method of cluster etcd is package, "-e etcd_install_method=archive"]
-
-  - name: Only one host of the cluster
-    args: "{{ archives + ['-e', 'etcd_version=3.5', '-l', addresses[0]] }}"
-    says: ["of cluster etcd are not in this run, and all its members are upgraded together"]
-
-upgrades:
-  - name: The plan alone changes nothing
-    args: "{{ archives + ['-e', 'etcd_version=3.6', '-e', 'etcd_upgrade_path=true', '-t', 'etcd_upgrade_plan'] }}"
-    leaves: [revision]
-    recap: 0
-    says: [is the leader, which comes last, the next steps of the whole cluster]
-
   - name: A member whose new release does not start gets the old one back
-    args: [-e, etcd_install_method=archive, -e, "etcd_archive={{ bed_dir }}/broken/etcd-v{version}-linux.tar.gz", -e, etcd_version=3.5.99]
+    # It reports its version, and exits.
+    prepare: |
+      cd {{ bed_dir }}
+      mkdir broken etcd-v3.5.99
+      printf '#!/bin/sh\necho etcd Version: 3.5.99\n' | tee etcd-v3.5.99/etcd >etcd-v3.5.99/etcdctl
+      tar --create --gzip --file broken/etcd-v3.5.99-linux.tar.gz etcd-v3.5.99
+    playbook: etcd-upgrade.yml
+    args: [-e, "etcd_archive={{ bed_dir }}/broken/etcd-v{version}-linux.tar.gz", -e, etcd_version=3.5.99]
+    writer: [etcd-1]
     fails: true
-    # The old release is kept where it can be put back.
-    leaves: [revision, process, /opt/etcd, /usr/local/bin/etcd, /etc/systemd/system/etcd.service]
+    leaves: "{{ upgraded }}"
     says: [was not upgraded to etcd 3.5.99, and serves with etcd 3.5.16 again, correct that]
 
   - name: One run goes over the newest 3.5 to 3.6
-    args: "{{ archives + ['-e', 'etcd_version=3.6', '-e', 'etcd_upgrade_path=true'] }}"
-    leaves: [revision, process, /opt/etcd, /usr/local/bin/etcd, /etc/systemd/system/etcd.service]
-    alters: [etcd-1 process, etcd-2 process, etcd-3 process, etcd-1 link /opt/etcd/current 3.6., etcd-3 link /opt/etcd/current 3.6.]
+    playbook: etcd-upgrade.yml
+    args: [-e, etcd_upgrade_path=true]
+    writer: [etcd-1]
+    leaves: "{{ upgraded }}"
     says: [cluster etcd has etcd 3.6.]
 
   - name: A second run changes nothing
-    args: "{{ archives + ['-e', 'etcd_version=3.6'] }}"
-    leaves: [revision]
+    playbook: etcd-upgrade.yml
+    leaves: []
     recap: 0
     says: [cluster etcd has etcd 3.6.]
 
-  - name: Nor does etcd.yml
-    playbook: etcd.yml
-    args: "{{ common }}"
-    leaves: [revision]
-    recap: 0
-
-  - name: One member is upgraded to 3.7
-    args: &newest "{{ archives + ['-e', 'etcd_version=3.7', '-e', 'etcd_upgrade_pause_after=1'] }}"
+  - name: One run goes back to 3.5
+    set: {etcd_version: '3.5'}
+    playbook: etcd-upgrade.yml
+    args: [-e, etcd_force=downgrade]
+    writer: [etcd-1]
     leaves: [revision, process, /opt/etcd]
-    says: [in the next run, "; 3.7."]
-
-  - name: Meanwhile, etcd.yml leaves the versions as they are
-    playbook: etcd.yml
-    args: "{{ common + archives + ['-e', 'etcd_version=3.7'] }}"
-    leaves: [revision]
-    recap: 0
-    says: [finish the upgrade with ./etcd-upgrade.yml]
-
-  - name: The next run continues with another one
-    args: *newest
-    leaves: [revision, process, /opt/etcd]
-
-  - name: The last one follows, and the cluster has 3.7
-    args: *newest
-    leaves: [revision, process, /opt/etcd]
-    alters: [link /opt/etcd/current 3.7.]
-    says: [cluster etcd has etcd 3.7.]
-
-# What the README of role etcd_upgrade says about going back, and the upgrade of a cluster that does not run.
-outages:
-  - name: The way back starts with the old release and its configuration
-    playbook: etcd.yml
-    # The last snapshot is from before the last member had 3.7.
-    prepare: |
-      {{ stop }}
-      old=$(on etcd-1 ls /opt/etcd | grep '^3[.]6[.]')
-      for host in etcd-1 etcd-2 etcd-3; do on $host ln -sfn "$old" /opt/etcd/current; done
-      cp "$(ls {{ bed_dir }}/files/backups/upgrade-etcd-*.db | tail -1)" {{ bed_dir }}/before.db
-    args: "{{ common + ['-t', 'etcd_conf'] }}"
-
-  - name: Then the snapshot from before the upgrade is restored
-    playbook: etcd-restore.yml
-    args: [-e, "etcd_snapshot={{ bed_dir }}/before.db"]
-    says: [cluster etcd is restored]
-
-  - name: A stopped cluster is upgraded, and its databases are saved
-    prepare: "{{ stop }}"
-    args: "{{ archives + ['-e', 'etcd_version=3.7', '-e', 'etcd_force=outage'] }}"
-    says: [all members are stopped meanwhile, cluster etcd has etcd 3.7.]
-    restore: ls {{ bed_dir }}/files/backups/upgrade-etcd-1-3.6.*.db
-
-downgrades:
-  - name: One run goes back over 3.6 to 3.5
-    args: &back "{{ archives + ['-e', 'etcd_version=3.5', '-e', 'etcd_upgrade_path=true', '-e', 'etcd_force=downgrade'] }}"
-    leaves: [revision, process, /opt/etcd]
-    alters: [etcd-1 process, etcd-2 process, etcd-3 process, etcd-1 link /opt/etcd/current 3.5., etcd-3 link /opt/etcd/current 3.5.]
-    says: [downgrade etcd to 3.6., cluster etcd has etcd 3.5.]
-
-  - name: A second run back changes nothing
-    args: *back
-    leaves: [revision]
-    recap: 0
+    says: [cluster etcd has etcd 3.5.]

@@ -12,7 +12,6 @@ waiting_tool: |-
   END
 
 interrupted: |
-  all() { local host; for host in etcd-1 etcd-2 etcd-3; do on $host "$@" || return; done; }
   fresh() { etcdctl etcd-1 put key6 after; etcdctl etcd-1 put key1 after; }
   tidy() { all sh -c 'rm -rf /data/etcd.*'; }
   slow() { all sh -c 'rm -f /run/tool-waits; touch /run/tool-slow'; }

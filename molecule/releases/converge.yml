@@ -6,14 +6,6 @@
   vars:
     writer: [etcd-1, etcd-2, etcd-3]
   tasks:
-    - name: Refuse
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case: "{{ {'playbook': 'etcd-upgrade.yml', 'leaves': [], 'fails': true} | combine(item) }}"
-      loop: "{{ refusals }}"
-      loop_control:
-        label: "{{ item.name }}"
-
     - name: Start the writes
       ansible.builtin.include_tasks: ../shared/writer_start.yml
 

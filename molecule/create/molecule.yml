@@ -1,4 +1,0 @@
----
-# Creates a cluster. A second run changes nothing.
-scenario:
-  name: create

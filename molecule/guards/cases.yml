@@ -1,0 +1,201 @@
+---
+site: "{{ bed_dir }}/site.yml"
+launch: [-t, "etcd_config,etcd_launch"]
+
+steps:
+  - name: An inventory without the group etcd
+    inventory: |
+      all: {children: {web: {hosts: {'{{ addresses[0] }}': {etcd_seq: 1}}}}}
+    alone: true
+    fails: true
+    leaves: []
+    says: [the inventory has no hosts in a group named etcd]
+
+  - name: A variable that is set only for the play
+    prepare: |
+      echo '- {import_playbook: quorum.etcd.etcd, vars: {etcd_port: 3379}}' >{{ site }}
+    playbook: "{{ site }}"
+    fails: true
+    leaves: []
+    says: [etcd_port is 3379 for the play, and 2379 in the inventory]
+
+  - name: A variable that needs facts
+    args: [-e, "@{{ root }}/molecule/guards/facts.yml"]
+    fails: true
+    leaves: []
+    says: [etcd_address, etcd_targets_dir, "of {{ addresses | join(', ') }} cannot be rendered", the playbook gathers no facts]
+
+  - name: A play with the strategy free
+    prepare: |
+      echo '- {hosts: etcd, gather_facts: false, strategy: free, roles: [quorum.etcd.etcd]}' >{{ site }}
+    playbook: "{{ site }}"
+    fails: true
+    leaves: []
+    says: ["the play has strategy free, in which hosts do not wait for each other", "strategy: ansible.builtin.linear"]
+
+  - name: Start in the middle
+    args: [--start-at-task, Carry out the plan]
+    fails: true
+    leaves: []
+    says: ["the run has not inspected the inventory and the hosts: run the playbook from its start, without --start-at-task"]
+
+  - name: A run that a tag of the play selects is checked too
+    prepare: |
+      echo '- {import_playbook: quorum.etcd.etcd, tags: [site]}' >{{ site }}
+    playbook: "{{ site }}"
+    args: [-t, site, -l, "{{ addresses[0] }}"]
+    fails: true
+    leaves: []
+    says: ["cluster etcd cannot be created on {{ addresses[0] }} without {{ addresses[1] }}, {{ addresses[2] }}"]
+
+  - name: A strict status without a cluster
+    playbook: etcd-status.yml
+    args: [-e, etcd_status_strict=true]
+    fails: true
+    leaves: []
+    says: ["CRITICAL: cluster etcd does not exist yet: create it with ./etcd.yml"]
+
+  - name: A certificate authority whose key is encrypted, without the vault's password
+    # As companies have them: its subject repeats attributes, and it may certify only the hosts' network and loopback.
+    prepare: |
+      cd {{ bed_dir }}
+      ca files/pki -subj /DC=example/DC=corp/OU=one/OU=two/CN=ca \
+        -addext 'nameConstraints=critical,permitted;IP:10.10.0.0/255.255.0.0,permitted;IP:127.0.0.0/255.0.0.0'
+      echo secret >vault
+      {{ root }}/.venv/bin/ansible-vault encrypt --vault-password-file vault files/pki/ca/ca.key
+    fails: true
+    leaves: []
+    says: [Decrypt the certificate authority's key, no vault secrets]
+
+  - name: A full disk
+    prepare: all sh -c 'mkdir /etc/etcd; mount -t tmpfs -o size=4k,nr_inodes=1 tmpfs /etc/etcd; chmod 755 /etc/etcd'
+    restore: all sh -c 'umount /etc/etcd; rmdir /etc/etcd /data/etcd /data'
+    args: [--vault-password-file, "{{ bed_dir }}/vault"]
+    fails: true
+    # Directories are created first, and do no harm.
+    leaves: [directory /data]
+    says: [/etc/etcd, No space left on device]
+
+  - name: etcd_force=foreign stops an instance without keys
+    # The package's own server on loopback, which some versions start.
+    prepare: |
+      on etcd-2 systemctl enable --now --quiet etcd
+      await on etcd-2 etcdctl get /
+    # The leader must not change by itself, even on a busy machine.
+    set: {etcd_election_timeout: 5000}
+    args: [-e, etcd_force=foreign, --vault-password-file, "{{ bed_dir }}/vault"]
+
+  - name: A run without changes fails if a host fails
+    args: []
+    inventory: "all: {hosts: {'{{ addresses[1] }}': {quorum_etcd_cache_dir: nowhere}}}"
+    fails: true
+    leaves: []
+    recap: 0
+    says: [quorum_etcd_cache_dir is 'nowhere']
+
+  - name: A wrong root password
+    args: [-e, etcd_root_password=Not.The.One]
+    fails: true
+    leaves: []
+    says: [etcd_root_password]
+    omits: [Not.The.One]
+
+  - name: A wrong token that only etcd itself detects
+    args: [-e, '{"etcd_config_extra": {"auth-token": "jwt,pub-key=/nope,priv-key=/nope,sign-method=RS256"}}']
+    fails: true
+    leaves: []
+    says: ["nothing was written: etcd does not start with this configuration", invalid auth options, this run changes auth-token]
+
+  - name: Applications that could not connect
+    playbook: etcd-consumers.yml
+    args: [-e, '{"etcd_consumers": [{"name": "a", "user": {}}]}']
+    fails: true
+    leaves: []
+    says: ["etcd_consumers[0] (a) of cluster etcd: its user needs a password"]
+
+  - name: A drop-in that limits memory is kept, reported and stays in effect
+    prepare: |
+      on etcd-1 sh -c 'mkdir -p /etc/systemd/system/etcd.service.d; printf "[Service]\nMemoryMax=4G\n" >/etc/systemd/system/etcd.service.d/memory.conf'
+      on etcd-1 systemctl daemon-reload
+    leaves: [etcd-1 process, ' revision ']
+    alters: [etcd-1 process]
+    says: ["etcd.service on {{ addresses[0] }} has drop-ins, which stay in effect: /etc/systemd/system/etcd.service.d/memory.conf"]
+
+  - name: A turn that another run has, and that ends with its lease
+    prepare: |
+      lease=$(etcdctl etcd-1 lease grant 600 | cut -d ' ' -f 2)
+      etcdctl etcd-1 put --lease $lease /quorum.etcd/turn '{"host":"db-7","operation":"restart","member":"elsewhere","since":"2026-11-21T01:04:47Z"}'
+      all cp /usr/bin/etcd /usr/local/bin/etcd-copy
+    restore: etcdctl etcd-1 lease revoke $(etcdctl etcd-1 lease list | tail -n 1)
+    # A change of the unit alone.
+    set: {etcd_binary: /usr/local/bin/etcd-copy}
+    args: [-l, "{{ addresses[0] }}", -e, etcd_timeout=8]
+    fails: true
+    leaves: [revision, /etc/systemd/system/etcd.service]
+    says:
+      - "the restart of {{ addresses[0] }} has waited"
+      - since 2026-11-21T01:04:47Z a run on db-7 has been doing the restart of elsewhere
+      - the member was not changed; run the same command again once that run has ended
+
+  - name: The playbooks use linear, whatever ansible.cfg says
+    # The turn of a run that has died.
+    prepare: etcdctl etcd-1 put --lease $(etcdctl etcd-1 lease grant 8 | cut -d ' ' -f 2) /quorum.etcd/turn '{}'
+    settings: {ANSIBLE_STRATEGY: free}
+    leaves: [process, revision, /etc/systemd/system/etcd.service]
+    alters: [etcd-1 process, etcd-2 process, etcd-3 process]
+    proves: "{{ shared }}/apart {{ bed }} etcd-1 etcd-2 etcd-3"
+
+  - name: No member is restarted while another one is down
+    prepare: |
+      lead etcd-3 etcd-1 etcd-2
+      {{ testbed }} power-cut {{ bed }} etcd-2
+      rm -f {{ bed_dir }}/connections/*
+    set: {etcd_heartbeat_interval: 120}
+    args: "{{ launch }}"
+    fails: true
+    leaves: [revision, /etc/etcd/etcd.conf]
+    says: [is not restarted, etcd-2, "1 of 3 voters would serve, and the quorum is 2", -e etcd_force=restart]
+
+  - name: The override in the refusal restarts the named host
+    args: "{{ launch + ['-e', 'etcd_force=restart', '-l', addresses[2]] }}"
+    leaves: [etcd-3 process, revision]
+    alters: [etcd-3 process]
+    unaudited: a host has no power
+
+  # etcd cannot listen on port 22, which only a restart shows, because a trial start uses other ports. The leader restarts last.
+  - name: After a forced restart has failed, the next one is not forced
+    prepare: lead etcd-1 etcd-3
+    args: [-t, "etcd_config,etcd_launch", -e, etcd_force=restart, -e, etcd_timeout=15,
+           -e, '{"etcd_config_extra": {"listen-metrics-urls": "http://0.0.0.0:22"}}']
+    fails: true
+    unasked: true
+    leaves: [^etcd-3, /etc/etcd/etcd.conf]
+    says: [does not stay up, is not restarted]
+
+  - name: A cluster that does not run, and serial
+    prepare: |
+      echo '- {hosts: etcd, gather_facts: false, serial: 1, roles: [quorum.etcd.etcd]}' >{{ site }}
+      {{ testbed }} power-on {{ bed }} etcd-2
+      all sh -c 'systemctl kill --signal=KILL etcd; systemctl stop etcd'
+    playbook: "{{ site }}"
+    fails: true
+    leaves: []
+    says:
+      - "cluster etcd does not run, and with serial the play ends on {{ addresses[0] }} before it begins on"
+      - remove serial from the play, or start the cluster first
+
+  - name: One run repairs all that, also with one fork, and data that root has copied belongs to etcd again
+    prepare: on etcd-3 chown -R root:root /data/etcd/member
+    settings: {ANSIBLE_FORKS: 1}
+
+  - name: A certificate authority that was lost is replaced, and members trust the new one first
+    prepare: rm -r {{ bed_dir }}/files/pki/ca
+    set: {etcd_force: new_ca}
+    leaves: [process, revision, ' file ']
+    says: [protect and back up]
+    pending: true
+
+  - name: A second run replaces the certificates
+    restore: rm {{ bed_dir }}/group_vars/etcd/etcd_force.yml
+    leaves: [revision, file /etc/etcd/server.crt]
+    alters: [etcd-1 file /etc/etcd/server.crt, etcd-2 file /etc/etcd/server.crt, etcd-3 file /etc/etcd/server.crt]

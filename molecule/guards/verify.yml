@@ -1,0 +1,41 @@
+---
+- name: The audit finds what is broken
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Break something for each of its checks
+      ansible.builtin.raw: "{{ prelude }}\n{{ item.damage }}\naudit"
+      args:
+        executable: /bin/bash
+      register: audited
+      changed_when: true
+      failed_when: audited.rc == 0 or item.findings | reject('in', audited.stderr) | length > 0
+      loop:
+        - damage: |
+            etcdctl etcd-1 del "$(head -n 1 {{ bed_dir }}/etcd.ledger)"
+            etcdctl etcd-1 role add stray
+            echo | etcdctl etcd-1 user add open --interactive=false
+            setting etcd_users '[{name: open, password: Not.Empty}]'
+            setting etcd_consumers '[{name: app, user: {password: App.Secret, readwrite: [/app/]}, endpoints: {path: /nonexistent/app.env}}]'
+            fake_etcd etcd-2 3.4.1
+            on etcd-2 mv /usr/local/bin/etcd-fake /usr/local/bin/etcd-copy
+            on etcd-3 sh -c 'cd /etc/systemd/system
+              printf "[Service]\nType=oneshot\nExecStart=false\n" >etcd-broken.service
+              printf "[Timer]\nOnCalendar=2199-01-01\n[Install]\nWantedBy=timers.target\n" >etcd-broken.timer
+              systemctl enable --now etcd-broken.timer'
+          findings:
+            - and its unit would start 3.4.1
+            - 'logins of etcd-2: open with the password "": is let in'
+            - 'timers of etcd-3: etcd-broken.service fails'
+            - 'writes: etcd-1 has lost'
+            - 'permissions: the roles are {"stray"'
+            - 'application app: on the controller'
+        - damage: |
+            rm {{ bed_dir }}/group_vars/etcd/etcd_consumers.yml
+            on etcd-2 cp /usr/bin/etcd /usr/local/bin/etcd-copy
+            etcdctl etcd-1 auth disable
+          findings: ['logins of etcd-1: a client without a login: is let in', 'check mode: it predicts further changes']
+        - damage: on etcd-3 systemctl stop etcd
+          findings: ['membership of etcd-3: its unit has']
+      loop_control:
+        label: "{{ item.findings }}"

@@ -1,0 +1,165 @@
+---
+configurations: [etcd-1 file /etc/etcd/etcd.conf, etcd-2 file /etc/etcd/etcd.conf, etcd-3 file /etc/etcd/etcd.conf]
+processes: [etcd-1 process, etcd-2 process, etcd-3 process]
+# The address of this machine, where no member runs.
+stranger: "{{ addresses[0] | regex_replace('[0-9]+$', '1') }}"
+
+steps:
+  - name: Check mode predicts the new cluster, and it is created
+    prepare: members 1 2 3; {{ shared }}/state {{ bed }} >{{ bed_dir }}/fresh
+    set:
+      # The leader must not change by itself, even on a busy machine.
+      etcd_election_timeout: 5000
+      etcd_cert_validity: 100
+    args: [--diff]
+    predicted: true
+
+  - name: A second run changes nothing and ends with the plan
+    leaves: []
+    recap: 0
+    omits: [Enable authentication, Write directories]
+
+  - name: A run for one host
+    set: {etcd_heartbeat_interval: 150}
+    args: [-t, etcd_conf, -l, "{{ addresses[1] }}"]
+    leaves: [etcd-2 file /etc/etcd/etcd.conf]
+    alters: [etcd-2 file /etc/etcd/etcd.conf]
+    recap: 1
+    omits: ["{{ addresses[0] }} :", "{{ addresses[2] }} :"]
+    pending: true
+
+  - name: etcd_conf writes the files, restarts nothing, and reports what a restart would apply
+    prepare: on etcd-2 sh -c 'chmod 666 /etc/etcd/etcd.pass; chown etcd /etc/etcd/etcd.conf; rm /etc/profile.d/etcdctl.sh'
+    args: [-t, etcd_conf]
+    leaves: [file /etc/etcd/etcd.conf, etcd-2 file]
+    alters: "{{ configurations + ['etcd-2 file /etc/etcd/etcd.pass root:etcd 640', 'etcd-2 file /etc/profile.d/etcdctl.sh root:root 755'] }}"
+    recap: 3
+    says: [applies these keys only after a restart, heartbeat-interval]
+    pending: true
+
+  - name: Members restart one by one, the leader last, after it has transferred its leadership
+    prepare: lead etcd-1 etcd-2 etcd-3
+    args: [-t, "etcd_config,etcd_launch"]
+    writer: [etcd-1]
+    leaves: [process, revision]
+    alters: "{{ processes }}"
+    proves: "{{ shared }}/restarts {{ bed }} etcd-1,etcd-2,etcd-3"
+
+  - name: A second CA in the bundle restarts all members, and keeps their certificates
+    prepare: |
+      cd {{ bed_dir }}
+      ca next
+      cat next/ca/ca.crt >>files/pki/ca/ca.crt
+      lead etcd-2 etcd-1 etcd-3
+    writer: [etcd-1]
+    leaves: [process, revision, /etc/etcd/ca.crt]
+    alters: "{{ processes }}"
+    proves: "{{ shared }}/restarts {{ bed }} etcd-2,etcd-1,etcd-3"
+
+  - name: Certificates, the root password, users and roles change, and nothing restarts
+    set:
+      etcd_cert_validity: 300
+      etcd_cert_renew_before: 200
+      etcd_root_password: Next.Root
+      etcd_roles: [{name: app, permissions: [{permission: readwrite, key: /app/, prefix: true}, {permission: read, key: /motd}]}]
+      etcd_users: [{name: app, password: app.secret, roles: [app]}]
+    args: [-e, etcd_root_password_previous=Etcd.Root, --diff]
+    leaves: [authentication, file /etc/etcd/etcd.pass, file /etc/etcd/server.crt]
+    alters: [etcd-1 file /etc/etcd/server.crt, etcd-2 file /etc/etcd/server.crt, etcd-3 file /etc/etcd/server.crt]
+    omits: [Next.Root, app.secret]
+
+  - name: New hosts do not join without etcd_init=existing
+    prepare: members 1 2 3 4
+    fails: true
+    leaves: []
+    says:
+      - "{{ addresses[3] }} has no data, etcd_init is new, and its peers already run cluster etcd"
+      - "./etcd.yml -l {{ addresses[3] }} -e etcd_init=existing"
+
+  - name: The named command adds the member, and the others do not restart
+    args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
+    predicted: true
+    writer: [etcd-1]
+    leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/etcd.conf ', ' file /etc/profile.d/etcdctl.sh ']
+
+  - name: A protected cluster
+    playbook: etcd-rm.yml
+    args: [-e, etcd_safeguard=true]
+    fails: true
+    leaves: []
+    says: ["etcd_safeguard is true on {{ addresses[0] }}", -e etcd_safeguard=false]
+
+  - name: A member that left the inventory, by its address
+    # etcd adds none until its members have been connected for some time.
+    prepare: await etcdctl etcd-2 member add gone --learner --peer-urls https://{{ stranger }}:2380
+    playbook: etcd-rm.yml
+    args: [-e, '{"etcd_rm_members": ["{{ stranger }}"]}', --skip-tags, etcd_pause]
+    leaves: ["unstarted, , https://{{ stranger }}:2380", ' revision ']
+    alters: ["unstarted, , https://{{ stranger }}:2380"]
+
+  - name: bin/etcd-rm removes the leader, and keeps files of others
+    prepare: lead etcd-4 etcd-{1,2,3}; on etcd-4 sh -c 'echo mine >/etc/etcd/mine'
+    playbook: bin/etcd-rm
+    args: ["{{ addresses[3] }}", --yes]
+    writer: [etcd-1]
+    leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ']
+    proves: |
+      on etcd-4 sh -c 'rm /etc/etcd/mine && rmdir /etc/etcd'
+      members 1 2 3
+    # The files of the others list it until it has left the inventory.
+    pending: true
+
+  - name: The next run takes it out of their files, and restarts nothing
+    leaves: [' file /etc/etcd/etcd.conf ', ' file /etc/profile.d/etcdctl.sh ']
+    alters: "{{ configurations }}"
+
+  - name: The status names a fragmented database, and changes nothing
+    prepare: |
+      on etcd-1 bash -lec "$patient"'
+        for _ in $(seq 10); do head --bytes=1000000 /dev/zero | tr "\0" x | etcdctl put large; done
+        etcdctl compact --physical "$(etcdctl get large --write-out=fields | sed -n "s/^\"Revision\" : //p")"'
+      # etcd counts pages as unused at a later commit.
+      unused() { own $1 put small value; (($(own $1 endpoint status --write-out=fields | sed -n 's/^"DBSizeInUse" : //p') + 0 < 3000000)); }
+      for host in etcd-1 etcd-2 etcd-3; do await unused $host; done
+    set: {etcd_defrag_megabytes: 2}
+    playbook: etcd-status.yml
+    args: [-e, etcd_status_strict=true]
+    leaves: []
+    recap: 0
+    says: ["cluster etcd serves, with 3 of 3 members", "NOTE: much of the database of", ./etcd-maintain.yml -l etcd]
+
+  - name: The named command defragments it, and installs the timer
+    set: {etcd_defrag_schedule: '2199-01-01 03:00 UTC'}
+    playbook: etcd-maintain.yml
+    args: [-l, etcd]
+    writer: [etcd-1]
+    leaves: [defrag, ' revision ']
+    alters: [etcd-1 file /etc/systemd/system/etcd-defrag.timer]
+    says: [of its database are unused]
+    proves: for host in etcd-1 etcd-2 etcd-3; do (($(own $host endpoint status --write-out=fields | sed -n 's/^"DBSize" . //p') < 5000000)); done
+
+  - name: Parts of a cluster are not stopped
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_stop, -l, "{{ addresses[0] }}"]
+    fails: true
+    leaves: []
+    says: [cluster etcd is stopped as a whole]
+
+  - name: Check mode with etcd_clean replaces nothing
+    args: [-e, etcd_clean=true, --check, --diff]
+    leaves: []
+
+  - name: etcd_clean replaces the cluster, after a last snapshot
+    args: [-e, etcd_clean=true]
+    says: [cluster etcd is saved in /var/backups/etcd/etcd-]
+    leaves: ['.']
+    alters: [etcd-2 file /etc/etcd/server.key, etcd-3 process]
+    # So the audit expects none of the old keys.
+    proves: rm {{ bed_dir }}/etcd.ledger
+
+  - name: etcd_purge removes the cluster in spite of etcd_safeguard, and the hosts are as they were
+    args: [-t, etcd_purge, -e, etcd_safeguard=true]
+    says: [cluster etcd is saved in /var/backups/etcd/etcd-]
+    # Directories above the data directory may stay.
+    proves: "{{ shared }}/state {{ bed }} | grep -v ' directory /data ' | diff {{ bed_dir }}/fresh -"
+    unaudited: there is no cluster

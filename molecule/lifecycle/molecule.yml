@@ -1,0 +1,10 @@
+---
+# The life of a cluster: it is created, changed, grown, shrunk, maintained, replaced and removed.
+ansible:
+  env:
+    HOSTS: --count 4
+  playbooks:
+    converge: ../shared/journey.yml
+scenario:
+  name: lifecycle
+  test_sequence: [create, converge, destroy]
