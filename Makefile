@@ -5,7 +5,7 @@ ETCD ?= package
 SHELL := /bin/bash
 export PATH := $(CURDIR)/.venv/bin:$(PATH)
 
-.PHONY: help tools stage demo demo-down test check unit scenarios test-all bench campaign dist sign release changelog clean
+.PHONY: help tools stage demo demo-down test lint gates unit journeys check scenarios artifact test-all bench campaign dist sign release changelog clean
 
 help:  ## this list
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' $(MAKEFILE_LIST) | expand -t 12
@@ -23,31 +23,39 @@ demo:  ## three hosts and a cluster on them; ETCD=3.5, 3.6 or 3.7 instead of the
 demo-down:  ## removes the demo's hosts
 	@testbed/demo down
 
-test:  ## all kinds of tests, and what each part took; test-all runs the remaining cases
-	@.ci/everything
+test:  ## lint, unit and journeys, and what each part took
+	@.ci/suite test
 
-check: tools  ## formatting, lints, licences, generated files, Ansible's gates
+lint: stage  ## formatting, lints, licences, generated files, and the tests of plugins and alerts
 	@testbed/setup cargo-deny
 	@cargo xtask check
-	@$(MAKE) --no-print-directory dist OPTIONS=--quick
-	@.ci/gates
+	@$(MAKE) --no-print-directory gates
 
-unit: tools  ## the Rust tests, against real etcd 3.4 to 3.7 on loopback
-	@testbed/setup cargo-nextest
-	@testbed/etcd/build 3.4 >/dev/null
-	@testbed/etcd/build all >/dev/null
-	@testbed/logged build nice cargo nextest run --workspace --no-run
-	@testbed/logged tests cargo nextest run --workspace
-	@testbed/logged documentation cargo test --quiet --doc --workspace
+gates:
+	@.ci/gates shell python protoc yaml alerts reuse changelog guides units lint
 
-scenarios: stage  ## the roles on real systemd hosts
+unit: tools  ## the Rust tests: those of cargo test, and the live ones with real etcd on loopback
+	@testbed/setup cargo-nextest tests
+	@testbed/etcd/build 3.4 3.5 3.6 3.7 >/dev/null
+	@testbed/unit build
+	@testbed/unit pure
+	@testbed/unit live
+
+journeys: stage  ## the playbooks on real systemd hosts
 	@molecule/run
+
+# Other names of these targets.
+check: lint
+scenarios: journeys
+
+artifact: stage  ## what users install: tarball and git URL on real hosts, sanity, importer, signature, documentation site
+	@.ci/suite artifact
 
 test-all: stage  ## every Rust test and scenario with every etcd, on both Debians and with all ansible-cores: takes hours
 	@ETCD_VERSIONS=all $(MAKE) --no-print-directory unit
 	@$(MAKE) --no-print-directory dist OPTIONS=--quick
-	@FURTHER=yes .ci/gates rebuild
-	@FURTHER=yes molecule/run $$(molecule/crossed)
+	@.ci/gates rebuild
+	@molecule/run $$(molecule/crossed)
 
 bench: export QUORUM_ETCD_PROFILE = release
 bench: stage  ## timings beside a plain playbook's and the floor, as ratios; large snapshots
