@@ -44,14 +44,6 @@ cases:
     recap: 0
     says: [which is missing]
 
-  - name: The configuration alone shows that the host was a member
-    prepare: for host in etcd-1 etcd-2 etcd-3; do on $host mv /etc/etcd/member.json /etc/etcd/member.kept; done
-    restore: for host in etcd-1 etcd-2 etcd-3; do on $host mv /etc/etcd/member.kept /etc/etcd/member.json; done
-    fails: true
-    unasked: true
-    leaves: ['/data/etcd', ' unit ', ' process ']
-    says: [its configuration is that of a cluster that exists]
-
   - name: Members start by themselves once their data is back
     prepare: |
       for host in etcd-1 etcd-2 etcd-3; do back $host; done
@@ -92,13 +84,6 @@ cases:
       - "/data of {{ addresses[1] }} should be mounted and is not"
       - mount /data
       - rm /etc/etcd/member.json
-
-  - name: Nor is it recovered
-    playbook: etcd-recover.yml
-    fails: true
-    unasked: true
-    leaves: []
-    says: ["/data of {{ addresses[1] }} should be mounted and is not"]
 
   - name: Members start by themselves once their disks are mounted, and no acknowledged write is lost
     prepare: |

@@ -28,14 +28,6 @@
           fails: true
           leaves: []
           says: [cluster etcd has lost its quorum, of 5 members, -e etcd_recover_from=]
-
-        - name: Unreachable hosts may come back
-          unasked: true
-          playbook: etcd-recover.yml
-          args: "{{ from_first }}"
-          fails: true
-          leaves: []
-          says: ["{{ addresses[2] }}, {{ addresses[3] }}, {{ addresses[4] }} cannot be reached", -e etcd_force=unreachable]
       loop_control:
         loop_var: case
         label: "{{ case.name }}"

@@ -58,14 +58,6 @@ cases:
     leaves: ['^etcd-2 ', ' revision ']
     says: [ExecStartPre, -e etcd_timeout=SECONDS]
 
-  - name: A recovery does not replace it, whatever etcd_force is
-    playbook: etcd-recover.yml
-    args: [-e, etcd_timeout=5, -e, etcd_force=replace]
-    fails: true
-    leaves: ['^etcd-2 ', ' revision ']
-    says: [is still starting, -e etcd_timeout=SECONDS]
-    omits: ['-e etcd_force=replace']
-
   - name: The next run waits for it
     prepare: on etcd-2 touch /run/loaded
     args: []

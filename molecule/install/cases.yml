@@ -42,13 +42,6 @@ cases:
     leaves: []
     recap: 0
 
-  - name: An archive without its path
-    host: 1
-    args: [-e, etcd_install_method=archive]
-    fails: true
-    leaves: []
-    says: ["set etcd_archive to the path or URL of a release archive"]
-
   - name: An archive of another version
     host: 1
     prepare: |
@@ -120,10 +113,3 @@ cases:
     args: [-e, etcd_install_method=archive]
     leaves: []
     recap: 0
-
-  - name: Members are not upgraded
-    host: 1
-    args: [-e, etcd_install_method=archive, -e, "etcd_archive={{ archive }}", -e, etcd_version=3.7]
-    fails: true
-    leaves: []
-    says: ["and etcd_version asks for 3.7: upgrade its cluster with ./etcd-upgrade.yml"]

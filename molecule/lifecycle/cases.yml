@@ -76,7 +76,23 @@ steps:
       - "{{ addresses[3] }} has no data, etcd_init is new, and its peers already run cluster etcd"
       - "./etcd.yml -l {{ addresses[3] }} -e etcd_init=existing"
 
-  - name: The named command adds the member, and the others do not restart
+  - name: A member that cannot start is removed again, and the cause is reported
+    prepare: |
+      on etcd-4 systemd-run --quiet --unit other systemd-socket-activate --listen {{ addresses[3] }}:2380 sleep infinity
+      listens() { [[ -n $(on etcd-4 ss -Hltn sport = 2380) ]]; }
+      await listens
+    restore: on etcd-4 systemctl stop other
+    args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
+    fails: true
+    leaves: ['^etcd-4 ']
+    says:
+      - etcd does not stay up
+      - "{{ addresses[3] }}:2380 is in use by another process: find it with ss -ltnp, stop it"
+      - "then run ./etcd.yml -l {{ addresses[3] }} -t etcd_launch"
+      - "{{ addresses[3] }} has not joined cluster etcd"
+      - It was removed from the member list again, and stopped
+
+  - name: Once that is corrected, the host joins, and the others do not restart
     args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
     predicted: true
     writer: [etcd-1]
@@ -119,7 +135,7 @@ steps:
         for _ in $(seq 10); do head --bytes=1000000 /dev/zero | tr "\0" x | etcdctl put large; done
         etcdctl compact --physical "$(etcdctl get large --write-out=fields | sed -n "s/^\"Revision\" : //p")"'
       # etcd counts pages as unused at a later commit.
-      unused() { own $1 put small value; (($(own $1 endpoint status --write-out=fields | sed -n 's/^"DBSizeInUse" : //p') + 0 < 3000000)); }
+      unused() { own $1 put small value; own $1 endpoint status --write-out=json | jq -e '.[0].Status | .dbSize - .dbSizeInUse > 7000000'; }
       for host in etcd-1 etcd-2 etcd-3; do await unused $host; done
     set: {etcd_defrag_megabytes: 2}
     playbook: etcd-status.yml
@@ -136,7 +152,7 @@ steps:
     leaves: [defrag, ' revision ']
     alters: [etcd-1 file /etc/systemd/system/etcd-defrag.timer]
     says: [of its database are unused]
-    proves: for host in etcd-1 etcd-2 etcd-3; do (($(own $host endpoint status --write-out=fields | sed -n 's/^"DBSize" . //p') < 5000000)); done
+    proves: for host in etcd-1 etcd-2 etcd-3; do own $host endpoint status --write-out=json | jq -e '.[0].Status.dbSize | numbers < 5000000'; done
 
   - name: Parts of a cluster are not stopped
     playbook: etcd-maintain.yml

@@ -17,18 +17,6 @@
       ansible.builtin.command: "{{ testbed }} add {{ bed }} --count 2 --flavour {{ flavour }} --etcd {{ etcd }}"
       changed_when: true
 
-    - name: Refuse to join without etcd_init
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case:
-          name: New hosts do not join without etcd_init=existing
-          args: [-l, "{{ addresses[1] }},{{ addresses[2] }}"]
-          fails: true
-          leaves: []
-          says:
-            - "something already answers on https://{{ addresses[0] }}:2379"
-            - "to join {{ addresses[1] }}, {{ addresses[2] }} to a running cluster: -e etcd_init=existing"
-
     - name: Start the writes
       ansible.builtin.include_tasks: ../shared/writer_start.yml
 

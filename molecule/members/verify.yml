@@ -32,21 +32,6 @@
           leaves: "{{ elsewhere }}"
           alters: ["etcd-1 member ", "etcd-5 unit "]
 
-        - name: A member that cannot start is removed again, and the cause is reported
-          prepare: |
-            on etcd-5 systemd-run --quiet --unit other systemd-socket-activate --listen {{ last }}:2380 sleep infinity
-            listens() { [[ -n $(on etcd-5 ss -Hltn sport = 2380) ]]; }
-            await listens
-          restore: on etcd-5 systemctl stop other
-          args: "{{ join + ['-e', 'etcd_timeout=20'] }}"
-          fails: true
-          leaves: ['^etcd-5 ']
-          says:
-            - etcd does not stay up
-            - "{{ last }}:2380 is in use by another process: find it with ss -ltnp, stop it, then run ./etcd.yml -l {{ last }} -t etcd_launch"
-            - "{{ last }} has not joined cluster etcd"
-            - It was removed from the member list again, and stopped
-
         # Killed after the first task has returned, and before the next one begins.
         - name: A run continues after the member was added, here as a permanent learner
           prepare: |

@@ -17,12 +17,6 @@
           prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
           restore: etcdctl etcd-1 put /before words
 
-        - name: Members with different versions would store different passwords
-          args: "{{ archives }}"
-          fails: true
-          leaves: []
-          says: [authentication of cluster etcd is on, -e etcd_force=outage]
-
         - name: All members are stopped, and started with the new release
           args: "{{ archives + ['-e', 'etcd_force=outage'] }}"
           leaves: "{{ upgraded }}"

@@ -3,6 +3,7 @@
 ansible:
   env:
     # The recordings belong to one kind of host.
+    CORE: main
     ETCD: package
     FLAVOUR: debian-13
 scenario:

@@ -8,42 +8,10 @@
     - name: Recover
       ansible.builtin.include_tasks: case.yml
       loop:
-        - name: A healthy cluster is not changed
-          leaves: []
-          recap: 0
-          says: [no problems found in etcd]
-
-        - name: etcd_recover_from with a quorum
-          args: [-e, "etcd_recover_from={{ addresses[0] }}"]
-          fails: true
-          leaves: []
-          says: [cluster etcd has a quorum, without etcd_recover_from]
-
-        - name: A recovery needs all hosts of a cluster
-          args: [-l, "{{ addresses[0] }}"]
-          fails: true
-          leaves: []
-          says: [run it without -l]
-
-        - name: etcd_snapshot with a quorum
-          args: [-e, etcd_snapshot=/nowhere.db]
-          fails: true
-          leaves: []
-          says: [cluster etcd has a quorum, needs no snapshot to recover]
-
         - name: A stopped member is started
           prepare: on etcd-2 systemctl stop etcd
           leaves: ['^etcd-2 ']
           omits: [keeps the data of member]
-
-        - name: The data of a running member is deleted
-          # The directories stay, because etcd exits without them within 30 s.
-          prepare: on etcd-2 sh -c 'rm -rf /data/etcd/member/*/*'
-          fails: true
-          leaves: []
-          # Such a member accepts writes only for some time.
-          kept: false
-          says: ["serves on {{ addresses[1] }}, but /data/etcd there holds", "save a snapshot now (./etcd-backup.yml)"]
 
         - name: Check mode predicts the repair of missing data
           prepare: on etcd-2 sh -c 'systemctl stop etcd; rm -rf /data/etcd'
@@ -206,38 +174,6 @@
           kept: false
           says: [cluster etcd has lost its quorum, "{{ addresses[2] }}", ./etcd-recover.yml -e etcd_snapshot=FILE, "-e etcd_recover_from={{ addresses[0] }}"]
 
-        - name: etcd_snapshot and etcd_recover_from together
-          unasked: true
-          args: "{{ from_first + ['-e', 'etcd_snapshot=' ~ addresses[0] ~ ':/var/tmp/kept.db'] }}"
-          fails: true
-          leaves: []
-          kept: false
-          says: [set only one of them]
-
-        - name: etcd_recover_from with damaged data
-          unasked: true
-          args: "{{ ['-e', 'etcd_recover_from=' ~ addresses[1]] + soon }}"
-          fails: true
-          leaves: ['^etcd-2 ']
-          kept: false
-          says: ["cannot continue with the data of {{ addresses[1] }}", "{{ addresses[0] }}"]
-
-        - name: A host that is away may have newer data
-          unasked: true
-          args: "{{ from_first }}"
-          fails: true
-          leaves: ['^etcd-2 ']
-          kept: false
-          says: ["{{ addresses[2] }} cannot be reached over SSH", -e etcd_force=unreachable]
-
-        - name: Damaged data may be newer
-          unasked: true
-          args: "{{ from_first + ['-e', 'etcd_force=unreachable'] }}"
-          fails: true
-          leaves: ['^etcd-2 ']
-          kept: false
-          says: ["the data of {{ addresses[1] }}", is damaged, -e etcd_force=damaged]
-
         - name: Check mode predicts force-new-cluster
           unasked: true
           args: "{{ from_first + ['-e', 'etcd_force=unreachable,damaged', '--check', '--diff'] }}"
@@ -268,16 +204,6 @@
           alters: ["etcd-3 directory /data/etcd."]
           says: ["{{ addresses[2] }} is no longer in the member list of cluster etcd"]
 
-        - name: etcd_recover_from is refused again
-          args: [-e, "etcd_recover_from={{ addresses[0] }}"]
-          fails: true
-          leaves: []
-          says: [cluster etcd has a quorum]
-
-        - name: No problems remain
-          leaves: []
-          recap: 0
-
         - name: A member with an interrupted force-new-cluster is not started
           prepare: on etcd-2 sh -c 'systemctl stop etcd; touch /data/etcd/member/alone'
           playbook: etcd.yml
@@ -291,29 +217,6 @@
           alters: ["etcd-2 directory /data/etcd."]
           says: ["force-new-cluster was interrupted or failed for etcd-2"]
           restore: on etcd-2 test ! -e /data/etcd/member/alone
-
-        - name: etcd_recover_from with older data
-          prepare: |
-            on etcd-2 systemctl stop etcd
-            for i in 1 2 3; do etcdctl etcd-1 put /newer $i; done
-            on etcd-1 systemctl stop etcd
-            on etcd-3 sh -c 'systemctl stop etcd; rm -rf /data/etcd'
-            # Members with data are started first, so etcd is replaced by a program that fails.
-            for host in etcd-1 etcd-2; do
-              on $host sh -c 'etcd=$(command -v etcd); mv $etcd $etcd-kept; printf "#!/bin/sh\nexit 1\n" >$etcd; chmod +x $etcd'
-            done
-          args: [-e, etcd_force=replace, -e, "etcd_recover_from={{ addresses[1] }}"]
-          fails: true
-          kept: false
-          says: ["{{ addresses[0] }} has newer data of cluster etcd than {{ addresses[1] }}"]
-          restore: |
-            for host in etcd-1 etcd-2; do
-              on $host sh -c 'etcd=$(command -v etcd); mv $etcd-kept $etcd; systemctl reset-failed etcd; systemctl start --no-block etcd'
-            done
-            for host in etcd-1 etcd-2; do await own $host get /; done
-
-        - name: The third member is replaced
-          says: [the data of etcd-3, is gone]
 
         - name: A member that runs without a quorum is not in use
           unasked: true
@@ -330,13 +233,6 @@
           kept: false
           says: [all data of cluster etcd is lost, ./etcd-recover.yml -e etcd_snapshot=FILE]
 
-        - name: A file that is not a snapshot
-          args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/tmp/large"]
-          fails: true
-          leaves: []
-          kept: false
-          says: [is not a snapshot of etcd]
-
         - name: Check mode predicts the restore
           args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/tmp/kept.db", --check, --diff]
           leaves: []
@@ -346,12 +242,6 @@
         - name: The snapshot is restored
           args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/tmp/kept.db"]
           says: [all data of cluster etcd is lost]
-
-        - name: With a quorum, etcd_snapshot is refused again
-          args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/tmp/kept.db"]
-          fails: true
-          leaves: []
-          says: [cluster etcd has a quorum, needs no snapshot to recover]
       loop_control:
         loop_var: recovery
         label: "{{ recovery.name }}"

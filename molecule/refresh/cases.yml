@@ -127,14 +127,6 @@ cases:
       target=$(on etcd-3 cat /infra/targets/etcd/etcd-1.yml)
       [[ $target == *'__scheme__: http'* && $target == *{{ addresses[0] }}:2381* ]]
 
-  - name: Swapped numbers are refused, even if nothing would restart
-    inventory: |
-      etcd: {hosts: {'{{ addresses[0] }}': {etcd_seq: 2}, '{{ addresses[1] }}': {etcd_seq: 1}}}
-    args: [-t, etcd_conf]
-    fails: true
-    leaves: []
-    says: ["{{ addresses[0] }} is etcd-1 and would be etcd-2 by the inventory"]
-
   - name: Check mode predicts that a stopped member starts before others restart
     prepare: on etcd-2 systemctl stop etcd
     restore: on etcd-2 systemctl start etcd

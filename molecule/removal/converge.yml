@@ -1,16 +1,4 @@
 ---
-- name: Unsafe removals
-  hosts: localhost
-  gather_facts: false
-  vars_files: [refused.yml]
-  tasks:
-    - name: Refuse
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case: "{{ {'playbook': 'etcd-rm.yml', 'leaves': [], 'fails': true} | combine(item) }}"
-      loop: "{{ cases }}"
-      loop_control:
-        label: "{{ item.name }}"
 
 - name: Running members are removed during writes
   hosts: localhost

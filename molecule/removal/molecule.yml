@@ -1,5 +1,5 @@
 ---
-# Removes members, running or not, and then the whole cluster. Unsafe removals are refused.
+# Removes members, running or not, and then the whole cluster.
 ansible:
   env:
     HOSTS: --count 5

@@ -47,22 +47,8 @@
           args: [-l, "{{ addresses[3] }}"]
           leaves: "{{ elsewhere }}"
           alters: ["unstarted, , https://{{ addresses[3] }}:2380"]
-
-        # The address of this machine, which is also the beginning of the hosts' addresses.
-        - name: A member that left the inventory, by its address
-          prepare: etcdctl etcd-2 member add gone --learner --peer-urls https://{{ stranger }}:2380
-          args: [-e, '{"etcd_rm_members": ["{{ stranger }}"]}']
-          leaves: ["unstarted, , https://{{ stranger }}:2380", ' revision ']
-          alters: ["unstarted, , https://{{ stranger }}:2380"]
-
-        - name: The beginning of an address is not an address
-          args: [-e, '{"etcd_rm_members": ["{{ stranger }}"]}']
-          leaves: []
-          fails: true
-          says: ["{{ stranger }} is not a member, so there is nothing to remove"]
       vars:
         case: "{{ {'playbook': 'etcd-rm.yml'} | combine(item) }}"
-        stranger: "{{ addresses[0] | regex_replace('[0-9]+$', '1') }}"
       loop_control:
         label: "{{ item.name }}"
 

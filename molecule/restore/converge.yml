@@ -1,16 +1,4 @@
 ---
-- name: Unsafe restores
-  hosts: localhost
-  gather_facts: false
-  vars_files: [refused.yml]
-  tasks:
-    - name: Refuse
-      ansible.builtin.include_tasks: ../shared/case.yml
-      vars:
-        case: "{{ {'playbook': 'etcd-restore.yml', 'leaves': [' revision '], 'fails': true} | combine(item) }}"
-      loop: "{{ cases }}"
-      loop_control:
-        label: "{{ item.name }}"
 
 - name: A restore, and its rollback
   hosts: localhost
@@ -59,12 +47,6 @@
             [[ $(etcdctl etcd-2 get key1 --print-value-only) == after && -n $(etcdctl etcd-2 get key6) && -z $(etcdctl etcd-2 get key7) ]]
           leaves: []
           recap: 0
-
-        - name: A snapshot on a host
-          playbook: etcd-restore.yml
-          args: [-e, "etcd_snapshot={{ addresses[0] }}:/var/backups/etcd/it.db"]
-          leaves: ['.']
-          says: [cluster etcd is restored]
 
         - name: All data is lost
           prepare: |

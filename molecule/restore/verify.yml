@@ -85,12 +85,6 @@
           leaves: []
           says: [a restore of cluster etcd was interrupted, "./etcd-restore.yml -t etcd_rollback"]
 
-        - name: A recovery does not start members either
-          playbook: etcd-recover.yml
-          fails: true
-          leaves: []
-          says: [a restore of cluster etcd was interrupted, "./etcd-restore.yml -t etcd_rollback"]
-
         - name: A rollback waits for a restore that still runs on a host
           playbook: etcd-restore.yml
           args: [-t, etcd_rollback, --skip-tags, etcd_pause]

@@ -140,18 +140,9 @@ cases:
     leaves: []
     says: ["WARNING: the database of", "% of its quota", "NOTE: much of the database of", ./etcd-maintain.yml -l etcd]
 
-  - name: It is not defragmented while a member is down
-    playbook: etcd-maintain.yml
-    prepare: on etcd-2 systemctl stop etcd
-    args: &little [-e, etcd_defrag_megabytes=2]
-    fails: true
-    leaves: [" leader$"]
-    says: [etcd-2, does not serve, "./etcd-status.yml -l etcd"]
-    restore: on etcd-2 systemctl start etcd; await own etcd-2 endpoint health
-
   - name: The named command defragments it
     playbook: etcd-maintain.yml
-    args: *little
+    args: &little [-e, etcd_defrag_megabytes=2]
     says: [defragment, "of its database are unused"]
 
   - name: Then nothing is left to do

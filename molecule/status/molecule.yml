@@ -1,5 +1,10 @@
 ---
 # The status names what is wrong, with the command that corrects it, and that command does.
+ansible:
+  env:
+    # The status names etcd 3.5.16 as an old release.
+    ETCD: package
+    FLAVOUR: debian-13
 scenario:
   name: status
   test_sequence: [create, converge, destroy]
