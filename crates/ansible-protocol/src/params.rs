@@ -11,8 +11,7 @@ use serde_json::{Error, Value};
 ///
 /// Kind `invalid_option`, with the problem.
 pub(crate) fn of<M: Module>(options: Object) -> Result<M::Params, Failure> {
-    read(options)
-        .map_err(|error| Failure::invalid_option(format!("invalid options of {}: {error}", M::SPEC.name)))
+    read(options).map_err(|error| Failure::invalid_option(format!("invalid options of {}: {error}", M::SPEC.name)))
 }
 
 /// Reads the parameters.
