@@ -6,6 +6,13 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 impl Cluster {
+    /// Writes a key, and returns whether etcd refuses that for lack of space. Other errors, such as a change of the leader, do not
+    /// mean that the database is full.
+    #[must_use]
+    pub fn exceeds_quota(&self, key: &str, value: &str) -> bool {
+        self.try_etcdctl(&["put", key, value]).is_err_and(|error| error.contains("database space exceeded"))
+    }
+
     /// Writes keys through these endpoints from another thread during a change. All acknowledged keys must exist afterwards, and some must
     /// have been written after the change.
     ///

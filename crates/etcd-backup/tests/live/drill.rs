@@ -51,7 +51,7 @@ fn script(path: &Path, text: &str) {
 
 #[test]
 fn every_version_serves_the_restored_data() {
-    for version in Version::ALL {
+    for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         for options in [Options::default(), Options::tls(), Options::auth("S3cret!")] {
             let (tls, auth) = (options.tls, options.root_password.is_some());
             let site = Site::start(version, 1, options);

@@ -12,7 +12,8 @@ fn one_member_takes_it_and_all_know() {
         let options = if version >= Version::V3_6 { Options::auth("S3cret!") } else { Options::tls() };
         let site = Site::start(version, 3, options);
         site.cluster.etcdctl(&["put", "key", "value"]);
-        site.configure_all(&json!({}));
+        // The others must not take over only because the leader's process starts late.
+        site.configure_all(&json!({ "grace": 30 }));
         let leader = site.cluster.leader();
         for done in site.run_all(&[0, 1, 2]) {
             done.ok();
@@ -40,7 +41,7 @@ fn one_member_takes_it_and_all_know() {
             assert!(done.ok().starts_with(&format!("not this member's turn: {name} took ")), "{}", done.out);
         }
         assert_eq!(site.counts(), wanted);
-        site.configure_all(&json!({ "window": 1 }));
+        site.configure_all(&json!({ "window": 1, "grace": 30 }));
         site.after_the_window(0);
         for done in site.run_all(&[0, 1, 2]) {
             done.ok();

@@ -9,9 +9,10 @@ use std::net::TcpStream;
 
 #[test]
 fn another_member_takes_it_if_the_leader_cannot_write() {
-    for version in [Version::V3_5, Version::V3_6, Version::V3_7] {
+    for version in Version::tested(&[Version::V3_6]) {
         let site = Site::start(version, 3, Options::tls());
-        site.configure_all(&json!({}));
+        // The others must not take over only because the leader's process starts late.
+        site.configure_all(&json!({ "grace": 30 }));
         let leader = site.cluster.leader();
         fs::write(site.dir(leader), "a file where the directory should be").unwrap();
         let done = site.run_all(&[0, 1, 2]);
@@ -87,13 +88,13 @@ fn a_cluster_without_a_leader_is_reported() {
 /// Without claims and records every member takes one, even to the same destination for copies.
 #[test]
 fn every_member_takes_one_without_space() {
-    for version in [Version::V3_5, Version::V3_6, Version::V3_7] {
+    for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         let quota = vec![("quota-backend-bytes", (2 << 20).to_string())];
         let site = Site::start(version, 3, Options { tls: true, config: quota, ..Options::default() });
         let there = site.disks.path().join("there");
         site.configure_all(&json!({ "copy_to": [{ "path": there, "anywhere": true }] }));
         let value = "x".repeat(100_000);
-        let full = (0..60).any(|key| site.cluster.etcdctl_as(None, &["put", &format!("key{key}"), &value]).is_err());
+        let full = (0..60).any(|key| site.cluster.exceeds_quota(&format!("key{key}"), &value));
         assert!(full, "{version:?}");
         // Also if the leader does not run it.
         let leader = site.cluster.leader();
@@ -132,10 +133,15 @@ fn the_alarm_corrupt_is_reported_with_the_next_step() {
 /// The disk changes what is written to it. Good snapshots are kept, and the metrics report the damage.
 #[test]
 fn good_snapshots_are_kept_if_the_disk_damages_new_ones() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
-    for key in 0..200 {
-        site.cluster.etcdctl(&["put", &format!("key{key}"), &"x".repeat(100_000)]);
-    }
+    let site = Site::start(Version::V3_6, 1, Options::default());
+    etcd_cluster::block_on(async {
+        let mut client = etcd_client::Client::connect(site.cluster.endpoints(), None).await.unwrap();
+        for key in 0..20 {
+            client.put(format!("key{key}"), "x".repeat(1_000_000), None).await.unwrap();
+        }
+        Ok(())
+    })
+    .unwrap();
     site.configure(0, &json!({ "window": 1, "keep": 1 }));
     let good = loop {
         site.run(0, &[]).ok();

@@ -1,6 +1,6 @@
 //! The reader of snapshots agrees with etcd's own tools.
 
-use etcd_client::Client;
+use etcd_client::{Client, Txn, TxnOp};
 use etcd_cluster::block_on;
 use etcd_host::snapshot::bolt::Bolt;
 use etcd_host::snapshot::contents::compaction;
@@ -24,9 +24,10 @@ async fn put(client: &mut Client, key: &str, value: &[u8]) {
 fn fill(cluster: &Cluster) {
     block_on(async {
         let mut client = connect(cluster).await;
-        for key in 0..3000_u32 {
-            put(&mut client, &format!("/some/directory/of/keys/{:08}", key.wrapping_mul(2_654_435_761)), &[7; 40])
-                .await;
+        let keys = (0..3000_u32).map(|key| format!("/some/directory/of/keys/{:08}", key.wrapping_mul(2_654_435_761)));
+        let puts: Vec<TxnOp> = keys.map(|key| TxnOp::put(key, [7_u8; 40], None)).collect();
+        for batch in puts.chunks(100) {
+            client.txn(Txn::new().and_then(batch)).await.unwrap();
         }
         for (number, length) in [1, 2_000, 5_000, 100_000, 1_000_000].into_iter().enumerate() {
             put(&mut client, &format!("/long/{number}"), &vec![b'x'; length]).await;
@@ -95,8 +96,9 @@ fn the_result_is_that_of_every_version_of_etcd() {
         for path in [&empty, &full] {
             let found = verify(path, false).unwrap();
             let (own, newest) = (status(version, path), status(Version::V3_7, path));
-            assert_eq!(own["hash"], hash(path), "{version:?}");
-            assert_eq!(newest["hash"], hash(path), "{version:?}");
+            let hash = hash(path);
+            assert_eq!(own["hash"], hash, "{version:?}");
+            assert_eq!(newest["hash"], hash, "{version:?}");
             assert_eq!(newest["totalKey"], found.contents.total_keys, "{version:?}");
             assert_eq!(own["totalSize"], found.size - 32);
             // An empty cluster is at revision 1.

@@ -1,7 +1,5 @@
 //! The patterns match the logs of real servers.
 
-#![expect(clippy::unwrap_used, reason = "test helpers")]
-
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_diagnose::patterns::count;
@@ -45,8 +43,7 @@ fn the_logs_of_real_servers_have_known_problems() {
         connect_as_stranger(&cluster);
         drop(TcpStream::connect(&address).unwrap());
         let value = "x".repeat(QUOTA / 20);
-        let put = |number: usize| cluster.etcdctl_as(None, &["put", &format!("key-{number}"), &value]);
-        assert!((0..40).any(|number| put(number).is_err()));
+        assert!((0..40).any(|number| cluster.exceeds_quota(&format!("key-{number}"), &value)));
         cluster.member(cluster.leader()).kill();
         // Newer versions log neither closed connections nor the alarm.
         let mut expected = vec!["election", "no_leader", "no_tls", "peer", "wrong_ca"];

@@ -200,7 +200,7 @@ fn a_member_with_an_alarm_does_not_count_as_serving() {
     let serving = || observe(&cluster, 0, &json!({ "cluster": false }))["serving"] == true;
     assert!(serving());
     let value = "x".repeat(100_000);
-    wait_for("the database to be full", || cluster.etcdctl_as(None, &["put", "key", &value]).is_err());
+    wait_for("the database to be full", || cluster.exceeds_quota("key", &value));
     assert!(!serving());
 }
 

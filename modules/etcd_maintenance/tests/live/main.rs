@@ -36,9 +36,10 @@ fn fill(cluster: &Cluster, new: bool) {
     let value = "x".repeat(100_000);
     let full = (0..200).any(|number| {
         let key = if new { format!("large-{number}") } else { "large".into() };
-        cluster.etcdctl_as(Some("root:Secret.1"), &["put", &key, &value]).is_err()
+        cluster.exceeds_quota(&key, &value)
     });
     assert!(full, "the quota was not reached");
+    assert!(alarms(cluster).contains("NOSPACE"));
 }
 
 fn alarms(cluster: &Cluster) -> String {
@@ -50,7 +51,6 @@ fn a_full_cluster_becomes_writable_again() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = small(version);
         fill(&cluster, false);
-        assert!(alarms(&cluster).contains("NOSPACE"));
         let mut checked = recover();
         checked["_ansible_check_mode"] = true.into();
         let predicted = call(&cluster, &checked).unwrap();

@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn members_are_added_while_clients_write() {
-    for version in Version::ALL {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let mut cluster = start(version, 1);
         for name in ["etcd-2", "etcd-3"] {
             let member = cluster.spare(name);

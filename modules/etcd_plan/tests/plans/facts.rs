@@ -38,7 +38,7 @@ fn complete(path: &str, value: &mut Value) {
                     }
                 }
             });
-            for (name, value) in object.iter_mut() {
+            for (name, value) in object.iter_mut().filter(|(_, value)| value.is_object() || value.is_array()) {
                 complete(format!("{path}.{name}").trim_start_matches('.'), value);
             }
         }

@@ -49,7 +49,7 @@ fn run_in(mut arguments: Value, context: &Context) -> Result<Outcome, Failure> {
     for option in ["observed", "outside"] {
         for (host, facts) in arguments.get_mut(option).and_then(Value::as_object_mut).into_iter().flatten() {
             if facts.get("failed").is_none() {
-                *facts = json!({ "etcd": facts::whole(host, facts.take()) });
+                *facts = Value::from_iter([("etcd", facts::whole(host, facts.take()))]);
             }
         }
     }
@@ -69,7 +69,8 @@ fn run_in(mut arguments: Value, context: &Context) -> Result<Outcome, Failure> {
 }
 
 fn call<M: Module>(arguments: Value, context: &Context) -> Result<Outcome, Failure> {
-    let (read, _) = read_arguments(&M::SPEC, arguments.as_object().cloned().unwrap());
+    let Value::Object(arguments) = arguments else { panic!("the arguments are not an object") };
+    let (read, _) = read_arguments(&M::SPEC, arguments);
     let params = serde_json::from_value(read?.options.into()).unwrap();
     M::run(params, context)
 }

@@ -292,7 +292,7 @@ impl Scene {
         if let Some(first) = first {
             observed.insert(self.host(0), first);
         }
-        let inventory = run(json!({ "groups": groups, "hosts": variables, "play_hosts": names }))?;
+        let mut inventory = run(json!({ "groups": groups, "hosts": variables, "play_hosts": names }))?;
         let request = &self.request;
         let hashes = request["hashes"].as_object().unwrap_or(&hashes);
         let results = hashes.iter().map(|(cluster, hashes)| {
@@ -303,15 +303,18 @@ impl Scene {
         let last =
             json!({ "passes": passes, "tried": tried, "join": [], "compare": [{ "cluster": "x", "host": "x" }] });
         let text = |name: &str| request[name].as_str().unwrap_or_default().to_owned();
-        let planned = run(json!({
-            "state": "recover", "clusters": inventory.values["clusters"], "observed": observed,
+        let mut arguments = json!({
+            "state": "recover",
             "hosts": if request["hosts"].is_null() { json!(names) } else { request["hosts"].clone() },
             "from": text("from"), "snapshot": text("snapshot"),
             "recovery": if request["first"] == true { Value::Null } else { request["recovery"].as_object().cloned().map_or(last, Value::from) },
             "started": request["started"].as_object().cloned().unwrap_or_default(),
             "compared": { "x": { "results": results.collect::<Vec<_>>() } },
-        }))?;
-        Ok(planned.values.into())
+        });
+        // Moved, because `json!` would copy them in each of the thousands of cases of a property.
+        arguments["clusters"] = inventory.values["clusters"].take();
+        arguments["observed"] = observed.into();
+        Ok(run(arguments)?.values.into())
     }
 
     /// All results.
