@@ -119,6 +119,7 @@ fn no_file_is_left_if_the_disk_is_full() {
 }
 
 /// The work of the process that [`command`] starts.
+#[expect(clippy::print_stdout, reason = "the parent process reads it")]
 fn process(options: &str) {
     let done = run(&serde_json::from_str(options).unwrap()).unwrap();
     println!("by {}", done["restored"]["tool"]);
