@@ -15,10 +15,10 @@ use std::sync::{Mutex, PoisonError};
 static MASKER: Mutex<Option<Masker>> = Mutex::new(None);
 
 /// Runs the multi-call executable. The module is the name of the executable's file, or the first argument.
-#[must_use]
 pub fn main(executable: &'static str, version: &'static str, modules: &'static [Entry]) -> ExitCode {
     std::panic::set_hook(Box::new(|info| {
-        print(panic_failure(&info.to_string()).into_object());
+        // The panic decides the exit code.
+        let _ = print(panic_failure(&info.to_string()).into_object());
     }));
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let find = |name: &OsStr| modules.iter().find(|entry| name == entry.spec.name);

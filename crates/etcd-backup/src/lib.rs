@@ -80,7 +80,6 @@ fn path_value(path: &Path) -> Value {
 }
 
 /// Runs the program with its command-line arguments.
-#[must_use]
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
     let (path, what) = match command::parse(words) {
         Ok(parsed) => parsed,

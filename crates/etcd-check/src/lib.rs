@@ -18,7 +18,6 @@ use std::process::ExitCode;
 pub const NAME: &str = "etcd-check";
 
 /// Runs the program with its command-line arguments.
-#[must_use]
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
     let matches = match command().try_get_matches_from(std::iter::once(NAME.into()).chain(words)) {
         Ok(matches) => matches,

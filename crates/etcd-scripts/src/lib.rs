@@ -56,7 +56,6 @@ impl Action {
 }
 
 /// Runs the script of this name with its command-line arguments.
-#[must_use]
 pub fn main(name: &str, words: impl Iterator<Item = OsString>) -> ExitCode {
     let request = match request::parse(name, words) {
         Ok(request) => request,
