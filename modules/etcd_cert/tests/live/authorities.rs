@@ -65,6 +65,20 @@ fn existing_cas_with_all_common_keys_are_used_unchanged() {
     }
 }
 
+/// For `openssl ca`, the one command that takes dates in the past in all releases of OpenSSL 3.
+const CA_CONFIG: &str = "[ca]
+default_ca = own
+[own]
+database = index
+serial = serial
+rand_serial = yes
+new_certs_dir = .
+default_md = sha256
+policy = names
+[names]
+commonName = supplied
+";
+
 #[test]
 fn an_unusable_ca_is_refused_and_not_changed() {
     let ec = "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out ca.key";
@@ -92,7 +106,8 @@ fn an_unusable_ca_is_refused_and_not_changed() {
             &[
                 ec,
                 "req -new -key ca.key -subj /CN=ca -out r",
-                "x509 -req -in r -signkey ca.key -days -1 -out ca.crt -extfile ext",
+                "ca -batch -notext -config ca.cnf -selfsign -keyfile ca.key -in r -extfile ext -out ca.crt \
+                 -startdate 20200101000000Z -enddate 20210101000000Z",
             ],
             "ca.crt expired at",
         ),
@@ -128,6 +143,8 @@ fn an_unusable_ca_is_refused_and_not_changed() {
         let scene = Scene::new();
         std::fs::create_dir_all(scene.ca_dir()).unwrap();
         std::fs::write(scene.ca_file("ext"), "basicConstraints=critical,CA:TRUE\n").unwrap();
+        std::fs::write(scene.ca_file("ca.cnf"), CA_CONFIG).unwrap();
+        std::fs::write(scene.ca_file("index"), "").unwrap();
         for command in *commands {
             match command.split_once(' ').unwrap() {
                 ("rm", name) => std::fs::remove_file(scene.ca_file(name)).unwrap(),
