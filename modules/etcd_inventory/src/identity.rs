@@ -148,7 +148,10 @@ pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<
         let token = hosts.iter().find_map(|host| member::token(params.hosts.get(host)?));
         let cluster = cluster(name.clone(), token, members);
         findings.problems.extend(group::duplicates(&cluster));
-        findings.warnings.extend(group::advice(params, &cluster));
+        // Hosts with a problem have no member, and would not be counted.
+        if cluster.members.len() == hosts.len() {
+            findings.warnings.extend(group::advice(params, &cluster));
+        }
         clusters.insert(name, cluster);
     }
     findings.problems.extend(group::shared_addresses(&clusters));

@@ -16,6 +16,12 @@ fn a_host_without_a_number() {
 }
 
 #[test]
+fn a_host_with_a_problem_does_not_make_the_number_of_members_even() {
+    let failure = Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": null })).inventory().unwrap_err();
+    assert!(!failure.warnings.iter().any(|warning| warning.contains("odd number")), "{:?}", failure.warnings);
+}
+
+#[test]
 fn all_problems_of_the_inventory_are_reported_at_once() {
     let run = Run::on("fresh").set_on(FIRST, json!({ "etcd_seq": 2 })).set_on(THIRD, json!({ "etcd_seq": "one" }));
     run.converge().refused(&[
