@@ -6,11 +6,17 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 impl Cluster {
-    /// Writes a key, and returns whether etcd refuses that for lack of space. Other errors, such as a change of the leader, do not
-    /// mean that the database is full.
+    /// Writes a key, and returns whether etcd refuses that for lack of space, and every member has the alarm. Other errors, such as a
+    /// change of the leader, do not mean that the database is full. The refusal does not prove the alarm: etcd ignores a failure to
+    /// raise it (`quotaAlarmer.check`), and tries again with the next write.
     #[must_use]
     pub fn exceeds_quota(&self, key: &str, value: &str) -> bool {
+        let has_alarm = |endpoint: &String| {
+            let alarms = self.try_etcdctl(&[&format!("--endpoints={endpoint}"), "alarm", "list"]);
+            alarms.is_ok_and(|alarms| alarms.contains("NOSPACE"))
+        };
         self.try_etcdctl(&["put", key, value]).is_err_and(|error| error.contains("database space exceeded"))
+            && self.endpoints().iter().all(has_alarm)
     }
 
     /// Writes keys through these endpoints from another thread during a change. All acknowledged keys must exist afterwards, and some must
