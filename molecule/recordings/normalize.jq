@@ -48,6 +48,7 @@ def facts($all):
   # Advisories depend on the patch release.
   fixed({clock: 946684800, advisories: []})
   | update("version"; text)
+  | update("space"; fixed({data: 100000000000, wal: 100000000000}))
   | update("unit"; update("main_pid"; if . > 0 then 500 else . end))
   | update("data"; update("log"; log_end($all)))
   | update("certificate"; certificate)

@@ -63,6 +63,11 @@ options:
         Tell what the cluster holds, as of this revision: how many keys, and which users and roles there
         are now. Needs O(cluster) and, where the cluster asks for a login, one as root.
     type: int
+  timers:
+    description:
+      - Report the timers of backups, drills and defragmentation.
+    type: bool
+    default: false
   restore_file:
     description:
       - What role P(quorum.etcd.etcd_restore#role) notes on the host of a restore.
@@ -316,6 +321,19 @@ etcd:
       type: list
       returned: success
       elements: str
+    space:
+      description: >
+        The free bytes on the file system of O(data_dir) in C(data), and on that of O(wal_dir) in C(wal) if
+        it is another one; null if they are not reported.
+      type: dict
+      returned: success
+    timers:
+      description: >
+        With O(timers): for each scheduled C(job), the units C(timer) and C(service), and the files that it
+        needs and that are C(missing); null otherwise.
+      type: list
+      returned: success
+      elements: str
     clock:
       description: The time on the host, in seconds since 1970.
       type: int
@@ -373,6 +391,10 @@ def main():
             },
             "contents_at": {
                 "type": "int",
+            },
+            "timers": {
+                "type": "bool",
+                "default": False,
             },
             "restore_file": {
                 "type": "path",

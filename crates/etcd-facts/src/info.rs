@@ -1,7 +1,7 @@
 //! The value `etcd` that `etcd_info` returns, and `etcd_plan` reads.
 
 use crate::perf::Perf;
-use crate::{Fact, Host, Live, Trouble};
+use crate::{Fact, Host, Live, Space, Timer, Trouble};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::path::PathBuf;
@@ -68,6 +68,12 @@ pub struct Facts {
     pub cluster_error: Option<Trouble>,
     /// The probed URLs on which something answers.
     pub answering: Vec<String>,
+    /// The free space for the member's files. `None` if its file system does not report it.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub space: Option<Space>,
+    /// The scheduled jobs. `None` if they were not requested.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub timers: Option<Vec<Timer>>,
     /// The time on the host, in seconds since 1970.
     pub clock: i64,
     /// The last backups that the host knows of. `None` if none was ever tried there, and none is scheduled.

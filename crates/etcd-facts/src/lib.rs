@@ -23,6 +23,10 @@ mod preflight;
 mod service;
 /// The results of `etcd_snapshot`.
 mod snapshot;
+/// The free space of a member.
+mod space;
+/// Scheduled jobs.
+mod timer;
 
 pub use cluster::{Alarm, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage};
 pub use fact::Fact;
@@ -32,3 +36,5 @@ pub use inventory::{Cluster, Member, Steps, Trust};
 pub use preflight::{Connection, Disk, Preflight};
 pub use service::{Restart, Tried};
 pub use snapshot::{Restored, SavedMember, Snapshot};
+pub use space::Space;
+pub use timer::{Job, Timer};

@@ -22,6 +22,8 @@ pub mod release;
 pub mod running;
 /// Reading and verifying snapshot files.
 pub mod snapshot;
+/// Free space.
+pub mod space;
 /// Diagnosis of members that do not start.
 pub mod startup;
 /// Removing and renaming a member's data.

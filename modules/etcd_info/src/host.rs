@@ -98,6 +98,8 @@ impl Host {
             cluster: said.cluster,
             cluster_error: said.cluster_error,
             answering: said.answering,
+            space: etcd_host::space::observe(&params.data_dir, params.wal_dir.as_deref()),
+            timers: params.timers.then(|| crate::timers::observe(&params.config_file)),
             clock: clock::now().as_second(),
             backups: backups(&params.backup_status_dir, &params.config_file.with_file_name("backup.json")),
         }

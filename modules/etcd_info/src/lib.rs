@@ -12,6 +12,8 @@ mod own;
 mod previews;
 /// The option table and documentation.
 mod spec;
+/// The scheduled jobs.
+mod timers;
 /// The clients of a cluster.
 mod usage;
 
@@ -58,6 +60,7 @@ pub struct Params {
     restore_file: PathBuf,
     backup_status_dir: PathBuf,
     log: bool,
+    timers: bool,
     usage: bool,
     metrics: bool,
     certificate: Option<Object>,

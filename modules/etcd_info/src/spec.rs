@@ -24,6 +24,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("hash", Kind::Bool, &["Compare the members' data: each one's hash of all keys at a common revision."])
             .default(Default::Bool(false)),
         Opt::new("contents_at", Kind::Int, &["Tell what the cluster holds, as of this revision: how many keys, and which users and roles there are now. Needs O(cluster) and, where the cluster asks for a login, one as root."]),
+        Opt::new("timers", Kind::Bool, &["Report the timers of backups, drills and defragmentation."]).default(Default::Bool(false)),
         Opt::new("restore_file", Kind::Path, &["What role P(quorum.etcd.etcd_restore#role) notes on the host of a restore."])
             .default(Default::Str("/var/lib/etcd-restore/restore.json")),
         Opt::new("backup_status_dir", Kind::Path, &["Where C(etcd-backup) notes its last runs."]).default(Default::Str("/var/lib/etcd-backup")),
@@ -94,6 +95,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         ),
         Ret::new("cluster_error", "dict", "Why the cluster cannot be reached: C(kind) and C(reason); null otherwise."),
         Ret::new("answering", "list", "Those of O(probe) that something answers on."),
+        Ret::new("space", "dict", "The free bytes on the file system of O(data_dir) in C(data), and on that of O(wal_dir) in C(wal) if it is another one; null if they are not reported."),
+        Ret::new("timers", "list", "With O(timers): for each scheduled C(job), the units C(timer) and C(service), and the files that it needs and that are C(missing); null otherwise."),
         Ret::new("clock", "int", "The time on the host, in seconds since 1970."),
         Ret::new("backups", "dict", "The last backups of the cluster that the host knows of: C(taken_at), C(error), C(drilled_at) and C(drill_error). Null if none was ever tried there."),
     ]),

@@ -51,7 +51,7 @@ fn unsaid(path: &str) -> Value {
         "" => {
             json!({ "version": null, "advisories": [], "security_floor": null, "binary": null, "unit": {}, "data": {}, "pending": [], "client_urls": [], "serving": false,
                       "learner": false, "upgrading": false, "certificate": null, "certificate_request": null, "configuration_changes": null, "authentication_changes": null, "perf": null, "restore": null, "note": null,
-                      "configured": null, "cluster": null, "cluster_error": null, "answering": [], "clock": 1_767_323_045, "backups": {} })
+                      "configured": null, "cluster": null, "cluster_error": null, "answering": [], "space": null, "timers": null, "clock": 1_767_323_045, "backups": {} })
         }
         "unit" => {
             json!({ "name": "etcd.service", "load_state": "", "active_state": "", "sub_state": "", "unit_file_state": "",

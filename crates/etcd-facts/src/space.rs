@@ -1,0 +1,13 @@
+//! The free space for a member's files.
+
+use serde::{Deserialize, Serialize};
+
+/// The bytes that a member can still write to its file systems.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Space {
+    /// On that of the data directory.
+    pub data: u64,
+    /// On that of the WAL directory, if it is another one.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub wal: Option<u64>,
+}

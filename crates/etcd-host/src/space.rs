@@ -1,0 +1,134 @@
+//! Free space, and how much of it must be left to etcd, which exits if it cannot create its next WAL file.
+
+use crate::facts::settings;
+use etcd_facts::{Settings, Space};
+use nix::sys::statvfs::statvfs;
+use std::io;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+/// The size of a WAL file. etcd allocates the next one in advance (`wal/file_pipeline.go`).
+pub const WAL_FILE: u64 = 64_000_000;
+/// What must stay free on the file system of a WAL: its next two files.
+pub const WAL_RESERVE: u64 = 2 * WAL_FILE;
+/// What must stay free for a database to grow. bbolt extends its file in steps of this size.
+const GROWTH: u64 = 16 << 20;
+/// What other files leave free on any file system, unless that is more than a twentieth of it.
+const SPARE: u64 = 256 << 20;
+/// The configuration file of the host's member.
+pub const CONFIG_FILE: &str = "/etc/etcd/etcd.conf";
+
+/// The bytes of a file system.
+#[derive(Clone, Copy, Debug)]
+pub struct FileSystem {
+    /// What users other than root can still write.
+    pub free: u64,
+    size: u64,
+    device: u64,
+}
+
+impl FileSystem {
+    /// The file system of a directory, which may not exist yet. `None` if it does not report its size.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the directory cannot be read.
+    pub fn of(directory: &Path) -> io::Result<Option<Self>> {
+        let there = nearest(directory);
+        let (found, device) = (statvfs(there)?, there.metadata()?.dev());
+        // Some file systems have no fixed number of inodes, and report none.
+        let has_inodes = found.files() == 0 || found.files_available() > 0;
+        let free = if has_inodes { found.blocks_available().saturating_mul(found.fragment_size()) } else { 0 };
+        let size = found.blocks().saturating_mul(found.fragment_size());
+        Ok((size > 0).then_some(Self { free, size, device }))
+    }
+
+    /// What files such as snapshots must leave free if no etcd writes to it.
+    #[must_use]
+    pub fn spare(&self) -> u64 {
+        SPARE.min(self.size / 20)
+    }
+
+    /// What files such as snapshots must leave free.
+    #[must_use]
+    pub fn reserve(&self) -> u64 {
+        let spare = self.spare();
+        if spare < WAL_RESERVE && devices_of_etcd().contains(&self.device) { WAL_RESERVE } else { spare }
+    }
+}
+
+/// The directory, or its nearest parent that exists.
+#[must_use]
+pub fn nearest(directory: &Path) -> &Path {
+    directory.ancestors().find(|path| path.exists()).unwrap_or(directory)
+}
+
+/// The free space of a member. `None` if its file system does not report it.
+#[must_use]
+pub fn observe(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Space> {
+    let data = FileSystem::of(data_dir).ok()??;
+    let wal = wal_dir.and_then(|directory| FileSystem::of(directory).ok()?);
+    Some(Space { data: data.free, wal: wal.filter(|wal| wal.device != data.device).map(|wal| wal.free) })
+}
+
+/// How many bytes are missing for a copy of this size, if any.
+#[must_use]
+pub fn lacking(space: Space, copy: u64) -> Option<u64> {
+    let reserve = if space.wal.is_some() { GROWTH } else { WAL_RESERVE };
+    copy.saturating_add(reserve).checked_sub(space.data).filter(|bytes| *bytes > 0)
+}
+
+/// The size of the copy that a defragmentation writes. It fills pages to nine tenths (`backend/backend.go`).
+#[must_use]
+pub fn defragmented(in_use: i64) -> u64 {
+    let in_use = u64::try_from(in_use).unwrap_or(0);
+    in_use.saturating_add(in_use / 9)
+}
+
+/// The settings in a member's configuration file, if it can be read.
+#[must_use]
+pub fn configured(config_file: &Path) -> Option<Settings> {
+    settings::of_file(&std::fs::read_to_string(config_file).ok()?).ok()
+}
+
+/// The devices with files of the configured member, which may be stopped, or of any running etcd.
+fn devices_of_etcd() -> Vec<u64> {
+    let settings = configured(Path::new(CONFIG_FILE));
+    let directories = settings.into_iter().flat_map(|settings| settings.wal_dir.into_iter().chain([settings.data_dir]));
+    let paths = directories.chain(open_files());
+    paths.filter_map(|path| path.metadata().ok()).map(|metadata| metadata.dev()).collect()
+}
+
+/// The databases and WAL files that etcd processes have open, as paths in `/proc`.
+fn open_files() -> impl Iterator<Item = PathBuf> {
+    let entries =
+        |directory: PathBuf| std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
+    let is_etcd = |process: &PathBuf| std::fs::read(process.join("comm")).is_ok_and(|name| name.starts_with(b"etcd"));
+    let is_data = |file: PathBuf| file.ends_with("member/snap/db") || file.extension().is_some_and(|end| end == "wal");
+    let descriptors = entries("/proc".into()).filter(is_etcd).flat_map(move |process| entries(process.join("fd")));
+    descriptors.filter(move |descriptor| std::fs::read_link(descriptor).is_ok_and(is_data))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    const MB: u64 = 1_000_000;
+
+    #[test_case(10 * MB, None, Some(183 * MB); "a disk that is nearly full")]
+    #[test_case(100 * MB, None, Some(93 * MB); "room for the copy and not for the WAL")]
+    #[test_case(193 * MB, None, None; "room for both")]
+    #[test_case(100 * MB, Some(0), None; "a WAL on another disk")]
+    fn a_copy_leaves_room_for_the_wal(data: u64, wal: Option<u64>, lacks: Option<u64>) {
+        assert_eq!(lacking(Space { data, wal }, 65 * MB), lacks);
+    }
+
+    #[test]
+    fn directories_need_not_exist() {
+        let directory = tempfile::tempdir().unwrap();
+        let (data, wal) = (directory.path().join("a/data"), directory.path().join("b/wal"));
+        assert_eq!(observe(&data, Some(&wal)).unwrap().wal, None);
+        assert_eq!(observe(Path::new("/proc"), None), None);
+    }
+}
