@@ -153,8 +153,8 @@ options:
       user:
         description:
           - >
-            Its user in etcd. Its name is that of the consumer, a hyphen, and four digits that change with the
-            password. The user with the old password is deleted once all hosts have the new one.
+            Its user in etcd. Its name is that of the consumer, a hyphen, and a number that counts its
+            passwords. The user with the old password is deleted once all hosts have the new one.
         type: dict
         suboptions:
           password:
@@ -173,6 +173,13 @@ options:
             type: list
             elements: str
             default: []
+          roles:
+            description:
+              - >
+                Further roles: V(root), or those in C(etcd_roles). By default none, and V(root) for
+                V(kube_apiserver), which cannot compact without it.
+            type: list
+            elements: str
       certificate:
         description:
           - Its certificate, which the cluster's authority signs.
@@ -305,7 +312,22 @@ options:
     description:
       - >
         Only delete the users of old passwords of O(consumers), and the users and roles of those that
-        should not exist.
+        should have none. O(users) and O(roles) stay as they are.
+    type: bool
+    default: false
+  numbered_users:
+    description:
+      - >
+        Give the user for a new password of one of O(consumers) the next number, instead of four digits
+        that help to guess the password. RV(auth.consumers) has the names, for
+        O(quorum.etcd.etcd_consumer#module:username).
+    type: bool
+    default: false
+  exact:
+    description:
+      - >
+        The listed users and roles have nothing but what is listed. It implies O(purge_grants) and
+        O(purge_permissions), and a user without O(users[].roles) has no roles.
     type: bool
     default: false
   purge_users:
@@ -409,6 +431,10 @@ auth:
       type: list
       returned: success
       elements: str
+    consumers:
+      description: The name of the user of each of O(consumers). Missing if none has a user.
+      type: dict
+      returned: success
 actions:
   description: The changes, in order; in check mode, the predicted ones.
   type: list
@@ -537,6 +563,10 @@ def main():
                                 "elements": "str",
                                 "default": [],
                             },
+                            "roles": {
+                                "type": "list",
+                                "elements": "str",
+                            },
                         },
                     },
                     "certificate": {
@@ -614,6 +644,14 @@ def main():
                 "type": "bool",
                 "default": False,
                 "no_log": True,
+            },
+            "numbered_users": {
+                "type": "bool",
+                "default": False,
+            },
+            "exact": {
+                "type": "bool",
+                "default": False,
             },
             "purge_users": {
                 "type": "bool",

@@ -41,8 +41,8 @@ options:
       user:
         description:
           - >
-            Its user in etcd. Its name is that of the consumer, a hyphen, and four digits that change with the
-            password. The user with the old password is deleted once all hosts have the new one.
+            Its user in etcd. Its name is that of the consumer, a hyphen, and a number that counts its
+            passwords. The user with the old password is deleted once all hosts have the new one.
         type: dict
         suboptions:
           password:
@@ -61,6 +61,13 @@ options:
             type: list
             elements: str
             default: []
+          roles:
+            description:
+              - >
+                Further roles: V(root), or those in C(etcd_roles). By default none, and V(root) for
+                V(kube_apiserver), which cannot compact without it.
+            type: list
+            elements: str
       certificate:
         description:
           - Its certificate, which the cluster's authority signs.
@@ -195,6 +202,15 @@ options:
     type: list
     elements: str
     required: true
+  username:
+    description:
+      - >
+        The name of the user with the application's password, from
+        RV(quorum.etcd.etcd_auth#module:auth.consumers). If it is empty, the name in the file stays, and a new file gets the first number.
+      - >
+        If it is not set, a numbered name in the file stays. Otherwise, the name is the one that
+        M(quorum.etcd.etcd_auth) creates without its option C(numbered_users).
+    type: str
   certificate:
     description:
       - >
@@ -305,6 +321,10 @@ def main():
                                 "elements": "str",
                                 "default": [],
                             },
+                            "roles": {
+                                "type": "list",
+                                "elements": "str",
+                            },
                         },
                     },
                     "certificate": {
@@ -382,6 +402,9 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "required": True,
+            },
+            "username": {
+                "type": "str",
             },
             "certificate": {
                 "type": "dict",

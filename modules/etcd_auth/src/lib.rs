@@ -6,6 +6,8 @@
 /// Applies the steps of a plan.
 #[doc(hidden)] // Public for tests/live.
 pub mod apply;
+/// The users of applications.
+mod consumers;
 /// The types of the current and the desired state, and the steps between them.
 mod model;
 /// Reads a cluster's users, roles and permissions.
@@ -25,7 +27,7 @@ mod tests;
 
 pub use params::Params;
 
-use crate::model::{Credential, Current, Desired, LoginMethod, Step, User};
+use crate::model::{Credential, Current, Desired, LoginMethod, Step};
 use crate::record::AuthRevision;
 use ansible_protocol::{Context, Diff, Failure, Module, ModuleSpec, Outcome, Preview};
 use etcd_cluster::block_on;
@@ -43,7 +45,9 @@ impl Module for EtcdAuth {
     fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         let desired = params.desired()?;
         if context.check_mode && params.predicted_new {
-            return predict(&Current::default(), &desired);
+            let mut empty = Current::default();
+            let desired = block_on(consumers::resolve(None, &mut empty, &desired))?;
+            return predict(&empty, &desired);
         }
         block_on(run(&params, &desired, context))
     }
@@ -62,7 +66,8 @@ pub fn changes(params: &Params, cluster_id: Option<u64>) -> Option<Preview> {
         if login.recorded(&desired).is_some() {
             return Ok(Some(Preview::default()));
         }
-        let before = observe::observe(&login.client, login.root, &desired).await?;
+        let mut before = observe::observe(&login.client, login.root, &desired).await?;
+        let desired = consumers::resolve(Some(&login.client), &mut before, &desired).await?;
         let steps = plan::plan(&before, &desired).map_err(|problems| params::invalid(&problems))?;
         let changes: Vec<String> = steps.iter().filter(|step| step.changes()).map(Step::to_string).collect();
         let unrecorded = changes.is_empty() && login.start.is_some();
@@ -120,7 +125,9 @@ async fn run(params: &Params, desired: &Desired, context: &Context) -> Result<Ou
         return Ok(unchanged(auth));
     }
     let Login { session, mut client, root, record, start } = login;
-    let before = observe::observe(&client, root, desired).await?;
+    let mut before = observe::observe(&client, root, desired).await?;
+    // The record is compared before the names of the applications' users are known.
+    let (options, desired) = (desired, &consumers::resolve(Some(&client), &mut before, desired).await?);
     if params.retire && !before.enabled {
         return Ok(unchanged(before.to_value()));
     }
@@ -132,7 +139,7 @@ async fn run(params: &Params, desired: &Desired, context: &Context) -> Result<Ou
         let mut outcome = predict(&before, desired)?;
         // A concurrent change raises the revision above this one, so the record would not match.
         if let (Some(path), Some(revision)) = (record, start) {
-            outcome.warnings.extend(record::write(path, revision, desired, &before.to_value()));
+            outcome.warnings.extend(record::write(path, revision, options, &desired.describe(&before)));
         }
         return Ok(outcome);
     }
@@ -146,7 +153,7 @@ async fn run(params: &Params, desired: &Desired, context: &Context) -> Result<Ou
         // users again.
         let expected = start.after(steps.iter().map(Step::revisions).sum());
         if record::auth_revision(&client).await.ok().flatten() == Some(expected) {
-            outcome.warnings.extend(record::write(path, expected, desired, &after.to_value()));
+            outcome.warnings.extend(record::write(path, expected, options, &desired.describe(&after)));
         }
     }
     Ok(outcome)
@@ -169,10 +176,10 @@ fn predict(before: &Current, desired: &Desired) -> Result<Outcome, Failure> {
 }
 
 fn outcome(before: &Current, after: &Current, desired: &Desired, actions: &[String]) -> Outcome {
-    let mut outcome = Outcome::new(!actions.is_empty()).with("auth", after.to_value()).with("actions", actions);
+    let mut outcome = Outcome::new(!actions.is_empty()).with("auth", desired.describe(after)).with("actions", actions);
     outcome.diff.push(Diff::of("authentication", yaml(before), yaml(after)));
     outcome.warnings.extend(unchecked(before, desired));
-    outcome.warnings.extend(forgotten(after, desired));
+    outcome.warnings.extend(consumers::forgotten(after, desired));
     outcome
 }
 
@@ -184,23 +191,6 @@ fn partly_applied(failure: Failure, actions: &[String]) -> Failure {
     let mut failure = failure.with("changed", true).with("actions", actions);
     failure.msg = format!("{}; completed before that: {}; run it again to continue", failure.msg, actions.join(", "));
     failure
-}
-
-/// A warning that names the users of applications that nobody lists any more.
-fn forgotten(after: &Current, desired: &Desired) -> Option<String> {
-    let listed = desired.listed.as_ref()?;
-    let is_forgotten = |name: &String, user: &User| {
-        let consumer = etcd_consumer::named_by(name)?;
-        let known = listed.contains(consumer) || desired.users.contains_key(name);
-        (!known && user.roles.iter().eq([consumer])).then(|| name.clone())
-    };
-    let names: Vec<String> = after.users.iter().filter_map(|(name, user)| is_forgotten(name, user)).collect();
-    (!names.is_empty()).then(|| {
-        format!(
-            "{} belong to applications that are no longer in etcd_consumers, and still work: to delete them with their roles, list these applications with state: absent",
-            names.join(", ")
-        )
-    })
 }
 
 /// A warning that names existing users whose passwords cannot be checked, because authentication is disabled.

@@ -1,7 +1,7 @@
 //! The types of the current state, the desired state and the steps between them.
 
+use crate::consumers::Consumers;
 use crate::range::{Access, Range};
-use etcd_consumer::{Consumer, State};
 use secrecy::SecretString;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -70,21 +70,19 @@ pub(crate) struct Desired {
     /// Permissions by role; none for a role to delete.
     pub(crate) roles: BTreeMap<String, Option<BTreeMap<Range, Access>>>,
     pub(crate) purge: Purge,
-    /// Consumers whose old users are deleted.
-    pub(crate) retired: Vec<Consumer>,
+    pub(crate) consumers: Consumers,
     /// The names of all consumers. `None` if the options have no list of them.
     pub(crate) listed: Option<BTreeSet<String>>,
 }
 
 impl Desired {
-    /// Whether a user belongs to an old password of a consumer, or to a consumer that should not exist.
-    pub(crate) fn is_retired(&self, name: &str, user: &User) -> bool {
-        let keeps = |consumer: &Consumer| consumer.state == State::Present && consumer.username() == name;
-        // Somebody else's user may have such a name, but not only this role.
-        let belongs = |consumer: &Consumer| {
-            (consumer.has_named(name) || consumer.username() == name) && user.roles.iter().eq([&consumer.name])
-        };
-        self.retired.iter().any(belongs) && !self.retired.iter().any(keeps)
+    /// A state as shown in results, with the user of each application.
+    pub(crate) fn describe(&self, state: &Current) -> Value {
+        let mut auth = state.to_value();
+        if !self.consumers.usernames.is_empty() {
+            auth["consumers"] = json!(self.consumers.usernames);
+        }
+        auth
     }
 }
 

@@ -1,5 +1,6 @@
 //! The module's options, and their conversion to the desired state.
 
+use crate::consumers::Consumers;
 use crate::model::{Desired, DesiredUser, LoginMethod, Purge, ROOT};
 use crate::range::{Access, Range};
 use ansible_protocol::Failure;
@@ -26,6 +27,8 @@ pub struct Params {
     /// Applications, each with a user and a role of its name.
     consumers: Option<Vec<Value>>,
     pub(crate) retire: bool,
+    numbered_users: bool,
+    exact: bool,
     purge_users: bool,
     purge_roles: bool,
     purge_grants: bool,
@@ -113,19 +116,28 @@ impl Params {
             purge: Purge {
                 users: self.purge_users,
                 roles: self.purge_roles,
-                grants: self.purge_grants,
-                permissions: self.purge_permissions,
+                grants: self.purge_grants || self.exact,
+                permissions: self.purge_permissions || self.exact,
             },
-            retired: Vec::new(),
+            consumers: Consumers {
+                numbered: self.numbered_users,
+                retire: self.retire,
+                other_users: self.users.iter().map(|user| user.name.clone()).collect(),
+                other_roles: self.roles.iter().map(|role| role.name.clone()).collect(),
+                ..Consumers::default()
+            },
             listed: None,
         };
-        for (index, user) in self.users.iter().enumerate() {
-            let wanted = user.desired(&format!("users[{index}]"), &mut problems);
+        for (index, user) in self.users.iter().enumerate().filter(|_| !self.retire) {
+            let mut wanted = user.desired(&format!("users[{index}]"), &mut problems);
+            if let Some(wanted) = wanted.as_mut().filter(|_| self.exact) {
+                wanted.roles.get_or_insert_default();
+            }
             if desired.users.insert(user.name.clone(), wanted).is_some() {
                 problems.push(format!("users lists {} twice", user.name));
             }
         }
-        for (index, role) in self.roles.iter().enumerate() {
+        for (index, role) in self.roles.iter().enumerate().filter(|_| !self.retire) {
             let wanted = role.desired(&format!("roles[{index}]"), &mut problems);
             if desired.roles.insert(role.name.clone(), wanted).is_some() {
                 problems.push(format!("roles lists {} twice", role.name));
@@ -143,21 +155,8 @@ impl Params {
             if let Some(listed) = &mut desired.listed {
                 listed.insert(consumer.name.clone());
             }
-            if consumer.user.is_none() && consumer.state == Presence::Present {
-                continue;
-            }
-            let (user, permissions) = of_consumer(&consumer).unzip();
-            // Somebody passes on the files of those without hosts, at any time.
-            if self.retire && consumer.hosts.is_empty() && consumer.state == Presence::Present {
-                continue;
-            }
-            if self.retire {
-                desired.retired.push(consumer.clone());
-                if permissions.is_none() {
-                    desired.roles.insert(consumer.name.clone(), None);
-                }
-                continue;
-            }
+            desired.consumers.all.push(consumer.clone());
+            let (user, permissions) = of_consumer(&consumer).filter(|_| !self.retire).unzip();
             let Some(user) = user else { continue };
             let twice = desired.users.insert(consumer.username(), Some(user)).is_some();
             if desired.roles.insert(consumer.name.clone(), permissions).is_some() || twice {
@@ -178,7 +177,9 @@ fn of_consumer(consumer: &Consumer) -> Option<(DesiredUser, BTreeMap<Range, Acce
     };
     let permissions =
         prefixes(&user.read, Access::Read).into_iter().chain(prefixes(&user.readwrite, Access::ReadWrite));
-    let roles = Some(BTreeSet::from([consumer.name.clone()]));
+    let keys = consumer.keys().iter().filter_map(|key| Range::of_option(key, None, false).ok());
+    let permissions = permissions.chain(keys.map(|key| (key, Access::ReadWrite)));
+    let roles = Some(consumer.roles().into_iter().chain([consumer.name.clone()]).collect());
     Some((DesiredUser { login, roles }, permissions.collect()))
 }
 

@@ -183,7 +183,6 @@ impl Planner<'_> {
                 Some(Some(_)) => continue,
                 Some(None) => Step::DeleteUser(name),
                 None if purge.users && name != ROOT && desired.admin.as_ref() != Some(&name) => Step::DeleteUser(name),
-                None if desired.is_retired(&name, &user) => Step::DeleteUser(name),
                 None => continue,
             };
             self.push(step);

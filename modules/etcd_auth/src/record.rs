@@ -79,7 +79,7 @@ fn digest(revision: AuthRevision, desired: &Desired) -> Option<String> {
         env!("CARGO_PKG_VERSION"),
         [revision.cluster_id, revision.revision],
         users.collect::<Vec<_>>(),
-        format!("{:?}", (&desired.admin, &desired.roles, desired.purge)),
+        format!("{:?}", (&desired.admin, &desired.roles, desired.purge, desired.consumers.numbered)),
     ]);
     let mac = Hmac::<Sha256>::new_from_slice(key).ok()?.chain_update(all.to_string());
     Some(mac.finalize().into_bytes().iter().map(|byte| format!("{byte:02x}")).collect())

@@ -83,9 +83,13 @@ const OPTIONS: &[Opt] = &[
     Opt::new("consumers", Kind::List(&Kind::Dict), &["Applications as in O(quorum.etcd.etcd_consumer#module:consumer). Each gets a user and a role with its name."])
         .suboptions(&etcd_consumer::CONSUMER)
         .hidden(),
-    Opt::new("retire", Kind::Bool, &["Only delete the users of old passwords of O(consumers), and the users and roles of those that should not exist."])
+    Opt::new("retire", Kind::Bool, &["Only delete the users of old passwords of O(consumers), and the users and roles of those that should have none. O(users) and O(roles) stay as they are."])
         .default(Default::Bool(false))
         .hidden(),
+    Opt::new("numbered_users", Kind::Bool, &["Give the user for a new password of one of O(consumers) the next number, instead of four digits that help to guess the password. RV(auth.consumers) has the names, for O(quorum.etcd.etcd_consumer#module:username)."])
+        .default(Default::Bool(false)),
+    Opt::new("exact", Kind::Bool, &["The listed users and roles have nothing but what is listed. It implies O(purge_grants) and O(purge_permissions), and a user without O(users[].roles) has no roles."])
+        .default(Default::Bool(false)),
     Opt::new("purge_users", Kind::Bool, &["Delete users that are not in O(users), except root and O(login_user)."])
         .default(Default::Bool(false)),
     Opt::new("purge_roles", Kind::Bool, &["Delete roles that neither O(roles) nor O(users) names, except root."])
@@ -162,6 +166,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             Ret::new("enabled", "bool", "Whether authentication is enabled."),
             Ret::new("users", "list", "Each user's C(name) and C(roles)."),
             Ret::new("roles", "list", "Each role's C(name) and C(permissions), in the format of O(roles)."),
+            Ret::new("consumers", "dict", "The name of the user of each of O(consumers). Missing if none has a user."),
         ]),
         Ret::new("actions", "list", "The changes, in order; in check mode, the predicted ones."),
     ],

@@ -1,16 +1,13 @@
 //! An application that uses a cluster, as the inventory describes it.
 
 use crate::format::Format;
+use crate::username::with_digest;
 use ansible_protocol::{Default, Failure, Kind, Object, Opt};
 use nix::unistd::{getegid, geteuid};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use serde_json::Value;
-use sha2::{Digest, Sha256};
 use std::path::{Path, PathBuf};
-
-/// The number of digits at the end of a user's name.
-const TAG: usize = 4;
 
 /// What a consumer does when a file has changed.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
@@ -96,6 +93,7 @@ pub struct User {
     pub readwrite: Vec<String>,
     /// The prefixes that it only reads.
     pub read: Vec<String>,
+    roles: Option<Vec<String>>,
 }
 
 /// The common name of a client certificate.
@@ -148,6 +146,13 @@ const USER: &[Opt] = &[
         .default(Default::Strs(&[])),
     Opt::new("read", Kind::List(&Kind::Str), &["The prefixes of the keys that it only reads."])
         .default(Default::Strs(&[])),
+    Opt::new(
+        "roles",
+        Kind::List(&Kind::Str),
+        &[
+            "Further roles: V(root), or those in C(etcd_roles). By default none, and V(root) for V(kube_apiserver), which cannot compact without it.",
+        ],
+    ),
 ];
 
 const CERTIFICATE: &[Opt] = &[
@@ -180,7 +185,7 @@ const ENDPOINTS: &[Opt] = &[
 pub static CONSUMER: [Opt; 9] = [
     Opt::new("name", Kind::Str, &["The name of the consumer, and of its role in etcd."]).required(),
     Opt::new("hosts", Kind::List(&Kind::Str), &["Its hosts, or groups of the inventory. Without any, its files are written on the controller, for an application that Ansible does not manage."]).default(Default::Strs(&[])),
-    Opt::new("user", Kind::Dict, &["Its user in etcd. Its name is that of the consumer, a hyphen, and four digits that change with the password. The user with the old password is deleted once all hosts have the new one."]).suboptions(USER),
+    Opt::new("user", Kind::Dict, &["Its user in etcd. Its name is that of the consumer, a hyphen, and a number that counts its passwords. The user with the old password is deleted once all hosts have the new one."]).suboptions(USER),
     Opt::new("certificate", Kind::Dict, &["Its certificate, which the cluster's authority signs."])
         .suboptions(CERTIFICATE),
     Opt::new("endpoints", Kind::Dict, &["A file that tells it how to reach the cluster."]).suboptions(ENDPOINTS),
@@ -226,27 +231,37 @@ impl Consumer {
         ]
     }
 
-    /// The name of its user in etcd. Each password has its own user, so the old one works until all hosts have the new one.
+    /// The name of its user in etcd, unless that has a number.
     #[must_use]
     pub fn username(&self) -> String {
         let password = self.user.as_ref().and_then(|user| user.password.as_ref());
-        password.map_or_else(|| self.name.clone(), |password| format!("{}-{}", self.name, self.tag(password)))
+        password.map_or_else(|| self.name.clone(), |password| with_digest(&self.name, password.expose_secret()))
     }
 
-    /// Whether this may be the name of a user for one of its passwords.
+    /// The roles of its user, in addition to its own. etcd lets only root compact, which the API server of Kubernetes does.
     #[must_use]
-    pub fn has_named(&self, user: &str) -> bool {
-        named_by(user) == Some(&self.name)
+    pub fn roles(&self) -> Vec<String> {
+        let given = self.user.as_ref().and_then(|user| user.roles.clone());
+        given.unwrap_or_else(|| Vec::from_iter(self.is_kube_apiserver().then(|| "root".to_owned())))
     }
 
-    /// Too short to find the password with it.
-    fn tag(&self, password: &SecretString) -> String {
-        let digest = Sha256::digest(format!("{}\0{}", self.name, password.expose_secret()));
-        digest.iter().map(|byte| format!("{byte:02x}")).collect::<String>().chars().take(TAG).collect()
+    /// The single keys that it reads and writes, in addition to its prefixes.
+    #[must_use]
+    pub fn keys(&self) -> &'static [&'static str] {
+        if self.is_kube_apiserver() { &["compact_rev_key"] } else { &[] }
+    }
+
+    fn has_format(&self, format: Format) -> bool {
+        self.endpoints.as_ref().is_some_and(|file| file.format == format)
+    }
+
+    pub(crate) fn is_kube_apiserver(&self) -> bool {
+        self.preset == Some(Preset::KubeApiserver) || self.has_format(Format::KubeApiserver)
     }
 
     /// Whether its user has a password.
-    pub(crate) fn has_password(&self) -> bool {
+    #[must_use]
+    pub fn has_password(&self) -> bool {
         self.user.as_ref().is_some_and(|user| user.password.is_some())
     }
 
@@ -286,7 +301,19 @@ impl Consumer {
         let by_name = self.certificate.as_ref().is_some_and(|certificate| certificate.cn == CommonName::Name);
         let password = self.user.as_ref().map(|user| user.password.is_some());
         refuse(self.name.is_empty() || self.name == "root", "its name must not be empty or root");
-        refuse(password == Some(false) && !by_name, "its user needs a password, or a certificate with cn: name");
+        let kubernetes = self.is_kube_apiserver();
+        refuse(
+            password == Some(false) && !by_name && !kubernetes,
+            "its user needs a password, or a certificate with cn: name",
+        );
+        refuse(
+            kubernetes && self.state == State::Present && password.is_some_and(|password| password || !by_name),
+            "kube-apiserver cannot send a password: give it a user without one, and a certificate with cn: name",
+        );
+        refuse(
+            self.has_format(Format::KubeApiserver) && self.state == State::Present && self.certificate.is_none(),
+            "format: kube_apiserver needs a certificate",
+        );
         refuse(
             password == Some(true) && by_name,
             "its user has a password, and a certificate with cn: name: remove one of them",
@@ -330,13 +357,6 @@ impl Consumer {
         };
         (user.unwrap_or(default.0), group.unwrap_or(default.1))
     }
-}
-
-/// The consumer whose user may have this name.
-#[must_use]
-pub fn named_by(user: &str) -> Option<&str> {
-    let (name, tag) = user.rsplit_once('-')?;
-    (tag.len() == TAG && tag.bytes().all(|byte| byte.is_ascii_hexdigit())).then_some(name)
 }
 
 /// Reads a consumer from the inventory.

@@ -79,12 +79,12 @@ Environment=\"ETCD_ARGS=--etcd-servers={endpoints} --etcd-cafile={ca_file} --etc
 ";
 
 impl Values {
-    pub(crate) fn of(consumer: &Consumer, endpoints: &[String]) -> Self {
+    pub(crate) fn of(consumer: &Consumer, endpoints: &[String], username: String) -> Self {
         let files = consumer.certificate_files().map(|files| files.map(|path| shown(&path)));
         let [ca_file, cert_file, key_file] = files.unwrap_or_default();
         let password = consumer.user.as_ref().and_then(|user| user.password.as_ref());
         let password = password.map(|password| password.expose_secret().to_owned()).unwrap_or_default();
-        let username = if password.is_empty() { String::new() } else { consumer.username() };
+        let username = if password.is_empty() { String::new() } else { username };
         Self { endpoints: endpoints.to_vec(), ca_file, cert_file, key_file, username, password }
     }
 
@@ -245,7 +245,8 @@ mod tests {
             consumer["certificate"] = json!({ "directory": "/etc/app" });
         }
         let consumer = read(&consumer).unwrap();
-        Values::of(&consumer, &MEMBERS.map(str::to_owned)).render(consumer.endpoints.as_ref().unwrap())
+        Values::of(&consumer, &MEMBERS.map(str::to_owned), "app-00001".to_owned())
+            .render(consumer.endpoints.as_ref().unwrap())
     }
 
     fn text(content: Content) -> String {
@@ -268,12 +269,10 @@ mod tests {
     #[test]
     fn applications_get_what_they_read() {
         let file = |format: &str| json!({ "path": "/x", "format": format });
-        let username = read(&json!({ "name": "app", "user": { "password": "secret" } })).unwrap().username();
-        assert!(username.starts_with("app-") && username.len() == 8, "{username}");
         let Content::Keys(keys) = render(&file("patroni"), Some("secret")) else { panic!("no keys") };
         let wanted = json!({ "etcd3": {
             "hosts": ["10.0.0.1:2379", "10.0.0.2:2379"], "protocol": "https", "cacert": "/etc/app/ca.crt",
-            "cert": "/etc/app/client.crt", "key": "/etc/app/client.key", "username": username, "password": "secret",
+            "cert": "/etc/app/client.crt", "key": "/etc/app/client.key", "username": "app-00001", "password": "secret",
         } });
         assert_eq!(Value::Object(keys), wanted);
         let haproxy = text(render(&file("haproxy"), None));

@@ -16,11 +16,13 @@ mod keys;
 mod spec;
 /// The application's unit.
 mod unit;
+/// The names of its users.
+pub mod username;
 
 use ansible_protocol::clock::read_compact;
 use ansible_protocol::{Context, ErrorKind, Failure, Module, ModuleSpec, Object, Outcome};
 use consumer::Reaction;
-pub use consumer::{CONSUMER, Consumer, State, User, certificate_options, named_by, read};
+pub use consumer::{CONSUMER, Consumer, State, User, certificate_options, read};
 use file::Change;
 use format::Values;
 
@@ -39,6 +41,8 @@ pub struct Params {
     consumer: Consumer,
     /// The client URLs of the members.
     endpoints: Vec<String>,
+    /// The user with its password. Empty if the cluster was not asked.
+    username: Option<String>,
     /// Options of `etcd_cert`, to find out whether a certificate is needed.
     certificate: Option<Object>,
     /// When the cluster was restored. Empty if it was not.
@@ -64,11 +68,24 @@ impl Module for EtcdConsumer {
 }
 
 impl Params {
+    fn username(&self) -> String {
+        let name = &self.consumer.name;
+        let text = self.consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());
+        let present = text.as_deref().and_then(|text| username::find(name, text));
+        let derived = self.consumer.username();
+        match self.username.as_deref() {
+            Some("") if text.as_ref().is_some_and(|text| text.contains(&derived)) => derived,
+            Some("") => present.map_or_else(|| username::next(name, &[]), str::to_owned),
+            Some(given) => given.to_owned(),
+            None => present.map_or(derived, str::to_owned),
+        }
+    }
+
     fn refresh(self, context: &Context) -> Result<Outcome, Failure> {
         let consumer = &self.consumer;
         let application = Application::observe(consumer, &self.state_dir)?;
         let file = consumer.endpoints.as_ref();
-        let content = file.map(|file| Values::of(consumer, &self.endpoints).render(file));
+        let content = file.map(|file| Values::of(consumer, &self.endpoints, self.username()).render(file));
         let change = match file.zip(content) {
             Some((file, content)) => Change::of(file, content, &consumer.owner())?,
             None => None,

@@ -47,3 +47,78 @@ fn an_old_password_works_until_its_user_is_retired() {
     assert_eq!(users(&gone), ["app-extra"]);
     assert!(!gone["auth"]["roles"].to_string().contains("app"), "{gone}");
 }
+
+/// The options of role etcd, with further ones.
+fn inventory(consumers: &[Value], more: &Value) -> Value {
+    let mut options = json!({
+        "root_password": "S3cret!", "login_user": "root", "login_password": "S3cret!",
+        "exact": true, "numbered_users": true, "consumers": consumers,
+    });
+    options.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    options
+}
+
+#[test]
+fn new_names_do_not_depend_on_the_password_and_existing_ones_stay() {
+    let cluster = single(Version::V3_6);
+    let record = json!({ "record": cluster.directory().join("users.json") });
+    let run = |password: &str, more: &Value| ok(&cluster, &inventory(&[consumer(password, "present")], more));
+    let retire = json!({ "retire": true });
+    let first = run("F1rst!", &json!({ "numbered_users": false }));
+    let [old] = users(&first)[..] else { panic!("{first}") };
+    let kept = run("F1rst!", &record);
+    assert_eq!((&kept["changed"], &kept["auth"]["consumers"]["app"]), (&json!(false), &json!(old)));
+    assert_eq!(run("F1rst!", &retire)["changed"], false);
+    // The second call finds the record, and the last one a user that has not been retired.
+    for (password, name, changed) in [
+        ("Sec0nd!", "app-00001", true),
+        ("Sec0nd!", "app-00001", false),
+        ("Th1rd!", "app-00002", true),
+        ("Sec0nd!", "app-00001", false),
+    ] {
+        let done = run(password, &record);
+        assert_eq!((&done["changed"], &done["auth"]["consumers"]["app"]), (&json!(changed), &json!(name)));
+        assert!(can_log_in(&cluster, name, password) && can_log_in(&cluster, old, "F1rst!"));
+    }
+    assert_eq!(run("Unkn0wn!", &retire)["changed"], false, "no user has this password");
+    assert_eq!(users(&run("Sec0nd!", &retire)), ["app-00001"]);
+}
+
+#[test]
+fn what_the_inventory_no_longer_grants_is_revoked() {
+    let cluster = single(Version::V3_6);
+    let app = |user: Value| json!({ "name": "app", "hosts": ["a"], "user": user });
+    let read = |key: &str| json!({ "permission": "read", "key": key });
+    let before = json!({
+        "roles": [{ "name": "reports", "permissions": [read("a"), read("b")] }, { "name": "unnamed", "permissions": [read("c")] }],
+        "users": [{ "name": "ann", "password": "An1!x", "roles": ["reports"] }, { "name": "app-2024", "password": "B0b!x", "roles": ["app", "unnamed"] }],
+    });
+    let wide = app(json!({ "password": "F1rst!", "readwrite": ["/a/", "/b/"], "roles": ["root"] }));
+    converge(&cluster, &inventory(&[wide], &before));
+    let after = json!({ "roles": [{ "name": "reports", "permissions": [read("a")] }], "users": [{ "name": "ann" }] });
+    let narrow = app(json!({ "password": "Sec0nd!", "readwrite": ["/a/"] }));
+    let done = converge(&cluster, &inventory(&[narrow], &after));
+    let users_after = json!([
+        { "name": "ann", "roles": [] }, { "name": "app-00001", "roles": ["app"] }, { "name": "app-00002", "roles": ["app"] },
+        { "name": "app-2024", "roles": ["app", "unnamed"] }, { "name": "root", "roles": ["root"] },
+    ]);
+    assert_eq!(done["auth"]["users"], users_after);
+    let roles = done["auth"]["roles"].as_array().unwrap().iter();
+    let keys: Vec<&Value> =
+        roles.flat_map(|role| role["permissions"].as_array().unwrap()).map(|one| &one["key"]).collect();
+    assert_eq!(keys, ["/a/", "a", "", "c"]);
+    let userless = ok(&cluster, &inventory(&[app(Value::Null)], &json!({ "retire": true })));
+    assert_eq!(actions(&userless), ["delete user app-00001", "delete user app-00002"]);
+}
+
+#[test]
+fn the_user_of_a_certificate_is_retired_once_there_is_a_password() {
+    let cluster = single(Version::V3_6);
+    let kubernetes = json!({ "name": "app", "hosts": ["a"], "preset": "kube_apiserver", "user": {} });
+    let first = converge(&cluster, &inventory(&[kubernetes], &json!({})));
+    assert_eq!(first["auth"]["users"][0], json!({ "name": "app", "roles": ["app", "root"] }));
+    assert_eq!(first["auth"]["roles"][0]["permissions"][0]["key"], "compact_rev_key");
+    let with_password = [consumer("F1rst!", "present")];
+    ok(&cluster, &inventory(&with_password, &json!({})));
+    assert_eq!(users(&ok(&cluster, &inventory(&with_password, &json!({ "retire": true })))), ["app-00001"]);
+}
