@@ -1,6 +1,7 @@
 //! The program's configuration file: a JSON object, written by the role.
 
 use crate::NAME;
+use crate::reports::Reports;
 use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Support, read_arguments};
 use etcd_cluster::connection::Connection;
 use etcd_snapshot::series::{Retention, Series};
@@ -31,8 +32,13 @@ const OPTIONS: &[Opt] = &[
     // Destinations of copies: a directory that is a mount point, {path, anywhere: true} for any other, [USER@]HOST:/DIR.
     Opt::new("copy_to", Kind::List(&Kind::Raw), &[]),
     // The directories for the status of backups and drills, as JSON and as metrics.
-    Opt::new("status_dir", Kind::Path, &[]).required(),
+    Opt::new("status_dir", Kind::Path, &[]),
     Opt::new("metrics_dir", Kind::Path, &[]),
+    // The same files one by one, as in configurations that release 0.1 wrote.
+    Opt::new("status_file", Kind::Path, &[]),
+    Opt::new("metrics_file", Kind::Path, &[]),
+    Opt::new("drill_status_file", Kind::Path, &[]),
+    Opt::new("drill_metrics_file", Kind::Path, &[]),
     // For drills: the user that etcd runs as, etcd itself, and etcdutl or etcdctl, if it is in another directory.
     Opt::new("user", Kind::Str, &[]),
     Opt::new("etcd", Kind::Str, &[]).default(Default::Str("etcd")),
@@ -55,6 +61,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     rules: &[
         Rule::RequiredTogether(&["client_cert", "client_key"]),
         Rule::RequiredTogether(&["login_user", "password_file"]),
+        Rule::RequiredOneOf(&["status_dir", "status_file"]),
     ],
     check_mode: Support::NotApplicable,
     diff_mode: Support::NotApplicable,
@@ -75,8 +82,7 @@ pub struct Config {
     pub(crate) prefix: String,
     pub(crate) retention: Retention,
     pub(crate) copy_to: Vec<Destination>,
-    pub(crate) status_dir: PathBuf,
-    pub(crate) metrics_dir: Option<PathBuf>,
+    pub(crate) reports: Reports,
     pub(crate) user: Option<String>,
     pub(crate) timeout: Duration,
     pub(crate) window: Duration,
@@ -158,8 +164,7 @@ impl Config {
             endpoints: given["endpoints"].clone(),
             dir: word("dir").into(),
             prefix: word("prefix"),
-            status_dir: word("status_dir").into(),
-            metrics_dir: text(&given, "metrics_dir").map(PathBuf::from),
+            reports: Reports::of(&given),
             user: text(&given, "user"),
             retention,
             copy_to,
@@ -267,7 +272,7 @@ mod tests {
     fn defaults() {
         let config = check(json!({ "keep_days": "", "metrics_dir": "" })).unwrap();
         assert_eq!((config.prefix.as_str(), config.retention), ("etcd", Retention::default()));
-        assert_eq!(config.metrics_dir, None);
+        assert_eq!(config.reports.backup.metrics, None);
         let seconds = [config.timeout, config.window, config.grace].map(|time| time.as_secs());
         assert_eq!(seconds, [600, 300, 30]);
     }
@@ -275,6 +280,7 @@ mod tests {
     #[test_case(json!({ "keeps": 3 }), "keeps is unknown, did you mean keep?"; "unknown")]
     #[test_case(json!({ "member": null }), "member is required"; "missing")]
     #[test_case(json!({ "login_user": "root" }), "login_user, password_file are required together"; "one of two")]
+    #[test_case(json!({ "status_dir": null }), "one of status_dir, status_file is required"; "no status")]
     #[test_case(json!({ "grace": -1 }), "grace must be 1 or more"; "grace")]
     #[test_case(json!({ "copy_to": ["backups"] }), "copy_to must contain absolute directories"; "copies")]
     fn problems_are_reported(more: Value, wanted: &str) {

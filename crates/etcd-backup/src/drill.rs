@@ -23,6 +23,7 @@ use etcd_facts::backup::Drill;
 use etcd_host::snapshot::Fingerprint;
 use etcd_snapshot::EtcdSnapshot;
 pub use known::drill_status;
+pub(crate) use known::not_started;
 use nix::unistd::User;
 use scratch::Scratch;
 use server::Answer;
@@ -49,7 +50,7 @@ pub(crate) fn drill(config: &Config) -> Result<String, Failure> {
         Ok((said, last)) => (Ok(said), last),
         Err(failure) => (Err(failure), None),
     };
-    let written = known::write(config, begun, &said, last.or(known));
+    let written = known::write(&config.reports, begun, &said, last.or(known));
     let said = said?;
     written?;
     Ok(said)

@@ -29,6 +29,8 @@ mod drill;
 mod keys;
 /// Copies to another host.
 mod remote;
+/// Where runs report their results.
+mod reports;
 /// One run.
 mod run;
 /// The status after a run, as JSON and as metrics.
@@ -42,9 +44,11 @@ mod taken;
 /// Decides which member takes the backup.
 mod turn;
 
-use ansible_protocol::Object;
+use ansible_protocol::{Failure, Object};
+use command::What;
 pub use config::Config;
 pub use drill::drill_status;
+use reports::Reports;
 use serde::Serialize;
 use serde_json::Value;
 pub use status::backup_status;
@@ -79,6 +83,17 @@ fn path_value(path: &Path) -> Value {
     path.to_string_lossy().into()
 }
 
+/// Does the task, and returns what to print.
+fn execute(path: &Path, what: What) -> Result<String, Failure> {
+    match (what, Config::read(path)) {
+        (What::Take, Ok(config)) => run::take(&config),
+        (What::Take, Err(failure)) => status::not_started(&Reports::salvage(path), failure),
+        (What::Drill, Ok(config)) => drill::drill(&config),
+        (What::Drill, Err(failure)) => drill::not_started(&Reports::salvage(path), failure),
+        (What::Newest, config) => stored::newest(&config?),
+    }
+}
+
 /// Runs the program with its command-line arguments.
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
     let (path, what) = match command::parse(words) {
@@ -89,13 +104,8 @@ pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
             return ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2));
         }
     };
-    let done = config::Config::read(&path).and_then(|config| match what {
-        command::What::Take => run::take(&config),
-        command::What::Drill => drill::drill(&config),
-        command::What::Newest => stored::newest(&config),
-    });
     // So are those of a closed journal.
-    match done {
+    match execute(&path, what) {
         Ok(text) => {
             let _ = writeln!(std::io::stdout(), "{text}");
             ExitCode::SUCCESS

@@ -25,7 +25,7 @@ pub(crate) fn take(config: &Config) -> Result<String, Failure> {
         Ok((said, last)) => (Ok(said), Some(last)),
         Err(failure) => (Err(failure), known),
     };
-    status::write(config, begun, said, last.as_ref())
+    status::write(&config.reports, begun, said, last.as_ref())
 }
 
 /// The message, and the record of the cluster's last backup.

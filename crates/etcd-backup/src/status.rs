@@ -1,6 +1,7 @@
 //! The status after a run, as JSON and as metrics.
 
 use crate::config::Config;
+use crate::reports::{Files, Reports};
 use crate::taken::DAMAGED;
 use crate::to_value;
 use ansible_protocol::Failure;
@@ -13,32 +14,28 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::path::Path;
 
-/// The names of both files.
-const STATUS: &str = "status.json";
-const METRICS: &str = "etcd_backup.prom";
-
 /// The status of the last backup run; none if there was no run, or its file is not valid.
 #[must_use]
 pub fn backup_status(config: &Config) -> Option<Status<Backup>> {
-    read(config, STATUS)
+    read(&config.reports.backup)
 }
 
 /// Reads a status file; none if there is no such file, or it is not valid.
-pub(crate) fn read<T: DeserializeOwned>(config: &Config, name: &str) -> Option<Status<T>> {
-    let text = std::fs::read(config.status_dir.join(name)).ok()?;
+pub(crate) fn read<T: DeserializeOwned>(files: &Files) -> Option<Status<T>> {
+    let text = std::fs::read(files.status.as_ref()?).ok()?;
     serde_json::from_slice(&text).ok()
 }
 
 /// The status after a run with this start time and result.
 pub(crate) fn after<T>(
-    config: &Config,
+    reports: &Reports,
     begun: Timestamp,
     said: &Result<String, Failure>,
     last: Option<T>,
 ) -> Status<T> {
     Status {
-        cluster: config.cluster.clone(),
-        member: config.member.clone(),
+        cluster: reports.cluster.clone(),
+        member: reports.member.clone(),
         last_attempt: begun.to_string(),
         last_run_success: said.is_ok(),
         message: said.as_ref().ok().cloned(),
@@ -54,21 +51,31 @@ pub(crate) fn after<T>(
 ///
 /// The run's own error, and those of writing the files.
 pub(crate) fn write(
-    config: &Config,
+    reports: &Reports,
     begun: Timestamp,
     said: Result<String, Failure>,
     last: Option<&Backup>,
 ) -> Result<String, Failure> {
-    let status = |said: &Result<String, Failure>| after(config, begun, said, last.cloned());
+    let status = |said: &Result<String, Failure>| after(reports, begun, said, last.cloned());
     // The metrics come first, so that the status can report errors of writing them.
-    let measured = put_metrics(config, METRICS, &metrics(&status(&said)));
+    let measured = put_metrics(&reports.backup, &metrics(&status(&said)));
     let said = and_then(said, measured);
-    let written = put_status(config, STATUS, &status(&said));
+    let written = put_status(&reports.backup, &status(&said));
     and_then(said, written)
 }
 
+/// Reports a backup that could not start as a failed one.
+///
+/// # Errors
+///
+/// Always: this failure, and those of writing the files.
+pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failure> {
+    let last: Option<Backup> = read(&reports.backup).and_then(|status| status.last);
+    write(reports, clock::now(), Err(failure), last.as_ref())
+}
+
 /// Adds an error of writing to the run's result.
-fn and_then(said: Result<String, Failure>, written: Result<(), Failure>) -> Result<String, Failure> {
+pub(crate) fn and_then(said: Result<String, Failure>, written: Result<(), Failure>) -> Result<String, Failure> {
     match (said, written) {
         (said, Ok(())) => said,
         (Ok(said), Err(failure)) => Err(failure.context(said)),
@@ -79,22 +86,22 @@ fn and_then(said: Result<String, Failure>, written: Result<(), Failure>) -> Resu
     }
 }
 
-/// Writes the status file with that name.
+/// Writes the status file.
 ///
 /// # Errors
 ///
 /// Kind `io`, with the file.
-pub(crate) fn put_status<T: Serialize>(config: &Config, name: &str, status: &Status<T>) -> Result<(), Failure> {
-    put(&config.status_dir.join(name), &format!("{:#}\n", to_value(status)))
+pub(crate) fn put_status<T: Serialize>(files: &Files, status: &Status<T>) -> Result<(), Failure> {
+    files.status.as_ref().map_or(Ok(()), |path| put(path, &format!("{:#}\n", to_value(status))))
 }
 
-/// Writes the metrics file with that name, if there is a directory for it.
+/// Writes the metrics file, if there is one.
 ///
 /// # Errors
 ///
 /// Kind `io`, with the file.
-pub(crate) fn put_metrics(config: &Config, name: &str, text: &str) -> Result<(), Failure> {
-    config.metrics_dir.as_ref().map_or(Ok(()), |dir| put(&dir.join(name), text))
+pub(crate) fn put_metrics(files: &Files, text: &str) -> Result<(), Failure> {
+    files.metrics.as_ref().map_or(Ok(()), |path| put(path, text))
 }
 
 /// Writes a world-readable file.

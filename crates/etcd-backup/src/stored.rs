@@ -11,6 +11,7 @@ use etcd_snapshot::disk;
 use etcd_snapshot::series::{Entry, Series};
 use jiff::Timestamp;
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
+use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs::File;
 use std::io;
@@ -163,21 +164,24 @@ pub fn list(config: &Config) -> Result<Listing, Failure> {
     Ok(Listing { newest, damaged, ahead, others, last })
 }
 
-/// The listing as JSON.
+/// The listing as JSON. The fields of the newest snapshot are at the top level too, where scripts for release 0.1 read them.
 ///
 /// # Errors
 ///
 /// Also if there is no snapshot, with the rest of the listing.
 pub(crate) fn newest(config: &Config) -> Result<String, Failure> {
     let listing = list(config)?;
-    if listing.newest.is_some() {
-        return Ok(to_value(&listing).to_string());
+    let mut printed = to_value(&listing);
+    if let Value::Object(fields) = to_value(&listing.newest) {
+        fields.into_iter().for_each(|(name, value)| printed[name] = value);
+        return Ok(printed.to_string());
     }
+    printed["path"] = Value::Null;
     let mut msg = format!("{} contains no undamaged snapshot of cluster {}", config.dir.display(), config.cluster);
     if !listing.damaged.is_empty() {
         msg = format!("{msg}: {}", listing.damaged.join("; "));
     }
-    Err(Failure::new(ErrorKind::Conflict, msg).with(FOUND, listing))
+    Err(Failure::new(ErrorKind::Conflict, msg).with(FOUND, printed))
 }
 
 #[cfg(test)]

@@ -21,6 +21,8 @@ pub struct Status<T> {
     /// The error of a failed run.
     pub error: Option<String>,
     /// Whether the run failed because a stored snapshot is damaged.
+    // Release 0.1 did not write it for drills.
+    #[serde(default)]
     pub damaged: bool,
     /// The last successful result, from this run or an earlier one.
     // Serde would otherwise accept a missing field as `None`.

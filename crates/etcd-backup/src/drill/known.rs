@@ -1,20 +1,17 @@
 //! The status after a drill, as JSON and as metrics.
 
 use crate::config::Config;
+use crate::reports::Reports;
 use crate::status::{self, labels, seconds};
-use ansible_protocol::Failure;
+use ansible_protocol::{Failure, clock};
 use etcd_facts::backup::{Drill, Status};
 use etcd_host::exposition::exposition;
 use jiff::Timestamp;
 
-/// The names of both files.
-const STATUS: &str = "drill.json";
-const METRICS: &str = "etcd_drill.prom";
-
 /// The status of the last drill; none if there was no drill, or its file is not valid.
 #[must_use]
 pub fn drill_status(config: &Config) -> Option<Status<Drill>> {
-    status::read(config, STATUS)
+    status::read(&config.reports.drill)
 }
 
 /// Writes both files. `last` is the last successful drill.
@@ -23,14 +20,26 @@ pub fn drill_status(config: &Config) -> Option<Status<Drill>> {
 ///
 /// Kind `io`, with the file.
 pub(super) fn write(
-    config: &Config,
+    reports: &Reports,
     begun: Timestamp,
     said: &Result<String, Failure>,
     last: Option<Drill>,
 ) -> Result<(), Failure> {
-    let status = status::after(config, begun, said, last);
-    status::put_status(config, STATUS, &status)?;
-    status::put_metrics(config, METRICS, &metrics(&status))
+    let status = status::after(reports, begun, said, last);
+    status::put_status(&reports.drill, &status)?;
+    status::put_metrics(&reports.drill, &metrics(&status))
+}
+
+/// Reports a drill that could not start as a failed one.
+///
+/// # Errors
+///
+/// Always: this failure, and those of writing the files.
+pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failure> {
+    let last = status::read(&reports.drill).and_then(|status| status.last);
+    let failed = Err(failure);
+    let written = write(reports, clock::now(), &failed, last);
+    status::and_then(failed, written)
 }
 
 /// The status in the format of node_exporter's textfile collector.
