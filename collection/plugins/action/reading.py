@@ -17,6 +17,7 @@ from __future__ import annotations
 
 import contextlib
 import json
+from collections.abc import Mapping
 
 from ansible import errors, template
 from ansible_collections.quorum.etcd.plugins.action.native import ActionModule as Native, rare
@@ -59,7 +60,7 @@ class ActionModule(Native):
                 continue
             of = task_vars["hostvars"][host]
             if host in own and "prefix" in read:
-                names.update(name for name in of if name.startswith(read["prefix"]))
+                names.update(self._settings(task_vars["hostvars"].raw_get(host), read["prefix"]))
             found[host] = {name: self._read(of, host, name, task_vars) for name in variables if name in of}
             as_text = {name: self._read(of, host, name, task_vars, secret=True) for name in private if name in of}
             secrets[host] = {name: value.encode().hex() for name, value in as_text.items()}
@@ -68,10 +69,21 @@ class ActionModule(Native):
                 # A dictionary says why it cannot be read.
                 hosts.extend(() if isinstance(named, dict) else groups.get(str(named or read["group"]["default"]), ()))
         if "prefix" in read:
-            module_args["named"] = sorted(names)
+            module_args["named"] = sorted(names.union(self._settings(task_vars, read["prefix"])))
         for name in task_vars[read["play"]]:
             with contextlib.suppress(Exception):  # What cannot be rendered here cannot be for the host either.
                 play[name] = self._plain(self._templar.template(task_vars[name]))
+        seen = {}
+        for name in private:
+            with contextlib.suppress(Exception):
+                seen[name] = json.dumps(self._plain(self._templar.template(task_vars[name]))).encode().hex()
+        module_args["play_secrets"] = {task_vars["inventory_hostname"]: seen}
+
+    @staticmethod
+    def _settings(variables: Mapping[str, object], prefix: str) -> list[str]:
+        """The names with this prefix, except those of registered results."""
+        found = {name: variables[name] for name in variables if name.startswith(prefix)}
+        return [name for name, value in found.items() if not (isinstance(value, Mapping) and "changed" in value)]
 
     def _read(self, of, host, name, task_vars, secret=False):
         """The variable's value, as text of JSON where it is secret; or why there is none."""

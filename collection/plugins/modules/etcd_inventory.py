@@ -64,11 +64,21 @@ options:
         refused, because it would be masked there.
     type: dict
     default: {}
-  named:
+  play_secrets:
     description:
       - >
-        The variables that the run's hosts have. Those that look like a mistyped variable of the roles
-        cause a warning.
+        The same for O(host) alone, as a task sees them. Passwords and users that the play sets are checked
+        instead of the inventory's.
+    type: dict
+    default: {}
+  role:
+    description:
+      - The role that runs. Invalid values that only other roles would use cause a warning.
+    type: str
+    default: etcd
+  named:
+    description:
+      - The variables that the run's hosts have. Those that no role uses cause a warning.
     type: list
     elements: str
     default: []
@@ -165,7 +175,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 clusters:
-  description: "Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token)."
+  description: >
+    Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token), and
+    C(bootstrap_problems): why authentication could not be enabled if it were created.
   type: dict
   returned: success
 hosts:
@@ -174,9 +186,10 @@ hosts:
     C(configuration) with the options of M(quorum.etcd.etcd_conf) for the selected steps, C(certificate) with those of
     M(quorum.etcd.etcd_cert), C(endpoints) with its own first, C(ca_vaulted), C(inspection), the names of
     those fields that are options of M(quorum.etcd.etcd_info), C(forced) with the values of
-    C(etcd_force), and C(archive), null without C(etcd_archive): the C(path) of the release archive on the
-    controller, the C(url) to fetch it from, null if it is there, and the URL of the C(checksums) that are
-    published with it. In each, C({version}) stands for the version.
+    C(etcd_force), C(quota), C(config_extra), C(parsed) with the plain form of variables that have a unit, no value
+    or another notation, and C(archive), null without C(etcd_archive): the C(path) of the release archive
+    on the controller, the C(url) to fetch it from, null if it is there, and the URL of the C(checksums)
+    that are published with it. In each, C({version}) stands for the version.
   type: dict
   returned: success
 releases:
@@ -271,6 +284,15 @@ def main():
                 "type": "dict",
                 "default": {},
                 "no_log": True,
+            },
+            "play_secrets": {
+                "type": "dict",
+                "default": {},
+                "no_log": True,
+            },
+            "role": {
+                "type": "str",
+                "default": "etcd",
             },
             "named": {
                 "type": "list",

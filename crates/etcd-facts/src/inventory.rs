@@ -21,6 +21,9 @@ pub struct Cluster {
     pub names: BTreeMap<String, String>,
     /// The members, in the same order.
     pub members: Vec<Member>,
+    /// Why authentication could not be enabled if the cluster were created, such as a role that only a running one may have.
+    #[serde(default)]
+    pub bootstrap_problems: Vec<String>,
 }
 
 /// A member of the inventory.

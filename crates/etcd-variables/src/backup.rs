@@ -1,6 +1,6 @@
 //! The variables of role `etcd_backup`.
 
-use crate::{Role, Variable};
+use crate::{Role, Unit, Values, Variable};
 use ansible_protocol::{Default, Kind};
 
 pub(crate) const ROLE: Role = Role {
@@ -11,12 +11,12 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_backup_dir", Kind::Path, &["The directory on each member for the snapshots that it takes."]).default(Default::Str("/var/backups/etcd")),
         Variable::new("etcd_backup_schedule", Kind::Str, &["When to take a backup, in systemd's OnCalendar format. It must be the same moment on all members, so end it with C(UTC) or another time zone. Without one it is local time, which may differ between hosts, and which exists twice or not at all when clocks change."]).default(Default::Str("*-*-* *:17:00 UTC")),
         Variable::new("etcd_backup_keep", Kind::Int, &["How many snapshots of this cluster to keep in each directory. Older ones are deleted once the new one there is verified."]).default(Default::Int(24)),
-        Variable::new("etcd_backup_keep_days", Kind::Int, &["For how many days to keep snapshots. A file is deleted only when neither setting keeps it."]),
+        Variable::new("etcd_backup_keep_days", Kind::Int, &["For how many days to keep snapshots. A file is deleted only when neither setting keeps it."]).unit(Unit::Days),
         Variable::new("etcd_backup_copy_to", Kind::List(&Kind::Raw), &["Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere: true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts. A backup that cannot be copied has failed."]).default(Default::Strs(&[])),
         Variable::new("etcd_backup_metrics_dir", Kind::Path, &["The existing directory of node_exporter's textfile collector. Scheduled defragmentations write there too. Without it, no metrics are written."]),
-        Variable::new("etcd_backup_timeout", Kind::Int, &["Seconds that one member has to save, verify and copy a snapshot. After that it gives up, and another member takes the backup."]).default(Default::Int(600)),
-        Variable::new("etcd_backup_window", Kind::Int, &["Seconds after a backup in which further runs count as the same backup, and do nothing. It must be shorter than the interval of the schedule, and longer than the difference between the members' clocks."]).default(Default::Int(300)),
+        Variable::new("etcd_backup_timeout", Kind::Int, &["Seconds that one member has to save, verify and copy a snapshot. After that it gives up, and another member takes the backup."]).default(Default::Int(600)).unit(Unit::Seconds).values(Values::AtLeast(1)),
+        Variable::new("etcd_backup_window", Kind::Int, &["Seconds after a backup in which further runs count as the same backup, and do nothing. It must be shorter than the interval of the schedule, and longer than the difference between the members' clocks."]).default(Default::Int(300)).unit(Unit::Seconds).values(Values::AtLeast(1)),
         Variable::new("etcd_drill_schedule", Kind::Str, &["When each member restores its newest snapshot as a test, in systemd's OnCalendar format. Without it, only C(-t etcd_drill) does that."]),
-        Variable::new("etcd_fetch_dir", Kind::Path, &["The directory on the controller for fetched snapshots. By default C(files/backups) beside the inventory file, or C(DIRECTORY.files/backups) beside an inventory directory."]),
+        Variable::new("etcd_fetch_dir", Kind::Path, &["The directory on the controller for fetched snapshots. By default C(files/backups) beside the inventory file, or C(DIRECTORY.files/backups) beside an inventory directory."]).values(Values::Reader),
     ],
 };

@@ -1,6 +1,6 @@
 //! The variables of role `etcd`.
 
-use crate::{Read, Role, Values, Variable};
+use crate::{Read, Role, Unit, Values, Variable};
 use ansible_protocol::{Default, Kind};
 
 /// The values of `etcd_force`, each of which overrides one refusal.
@@ -41,9 +41,9 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_preflight", Kind::Str, &["What to do about hosts that are not ready for a new member, because of slow disks, blocked ports or low limits: V(skip) does not check them, V(warn) warns, and V(refuse) ends the run before anything is changed. C(etcd-status.yml -t etcd_preflight) checks all hosts."]).default(Default::Str("skip")).choices(&["skip", "warn", "refuse"]).read(Read::Host),
         Variable::new("etcd_learner", Kind::Bool, &["Whether a host that joins stays a learner, which has no vote. A learner is promoted once this is false."]).default(Default::Bool(false)).read(Read::Play),
         Variable::new("etcd_clean", Kind::Bool, &["What to do with an existing cluster. Unset, it is brought to its desired state. With V(true), it is removed and created again, unless C(etcd_safeguard) is true. With V(false), the run fails if there is one."]).read(Read::Play),
-        Variable::new("etcd_election_timeout", Kind::Int, &["Milliseconds without a heartbeat after which a follower starts an election. The same on all members."]).default(Default::Int(1000)).values(Values::AtLeast(1)).read(Read::Play),
-        Variable::new("etcd_heartbeat_interval", Kind::Int, &["Milliseconds between the leader's heartbeats. The same on all members."]).default(Default::Int(100)).values(Values::AtLeast(1)).read(Read::Play),
-        Variable::new("etcd_quota_backend_bytes", Kind::Int, &["The maximum size of the database, in bytes."]).default(Default::Int(8_589_934_592)).values(Values::AtLeast(0)).read(Read::Play),
+        Variable::new("etcd_election_timeout", Kind::Int, &["Milliseconds without a heartbeat after which a follower starts an election. The same on all members."]).default(Default::Int(1000)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Milliseconds),
+        Variable::new("etcd_heartbeat_interval", Kind::Int, &["Milliseconds between the leader's heartbeats. The same on all members."]).default(Default::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Milliseconds),
+        Variable::new("etcd_quota_backend_bytes", Kind::Int, &["The maximum size of the database, in bytes. V(8GB) means 8 GiB."]).default(Default::Int(8_589_934_592)).values(Values::AtLeast(0)).read(Read::Play).unit(Unit::Bytes),
         Variable::new("etcd_config_extra", Kind::Dict, &["Further keys of etcd's configuration file, or other values for keys that the role sets. They are checked like the rest."]).default(Default::EmptyDict).read(Read::Play),
         Variable::new("etcd_root_password", Kind::Str, &["The password of etcd's user root. Change it: every run warns about the default."]).default(Default::Str("Etcd.Root")).read(Read::Secret),
         Variable::new("etcd_root_password_previous", Kind::Str, &["The old password, after a change of C(etcd_root_password). The run then changes the password in etcd. Without it, a password that cannot log in is an error."]).default(Default::Str("")).read(Read::Secret),
@@ -56,9 +56,9 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_binary", Kind::Str, &["The etcd executable. A name without a path is looked up in the usual directories."]).default(Default::Str("etcd")).read(Read::Play),
         Variable::new("etcd_pki_dir", Kind::Path, &["The directory on the controller with the certificate authority in its subdirectory C(ca). An existing authority is used. By default C(files/pki) beside the inventory file, or C(DIRECTORY.files/pki) beside an inventory directory."]).read(Read::Host),
         Variable::new("etcd_cert_names", Kind::List(&Kind::Str), &["Further names and addresses for the member's certificate. It always has the member's address, the addresses it connects to other members from, its names, and localhost. Behind address translation, add the addresses that other members see."]).default(Default::Strs(&[])).read(Read::Play),
-        Variable::new("etcd_cert_validity", Kind::Int, &["How many days a member's certificate is valid."]).default(Default::Int(3650)).values(Values::AtLeast(1)).read(Read::Play),
-        Variable::new("etcd_cert_renew_before", Kind::Int, &["A certificate that expires in fewer days than this is renewed."]).default(Default::Int(30)).values(Values::AtLeast(0)).read(Read::Play),
-        Variable::new("etcd_timeout", Kind::Int, &["Seconds to wait for a member to serve."]).default(Default::Int(60)).values(Values::AtLeast(1)).read(Read::Host),
+        Variable::new("etcd_cert_validity", Kind::Int, &["How many days a member's certificate is valid."]).default(Default::Int(3650)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Days),
+        Variable::new("etcd_cert_renew_before", Kind::Int, &["A certificate that expires in fewer days than this is renewed."]).default(Default::Int(30)).values(Values::AtLeast(0)).read(Read::Play).unit(Unit::Days),
+        Variable::new("etcd_timeout", Kind::Int, &["Seconds to wait for a member to serve."]).default(Default::Int(60)).values(Values::AtLeast(1)).read(Read::Host).unit(Unit::Seconds),
         Variable::new("etcd_force", Kind::Str, &["Overrides refusals. Each message names the value to use; separate several with commas: V(restart), V(foreign_ca), V(new_ca), V(remove), V(in_use), V(unreachable), V(replace), V(damaged), V(restore), V(other_cluster), V(unhashed), V(foreign), V(found), V(release), V(outage), V(learner), V(downgrade), V(v2_store) or V(compact)."]).default(Default::Str("")).values(Values::Words(FORCES)).read(Read::Play),
         Variable::new("etcd_targets_dir", Kind::Path, &["The directory for the members' scrape targets, on the hosts of the group C(infra)."]).default(Default::Str("/infra/targets/etcd")).read(Read::Host),
     ],

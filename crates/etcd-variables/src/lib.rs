@@ -5,16 +5,21 @@ mod backup;
 mod consumers;
 mod etcd;
 mod maintain;
+/// Parsing values into their types.
+mod parse;
 mod recover;
 mod remove;
 mod restore;
 mod status;
+/// Sizes and durations.
+mod unit;
 mod upgrade;
-/// Reading and checking values.
+/// Reading single values.
 mod value;
 
 use ansible_protocol::{Default, Kind, Object, Opt};
 use serde_json::Value;
+pub use unit::Unit;
 pub use value::{flag, full_path, text, words};
 
 /// A role, and its variables.
@@ -50,6 +55,8 @@ pub struct Variable {
     pub option: Opt,
     /// What the type does not say of its values.
     pub values: Values,
+    /// The unit of a number that may also be written with one.
+    pub unit: Option<Unit>,
     /// How module `etcd_inventory` reads it.
     pub read: Read,
 }
@@ -76,6 +83,8 @@ pub enum Values {
 pub enum Read {
     /// Not at all.
     No,
+    /// Only to parse it for the tasks of its role. In runs of other roles, an invalid value is no error.
+    Role,
     /// From the inventory.
     Host,
     /// The same. Only the inventory's value has an effect, so the play may not have another one.
@@ -86,7 +95,7 @@ pub enum Read {
 
 impl Variable {
     const fn new(name: &'static str, kind: Kind, doc: &'static [&'static str]) -> Self {
-        Self { option: Opt::new(name, kind, doc), values: Values::All, read: Read::No }
+        Self { option: Opt::new(name, kind, doc), values: Values::All, unit: None, read: Read::Role }
     }
 
     const fn required(mut self) -> Self {
@@ -109,6 +118,17 @@ impl Variable {
         self
     }
 
+    const fn unit(mut self, unit: Unit) -> Self {
+        self.unit = Some(unit);
+        self
+    }
+
+    /// The value that it has when it is not set. Null if it has no default.
+    #[must_use]
+    pub fn default_value(&self) -> Value {
+        self.option.default.map(Default::to_value).unwrap_or_default()
+    }
+
     const fn read(mut self, read: Read) -> Self {
         self.read = read;
         self
@@ -120,8 +140,17 @@ impl Variable {
 pub fn read_as(read: &[Read]) -> Vec<&'static Variable> {
     let mut found: Vec<&Variable> =
         ROLES.iter().flat_map(|role| role.variables).filter(|variable| read.contains(&variable.read)).collect();
+    // Several roles may declare a variable.
+    found.retain(|variable| named(variable.option.name).is_some_and(|first| first.read == variable.read));
     found.sort_by_key(|variable| variable.option.name);
+    found.dedup_by_key(|variable| variable.option.name);
     found
+}
+
+/// The variable with this name.
+#[must_use]
+pub fn named(name: &str) -> Option<&'static Variable> {
+    ROLES.iter().flat_map(|role| role.variables).find(|variable| variable.option.name == name)
 }
 
 /// The default of a variable as text; empty if it has none.
@@ -136,8 +165,7 @@ pub fn default_of(name: &str) -> String {
 
 /// The default of a variable; null if it has none.
 fn default_value(name: &str) -> Value {
-    let found = ROLES.iter().flat_map(|role| role.variables).find(|variable| variable.option.name == name);
-    found.and_then(|variable| variable.option.default).map(Default::to_value).unwrap_or_default()
+    named(name).map(Variable::default_value).unwrap_or_default()
 }
 
 /// A variable's value in a host's variables, of any type, or its default. A variable without a value, as in `NAME:`, counts as unset.

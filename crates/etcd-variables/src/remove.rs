@@ -53,6 +53,8 @@ pub(crate) const ROLE: Role = Role {
             &[
                 "Members that are no longer in the inventory, by name, address or ID. They are removed from the cluster, and the hosts of the run are not changed.",
             ],
-        ),
+        )
+        // An empty value must not count as unset, because the hosts of the run would then be removed.
+        .read(Read::No),
     ],
 };

@@ -1,6 +1,6 @@
 //! The variables of role `etcd_status`.
 
-use crate::{Read, Role, Values, Variable};
+use crate::{Read, Role, Unit, Values, Variable};
 use ansible_protocol::{Default, Kind};
 
 pub(crate) const ROLE: Role = Role {
@@ -41,6 +41,6 @@ pub(crate) const ROLE: Role = Role {
             .default(Default::Str("s"))
             .choices(&["s", "m", "l", "xl"])
             .read(Read::Host),
-        Variable::new("etcd_perf_seconds", Kind::Int, &["How long it writes, at most 60 seconds."]).default(Default::Int(10)).values(Values::AtLeast(1)).read(Read::Host),
+        Variable::new("etcd_perf_seconds", Kind::Int, &["How long it writes, at most 60 seconds."]).default(Default::Int(10)).values(Values::AtLeast(1)).read(Read::Host).unit(Unit::Seconds),
     ],
 };

@@ -6,6 +6,8 @@
 /// Applies the steps of a plan.
 #[doc(hidden)] // Public for tests/live.
 pub mod apply;
+/// Checks users and roles without a cluster.
+mod check;
 /// The users of applications.
 mod consumers;
 /// The types of the current and the desired state, and the steps between them.
@@ -25,6 +27,7 @@ mod spec;
 #[cfg(test)]
 mod tests;
 
+pub use check::{Problems, check};
 pub use params::Params;
 
 use crate::model::{Credential, Current, Desired, LoginMethod, Step};

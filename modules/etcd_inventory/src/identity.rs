@@ -13,12 +13,13 @@ pub(crate) use authority::Authorities;
 pub(crate) use configuration::{PROXIES, environment};
 
 use crate::archive::Archive;
+use crate::parsing::is_set_by_play;
 use crate::variables;
 use ansible_protocol::Findings;
 use ansible_protocol::Object;
 use configuration::Certificate;
 use etcd_facts::{Cluster, Member, Steps};
-use etcd_variables::{default_of, text, text_or_default, value_or_default};
+use etcd_variables::{Read, default_of, named, text, text_or_default, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -38,6 +39,8 @@ pub(crate) struct Inventory {
     pub(crate) play_host: Option<String>,
     /// The same variables as a task of the play sees them on that host.
     pub(crate) play: Object,
+    /// For each host, the values that tasks use instead of its variables.
+    pub(crate) corrections: BTreeMap<String, Object>,
     /// The certificate authorities of these hosts.
     pub(crate) authorities: Authorities,
     /// Whether the run issues certificates, so that problems of the authorities are errors.
@@ -53,7 +56,15 @@ impl Inventory {
     pub(crate) fn named(&self) -> Vec<&Value> {
         let lists = ["etcd_packages", "etcd_roles"];
         let variables = self.hosts.values().flatten();
-        variables.filter(|(name, _)| !lists.contains(&name.as_str())).map(|(_, value)| value).collect()
+        let of_a_role = |name: &str| named(name).is_some_and(|variable| variable.read == Read::Role);
+        let used = variables.filter(|(name, _)| !lists.contains(&name.as_str()) && !of_a_role(name));
+        used.map(|(_, value)| value).collect()
+    }
+
+    /// The value that the play gives a variable, if that is not the inventory's.
+    pub(crate) fn of_play(&self, name: &str) -> Option<&Value> {
+        let own = self.play_host.as_ref().and_then(|host| self.hosts.get(host)?.get(name));
+        self.play.get(name).filter(|value| named(name).is_some_and(|variable| is_set_by_play(variable, value, own)))
     }
 
     fn is_unreadable(&self, host: &str, names: &[&str]) -> bool {
@@ -74,6 +85,7 @@ fn cluster(name: String, token: Option<String>, mut members: Vec<Member>) -> Clu
         endpoints: list(|member| &member.client_url),
         names: BTreeMap::from_iter(members.iter().map(|member| (member.peer_url.clone(), member.name.clone()))),
         members,
+        bootstrap_problems: Vec::new(),
     }
 }
 
@@ -109,6 +121,12 @@ pub(crate) struct Host<'a> {
     pub(crate) archive: Option<Archive>,
     /// The names of those fields that are options of `etcd_info` in this run.
     inspection: Vec<&'static str>,
+    /// The plain form of variables that are written in another one.
+    parsed: Object,
+    /// The maximum size of its database, in bytes.
+    quota: i64,
+    /// `etcd_config_extra`.
+    config_extra: Value,
 }
 
 impl Host<'_> {
@@ -116,6 +134,7 @@ impl Host<'_> {
     pub(crate) fn names(&self) -> Value {
         let mut names = json!(self);
         names["configuration"]["files"].take();
+        names["parsed"].take();
         names
     }
 
@@ -225,5 +244,8 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         archive: None,
         inspection,
+        parsed: params.corrections.get(&member.host).cloned().unwrap_or_default(),
+        quota: member.quota,
+        config_extra: value_or_default(variables, "etcd_config_extra"),
     }
 }

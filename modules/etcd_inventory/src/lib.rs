@@ -3,6 +3,8 @@
 //! It runs on the controller, once for all hosts. There it reads only the certificate authorities, and which release
 //! archives exist. One message reports all problems of all hosts.
 
+/// Users and roles.
+mod accounts;
 /// The release archive of a host.
 mod archive;
 /// The applications that use the clusters.
@@ -11,6 +13,10 @@ mod consumers;
 mod file;
 /// Turns hosts and variables into clusters of named members with URLs.
 mod identity;
+/// Settings without an effect.
+mod ineffective;
+/// The values of variables in their plain form.
+mod parsing;
 /// The controller's directories for certificate authorities, snapshots and release archives.
 mod places;
 /// The strategy of the play.
@@ -32,6 +38,7 @@ mod variables;
 
 use ansible_protocol::{Context, ErrorKind, Failure, Findings, Module, ModuleSpec, Object, Outcome};
 use archive::Archive;
+use etcd_variables::{Read, named};
 use identity::{Authorities, Inventory, PROXIES, environment};
 use secrets::Secrets;
 use serde::Deserialize;
@@ -59,6 +66,10 @@ pub struct Params {
     play: Object,
     /// Each host's variables with passwords in them, as JSON in hexadecimal.
     secrets: BTreeMap<String, BTreeMap<String, String>>,
+    /// The same for one host, as a task of the play sees them.
+    play_secrets: BTreeMap<String, BTreeMap<String, String>>,
+    /// The role that runs.
+    role: String,
     /// The names of all variables of the run's hosts that begin with `etcd_`.
     named: Vec<String>,
     /// Whether the run configures members.
@@ -92,8 +103,12 @@ impl Module for EtcdInventory {
         findings.problems.extend(play::strategy(&context.strategy));
         findings.report(ErrorKind::InvalidOption)?;
         let steps = steps::select(&params.run_tags, &params.skip_tags);
-        let secrets = Secrets::read(&params.secrets)?;
-        let (hosts, unreadable) = rendered(params.hosts);
+        let mut secrets = Secrets::read(&params.secrets)?;
+        secrets.override_with(&Secrets::read(&params.play_secrets)?);
+        let (given, unreadable) = rendered(params.hosts);
+        let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
+        let parsing::Parsed { hosts, play, corrections } =
+            parsing::Parsed::of(&given, &params.play, play_host.as_ref(), &params.role, &mut findings);
         let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());
         let places = places::Places::new(
             params.inventory_dir,
@@ -109,18 +124,25 @@ impl Module for EtcdInventory {
             authorities: Authorities::read(&hosts, params.pki_dir.as_deref().unwrap_or(&files.pki)),
             unreadable: unreadable.iter().map(|one| (one.host.clone(), one.name.clone())).collect(),
             hosts,
-            play_host: params.host.or_else(|| params.play_hosts.first().cloned()),
+            play_host,
             play_hosts: params.play_hosts,
-            play: params.play,
+            play,
+            corrections,
             certifies: params.configures && steps.certify,
         };
         findings.problems.extend(steps::mixed(&params.run_tags));
         findings.problems.extend(unreadable::problems(unreadable.iter().chain(&secrets.unreadable)));
-        let passwords = secrets.problems();
-        if params.configures { &mut findings.problems } else { &mut findings.warnings }.extend(passwords);
         findings.warnings.extend(steps::mistyped(&params.run_tags, &params.skip_tags));
-        findings.warnings.extend(variables::mistyped(&params.named));
-        let clusters = identity::clusters(&inventory, &mut findings);
+        findings.warnings.extend(ineffective::unknown(&params.named));
+        findings.warnings.extend(secrets.warnings());
+        let mut clusters = identity::clusters(&inventory, &mut findings);
+        let mut logins = secrets.problems();
+        logins.extend(accounts::check(&mut clusters, &inventory.hosts, inventory.of_play("etcd_roles"), &secrets));
+        if params.configures { &mut findings.problems } else { &mut findings.warnings }.extend(logins);
+        let monitored = inventory.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
+        for cluster in clusters.values() {
+            findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
+        }
         let file = params
             .file
             .as_ref()
@@ -164,6 +186,9 @@ impl Module for EtcdInventory {
 
 /// Separates the variables that could not be rendered from the others.
 fn rendered(mut hosts: BTreeMap<String, Object>) -> (BTreeMap<String, Object>, Vec<Unreadable>) {
-    let unreadable = hosts.iter_mut().flat_map(|(host, variables)| unreadable::take(host, variables)).collect();
+    let unreadable = hosts.iter_mut().flat_map(|(host, variables)| unreadable::take(host, variables));
+    // Only tasks use these, and they know more variables than the inventory.
+    let is_needed = |one: &Unreadable| named(&one.name).is_none_or(|variable| variable.read != Read::Role);
+    let unreadable = unreadable.filter(is_needed).collect();
     (hosts, unreadable)
 }

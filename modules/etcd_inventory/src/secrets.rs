@@ -1,16 +1,17 @@
 //! Checks of the passwords in the hosts' variables: whether etcd accepts them, and whether masking them would hide
 //! other values.
 
+use crate::parsing::is_set_by_play;
 use crate::unreadable::{self, Unreadable};
 use ansible_protocol::{ErrorKind, Failure, listed};
 use etcd_cluster::password;
-use etcd_variables::default_of;
+use etcd_variables::{default_of, named};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
 const ROOT: &str = "etcd_root_password";
 const PREVIOUS: &str = "etcd_root_password_previous";
-const USERS: &str = "etcd_users";
+pub(crate) const USERS: &str = "etcd_users";
 
 /// Values in results of modules that later tasks read, in addition to those from the inventory.
 const WORDS: &str = "/usr/bin/etcd /usr/local/bin/etcd etcd.service loaded active running enabled member absent existing certificate authority";
@@ -37,12 +38,50 @@ impl Secrets {
                 let value = decode(text).ok_or_else(|| {
                     Failure::new(ErrorKind::InvalidOption, format!("secrets.{host}.{name} is not JSON in hexadecimal"))
                 })?;
-                values.insert(name.clone(), value);
+                // A password stays as it is, with its blanks.
+                let list = named(name).and_then(|variable| variable.parse(&value).ok()).filter(Value::is_array);
+                let is_empty_list = name != ROOT && name != PREVIOUS && value == "";
+                values.insert(name.clone(), if is_empty_list { Value::Null } else { list.unwrap_or(value) });
             }
             secrets.unreadable.extend(unreadable::take(host, &mut values));
             secrets.hosts.insert(host.clone(), values);
         }
         Ok(secrets)
+    }
+
+    /// Gives all hosts the passwords and users that the play sets. `seen` has the secrets as a task sees them on one host.
+    pub(crate) fn override_with(&mut self, seen: &Self) {
+        for (first, values) in &seen.hosts {
+            for (name, value) in values.iter().filter(|(name, _)| [ROOT, PREVIOUS, USERS].contains(&name.as_str())) {
+                let own = self.hosts.get(first).and_then(|own| own.get(name));
+                if named(name).is_some_and(|variable| is_set_by_play(variable, value, own)) {
+                    self.hosts.values_mut().for_each(|own| drop(own.insert(name.clone(), value.clone())));
+                }
+            }
+        }
+    }
+
+    /// Warnings about passwords that YAML or INI have changed, and that may be in use like that.
+    pub(crate) fn warnings(&self) -> Vec<String> {
+        let mut found: BTreeMap<(String, &str), Vec<&str>> = BTreeMap::new();
+        for (host, variables) in &self.hosts {
+            for (name, value) in variables {
+                let items = value.as_array().into_iter().flatten().enumerate().filter_map(|(index, item)| {
+                    let password = item.get("password").or_else(|| item.pointer("/user/password"))?;
+                    Some((format!("the password in {name}[{index}]"), password))
+                });
+                for (what, password) in items.chain([(name.clone(), value)]) {
+                    if let Some(cause) = misread(password) {
+                        found.entry((what, cause)).or_default().push(host);
+                    }
+                }
+            }
+        }
+        let line = |((what, cause), hosts): ((String, &str), Vec<&str>)| {
+            let previous = format!("; a cluster that has it already needs the present spelling in {PREVIOUS}");
+            format!("{what} of {} {cause}{}", listed(&hosts), if what == ROOT { previous.as_str() } else { "" })
+        };
+        found.into_iter().map(line).collect()
     }
 
     /// The value of a host's variable. None if it is not set.
@@ -85,15 +124,17 @@ impl Secrets {
             if let Some(problem) = self.text(host, ROOT).and_then(|root| password::problem(&root)) {
                 add(ROOT.into(), format!("{problem}; for an existing cluster, set {PREVIOUS} to its current password"));
             }
+            if variables.get(USERS).is_some_and(|users| !users.is_null() && !users.is_array()) {
+                add(USERS.into(), "is not a list".into());
+            }
+            for name in [ROOT, PREVIOUS] {
+                if variables.get(name).is_some_and(|value| value.is_array() || value.is_object()) {
+                    add(name.into(), "is read as a list or a mapping: put it in quotes".into());
+                }
+            }
             // The current password may be anything that etcd has accepted.
             if let Some(problem) = self.text(host, PREVIOUS).and_then(|previous| password::too_long(&previous)) {
                 add(PREVIOUS.into(), problem);
-            }
-            for (user, problem) in users(variables.get(USERS)) {
-                add(format!("the password of user {user} in {USERS}"), problem);
-            }
-            if variables.get(USERS).is_some_and(|users| !users.is_null() && !users.is_array()) {
-                add(USERS.into(), "is not a list".into());
             }
         }
         let line = |((what, problem), hosts): (_, Vec<&str>)| format!("{what} of {} {problem}", listed(&hosts));
@@ -101,18 +142,18 @@ impl Secrets {
     }
 }
 
-/// The users with an invalid password, and the reason.
-fn users(users: Option<&Value>) -> Vec<(String, String)> {
-    let entries = users.and_then(Value::as_array).into_iter().flatten();
-    let wrong = entries.filter_map(|user| {
-        let password = match user.get("password")? {
-            Value::String(text) => text.clone(),
-            Value::Number(number) => number.to_string(),
-            _ => return None,
-        };
-        Some((user.get("name")?.as_str()?.to_owned(), password::problem(&password)?))
-    });
-    wrong.collect()
+/// Why a password may differ from what was typed.
+fn misread(password: &Value) -> Option<&'static str> {
+    match password {
+        Value::Number(_) => {
+            Some("is read as a number, which may have other digits (010 is 8, and 1.50 is 1.5): put it in quotes")
+        }
+        Value::Bool(_) => Some("is read as a boolean, so the password is True or False: put it in quotes"),
+        Value::String(text) if text.contains(" #") || text.contains(" ;") => Some(
+            "seems to end with a comment, which is part of it below [GROUP:vars] of an INI inventory: give a comment its own line",
+        ),
+        _ => None,
+    }
 }
 
 fn decode(text: &str) -> Option<Value> {

@@ -25,7 +25,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("secrets", Kind::Dict, &["The passwords of each host: C(etcd_root_password), C(etcd_root_password_previous), C(etcd_users) and C(etcd_consumers), each as JSON in hexadecimal. A root password that is part of names or paths is refused, because it would be masked there."])
             .default(Default::EmptyDict)
             .no_log(),
-        Opt::new("named", Kind::List(&Kind::Str), &["The variables that the run's hosts have. Those that look like a mistyped variable of the roles cause a warning."]).default(Default::Strs(&[])),
+        Opt::new("play_secrets", Kind::Dict, &["The same for O(host) alone, as a task sees them. Passwords and users that the play sets are checked instead of the inventory's."])
+            .default(Default::EmptyDict)
+            .no_log(),
+        Opt::new("role", Kind::Str, &["The role that runs. Invalid values that only other roles would use cause a warning."]).default(Default::Str("etcd")),
+        Opt::new("named", Kind::List(&Kind::Str), &["The variables that the run's hosts have. Those that no role uses cause a warning."]).default(Default::Strs(&[])),
         Opt::new("configures", Kind::Bool, &["Whether the run configures members. If so, problems of passwords and certificate authorities are errors."])
             .default(Default::Bool(false)),
         Opt::new("pki_dir", Kind::Path, &["The directory with the certificate authority, in its subdirectory C(ca), for hosts that do not set C(etcd_pki_dir). Defaults to that in RV(files)."]),
@@ -61,12 +65,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   run_once: true
 ",
     returns: &[
-        Ret::new("clusters", "dict", "Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token).")
+        Ret::new("clusters", "dict", "Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token), and C(bootstrap_problems): why authentication could not be enabled if it were created.")
             ,
         Ret::new(
             "hosts",
             "dict",
-            "Each host: C(name), C(address), C(client_url), C(peer_url), C(data_dir), C(wal_dir), C(configuration) with the options of M(quorum.etcd.etcd_conf) for the selected steps, C(certificate) with those of M(quorum.etcd.etcd_cert), C(endpoints) with its own first, C(ca_vaulted), C(inspection), the names of those fields that are options of M(quorum.etcd.etcd_info), C(forced) with the values of C(etcd_force), and C(archive), null without C(etcd_archive): the C(path) of the release archive on the controller, the C(url) to fetch it from, null if it is there, and the URL of the C(checksums) that are published with it. In each, C({version}) stands for the version.",
+            "Each host: C(name), C(address), C(client_url), C(peer_url), C(data_dir), C(wal_dir), C(configuration) with the options of M(quorum.etcd.etcd_conf) for the selected steps, C(certificate) with those of M(quorum.etcd.etcd_cert), C(endpoints) with its own first, C(ca_vaulted), C(inspection), the names of those fields that are options of M(quorum.etcd.etcd_info), C(forced) with the values of C(etcd_force), C(quota), C(config_extra), C(parsed) with the plain form of variables that have a unit, no value or another notation, and C(archive), null without C(etcd_archive): the C(path) of the release archive on the controller, the C(url) to fetch it from, null if it is there, and the URL of the C(checksums) that are published with it. In each, C({version}) stands for the version.",
         )
         ,
         Ret::new("releases", "list", "The versions of which the controller has an archive, if C(etcd_archive) is a path with C({version})."),

@@ -1,9 +1,9 @@
 //! Checks of a host's variables that are possible before anything is changed.
 
-use ansible_protocol::{Object, listed, misspelt};
+use ansible_protocol::{Object, listed};
 use etcd_config::catalogue::{self, Severity};
 use etcd_config::version::Version;
-use etcd_variables::{ROLES, Read, default_of, read_as, text, text_or_default, words};
+use etcd_variables::{Read, default_of, named, text, text_or_default, words};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -24,17 +24,10 @@ pub(crate) fn forced(variables: &Object) -> Vec<String> {
     text(variables, "etcd_force").iter().flat_map(|text| words(text)).map(ToOwned::to_owned).collect()
 }
 
-/// Values that are not valid, or contradict each other or the role. Hosts with the same problem share a message.
+/// Values that contradict each other or the role. Hosts with the same problem share a message.
 pub(crate) fn invalid<'a>(hosts: impl IntoIterator<Item = (&'a String, &'a Object)>) -> Vec<String> {
-    let known = read_as(&[Read::Host, Read::Play]);
     let mut found: BTreeMap<(&str, String), Vec<&str>> = BTreeMap::new();
     for (host, variables) in hosts {
-        for variable in &known {
-            let name = variable.option.name;
-            if let Some(problem) = variables.get(name).and_then(|value| variable.problem(value)) {
-                found.entry((name, format!(" {problem}"))).or_default().push(host);
-            }
-        }
         for problem in contradictions(variables) {
             found.entry(problem).or_default().push(host);
         }
@@ -47,14 +40,15 @@ type Problem = (&'static str, String);
 
 /// Valid values that contradict each other or the role.
 fn contradictions(variables: &Object) -> impl Iterator<Item = Problem> {
-    let others = [renewal(variables), archive(variables), snapshot_dir(variables)];
+    let others = [renewal(variables), archive(variables), snapshot_dir(variables), quota(variables)];
     others.into_iter().flatten().chain(config(variables))
 }
 
 /// Variables with another value in the play than in the inventory, from which the members are determined.
 pub(crate) fn play_only(play: &Object, host: &str, variables: &Object) -> Vec<String> {
     let mut problems = Vec::new();
-    for name in play.keys().filter(|name| play.get(*name) != variables.get(*name)) {
+    let names = play.keys().filter(|name| named(name).is_some_and(|variable| variable.read == Read::Play));
+    for name in names.filter(|name| play.get(*name) != variables.get(*name)) {
         let inventory = plain(variables, name).unwrap_or_else(|| default_of(name));
         let seen = plain(play, name).unwrap_or_default();
         if !seen.is_empty() && seen != inventory {
@@ -66,18 +60,6 @@ pub(crate) fn play_only(play: &Object, host: &str, variables: &Object) -> Vec<St
         }
     }
     problems
-}
-
-/// Warnings about variables that look mistyped, and that the roles do not use. They are not refused, because they may belong to something else.
-pub(crate) fn mistyped(names: &[String]) -> impl Iterator<Item = String> + '_ {
-    const PREFIX: &str = "etcd_";
-    let variables = || ROLES.iter().flat_map(|role| role.variables).map(|variable| variable.option.name);
-    let known: Vec<&str> = variables().collect();
-    names.iter().filter(move |name| !known.contains(&name.as_str())).filter_map(move |name| {
-        let known = variables().filter_map(|known| known.strip_prefix(PREFIX));
-        let near = misspelt(name.strip_prefix(PREFIX)?, known)?;
-        Some(format!("the roles do not use the variable {name}: did you mean {PREFIX}{near}?"))
-    })
 }
 
 /// A variable's value in a normalized notation, because Ansible reads `yes` and `True` as the same.
@@ -94,6 +76,17 @@ fn renewal(variables: &Object) -> Option<Problem> {
         let problem = format!(" is {before}, but must be less than etcd_cert_validity ({validity}), or every run would renew the certificate");
         ("etcd_cert_renew_before", problem)
     })
+}
+
+/// Refuses a quota that an empty database exceeds, or nearly so. Such a number was meant as gigabytes or megabytes.
+fn quota(variables: &Object) -> Option<Problem> {
+    const LEAST: u64 = 64 << 10;
+    let extra = variables.get("etcd_config_extra").and_then(|extra| extra.get("quota-backend-bytes"));
+    let own = || Some(("etcd_quota_backend_bytes", "", variables.get("etcd_quota_backend_bytes")?));
+    let (name, key, value) = extra.map(|value| ("etcd_config_extra", ": quota-backend-bytes", value)).or_else(own)?;
+    let bytes = value.as_u64().filter(|bytes| (1..=LEAST).contains(bytes))?;
+    let unit = if bytes <= 100 { "GB" } else { "MB" };
+    Some((name, format!("{key} is {bytes} bytes, so etcd would refuse every write: add the unit, as in {bytes}{unit}")))
 }
 
 /// Refuses to save the last snapshot in the data directory that is deleted.
@@ -143,12 +136,6 @@ mod tests {
 
     #[test]
     fn hosts_with_the_same_problem_are_reported_together() {
-        let hosts = ["a", "b", "c"].map(|host| {
-            let value = if host == "c" { "restart" } else { "restrat" };
-            (host.to_owned(), of("etcd_force", json!(value)))
-        });
-        let problems = invalid(hosts.iter().map(|(host, variables)| (host, variables)));
-        assert!(problems.len() == 1 && problems[0].starts_with("etcd_force of a, b is \"restrat\""), "{problems:?}");
         let hosts = ["a", "b"].map(|host| (host.to_owned(), of("etcd_config_extra", json!({ "log-levle": "debug" }))));
         let problems = invalid(hosts.iter().map(|(host, variables)| (host, variables)));
         assert!(problems.len() == 1 && problems[0].starts_with("etcd_config_extra of a, b: log-levle"), "{problems:?}");
@@ -184,24 +171,6 @@ mod tests {
     #[test_case(json!(""), &[]; "none")]
     fn etcd_force_is_split(value: Value, wanted: &[&str]) {
         assert_eq!(forced(&of("etcd_force", value)), wanted);
-    }
-
-    #[test_case("etcd_timout", Some("etcd_timeout"))]
-    #[test_case("etcd_prot", Some("etcd_port"))]
-    #[test_case("etcd_root_passwd", Some("etcd_root_password"))]
-    #[test_case("etcd_timeout", None; "a variable")]
-    #[test_case("etcd_rm_members", None; "a variable that only the command line sets")]
-    #[test_case("etcd_data_owner", None; "of another role")]
-    #[test_case("etcd_consumers_endpoints", None; "a fact of ours")]
-    #[test_case("etcd_disk", None; "of their own")]
-    #[test_case("etcd_user", None; "the beginning of another one")]
-    fn mistyped_variables_cause_a_warning(name: &str, near: Option<&str>) {
-        let found: Vec<String> = mistyped(&[name.to_owned()]).collect();
-        assert_eq!(
-            found.first().map(|text| text.ends_with(&format!("did you mean {}?", near.unwrap_or("none")))),
-            near.map(|_| true),
-            "{found:?}"
-        );
     }
 
     #[test]

@@ -163,6 +163,9 @@ pub(crate) fn plan(
         if starts && case.instances().next().is_some() {
             if case.cleans() { &mut replaced } else { &mut kept }.push(cluster.name.as_str());
         }
+        if starts {
+            findings.problems.extend(case.unprotected(scope));
+        }
         if starts && case.cleans() {
             findings.problems.extend(case.partly_cleaned());
             findings.problems.extend(case.not_recreated(scope));

@@ -85,17 +85,17 @@ argument_specs:
       etcd_election_timeout:
         description:
           - Milliseconds without a heartbeat after which a follower starts an election. The same on all members.
-        type: int
+        type: raw
         default: 1000
       etcd_heartbeat_interval:
         description:
           - Milliseconds between the leader's heartbeats. The same on all members.
-        type: int
+        type: raw
         default: 100
       etcd_quota_backend_bytes:
         description:
-          - The maximum size of the database, in bytes.
-        type: int
+          - The maximum size of the database, in bytes. V(8GB) means 8 GiB.
+        type: raw
         default: 8589934592
       etcd_config_extra:
         description:
@@ -188,17 +188,17 @@ argument_specs:
       etcd_cert_validity:
         description:
           - How many days a member's certificate is valid.
-        type: int
+        type: raw
         default: 3650
       etcd_cert_renew_before:
         description:
           - A certificate that expires in fewer days than this is renewed.
-        type: int
+        type: raw
         default: 30
       etcd_timeout:
         description:
           - Seconds to wait for a member to serve.
-        type: int
+        type: raw
         default: 60
       etcd_force:
         description:

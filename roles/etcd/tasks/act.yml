@@ -13,8 +13,8 @@
     apply:
       tags: [always]
   vars:
-    _etcd_preflight_reaction: "{{ etcd_preflight }}"
-  when: etcd_preflight != 'skip' and _etcd_info.etcd.data.state == 'absent'
+    _etcd_preflight_reaction: "{{ _etcd_parsed_preflight }}"
+  when: _etcd_parsed_preflight != 'skip' and _etcd_info.etcd.data.state == 'absent'
   tags: [always]
 
 - name: Prepare the host
@@ -26,7 +26,7 @@
 - name: Authenticate
   ansible.builtin.import_tasks: auth.yml
   vars:
-    _etcd_speaker: "{{ '' if _etcd_plan.installs else _etcd_plan.speakers[etcd_cluster] | default('') }}"
+    _etcd_speaker: "{{ '' if _etcd_plan.installs else _etcd_plan.speakers[_etcd_parsed_cluster] | default('') }}"
   tags: [etcd_auth]
 
 - name: Configure

@@ -9,7 +9,7 @@
     consumers: "{{ _etcd_authentication.consumers }}"
     record: "{{ _etcd_authentication.record }}"
     # Each user's password takes etcd some 50 ms to check or to set.
-    timeout: "{{ etcd_timeout | int + etcd_users | length }}"
+    timeout: "{{ _etcd_parsed_timeout | int + _etcd_parsed_users | length }}"
     predicted_new: "{{ _etcd_this.founds | default(false) }}"
   when: inventory_hostname == _etcd_speaker
   any_errors_fatal: true

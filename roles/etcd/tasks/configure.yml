@@ -5,9 +5,9 @@
     config: "{{ _etcd_member.configuration.config | combine(_etcd_initial) }}"
     group: "{{ _etcd_member.configuration.group }}"
     files: "{{ _etcd_member.configuration.files + _etcd_forgotten }}"
-    root_password: "{{ etcd_root_password }}"
+    root_password: "{{ _etcd_parsed_root_password }}"
     etcd_binary: "{{ _etcd_member.configuration.etcd_binary }}"
     translate: "{{ _etcd_member.configuration.translate }}"
     restarts_follow: "{{ _etcd_member.configuration.restarts_follow }}"
-    version: "{{ _etcd_info.etcd.version | default(etcd_version | default(omit), true) }}"
+    version: "{{ _etcd_info.etcd.version | default(_etcd_parsed_version, true) | default(omit, true) }}"
   register: _etcd_conf

@@ -3,7 +3,7 @@
   quorum.etcd.etcd_release: &release
     archive: "{{ _etcd_archive_copy }}"
     version: "{{ _etcd_release_version | default(omit, true) }}"
-    binary: "{{ etcd_binary }}"
+    binary: "{{ _etcd_parsed_binary }}"
   check_mode: true
   changed_when: false
   register: _etcd_release

@@ -48,6 +48,6 @@
     - name: Report why it could not join
       ansible.builtin.fail:
         msg: >-
-          {{ inventory_hostname }} has not joined cluster {{ etcd_cluster }}: {{ ansible_failed_result.msg | default('see above') }}.
+          {{ inventory_hostname }} has not joined cluster {{ _etcd_parsed_cluster }}: {{ ansible_failed_result.msg | default('see above') }}.
           {{ 'It was removed from the member list again, and stopped.' if _etcd_withdrawn.actions | default([]) | length > 0
           else 'Its previous steps are kept.' }} The next run continues from there

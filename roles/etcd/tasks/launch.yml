@@ -55,4 +55,4 @@
 - name: Authenticate
   ansible.builtin.import_tasks: auth.yml
   vars:
-    _etcd_speaker: "{{ '' if etcd_cluster in _etcd_plan.speakers or not _etcd_inventory.steps.auth else _etcd_first }}"
+    _etcd_speaker: "{{ '' if _etcd_parsed_cluster in _etcd_plan.speakers or not _etcd_inventory.steps.auth else _etcd_first }}"

@@ -11,16 +11,16 @@
       client_cert: /etc/etcd/server.crt
       client_key: /etc/etcd/server.key
       login_user: root
-      login_password: "{{ etcd_root_password }}"
-      timeout: "{{ etcd_timeout }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: "{{ _etcd_parsed_timeout }}"
     quorum.etcd.etcd_member:
       <<: *connection
       name: "{{ (_etcd_member | default({})).name | default('') }}"
       peer_urls: ["{{ (_etcd_member | default({})).peer_url | default('') }}"]
       names: "{{ (_etcd_peers | default({})).names | default({}) }}"
-      learner: "{{ etcd_learner }}"
+      learner: "{{ _etcd_parsed_learner }}"
     quorum.etcd.etcd_data:
-      data_dir: "{{ etcd_data }}"
+      data_dir: "{{ _etcd_parsed_data }}"
     # Without expressions, because each takes time on every host: it reads the variables itself.
     quorum.etcd.etcd_info:
       ca_cert: /etc/etcd/ca.crt
@@ -29,8 +29,8 @@
       login_user: root
     quorum.etcd.etcd_service:
       <<: *connection
-      data_dir: "{{ etcd_data }}"
-      wal_dir: "{{ (_etcd_member | default({})).wal_dir | default(etcd_data ~ '/member/wal') }}"
+      data_dir: "{{ _etcd_parsed_data }}"
+      wal_dir: "{{ (_etcd_member | default({})).wal_dir | default(_etcd_parsed_data ~ '/member/wal') }}"
       host: "{{ inventory_hostname }}"
       force: "{{ 'restart' in (_etcd_member | default({})).forced | default([]) }}"
   block:
@@ -69,5 +69,5 @@
         rolespec_validate: false
         apply:
           tags: [etcd_consumers]
-      when: _etcd_inventory.consumers[etcd_cluster] is defined
+      when: _etcd_inventory.consumers[_etcd_parsed_cluster] is defined
       tags: [etcd_consumers]

@@ -18,6 +18,7 @@
         play_hosts: ansible_play_hosts_all
         pki_dir: etcd_pki_dir
         targets_dir: etcd_targets_dir
+        role: _etcd_role
         inventory_dir: inventory_dir
         inventory_sources: ansible_inventory_sources
         playbook_dir: playbook_dir

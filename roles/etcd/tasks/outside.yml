@@ -2,10 +2,10 @@
 # A joining host has no certificate yet, and a host to remove may be down.
 - name: Query the cluster from members not in this run
   quorum.etcd.etcd_info:
-    binary: "{{ etcd_binary }}"
+    binary: "{{ _etcd_parsed_binary }}"
     endpoints: "{{ _etcd_inventory.hosts[item].endpoints }}"
-    login_password: "{{ hostvars[item].etcd_root_password | default(etcd_root_password) }}"
-    timeout: "{{ etcd_timeout }}"
+    login_password: "{{ hostvars[item].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
+    timeout: "{{ _etcd_parsed_timeout }}"
     data_dir: "{{ _etcd_inventory.hosts[item].data_dir }}"
     wal_dir: "{{ _etcd_inventory.hosts[item].wal_dir }}"
   # A loop on one host, because with run_once an unreachable host would end the run for all.

@@ -34,7 +34,7 @@
 - name: Authenticate
   ansible.builtin.import_tasks: auth.yml
   vars:
-    _etcd_speaker: "{{ _etcd_plan.speakers[etcd_cluster] | default('') if _etcd_plan.installs else '' }}"
+    _etcd_speaker: "{{ _etcd_plan.speakers[_etcd_parsed_cluster] | default('') if _etcd_plan.installs else '' }}"
   tags: [etcd_auth]
 
 - name: Install etcd

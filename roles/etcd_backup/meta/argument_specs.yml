@@ -34,7 +34,7 @@ argument_specs:
       etcd_backup_keep_days:
         description:
           - For how many days to keep snapshots. A file is deleted only when neither setting keeps it.
-        type: int
+        type: raw
       etcd_backup_copy_to:
         description:
           - >
@@ -55,14 +55,14 @@ argument_specs:
           - >
             Seconds that one member has to save, verify and copy a snapshot. After that it gives up, and
             another member takes the backup.
-        type: int
+        type: raw
         default: 600
       etcd_backup_window:
         description:
           - >
             Seconds after a backup in which further runs count as the same backup, and do nothing. It must be
             shorter than the interval of the schedule, and longer than the difference between the members' clocks.
-        type: int
+        type: raw
         default: 300
       etcd_drill_schedule:
         description:

@@ -5,5 +5,5 @@
     files: "{{ _etcd_backup_files }}"
     units: [etcd-backup.timer, etcd-drill.timer]
     schedules:
-      etcd_backup_schedule: "{{ etcd_backup_schedule }}"
-      etcd_drill_schedule: "{{ etcd_drill_schedule | default('', true) }}"
+      etcd_backup_schedule: "{{ _etcd_parsed_backup_schedule }}"
+      etcd_drill_schedule: "{{ _etcd_parsed_drill_schedule }}"

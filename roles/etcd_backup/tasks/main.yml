@@ -7,6 +7,8 @@
         name: quorum.etcd.etcd
         tasks_from: members.yml
         rolespec_validate: false
+      vars:
+        _etcd_role: etcd_backup
       tags: [always]
 
     - name: Install the backup program and its timers

@@ -5,10 +5,10 @@
 _etcd_backup_directories:
   - {path: /etc/etcd}
   - {path: /var/lib/etcd-backup}
-  - {path: "{{ etcd_backup_dir }}", mode: '0700'}
+  - {path: "{{ _etcd_parsed_backup_dir }}", mode: '0700'}
 
 _etcd_backup_config:
-  cluster: "{{ etcd_cluster }}"
+  cluster: "{{ _etcd_parsed_cluster }}"
   member: "{{ _etcd_member.name }}"
   endpoints: "{{ _etcd_member.endpoints }}"
   ca_cert: /etc/etcd/ca.crt
@@ -16,18 +16,18 @@ _etcd_backup_config:
   client_key: /etc/etcd/server.key
   login_user: root
   password_file: /etc/etcd/etcd.pass
-  dir: "{{ etcd_backup_dir }}"
-  keep: "{{ etcd_backup_keep | int }}"
+  dir: "{{ _etcd_parsed_backup_dir }}"
+  keep: "{{ _etcd_parsed_backup_keep | int }}"
   # Empty values count as unset.
-  keep_days: "{{ etcd_backup_keep_days | default('') }}"
-  copy_to: "{{ etcd_backup_copy_to }}"
+  keep_days: "{{ _etcd_parsed_backup_keep_days }}"
+  copy_to: "{{ _etcd_parsed_backup_copy_to }}"
   status_dir: /var/lib/etcd-backup
-  metrics_dir: "{{ etcd_backup_metrics_dir | default('') }}"
+  metrics_dir: "{{ _etcd_parsed_backup_metrics_dir }}"
   # The user and the program of the drill's server.
   user: etcd
-  etcd: "{{ etcd_binary }}"
-  timeout: "{{ etcd_backup_timeout | int }}"
-  window: "{{ etcd_backup_window | int }}"
+  etcd: "{{ _etcd_parsed_binary }}"
+  timeout: "{{ _etcd_parsed_backup_timeout | int }}"
+  window: "{{ _etcd_parsed_backup_window | int }}"
 
 # systemd skips these restrictions if it lacks the capabilities, as in containers. There is no PrivateTmp, because snapshots in /tmp would
 # be deleted with the service. What ProtectSystem mounts (/usr, /boot, /etc) looks like a mount point, but is read-only, so a copy to it
@@ -54,14 +54,14 @@ _etcd_backup_files:
     content: |
       # Managed by quorum.etcd: the next run overwrites changes.
       [Unit]
-      Description=Backup of etcd cluster {{ etcd_cluster }}
+      Description=Backup of etcd cluster {{ _etcd_parsed_cluster }}
       Wants=network-online.target
       After=network-online.target etcd.service
 
       [Service]
       Type=oneshot
       # It ends by itself, unless a disk hangs. The limit allows for three members, one after the other, and their waits.
-      TimeoutStartSec={{ 3 * (etcd_backup_timeout | int) + 300 }}
+      TimeoutStartSec={{ 3 * (_etcd_parsed_backup_timeout | int) + 300 }}
       ExecStart=/usr/local/bin/quorum-etcd etcd-backup --config /etc/etcd/backup.json
       Nice=10
       IOSchedulingClass=best-effort
@@ -72,7 +72,7 @@ _etcd_backup_files:
     content: |
       # Managed by quorum.etcd: the next run overwrites changes.
       [Unit]
-      Description=Restore drill of etcd cluster {{ etcd_cluster }}
+      Description=Restore drill of etcd cluster {{ _etcd_parsed_cluster }}
 
       [Service]
       Type=oneshot
@@ -90,26 +90,26 @@ _etcd_backup_files:
     content: |
       # Managed by quorum.etcd: the next run overwrites changes.
       [Unit]
-      Description=Backups of etcd cluster {{ etcd_cluster }}
+      Description=Backups of etcd cluster {{ _etcd_parsed_cluster }}
 
       # At the same time on all members, which agree on one that takes the backup.
       [Timer]
-      OnCalendar={{ etcd_backup_schedule }}
+      OnCalendar={{ _etcd_parsed_backup_schedule }}
       AccuracySec=1s
       Persistent=true
 
       [Install]
       WantedBy=timers.target
   - path: /etc/systemd/system/etcd-drill.timer
-    state: "{{ 'present' if etcd_drill_schedule | default('') else 'absent' }}"
+    state: "{{ 'present' if _etcd_parsed_drill_schedule else 'absent' }}"
     content: |
       # Managed by quorum.etcd: the next run overwrites changes.
       [Unit]
-      Description=Restore drills of etcd cluster {{ etcd_cluster }}
+      Description=Restore drills of etcd cluster {{ _etcd_parsed_cluster }}
 
       # Each member restores its own newest snapshot. Not all at once, because that takes memory from the etcd that serves, and not at boot.
       [Timer]
-      OnCalendar={{ etcd_drill_schedule | default('') }}
+      OnCalendar={{ _etcd_parsed_drill_schedule }}
       RandomizedDelaySec=15min
 
       [Install]
@@ -117,4 +117,4 @@ _etcd_backup_files:
 
 # The newest snapshot of the cluster, on the host that has it, and its path on the controller.
 _etcd_backup_newest: "{{ _etcd_backup_plan.fetch.snapshots[inventory_hostname] }}"
-_etcd_backup_dest: "{{ etcd_fetch_dir | default(_etcd_inventory.files.backups, true) }}/{{ _etcd_backup_newest.name }}"
+_etcd_backup_dest: "{{ _etcd_parsed_fetch_dir | default(_etcd_inventory.files.backups, true) }}/{{ _etcd_backup_newest.name }}"

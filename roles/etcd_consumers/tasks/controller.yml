@@ -15,7 +15,7 @@
 
 - name: Write its endpoints
   quorum.etcd.etcd_consumer:
-    consumer: "{{ etcd_consumers[_etcd_consumer.index] }}"
+    consumer: "{{ _etcd_parsed_consumers[_etcd_consumer.index] }}"
     endpoints: "{{ _etcd_consumers_endpoints }}"
   delegate_to: localhost
   connection: local

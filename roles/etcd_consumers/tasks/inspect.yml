@@ -1,7 +1,7 @@
 ---
 - name: Inspect the consumers
   quorum.etcd.etcd_consumer:
-    consumer: "{{ etcd_consumers[item.index] }}"
+    consumer: "{{ _etcd_parsed_consumers[item.index] }}"
     endpoints: "{{ _etcd_consumers_endpoints }}"
     certificate: "{{ _etcd_consumers_own.certificates[item.number] | default(omit, true) }}"
     restored_at: "{{ _etcd_consumers_restored_at }}"

@@ -10,7 +10,7 @@
 - name: Refuse if an application may know only the leaving members
   ansible.builtin.fail:
     msg: >-
-      the applications on {{ left | unique | join(', ') }} could not be told that members of cluster {{ etcd_cluster }} leave, for the reasons
+      the applications on {{ left | unique | join(', ') }} could not be told that members of cluster {{ _etcd_parsed_cluster }} leave, for the reasons
       above, and may know no others; no member was removed. Correct that, and run the same command again; to remove the members anyway:
       -e etcd_force=unreachable
   vars:

@@ -14,11 +14,11 @@
       client_cert: /etc/etcd/server.crt
       client_key: /etc/etcd/server.key
       login_user: root
-      login_password: "{{ etcd_root_password }}"
-      timeout: "{{ etcd_timeout }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: "{{ _etcd_parsed_timeout }}"
     quorum.etcd.etcd_info:
       <<: *connection
-      data_dir: "{{ etcd_data }}"
+      data_dir: "{{ _etcd_parsed_data }}"
       wal_dir: "{{ _etcd_member.wal_dir }}"
   block:
     - name: Refresh the consumers

@@ -12,7 +12,7 @@
 
 - name: Write its endpoints, and let it read them
   quorum.etcd.etcd_consumer:
-    consumer: "{{ etcd_consumers[_etcd_consumer.item.index] }}"
+    consumer: "{{ _etcd_parsed_consumers[_etcd_consumer.item.index] }}"
     endpoints: "{{ _etcd_consumers_endpoints }}"
     restored_at: "{{ _etcd_consumers_restored_at }}"
   delegate_to: "{{ _etcd_consumer.item.host }}"

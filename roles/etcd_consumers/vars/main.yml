@@ -2,7 +2,7 @@
 # Derived variables, not to be set.
 
 # The applications that use this host's cluster, on their hosts. One host of the cluster looks after them: they need not be in the run.
-_etcd_consumers_own: "{{ _etcd_inventory.consumers[etcd_cluster] | default({'endpoints': [], 'hosts': [], 'controller': []}) }}"
+_etcd_consumers_own: "{{ _etcd_inventory.consumers[_etcd_parsed_cluster] | default({'endpoints': [], 'hosts': [], 'controller': []}) }}"
 # The inventory's members that the cluster has; if it does not answer, all of them.
 _etcd_consumers_endpoints: "{{ _etcd_consumers_own.endpoints | select('in', _etcd_consumers_live) | default(_etcd_consumers_own.endpoints, true) }}"
 _etcd_consumers_live: >-

@@ -22,7 +22,7 @@ argument_specs:
       etcd_defrag_megabytes:
         description:
           - How many megabytes of a database must be unused too.
-        type: int
+        type: raw
         default: 100
       etcd_defrag_schedule:
         description:

@@ -15,9 +15,9 @@
       client_cert: &client_cert /etc/etcd/server.crt
       client_key: &client_key /etc/etcd/server.key
       login_user: &login_user root
-      login_password: "{{ etcd_root_password }}"
-      timeout: "{{ etcd_timeout }}"
-      data_dir: "{{ etcd_data }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: "{{ _etcd_parsed_timeout }}"
+      data_dir: "{{ _etcd_parsed_data }}"
       wal_dir: "{{ _etcd_member.wal_dir }}"
     quorum.etcd.etcd_service:
       <<: *member
@@ -28,7 +28,7 @@
       client_cert: *client_cert
       client_key: *client_key
       login_user: *login_user
-      timeout: "{{ [etcd_timeout | int, 3600] | max }}"
+      timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
     quorum.etcd.etcd_maintenance: *patient
   block:
     - name: Plan the maintenance
@@ -41,7 +41,7 @@
         files: "{{ _etcd_maintain_files + _etcd_maintain_metrics }}"
         units: [etcd-defrag.timer]
         schedules:
-          etcd_defrag_schedule: "{{ etcd_defrag_schedule | default('', true) }}"
+          etcd_defrag_schedule: "{{ _etcd_parsed_defrag_schedule }}"
       ignore_unreachable: true
       tags: [etcd_maintain_conf]
 

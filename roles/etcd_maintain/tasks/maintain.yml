@@ -2,7 +2,7 @@
 - name: Compact and defragment, disarm alarms and move the leader
   quorum.etcd.etcd_maintenance:
     endpoints: "{{ _etcd_inventory.hosts[item.host].endpoints }}"
-    login_password: "{{ hostvars[item.host].etcd_root_password | default(etcd_root_password) }}"
+    login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
     compact: "{{ item.compact }}"
     defragment: "{{ item.defragment }}"
     unused_above: "{{ item.unused_above }}"

@@ -1,10 +1,10 @@
 ---
 - name: Save a snapshot before the cluster stops
   quorum.etcd.etcd_snapshot:
-    dir: "{{ etcd_backup_dir | default('/var/backups/etcd') }}"
-    prefix: "stop-{{ etcd_cluster }}"
+    dir: "{{ _etcd_parsed_backup_dir }}"
+    prefix: "stop-{{ _etcd_parsed_cluster }}"
     endpoints: "{{ _etcd_member.endpoints }}"
-    login_password: "{{ etcd_root_password }}"
+    login_password: "{{ _etcd_parsed_root_password }}"
   when: _etcd_maintain_plan.hosts[inventory_hostname].saves
   any_errors_fatal: true
 

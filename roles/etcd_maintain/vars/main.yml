@@ -2,7 +2,7 @@
 # Derived variables, not to be set.
 
 # A single member would not answer meanwhile, so its defragmentation is not left to a timer.
-_etcd_maintain_scheduled: "{{ 'present' if etcd_defrag_schedule | default('', true) and _etcd_peers.hosts | length > 1 else 'absent' }}"
+_etcd_maintain_scheduled: "{{ 'present' if _etcd_parsed_defrag_schedule and _etcd_peers.hosts | length > 1 else 'absent' }}"
 
 _etcd_maintain_arguments:
   endpoints: "{{ _etcd_member.endpoints }}"
@@ -11,17 +11,17 @@ _etcd_maintain_arguments:
   client_key: /etc/etcd/server.key
   login_user: root
   defragment: true
-  unused_above: "{{ etcd_defrag_percent | int }}"
-  unused_bytes: "{{ (etcd_defrag_megabytes | int) * 1000000 }}"
+  unused_above: "{{ _etcd_parsed_defrag_percent | int }}"
+  unused_bytes: "{{ (_etcd_parsed_defrag_megabytes | int) * 1000000 }}"
   timeout: 3600
-  metrics_dir: "{{ etcd_backup_metrics_dir | default('', true) }}"
-  cluster: "{{ etcd_cluster }}"
+  metrics_dir: "{{ _etcd_parsed_backup_metrics_dir }}"
+  cluster: "{{ _etcd_parsed_cluster }}"
   member: "{{ _etcd_member.name }}"
 
 # The result of the last run would stay without the schedule.
 _etcd_maintain_metrics: >-
-  {{ [{'path': etcd_backup_metrics_dir ~ '/etcd_defrag.prom', 'state': 'absent'}]
-  if _etcd_maintain_scheduled == 'absent' and etcd_backup_metrics_dir | default('', true) else [] }}
+  {{ [{'path': _etcd_parsed_backup_metrics_dir ~ '/etcd_defrag.prom', 'state': 'absent'}]
+  if _etcd_maintain_scheduled == 'absent' and _etcd_parsed_backup_metrics_dir else [] }}
 
 _etcd_maintain_files:
   - path: /etc/etcd/defrag.json
@@ -33,7 +33,7 @@ _etcd_maintain_files:
     content: |
       # Managed by quorum.etcd: the next run overwrites changes.
       [Unit]
-      Description=Defragmentation of etcd cluster {{ etcd_cluster }}
+      Description=Defragmentation of etcd cluster {{ _etcd_parsed_cluster }}
       After=network-online.target etcd.service
 
       [Service]
@@ -48,11 +48,11 @@ _etcd_maintain_files:
     content: |
       # Managed by quorum.etcd: the next run overwrites changes.
       [Unit]
-      Description=Defragmentation of etcd cluster {{ etcd_cluster }}
+      Description=Defragmentation of etcd cluster {{ _etcd_parsed_cluster }}
 
       # On all members, one after the other: the first one does it for all, and the others find nothing to do.
       [Timer]
-      OnCalendar={{ etcd_defrag_schedule | default('') }}
+      OnCalendar={{ _etcd_parsed_defrag_schedule }}
       RandomizedDelaySec=1h
 
       [Install]

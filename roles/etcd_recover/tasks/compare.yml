@@ -1,10 +1,10 @@
 ---
 - name: Compare the members' data
   quorum.etcd.etcd_info:
-    binary: "{{ etcd_binary }}"
+    binary: "{{ _etcd_parsed_binary }}"
     endpoints: "{{ _etcd_inventory.hosts[item.host].endpoints }}"
-    login_password: "{{ hostvars[item.host].etcd_root_password | default(etcd_root_password) }}"
-    timeout: "{{ [etcd_timeout | int, 600] | max }}"
+    login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
+    timeout: "{{ [_etcd_parsed_timeout | int, 600] | max }}"
     hash: true
   loop: "{{ _etcd_recover_all.compare }}"
   loop_control:

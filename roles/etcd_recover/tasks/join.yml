@@ -2,7 +2,7 @@
 # In check mode the member is still in the list, and its data still exists, so role etcd would predict something else.
 - name: Predict the join
   ansible.builtin.debug:
-    msg: "{{ inventory_hostname }} would join cluster {{ etcd_cluster }} again, as a learner first"
+    msg: "{{ inventory_hostname }} would join cluster {{ _etcd_parsed_cluster }} again, as a learner first"
   when: ansible_check_mode and _etcd_recover_this.joins
   changed_when: true
 
@@ -12,7 +12,7 @@
     # Role etcd inspects only the joining hosts.
     - name: Inspect the cluster again
       quorum.etcd.etcd_info:
-        binary: "{{ etcd_binary }}"
+        binary: "{{ _etcd_parsed_binary }}"
       when: _etcd_info.etcd is defined
       register: _etcd_info  # noqa: var-naming[no-role-prefix]
 

@@ -1,7 +1,7 @@
 ---
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    binary: "{{ etcd_binary }}"
+    binary: "{{ _etcd_parsed_binary }}"
     log: true
   # Hosts that are down, or where nothing can be started, are part of the diagnosis.
   ignore_unreachable: true

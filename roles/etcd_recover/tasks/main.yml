@@ -5,6 +5,8 @@
     name: quorum.etcd.etcd
     tasks_from: members.yml
     rolespec_validate: false
+  vars:
+    _etcd_role: etcd_recover
 
 # ansible-core 2.17 renders all defaults for each task, so they only use variables that are known at the start.
 - name: Repair etcd clusters
@@ -15,9 +17,9 @@
       client_cert: &client_cert /etc/etcd/server.crt
       client_key: &client_key /etc/etcd/server.key
       login_user: &login_user root
-      login_password: "{{ etcd_root_password }}"
-      timeout: &timeout "{{ etcd_timeout }}"
-      data_dir: &data_dir "{{ etcd_data }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: &timeout "{{ _etcd_parsed_timeout }}"
+      data_dir: &data_dir "{{ _etcd_parsed_data }}"
       wal_dir: "{{ _etcd_member.wal_dir }}"
     quorum.etcd.etcd_service:
       <<: *member
@@ -35,7 +37,7 @@
     # Members with a large database need more time.
     quorum.etcd.etcd_maintenance:
       <<: *elsewhere
-      timeout: "{{ [etcd_timeout | int, 3600] | max }}"
+      timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
   block:
     - name: Plan the repairs
       ansible.builtin.import_tasks: look.yml

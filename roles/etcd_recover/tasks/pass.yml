@@ -21,7 +21,7 @@
 - name: Disarm alarms
   quorum.etcd.etcd_maintenance:
     endpoints: "{{ _etcd_inventory.hosts[item.host].endpoints }}"
-    login_password: "{{ hostvars[item.host].etcd_root_password | default(etcd_root_password) }}"
+    login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
     disarm: [CORRUPT]
   loop: "{{ _etcd_recover_all.disarm }}"
   loop_control:
@@ -33,13 +33,11 @@
 - name: Free space
   quorum.etcd.etcd_maintenance:
     endpoints: "{{ _etcd_inventory.hosts[item.host].endpoints }}"
-    login_password: "{{ hostvars[item.host].etcd_root_password | default(etcd_root_password) }}"
+    login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
     compact: true
     defragment: true
     disarm: [NOSPACE]
-    quota: "{{ extra['quota-backend-bytes'] | default(hostvars[item.host].etcd_quota_backend_bytes) | default(etcd_quota_backend_bytes) }}"
-  vars:
-    extra: "{{ hostvars[item.host].etcd_config_extra | default({}) }}"
+    quota: "{{ _etcd_inventory.hosts[item.host].quota }}"
   loop: "{{ _etcd_recover_all.space }}"
   loop_control:
     label: "{{ item.cluster }}"

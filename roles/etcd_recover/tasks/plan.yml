@@ -4,8 +4,8 @@
     state: recover
     clusters: "{{ _etcd_inventory.clusters }}"
     hosts: "{{ ansible_play_hosts_all }}"
-    from: "{{ etcd_recover_from }}"
-    snapshot: "{{ etcd_snapshot }}"
+    from: "{{ _etcd_parsed_recover_from }}"
+    snapshot: "{{ _etcd_parsed_snapshot }}"
     recovery: "{{ _etcd_recover_last | default(omit, true) }}"
     read: "{{ _etcd_recover_reads }}"
   delegate_to: localhost

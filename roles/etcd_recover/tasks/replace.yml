@@ -14,7 +14,7 @@
     - name: Run force-new-cluster on the remaining member
       quorum.etcd.etcd_service:
         state: alone
-        binary: "{{ etcd_binary }}"
+        binary: "{{ _etcd_parsed_binary }}"
       when: _etcd_recover_this.survives
 
     - name: Start the remaining member
@@ -49,7 +49,7 @@
         cluster_id: "{{ item.cluster_id }}"
         force: "{{ item.forced }}"
         endpoints: "{{ _etcd_inventory.hosts[item.speaker].endpoints }}"
-        login_password: "{{ hostvars[item.speaker].etcd_root_password | default(etcd_root_password) }}"
+        login_password: "{{ hostvars[item.speaker].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
       loop: "{{ _etcd_recover_all.leaving }}"
       loop_control:
         label: "{{ item.label }}"

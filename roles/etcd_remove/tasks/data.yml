@@ -21,7 +21,7 @@
 
 - name: Remove snapshots of interrupted restores
   quorum.etcd.etcd_send:
-    dest: "{{ etcd_restore_dir | default('/var/lib/etcd-restore') }}/.quorum-restore-none.db"
+    dest: "{{ _etcd_parsed_restore_dir }}/.quorum-restore-none.db"
     state: absent
   when: _etcd_remove_this.cleans
 

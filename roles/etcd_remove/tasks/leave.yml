@@ -7,7 +7,7 @@
     cluster_id: "{{ item.cluster_id }}"
     force: "{{ item.forced }}"
     endpoints: "{{ _etcd_inventory.hosts[item.speaker].endpoints }}"
-    login_password: "{{ hostvars[item.speaker].etcd_root_password | default(etcd_root_password) }}"
+    login_password: "{{ hostvars[item.speaker].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
   loop: "{{ _etcd_remove_plan.leaving }}"
   loop_control:
     label: "{{ item.label }}"

@@ -18,9 +18,9 @@
       client_cert: &client_cert /etc/etcd/server.crt
       client_key: &client_key /etc/etcd/server.key
       login_user: &login_user root
-      login_password: "{{ etcd_root_password }}"
-      timeout: &timeout "{{ etcd_timeout }}"
-      data_dir: &data_dir "{{ etcd_data }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: &timeout "{{ _etcd_parsed_timeout }}"
+      data_dir: &data_dir "{{ _etcd_parsed_data }}"
       wal_dir: "{{ _etcd_member.wal_dir }}"
     quorum.etcd.etcd_service:
       <<: *member
@@ -40,12 +40,12 @@
     quorum.etcd.etcd_auth:
       <<: *elsewhere
       endpoints: "{{ _etcd_member.endpoints }}"
-      login_password: "{{ etcd_root_password }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
       timeout: *timeout
     # A large cluster takes long to save. A member that stops answering is noticed sooner.
     quorum.etcd.etcd_snapshot:
       <<: *elsewhere
-      timeout: "{{ [etcd_timeout | int, 3600] | max }}"
+      timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
   block:
     - name: Check what is safe
       ansible.builtin.import_tasks: safeguard.yml
@@ -79,7 +79,7 @@
         apply:
           any_errors_fatal: true
           tags: [etcd_leave]
-      when: _etcd_inventory.consumers[etcd_cluster] is defined and _etcd_remove_plan.leaving | length > 0
+      when: _etcd_inventory.consumers[_etcd_parsed_cluster] is defined and _etcd_remove_plan.leaving | length > 0
       tags: [etcd_leave]
 
     # If it does not serve again, no member has left yet. It can leave in the next run, as a member that is down.
@@ -110,7 +110,7 @@
 
     - name: Remove the packages
       ansible.builtin.package:
-        name: "{{ etcd_packages }}"
+        name: "{{ _etcd_parsed_packages }}"
         state: absent
       when: _etcd_remove_this.removes_packages
       tags: [etcd_pkg]

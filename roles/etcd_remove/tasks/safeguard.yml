@@ -2,8 +2,8 @@
 # A host can be removed even if it is down, or nothing can be started on it.
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    binary: "{{ etcd_binary }}"
-    usage: "{{ etcd_cluster in _etcd_inventory.removal.ends and etcd_rm_members is not defined }}"
+    binary: "{{ _etcd_parsed_binary }}"
+    usage: "{{ _etcd_parsed_cluster in _etcd_inventory.removal.ends and etcd_rm_members is not defined }}"
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_remove_seen

@@ -2,10 +2,10 @@
 - name: Save the cluster before it is removed
   quorum.etcd.etcd_snapshot:
     state: saved
-    dir: "{{ etcd_rm_snapshot_dir }}"
+    dir: "{{ _etcd_parsed_rm_snapshot_dir }}"
     prefix: "{{ item.cluster }}"
     endpoints: "{{ _etcd_inventory.hosts[item.host].endpoints }}"
-    login_password: "{{ hostvars[item.host].etcd_root_password | default(etcd_root_password) }}"
+    login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
   loop: "{{ _etcd_remove_plan.snapshots }}"
   loop_control:
     label: "{{ item.cluster }}"

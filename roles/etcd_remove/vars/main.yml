@@ -25,9 +25,9 @@ _etcd_remove_files:
   - {path: /usr/local/bin/quorum-etcd, state: absent}
   - {path: /var/lib/etcd-backup/status.json, state: absent}
   - {path: /var/lib/etcd-backup/drill.json, state: absent}
-  - {path: "{{ etcd_backup_metrics_dir | default('/var/lib/etcd-backup') }}/etcd_backup.prom", state: absent}
-  - {path: "{{ etcd_backup_metrics_dir | default('/var/lib/etcd-backup') }}/etcd_drill.prom", state: absent}
-  - {path: "{{ etcd_backup_metrics_dir | default('/var/lib/etcd-backup') }}/etcd_defrag.prom", state: absent}
+  - {path: "{{ _etcd_parsed_backup_metrics_dir or '/var/lib/etcd-backup' }}/etcd_backup.prom", state: absent}
+  - {path: "{{ _etcd_parsed_backup_metrics_dir or '/var/lib/etcd-backup' }}/etcd_drill.prom", state: absent}
+  - {path: "{{ _etcd_parsed_backup_metrics_dir or '/var/lib/etcd-backup' }}/etcd_defrag.prom", state: absent}
   # The counters of etcd-status.yml.
   - {path: /var/lib/etcd-status/perf.prom, state: absent}
   # Files of role etcd_restore; the data that it has moved is kept.

@@ -17,7 +17,7 @@
 # The plan reports hosts that cannot be reached or inspected, together with all other problems.
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    binary: "{{ etcd_binary }}"
+    binary: "{{ _etcd_parsed_binary }}"
     usage: "{{ inventory_hostname == ansible_play_hosts[0] }}"
     log: true
   ignore_unreachable: true
@@ -33,7 +33,7 @@
     snapshot: "{{ _etcd_restore_named }}"
     file: "{{ _etcd_restore_file }}"
     verified: "{{ _etcd_restore_verified }}"
-    bump: "{{ etcd_restore_bump }}"
+    bump: "{{ _etcd_parsed_restore_bump }}"
     recovers: "{{ _etcd_recovers | default(false) }}"
     fetch_dir: "{{ lookup('ansible.builtin.config', 'ANSIBLE_HOME') }}/tmp"
     read: {observed: _etcd_restore_seen}

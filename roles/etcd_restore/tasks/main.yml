@@ -7,6 +7,7 @@
     tasks_from: members.yml
     rolespec_validate: false
   vars:
+    _etcd_role: etcd_restore
     _etcd_reads: "{{ _etcd_restore_names if _etcd_restore_reads else {} }}"
   tags: [always, etcd_safeguard]
 
@@ -19,9 +20,9 @@
       client_cert: &client_cert /etc/etcd/server.crt
       client_key: &client_key /etc/etcd/server.key
       login_user: root
-      login_password: "{{ etcd_root_password }}"
-      timeout: "{{ etcd_timeout }}"
-      data_dir: "{{ etcd_data }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: "{{ _etcd_parsed_timeout }}"
+      data_dir: "{{ _etcd_parsed_data }}"
       wal_dir: "{{ _etcd_member.wal_dir }}"
     quorum.etcd.etcd_service:
       <<: *member
@@ -31,7 +32,7 @@
       ca_cert: *ca_cert
       client_cert: *client_cert
       client_key: *client_key
-      timeout: "{{ etcd_timeout }}"
+      timeout: "{{ _etcd_parsed_timeout }}"
   any_errors_fatal: true
   block:
     - name: Check what is safe
@@ -41,7 +42,7 @@
     - name: Restore it, or put the previous data back
       module_defaults:
         quorum.etcd.etcd_data:
-          data_dir: "{{ etcd_data }}"
+          data_dir: "{{ _etcd_parsed_data }}"
           wal_dir: "{{ _etcd_member.wal_dir if _etcd_member.has_wal_dir else omit }}"
           state: back
           member_id: "{{ _etcd_restore_this.former_member_id | default(omit, true) }}"
@@ -49,7 +50,7 @@
         quorum.etcd.etcd_snapshot:
           state: restored
           path: "{{ _etcd_restore_copy }}"
-          data_dir: "{{ etcd_data }}"
+          data_dir: "{{ _etcd_parsed_data }}"
           wal_dir: "{{ _etcd_member.wal_dir if _etcd_member.has_wal_dir else omit }}"
           name: "{{ _etcd_member.name }}"
           initial_cluster: "{{ _etcd_restore_all.initial_cluster }}"
@@ -58,7 +59,7 @@
           aside_time: "{{ _etcd_restore_this.time | default(omit, true) }}"
           bump_revision: "{{ _etcd_restore_all.bump }}"
           without_hash: "{{ 'unhashed' in _etcd_member.forced }}"
-          binary: "{{ etcd_binary }}"
+          binary: "{{ _etcd_parsed_binary }}"
           note: /var/lib/etcd-restore/restore.json
           owner: etcd
           group: etcd
@@ -105,4 +106,4 @@
           vars:
             # Also after a rollback, of which no record is left.
             _etcd_consumers_restored_at: "{{ now(utc=true, fmt='%Y%m%dT%H%M%SZ') }}"
-          when: _etcd_inventory.consumers[etcd_cluster] is defined
+          when: _etcd_inventory.consumers[_etcd_parsed_cluster] is defined

@@ -18,11 +18,11 @@
     file: password.yml
     apply:
       tags: [etcd_restore, etcd_rollback]
-  when: etcd_root_password_previous | default('', true) != '' and not ansible_check_mode
+  when: _etcd_parsed_root_password_previous != '' and not ansible_check_mode
 
 - name: Inspect the restored cluster
   quorum.etcd.etcd_info:
-    binary: "{{ etcd_binary }}"
+    binary: "{{ _etcd_parsed_binary }}"
     hash: "{{ _etcd_restore_this.hash }}"
     contents_at: "{{ _etcd_restore_this.contents_at | default(omit, true) }}"
   register: _etcd_restore_seen

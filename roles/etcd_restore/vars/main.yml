@@ -8,7 +8,7 @@ _etcd_restore_all: "{{ _etcd_restore_plan.restore }}"
 _etcd_restore_this: "{{ _etcd_restore_plan.hosts[inventory_hostname] }}"
 
 _etcd_restore_rollback: "{{ 'etcd_rollback' in ansible_run_tags }}"
-_etcd_restore_named: "{{ etcd_snapshot | default('', true) | expanduser }}"
+_etcd_restore_named: "{{ _etcd_parsed_snapshot | expanduser }}"
 _etcd_restore_reads: "{{ _etcd_restore_named != '' and not _etcd_restore_rollback }}"
 _etcd_restore_names:
   named: "{{ _etcd_restore_named }}"
@@ -17,7 +17,7 @@ _etcd_restore_names:
 # The host that has the snapshot, empty for this machine; and its path.
 _etcd_restore_file: "{{ _etcd_inventory.file or {'host': '', 'path': ''} }}"
 # A unique name, so that no other file is ever replaced or removed.
-_etcd_restore_copy: "{{ etcd_restore_dir }}/.quorum-restore-{{ _etcd_restore_all.digest }}.db"
+_etcd_restore_copy: "{{ _etcd_parsed_restore_dir }}/.quorum-restore-{{ _etcd_restore_all.digest }}.db"
 _etcd_restore_directories:
   - {path: /var/lib/etcd-restore, mode: '0700'}
   - {path: /etc/systemd/system/etcd.service.d}

@@ -59,5 +59,5 @@ argument_specs:
       etcd_perf_seconds:
         description:
           - How long it writes, at most 60 seconds.
-        type: int
+        type: raw
         default: 10

@@ -6,7 +6,7 @@
     data_dir: "{{ _etcd_member.data_dir }}"
     wal_dir: "{{ _etcd_member.wal_dir }}"
     binary: "{{ _etcd_member.binary }}"
-    login_password: "{{ etcd_root_password }}"
+    login_password: "{{ _etcd_parsed_root_password }}"
   # With -v, Ansible would print megabytes.
   no_log: true
   ignore_unreachable: true
@@ -15,7 +15,7 @@
 
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    read: {own: _etcd_inventory, options: {login_password: etcd_root_password, timeout: etcd_timeout}}
+    read: {own: _etcd_inventory, options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}}
     cluster: true
     metrics: true
     ca_cert: /etc/etcd/ca.crt
@@ -33,7 +33,7 @@
     state: written
     clusters: "{{ _etcd_inventory.clusters }}"
     read: {collected: _etcd_status_diagnose_collected, observed: _etcd_status_diagnose_observed}
-    dir: "{{ etcd_diagnose_dir | default(_etcd_inventory.files.diagnoses, true) }}"
+    dir: "{{ _etcd_parsed_diagnose_dir | default(_etcd_inventory.files.diagnoses, true) }}"
   delegate_to: localhost
   connection: local
   become: false

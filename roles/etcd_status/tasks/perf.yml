@@ -3,17 +3,17 @@
 - name: Write to the clusters for some seconds
   quorum.etcd.etcd_perf:
     mode: active
-    load: "{{ etcd_perf_load }}"
-    seconds: "{{ etcd_perf_seconds }}"
+    load: "{{ _etcd_parsed_perf_load }}"
+    seconds: "{{ _etcd_parsed_perf_seconds }}"
     data_dir: "{{ _etcd_member.data_dir }}"
     endpoints: &endpoints "{{ _etcd_inventory.hosts[inventory_hostname].endpoints }}"
     ca_cert: &ca_cert /etc/etcd/ca.crt
     client_cert: &client_cert /etc/etcd/server.crt
     client_key: &client_key /etc/etcd/server.key
     login_user: root
-    login_password: "{{ etcd_root_password }}"
-    timeout: &timeout "{{ etcd_timeout }}"
-  when: etcd_perf == 'active'
+    login_password: "{{ _etcd_parsed_root_password }}"
+    timeout: &timeout "{{ _etcd_parsed_timeout }}"
+  when: _etcd_parsed_perf == 'active'
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_status_perf_written
@@ -24,7 +24,7 @@
     ca_cert: *ca_cert
     client_cert: *client_cert
     client_key: *client_key
-    heartbeat_interval: "{{ etcd_heartbeat_interval }}"
+    heartbeat_interval: "{{ _etcd_parsed_heartbeat_interval }}"
     timeout: *timeout
   ignore_unreachable: true
   ignore_errors: true
@@ -43,7 +43,7 @@
 
 - name: Show how fast the clusters are
   ansible.builtin.debug:
-    msg: "{{ _etcd_status_perf_plan.perf if etcd_status_format == 'json' else _etcd_status_perf_plan.report }}"
+    msg: "{{ _etcd_status_perf_plan.perf if _etcd_parsed_status_format == 'json' else _etcd_status_perf_plan.report }}"
   run_once: true
 
 - name: Fail if the load did not begin, or stopped early

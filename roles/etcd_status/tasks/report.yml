@@ -2,9 +2,9 @@
 # Hosts that cannot be reached or inspected are part of the status.
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    read: {own: _etcd_inventory, options: {login_password: etcd_root_password, timeout: etcd_timeout}}
+    read: {own: _etcd_inventory, options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}}
     cluster: true
-    perf: {heartbeat_interval: "{{ etcd_heartbeat_interval }}"}
+    perf: {heartbeat_interval: "{{ _etcd_parsed_heartbeat_interval }}"}
     ca_cert: /etc/etcd/ca.crt
     client_cert: /etc/etcd/server.crt
     client_key: /etc/etcd/server.key
@@ -17,7 +17,7 @@
   quorum.etcd.etcd_plan:
     state: status
     clusters: "{{ _etcd_inventory.clusters }}"
-    page: "{{ etcd_status_html | default('', true) | length > 0 }}"
+    page: "{{ _etcd_parsed_status_html | length > 0 }}"
     read: {observed: _etcd_status_observed}
   delegate_to: localhost
   connection: local
@@ -27,13 +27,13 @@
 
 - name: Show the status
   ansible.builtin.debug:
-    msg: "{{ _etcd_status_plan.status if etcd_status_format == 'json' else _etcd_status_plan.report }}"
+    msg: "{{ _etcd_status_plan.status if _etcd_parsed_status_format == 'json' else _etcd_status_plan.report }}"
   run_once: true
 
 - name: Write the page
   ansible.builtin.copy:
     content: "{{ _etcd_status_plan.page }}"
-    dest: "{{ etcd_status_html }}"
+    dest: "{{ _etcd_parsed_status_html }}"
     mode: '0644'
   delegate_to: localhost
   connection: local
@@ -44,5 +44,5 @@
 - name: Fail if anything is critical
   ansible.builtin.fail:
     msg: a cluster needs attention now, for the reasons above
-  when: etcd_status_strict | bool and _etcd_status_plan.critical
+  when: _etcd_parsed_status_strict | bool and _etcd_status_plan.critical
   run_once: true

@@ -5,6 +5,8 @@
     name: quorum.etcd.etcd
     tasks_from: members.yml
     rolespec_validate: false
+  vars:
+    _etcd_role: etcd_upgrade
   tags: [always, etcd_upgrade_plan]
 
 # ansible-core 2.17 renders all defaults for each task, so they only use variables that are known at the start.
@@ -16,14 +18,14 @@
       client_cert: &client_cert /etc/etcd/server.crt
       client_key: &client_key /etc/etcd/server.key
       login_user: &login_user root
-      login_password: "{{ etcd_root_password }}"
-      timeout: "{{ etcd_timeout }}"
-      data_dir: "{{ etcd_data }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: "{{ _etcd_parsed_timeout }}"
+      data_dir: "{{ _etcd_parsed_data }}"
       wal_dir: "{{ _etcd_member.wal_dir }}"
     quorum.etcd.etcd_service:
       <<: *member
       host: "{{ inventory_hostname }}"
-      binary: "{{ etcd_binary }}"
+      binary: "{{ _etcd_parsed_binary }}"
       force: "{{ 'restart' in _etcd_member.forced }}"
     # A large cluster takes long to save. A member that stops answering is noticed sooner.
     quorum.etcd.etcd_snapshot:
@@ -32,8 +34,8 @@
       client_cert: *client_cert
       client_key: *client_key
       login_user: *login_user
-      login_password: "{{ etcd_root_password }}"
-      timeout: "{{ [etcd_timeout | int, 3600] | max }}"
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
   # No other member stops after one has failed.
   any_errors_fatal: true
   block:

@@ -2,10 +2,10 @@
 # The plan reports hosts that cannot be reached or inspected, together with all other problems. One host compares the members' data.
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    binary: "{{ etcd_binary }}"
+    binary: "{{ _etcd_parsed_binary }}"
     wait: true
     hash: "{{ inventory_hostname == _etcd_first }}"
-    timeout: "{{ [etcd_timeout | int, 600] | max }}"
+    timeout: "{{ [_etcd_parsed_timeout | int, 600] | max }}"
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_upgrade_observed
@@ -16,8 +16,8 @@
     clusters: "{{ _etcd_inventory.clusters }}"
     releases: "{{ _etcd_inventory.releases }}"
     configurations: "{{ _etcd_upgrade_configurations }}"
-    path: "{{ etcd_upgrade_path }}"
-    pause_after: "{{ etcd_upgrade_pause_after }}"
+    path: "{{ _etcd_parsed_upgrade_path }}"
+    pause_after: "{{ _etcd_parsed_upgrade_pause_after }}"
     previous: "{{ _etcd_upgrade_previous | default(omit, true) }}"
     read: {observed: _etcd_upgrade_observed, applications: _etcd_consumers_seen}
   delegate_to: localhost

@@ -1,9 +1,9 @@
 ---
 - name: Save a snapshot of each cluster
   quorum.etcd.etcd_snapshot:
-    dir: "{{ etcd_backup_dir | default('/var/backups/etcd') }}"
-    prefix: "upgrade-{{ etcd_cluster }}"
-  when: _etcd_upgrade_plan.saves[etcd_cluster] | default('') == inventory_hostname
+    dir: "{{ _etcd_parsed_backup_dir }}"
+    prefix: "upgrade-{{ _etcd_parsed_cluster }}"
+  when: _etcd_upgrade_plan.saves[_etcd_parsed_cluster] | default('') == inventory_hostname
   register: _etcd_upgrade_saved
 
 - name: Fetch the snapshot

@@ -3,7 +3,7 @@
 - name: Check the database
   quorum.etcd.etcd_snapshot:
     state: verified
-    path: "{{ etcd_data }}/member/snap/db"
+    path: "{{ _etcd_parsed_data }}/member/snap/db"
     without_hash: true
   register: _etcd_upgrade_database
 

@@ -8,7 +8,7 @@
 
 - name: Save the databases of clusters without a snapshot
   ansible.builtin.include_tasks: save_database.yml
-  when: etcd_cluster not in _etcd_upgrade_plan.saves and not ansible_check_mode
+  when: _etcd_parsed_cluster not in _etcd_upgrade_plan.saves and not ansible_check_mode
 
 - name: Check the data of all members before one of them starts
   quorum.etcd.etcd_service: &upgraded
@@ -32,6 +32,6 @@
     - name: Report the next step, and the way back
       ansible.builtin.fail:
         msg: >-
-          cluster {{ etcd_cluster }} does not serve with etcd {{ _etcd_upgrade_this.to }}: correct that, then run the same command again, which
+          cluster {{ _etcd_parsed_cluster }} does not serve with etcd {{ _etcd_upgrade_this.to }}: correct that, then run the same command again, which
           stops and starts all its members again. To go back to the old release and its data instead, follow "Going back" in the README of role
           etcd_upgrade, with the upgrade-*.db in {{ _etcd_upgrade_backups }} from before the first attempt

@@ -9,8 +9,8 @@ _etcd_upgrade_this: "{{ _etcd_upgrade_plan.hosts[inventory_hostname] }}"
 _etcd_upgrade_previous: {}
 
 # The directory on the controller for the data from before the upgrade.
-_etcd_upgrade_backups: "{{ etcd_fetch_dir | default(_etcd_inventory.files.backups, true) }}"
+_etcd_upgrade_backups: "{{ _etcd_parsed_fetch_dir | default(_etcd_inventory.files.backups, true) }}"
 
 # Keys of etcd's configuration that may have other names in the next version.
 _etcd_upgrade_configurations: >-
-  {{ dict(ansible_play_hosts_all | zip(ansible_play_hosts_all | map('extract', hostvars) | map(attribute='etcd_config_extra', default={}))) }}
+  {{ dict(ansible_play_hosts_all | zip(ansible_play_hosts_all | map('extract', _etcd_inventory.hosts, 'config_extra'))) }}

@@ -7,7 +7,7 @@ use super::tags::TAGS;
 use crate::root;
 use ansible_protocol::{Default, Opt};
 use anyhow::{Context, Result};
-use etcd_variables::{ROLES, Role};
+use etcd_variables::{ROLES, Role, Unit};
 use quorum_etcd::MODULES;
 use serde_json::Value;
 use std::path::PathBuf;
@@ -48,7 +48,8 @@ fn sections<'a>(sections: impl Iterator<Item = (&'a str, String)>) -> String {
 fn variables(role: &Role) -> String {
     let rows = role.variables.iter().map(|variable| {
         let option = &variable.option;
-        [format!("`{}`", option.name), option.kind.name().to_owned(), default(option), markdown(&option.doc.join(" "))]
+        let kind = variable.unit.map_or(option.kind.name(), Unit::kind);
+        [format!("`{}`", option.name), kind.to_owned(), default(option), markdown(&option.doc.join(" "))]
     });
     table(["variable", "type", "default", "meaning"], rows)
 }

@@ -147,6 +147,11 @@ const CHANGING: &[Refusal] = &[
         "etcd does not accept it, or etcdctl and backups read a different one",
     ),
     (
+        "an invalid entry in `etcd_users` or `etcd_roles`; for a new cluster also a role that is not defined, or a user without a password",
+        "the members would start, and authentication would stay off",
+    ),
+    ("a quota of 64 KiB or less, such as `8`", "etcd would refuse every write; the unit is missing"),
+    (
         "a variable that cannot be rendered, such as one that needs facts",
         "one message lists all hosts, variables and causes",
     ),

@@ -65,6 +65,19 @@ impl Case<'_> {
         self.half_founded(&names).or(former).into_iter().collect()
     }
 
+    /// Refuses to create a cluster whose authentication would stay off.
+    pub(super) fn unprotected(&self, scope: Scope<'_>) -> Option<String> {
+        let founds = self.live.is_none() && self.fresh().any(|member| !member.joins);
+        let problems = &self.cluster.bootstrap_problems;
+        (scope.steps.auth && (founds || self.cleans()) && !problems.is_empty()).then(|| {
+            format!(
+                "authentication could not be enabled in a new cluster {}: {}",
+                self.cluster.name,
+                problems.join("; ")
+            )
+        })
+    }
+
     /// Refuses hosts that were members and have no data, because it may be on a missing disk or in a backup.
     pub(super) fn former_members(&self) -> Option<String> {
         let former: Vec<(&Member, String)> = self

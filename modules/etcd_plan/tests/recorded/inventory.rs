@@ -133,7 +133,8 @@ fn passwords_that_etcd_rejects_or_reads_differently() {
     let run = Run::on("fresh").set(json!({ "etcd_root_password": "Secret.Root\n", "etcd_users": users }));
     let message = run.converge().refused(&[
         "2 problems: etcd_root_password of 192.0.2.11, 192.0.2.12, 192.0.2.13 ends with a newline",
-        "the password of user app in etcd_users of 192.0.2.11, 192.0.2.12, 192.0.2.13 has 80 bytes in UTF-8",
+        "the password of etcd_users[0] (app) has 80 bytes in UTF-8",
+        "(on 192.0.2.11, 192.0.2.12, 192.0.2.13)",
         "etcd takes 72",
     ]);
     assert!(!message.contains("Secret.Root") && !message.contains(&long), "{message}");

@@ -17,6 +17,8 @@ mod inventory;
 mod maintain;
 /// The data, names and versions of existing members.
 mod members;
+/// Inventories as people type them.
+mod notations;
 /// The calls that each playbook makes.
 mod playbooks;
 /// Reads recordings.

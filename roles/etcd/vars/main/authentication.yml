@@ -1,10 +1,10 @@
 ---
 # The options of etcd_auth for this host's cluster.
 _etcd_authentication:
-  root_password: "{{ etcd_root_password }}"
-  previous_passwords: "{{ [etcd_root_password_previous] if etcd_root_password_previous else [] }}"
-  users: "{{ etcd_users }}"
-  roles: "{{ etcd_roles }}"
-  consumers: "{{ etcd_consumers | default([]) }}"
+  root_password: "{{ _etcd_parsed_root_password }}"
+  previous_passwords: "{{ [_etcd_parsed_root_password_previous] if _etcd_parsed_root_password_previous else [] }}"
+  users: "{{ _etcd_parsed_users }}"
+  roles: "{{ _etcd_parsed_roles }}"
+  consumers: "{{ _etcd_parsed_consumers }}"
   # Without it, every run would log in as each user, which takes time.
   record: /etc/etcd/users.json

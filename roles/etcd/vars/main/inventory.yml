@@ -13,12 +13,12 @@ _etcd_asks: false
 
 # This host's member and cluster in the inventory.
 _etcd_member: "{{ _etcd_inventory.hosts[inventory_hostname] }}"
-_etcd_peers: "{{ _etcd_inventory.clusters[etcd_cluster] }}"
+_etcd_peers: "{{ _etcd_inventory.clusters[_etcd_parsed_cluster] }}"
 _etcd_certificate: "{{ _etcd_member.certificate }}"
 # The cluster's first host in this run, or this batch of it.
 _etcd_first: "{{ _etcd_peers.hosts | select('in', ansible_play_batch) | first | default('') }}"
 # Whether the run starts members, or lets them join.
 _etcd_starts: "{{ _etcd_inventory.steps.starts }}"
 # The host that queries the cluster for a joining host: the joining host itself, which in check mode has no certificate yet.
-_etcd_voice: "{{ _etcd_plan.voices[etcd_cluster] if ansible_check_mode else omit }}"
+_etcd_voice: "{{ _etcd_plan.voices[_etcd_parsed_cluster] if ansible_check_mode else omit }}"
 _etcd_this: "{{ _etcd_plan.hosts[inventory_hostname] }}"

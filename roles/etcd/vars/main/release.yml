@@ -3,7 +3,7 @@
 _etcd_archive_copy: /var/cache/.quorum-release-etcd.tar.gz
 
 # The release to install, and whether it becomes the current one. Role etcd_upgrade has its own values for both.
-_etcd_release_version: "{{ etcd_version | default('', true) }}"
+_etcd_release_version: "{{ _etcd_parsed_version }}"
 _etcd_release_state: present
 
 # Its archive on the controller, and the URL to fetch it from, which may be empty.

@@ -6,6 +6,14 @@ _etcd_variables:
   - ansible_host
   - etcd_address
   - etcd_archive
+  - etcd_backup_copy_to
+  - etcd_backup_dir
+  - etcd_backup_keep
+  - etcd_backup_keep_days
+  - etcd_backup_metrics_dir
+  - etcd_backup_schedule
+  - etcd_backup_timeout
+  - etcd_backup_window
   - etcd_binary
   - etcd_cert_names
   - etcd_cert_renew_before
@@ -18,7 +26,9 @@ _etcd_variables:
   - etcd_defrag_percent
   - etcd_defrag_schedule
   - etcd_diagnose_dir
+  - etcd_drill_schedule
   - etcd_election_timeout
+  - etcd_fetch_dir
   - etcd_force
   - etcd_heartbeat_interval
   - etcd_init
@@ -34,6 +44,9 @@ _etcd_variables:
   - etcd_port
   - etcd_preflight
   - etcd_quota_backend_bytes
+  - etcd_recover_from
+  - etcd_restore_bump
+  - etcd_restore_dir
   - etcd_rm_data
   - etcd_rm_pkg
   - etcd_rm_snapshot
@@ -41,11 +54,14 @@ _etcd_variables:
   - etcd_roles
   - etcd_safeguard
   - etcd_seq
+  - etcd_snapshot
   - etcd_status_format
   - etcd_status_html
   - etcd_status_strict
   - etcd_targets_dir
   - etcd_timeout
+  - etcd_upgrade_path
+  - etcd_upgrade_pause_after
   - etcd_version
 _etcd_secrets:
   - etcd_consumers
@@ -53,7 +69,16 @@ _etcd_secrets:
   - etcd_root_password_previous
   - etcd_users
 _etcd_play:
+  - etcd_address
   - etcd_archive
+  - etcd_backup_copy_to
+  - etcd_backup_dir
+  - etcd_backup_keep
+  - etcd_backup_keep_days
+  - etcd_backup_metrics_dir
+  - etcd_backup_schedule
+  - etcd_backup_timeout
+  - etcd_backup_window
   - etcd_binary
   - etcd_cert_names
   - etcd_cert_renew_before
@@ -65,19 +90,169 @@ _etcd_play:
   - etcd_defrag_megabytes
   - etcd_defrag_percent
   - etcd_defrag_schedule
+  - etcd_diagnose_dir
+  - etcd_drill_schedule
   - etcd_election_timeout
+  - etcd_fetch_dir
   - etcd_force
   - etcd_heartbeat_interval
   - etcd_init
   - etcd_install_method
   - etcd_leader_prefer
   - etcd_learner
+  - etcd_packages
   - etcd_peer_port
+  - etcd_perf
+  - etcd_perf_load
+  - etcd_perf_seconds
+  - etcd_pki_dir
   - etcd_port
+  - etcd_preflight
   - etcd_quota_backend_bytes
+  - etcd_recover_from
+  - etcd_restore_bump
+  - etcd_restore_dir
   - etcd_rm_data
   - etcd_rm_pkg
   - etcd_rm_snapshot
   - etcd_rm_snapshot_dir
+  - etcd_roles
   - etcd_safeguard
+  - etcd_seq
+  - etcd_snapshot
+  - etcd_status_format
+  - etcd_status_html
+  - etcd_status_strict
+  - etcd_targets_dir
+  - etcd_timeout
+  - etcd_upgrade_path
+  - etcd_upgrade_pause_after
   - etcd_version
+
+# Tasks use these instead of the variables. etcd_inventory returns the values that are not in their plain form, but no secrets.
+_etcd_parsed_address: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_address | default(etcd_address) | default("") }}
+_etcd_parsed_archive: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_archive | default(etcd_archive) | default("") }}
+_etcd_parsed_backup_copy_to: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_copy_to | default(etcd_backup_copy_to) | default([]) }}
+_etcd_parsed_backup_dir: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_dir | default(etcd_backup_dir) | default("/var/backups/etcd") }}
+_etcd_parsed_backup_keep: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_keep | default(etcd_backup_keep) | default(24) }}
+_etcd_parsed_backup_keep_days: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_keep_days | default(etcd_backup_keep_days) | default("") }}
+_etcd_parsed_backup_metrics_dir: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_metrics_dir | default(etcd_backup_metrics_dir) | default("") }}
+_etcd_parsed_backup_schedule: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_schedule | default(etcd_backup_schedule) | default("*-*-* *:17:00 UTC") }}
+_etcd_parsed_backup_timeout: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_timeout | default(etcd_backup_timeout) | default(600) }}
+_etcd_parsed_backup_window: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_window | default(etcd_backup_window) | default(300) }}
+_etcd_parsed_binary: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_binary | default(etcd_binary) | default("etcd") }}
+_etcd_parsed_cert_names: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_names | default(etcd_cert_names) | default([]) }}
+_etcd_parsed_cert_renew_before: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_renew_before | default(etcd_cert_renew_before) | default(30) }}
+_etcd_parsed_cert_validity: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_validity | default(etcd_cert_validity) | default(3650) }}
+_etcd_parsed_clean: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_clean | default(etcd_clean) | default("") }}
+_etcd_parsed_cluster: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cluster | default(etcd_cluster) | default("etcd") }}
+_etcd_parsed_config_extra: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_config_extra | default(etcd_config_extra) | default({}) }}
+_etcd_parsed_data: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_data | default(etcd_data) | default("/data/etcd") }}
+_etcd_parsed_defrag_megabytes: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_defrag_megabytes | default(etcd_defrag_megabytes) | default(100) }}
+_etcd_parsed_defrag_percent: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_defrag_percent | default(etcd_defrag_percent) | default(50) }}
+_etcd_parsed_defrag_schedule: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_defrag_schedule | default(etcd_defrag_schedule) | default("") }}
+_etcd_parsed_diagnose_dir: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_diagnose_dir | default(etcd_diagnose_dir) | default("") }}
+_etcd_parsed_drill_schedule: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_drill_schedule | default(etcd_drill_schedule) | default("") }}
+_etcd_parsed_election_timeout: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_election_timeout | default(etcd_election_timeout) | default(1000) }}
+_etcd_parsed_fetch_dir: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_fetch_dir | default(etcd_fetch_dir) | default("") }}
+_etcd_parsed_force: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_force | default(etcd_force) | default("") }}
+_etcd_parsed_heartbeat_interval: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_heartbeat_interval | default(etcd_heartbeat_interval) | default(100) }}
+_etcd_parsed_init: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_init | default(etcd_init) | default("new") }}
+_etcd_parsed_install_method: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_install_method | default(etcd_install_method) | default("package") }}
+_etcd_parsed_leader_prefer: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_leader_prefer | default(etcd_leader_prefer) | default("") }}
+_etcd_parsed_learner: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_learner | default(etcd_learner) | default(false) }}
+_etcd_parsed_packages: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_packages | default(etcd_packages) | default(["etcd-server","etcd-client"]) }}
+_etcd_parsed_peer_port: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_port | default(etcd_peer_port) | default(2380) }}
+_etcd_parsed_perf: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_perf | default(etcd_perf) | default("passive") }}
+_etcd_parsed_perf_load: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_perf_load | default(etcd_perf_load) | default("s") }}
+_etcd_parsed_perf_seconds: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_perf_seconds | default(etcd_perf_seconds) | default(10) }}
+_etcd_parsed_pki_dir: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_pki_dir | default(etcd_pki_dir) | default("") }}
+_etcd_parsed_port: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_port | default(etcd_port) | default(2379) }}
+_etcd_parsed_preflight: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_preflight | default(etcd_preflight) | default("skip") }}
+_etcd_parsed_quota_backend_bytes: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_quota_backend_bytes | default(etcd_quota_backend_bytes) | default(8589934592) }}
+_etcd_parsed_recover_from: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_recover_from | default(etcd_recover_from) | default("") }}
+_etcd_parsed_restore_bump: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_bump | default(etcd_restore_bump) | default(1000000000) }}
+_etcd_parsed_restore_dir: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_dir | default(etcd_restore_dir) | default("/var/lib/etcd-restore") }}
+_etcd_parsed_rm_data: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_data | default(etcd_rm_data) | default(true) }}
+_etcd_parsed_rm_pkg: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_pkg | default(etcd_rm_pkg) | default(false) }}
+_etcd_parsed_rm_snapshot: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_snapshot | default(etcd_rm_snapshot) | default(true) }}
+_etcd_parsed_rm_snapshot_dir: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_snapshot_dir | default(etcd_rm_snapshot_dir) | default("/var/backups/etcd") }}
+_etcd_parsed_roles: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_roles | default(etcd_roles) | default([]) }}
+_etcd_parsed_safeguard: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_safeguard | default(etcd_safeguard) | default(false) }}
+_etcd_parsed_seq: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_seq | default(etcd_seq) | default("") }}
+_etcd_parsed_snapshot: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_snapshot | default(etcd_snapshot) | default("") }}
+_etcd_parsed_status_format: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_status_format | default(etcd_status_format) | default("text") }}
+_etcd_parsed_status_html: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_status_html | default(etcd_status_html) | default("") }}
+_etcd_parsed_status_strict: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_status_strict | default(etcd_status_strict) | default(false) }}
+_etcd_parsed_targets_dir: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_targets_dir | default(etcd_targets_dir) | default("/infra/targets/etcd") }}
+_etcd_parsed_timeout: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_timeout | default(etcd_timeout) | default(60) }}
+_etcd_parsed_upgrade_path: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_upgrade_path | default(etcd_upgrade_path) | default(false) }}
+_etcd_parsed_upgrade_pause_after: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_upgrade_pause_after | default(etcd_upgrade_pause_after) | default(0) }}
+_etcd_parsed_version: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_version | default(etcd_version) | default("") }}
+_etcd_parsed_consumers: >-
+  {{ (etcd_consumers | from_yaml if etcd_consumers | default([]) is string else etcd_consumers | default([])) or [] }}
+_etcd_parsed_root_password: >-
+  {{ "Etcd.Root" if etcd_root_password is none else etcd_root_password }}
+_etcd_parsed_root_password_previous: >-
+  {{ "" if etcd_root_password_previous is none else etcd_root_password_previous }}
+_etcd_parsed_users: >-
+  {{ (etcd_users | from_yaml if etcd_users | default([]) is string else etcd_users | default([])) or [] }}
