@@ -2,6 +2,7 @@
 //! archive without its end. So the controller does not have to unpack anything.
 
 use crate::readme::Host;
+use crate::secrets::Secrets;
 use ansible_protocol::clock;
 use flate2::{Compression, write::GzEncoder};
 use pem::{EncodeConfig, LineEnding, Pem};
@@ -48,12 +49,12 @@ impl Archive {
 }
 
 /// Joins the files of all hosts, after a first one.
-pub(crate) fn join(readme: &str, hosts: &[Host<'_>]) -> io::Result<Vec<u8>> {
+pub(crate) fn join(readme: &str, hosts: &[Host<'_>], secrets: &Secrets) -> io::Result<Vec<u8>> {
     let mut first = Archive::default();
-    first.add("README.txt", readme)?;
+    first.add("README.txt", &secrets.remove_from_log(readme))?;
     for host in hosts {
         for (file, text) in host.reports() {
-            first.add(&format!("{}/{file}", host.name), &text)?;
+            first.add(&format!("{}/{file}", host.name), &secrets.remove_from_log(&text))?;
         }
     }
     let mut all = first.compress()?;
@@ -83,7 +84,8 @@ mod tests {
         let observed = json!({ "metrics": "up 1\n" });
         let host = |name, collected| Host { name, member: "", collected, observed: &observed };
         let hosts = [host("a", &collected[0]), host("b", &collected[1])];
-        std::fs::write(directory.path().join("all.tar.gz"), join("first\n", &hosts).unwrap()).unwrap();
+        std::fs::write(directory.path().join("all.tar.gz"), join("first\n", &hosts, &Secrets::new(&[])).unwrap())
+            .unwrap();
         let output = Command::new("tar").args(["xvzf", "all.tar.gz"]).current_dir(&directory).output().unwrap();
         assert_eq!(
             String::from_utf8_lossy(&output.stdout),

@@ -16,8 +16,14 @@ mod patterns_tests;
 mod readme;
 /// Removes secrets.
 mod secrets;
+/// The lines of the log that are shared.
+mod selection;
 /// The option table and documentation.
 mod spec;
+/// What may be secret in units.
+mod units;
+/// Stored values and credentials in the log.
+mod values;
 
 use ansible_protocol::{Context, Failure, Module, ModuleSpec, Object, Outcome, clock};
 use archive::Archive;
@@ -47,19 +53,26 @@ fn text<'a>(options: &'a Object, name: &str) -> &'a str {
     options.get(name).and_then(Value::as_str).unwrap_or_default()
 }
 
+/// The log as it is shared.
+#[doc(hidden)] // Public for tests/live.
+#[must_use]
+pub fn shared_log(journal: &str, options: &Object) -> String {
+    Secrets::of(options).remove_from_log(&selection::shareable(journal))
+}
+
 /// Reads the host. A part that cannot be read has the reason in its file.
 fn collect(options: &Object) -> Result<Outcome, Failure> {
     let failed = |error| Failure::io("compress the files", error);
     let name = text(options, "unit");
     let unit = systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure));
-    let secrets = Secrets::new(text(options, "login_password"));
+    let secrets = Secrets::of(options);
     let mut archive = Archive::default();
     let directory = text(options, "name");
     let mut add = |file: &str, text: &str| archive.add(&format!("{directory}/{file}"), text).map_err(failed);
     for (file, text) in parts::read(options, &unit) {
         add(file, &secrets.remove_from_settings(&text))?;
     }
-    let [before, since] = log::read(&unit).map(|text| secrets.remove_from_log(&text));
+    let [before, since] = log::read(&unit).map(|text| shared_log(&text, options));
     add(log::BEFORE, &before)?;
     add(log::SINCE, &since)?;
     let findings = patterns::count(before.lines().chain(since.lines()));
@@ -83,7 +96,7 @@ fn write(options: &Object, context: &Context) -> Result<Outcome, Failure> {
         let hosts = readme::hosts(cluster, options);
         let (text, headlines) = readme::readme(&format!("etcd cluster {name}, {time}"), &hosts);
         if !context.check_mode {
-            let written = archive::join(&text, &hosts).and_then(|bytes| {
+            let written = archive::join(&text, &hosts, &Secrets::of(options)).and_then(|bytes| {
                 // The log has names of keys.
                 DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
                 write_atomic(&path, &bytes, None, 0o600)

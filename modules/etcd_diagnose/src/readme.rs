@@ -117,7 +117,7 @@ pub(crate) fn readme(title: &str, hosts: &[Host<'_>]) -> (String, Vec<String>) {
         text.push_str(&format!("{file}: {content}\n"));
     }
     text.push_str(
-        "\nPasswords, tokens and private keys are removed. The logs have names of keys that clients have asked for.\n",
+        "\nStored values, passwords, tokens and private keys are removed. The logs have names of keys that clients have asked for.\n",
     );
     (text, headlines)
 }

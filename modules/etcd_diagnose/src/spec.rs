@@ -9,7 +9,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     description: &[
         "With O(state=collected), reads configuration, unit and log on a member's host, and counts the known problems in the log. It works without systemd and while etcd is down: what cannot be read is noted.",
         "With O(state=written), writes one compressed file for each cluster on the controller.",
-        "Passwords, tokens and private keys are removed.",
+        "Stored values, passwords, tokens and private keys are removed. So is what may contain them: lines of the log with level debug or from other programs, comments, unknown variables of the unit's environment, and the arguments of its other commands.",
     ],
     options: &[
         Opt::new("state", Kind::Str, &["V(collected) on each host, then V(written) on the controller."])
@@ -20,6 +20,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("unit", Kind::Str, &["The systemd unit of the member."]).default(Default::Str("etcd")),
         Opt::new("binary", Kind::Str, &["The etcd executable."]).default(Default::Str("etcd")),
         Opt::new("login_password", Kind::Str, &["The password of etcd's user root, which is removed wherever it appears."]).no_log(),
+        Opt::new("passwords", Kind::List(&Kind::Str), &["Other passwords, which are removed wherever they appear."]).default(Default::Strs(&[])).no_log(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them. With O(state=written)."]).default(Default::EmptyDict),
         Opt::new("collected", Kind::Dict, &["The result of O(state=collected) on each host. With O(state=written)."]).default(Default::EmptyDict).hidden(),
         Opt::new("observed", Kind::Dict, &["The result of M(quorum.etcd.etcd_info) on each host. With O(state=written)."]).default(Default::EmptyDict).hidden(),

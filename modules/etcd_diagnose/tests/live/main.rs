@@ -1,5 +1,6 @@
 //! The patterns match the logs of real servers.
 
+use etcd_client::{Client, Compare, CompareOp, Txn, TxnOp};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_diagnose::patterns::count;
@@ -24,6 +25,32 @@ fn connect_as_stranger(cluster: &Cluster) {
     };
     let connected = block_on(async { Session::new(&connection)?.connect_any().await.map(|_| ()) });
     assert!(connected.is_err());
+}
+
+#[test]
+fn the_shared_log_has_no_stored_values() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_5, Version::V3_7]) {
+        let mut config = vec![("log-level", "debug".to_owned())];
+        // Every request is slow, and logged as a warning.
+        config.extend((version > Version::V3_5).then(|| ("warning-apply-duration", "1".to_owned())));
+        let cluster = Cluster::start(version, 1, Options { config, ..Options::default() });
+        cluster.etcdctl(&["put", "/plain", r#"{"a": "hunter2"}"#]);
+        cluster.etcdctl(&["user", "add", "app:hunter2"]);
+        block_on(async {
+            let mut client = Client::connect(cluster.endpoints(), None).await.unwrap();
+            let compare = Compare::value("/plain", CompareOp::NotEqual, "hunter2");
+            let inner = Txn::new().when([compare]).and_then([TxnOp::put("/nested", "hunter2", None)]);
+            client.txn(Txn::new().and_then([TxnOp::txn(inner)])).await.unwrap();
+            Ok(())
+        })
+        .unwrap();
+        let log = cluster.member(0).log();
+        assert!(version == Version::V3_4 || log.contains("hunter2"), "etcd {version:?} no longer logs values");
+        let journal: String = log.lines().map(|line| format!("2026-01-02T03:04:05Z a etcd[7]: {line}\n")).collect();
+        let shared = etcd_diagnose::shared_log(&journal, &serde_json::Map::new());
+        assert!(!shared.contains("hunter2") && shared.contains("added a user"), "{shared}");
+        assert!(version <= Version::V3_5 || shared.contains("/nested"), "{shared}");
+    }
 }
 
 #[test]
