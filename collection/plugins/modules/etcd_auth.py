@@ -19,6 +19,9 @@ description:
   - >
     If root can log in neither with O(root_password) nor with one of O(previous_passwords), the task
     fails and changes nothing.
+  - >
+    While members with etcd 3.4 and with a newer release run together, a task that would set a password
+    fails and changes nothing, because those with 3.4 would store an empty one.
   - Passwords are checked by logging in, which takes the cluster about 0.1 s each.
 options:
   enabled:
@@ -328,6 +331,16 @@ options:
       - >
         The listed users and roles have nothing but what is listed. It implies O(purge_grants) and
         O(purge_permissions), and a user without O(users[].roles) has no roles.
+    type: bool
+    default: false
+  repair:
+    description:
+      - >
+        If authentication is enabled, only check the passwords of root and O(users) on each member, and set
+        those again that differ between the members or are empty on one.
+      - >
+        If the cluster has members with etcd 3.4, one of them receives the passwords, so that all releases
+        store them.
     type: bool
     default: false
   purge_users:
@@ -650,6 +663,10 @@ def main():
                 "default": False,
             },
             "exact": {
+                "type": "bool",
+                "default": False,
+            },
+            "repair": {
                 "type": "bool",
                 "default": False,
             },

@@ -16,7 +16,10 @@ description:
     With O(state=collected), reads configuration, unit and log on a member's host, and counts the known
     problems in the log. It works without systemd and while etcd is down: what cannot be read is noted.
   - With O(state=written), writes one compressed file for each cluster on the controller.
-  - Passwords, tokens and private keys are removed.
+  - >
+    Stored values, passwords, tokens and private keys are removed. So is what may contain them: lines
+    of the log with level debug or from other programs, comments, unknown variables of the unit's
+    environment, and the arguments of its other commands.
 options:
   state:
     description:
@@ -45,6 +48,12 @@ options:
     description:
       - The password of etcd's user root, which is removed wherever it appears.
     type: str
+  passwords:
+    description:
+      - Other passwords, which are removed wherever they appear.
+    type: list
+    elements: str
+    default: []
   clusters:
     description:
       - The clusters, as M(quorum.etcd.etcd_inventory) returned them. With O(state=written).
@@ -156,6 +165,12 @@ def main():
             },
             "login_password": {
                 "type": "str",
+                "no_log": True,
+            },
+            "passwords": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
                 "no_log": True,
             },
             "clusters": {

@@ -84,9 +84,28 @@ pub(crate) async fn auth_status(channel: Channel) -> Result<AuthStatus, Status> 
     ask(channel, "/etcdserverpb.Auth/AuthStatus").await
 }
 
-/// Makes a unary call with an empty request.
+/// The response to `LeaseLeases`.
+#[derive(Clone, PartialEq, prost::Message)]
+struct Leases {
+    #[prost(message, repeated, tag = "2")]
+    leases: Vec<Lease>,
+}
+
+#[derive(Clone, Copy, PartialEq, prost::Message)]
+struct Lease {
+    #[prost(int64, tag = "1")]
+    id: i64,
+}
+
+/// Calls `LeaseLeases`, which has no pages.
+pub(crate) async fn leases(channel: Channel) -> Result<Vec<i64>, Status> {
+    let all: Leases = ask(channel, "/etcdserverpb.Lease/LeaseLeases").await?;
+    Ok(all.leases.iter().map(|lease| lease.id).collect())
+}
+
+/// Makes a unary call with an empty request. The response may have any size.
 async fn ask<A: Message + Default + 'static>(channel: Channel, path: &'static str) -> Result<A, Status> {
-    let mut grpc = Grpc::new(channel);
+    let mut grpc = Grpc::new(channel).max_decoding_message_size(usize::MAX);
     grpc.ready().await.map_err(Status::from_error)?;
     let codec = ProstCodec::<(), A>::default();
     Ok(grpc.unary(tonic::Request::new(()), PathAndQuery::from_static(path), codec).await?.into_inner())

@@ -147,6 +147,35 @@ impl MemberClient {
         Self { deadline, ..self.clone() }
     }
 
+    /// Connects to another member of the cluster, with this client's login.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member answers at none of its client URLs.
+    pub async fn connect_to(&self, session: &Session, urls: &[String]) -> Result<Self, Failure> {
+        let mut result = Err(Failure::new(ErrorKind::Unreachable, "the member has never started"));
+        for url in urls {
+            result = session.connect(url).await;
+            if result.is_ok() {
+                break;
+            }
+        }
+        let other = result?;
+        other.token.set(self.token.get());
+        Ok(Self { login: self.login.clone(), session_token: TokenCell::default(), ..other })
+    }
+
+    /// The IDs of all leases. etcd-client limits the response to 4 MiB, which about 350,000 leases exceed.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer in time, or the login fails.
+    pub async fn leases(&self) -> Result<Vec<i64>, Failure> {
+        let what = "list the leases";
+        let answer = self.with_login(what, || channel::leases(self.channel.clone())).await?;
+        answer.map_err(|status| self.refused(what, &status))
+    }
+
     /// Limits a call to the deadline, because a member that hangs accepts calls and never answers.
     async fn in_time<T>(&self, what: &str, answer: impl Future<Output = T>) -> Result<T, Failure> {
         tokio::time::timeout_at(self.deadline, Box::pin(answer)).await.map_err(|_| {
@@ -283,6 +312,15 @@ impl MemberClient {
     /// Fails if the password cannot be checked, for example because authentication is disabled.
     pub async fn check_password(&self, user: &str, password: &SecretString) -> Result<PasswordCheck, Failure> {
         Ok(self.authenticate(user, password).await?.map_or_else(|refusal| refusal, |_| PasswordCheck::Right))
+    }
+
+    /// Whether this member lets the user in with an empty password.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the password cannot be checked, for example because authentication is disabled.
+    pub async fn accepts_empty_password(&self, user: &str) -> Result<bool, Failure> {
+        Ok(self.check_password(user, &SecretString::default()).await? == PasswordCheck::Right)
     }
 
     /// Logs in as another user if the password is correct. Clones of this client use the new login too.

@@ -6,7 +6,8 @@ use crate::range::{Access, Range};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{Client, Permission, PermissionType, RoleRevokePermissionOptions, UserAddOptions};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
-use etcd_cluster::connection::Login;
+use etcd_cluster::connection::{Login, Session};
+use etcd_cluster::series::{self, Mixed};
 use secrecy::{ExposeSecret, SecretString};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -65,6 +66,27 @@ async fn apply_step(
             client.log_out();
         }
         Step::VerifyLogin(name) => verify_login(client, desired, name).await?,
+    }
+    Ok(())
+}
+
+/// Refuses steps that would set a password while members with etcd 3.4 and with a newer release run together.
+pub(crate) async fn guard(
+    session: &Session,
+    client: &MemberClient,
+    desired: &Desired,
+    steps: &[Step],
+) -> Result<(), Failure> {
+    let sets_password = |step: &Step| match step {
+        Step::AddUser(name) | Step::RecreateUser { name, .. } | Step::SetPassword(name) => {
+            matches!(login_method(desired, name), LoginMethod::Password(_))
+        }
+        _ => false,
+    };
+    if steps.iter().any(sets_password)
+        && let Some(Mixed { failure, .. }) = series::mixed(session, client).await?
+    {
+        return Err(Failure::new(failure.kind, format!("{}; no user or role was changed", failure.msg)));
     }
     Ok(())
 }

@@ -22,6 +22,8 @@ mod plan;
 mod range;
 /// The record that saves the next run from checking each user.
 mod record;
+/// Repairs passwords that differ between the members.
+mod repair;
 /// The option table and documentation.
 mod spec;
 #[cfg(test)]
@@ -124,6 +126,11 @@ impl<'a> Login<'a> {
 
 async fn run(params: &Params, desired: &Desired, context: &Context) -> Result<Outcome, Failure> {
     let login = Login::new(params, desired).await?;
+    if params.repair && login.root.is_some() {
+        let auth = observe::read(&login.client, true).await?.to_value();
+        let actions = repair::repair(&login.session, &login.client, params, desired, context.check_mode).await?;
+        return Ok(Outcome::new(!actions.is_empty()).with("auth", auth).with("actions", actions));
+    }
     if let Some(auth) = login.recorded(desired) {
         return Ok(unchanged(auth));
     }
@@ -134,10 +141,11 @@ async fn run(params: &Params, desired: &Desired, context: &Context) -> Result<Ou
     if params.retire && !before.enabled {
         return Ok(unchanged(before.to_value()));
     }
+    let steps = plan::plan(&before, desired).map_err(|problems| params::invalid(&problems))?;
+    apply::guard(&session, &client, desired, &steps).await?;
     if context.check_mode {
         return predict(&before, desired);
     }
-    let steps = plan::plan(&before, desired).map_err(|problems| params::invalid(&problems))?;
     if !steps.iter().any(Step::changes) {
         let mut outcome = predict(&before, desired)?;
         // A concurrent change raises the revision above this one, so the record would not match.

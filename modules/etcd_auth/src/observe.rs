@@ -141,7 +141,9 @@ async fn log_in(client: &mut MemberClient, params: &Params) -> Result<Credential
     let previous = params.previous_passwords();
     let as_root = previous.iter().map(|password| login(ROOT, password));
     let as_admin = params.admin().zip(params.connection.login_password.as_ref());
-    for login in as_root.chain(as_admin.map(|(user, password)| login(user, password))) {
+    // A member with etcd 3.4 has the empty password if a newer member has received the real one.
+    let empty = params.root_password().map(|_| login(ROOT, &SecretString::default()));
+    for login in as_root.chain(as_admin.map(|(user, password)| login(user, password))).chain(empty) {
         if client.log_in_as(login).await? == PasswordCheck::Right {
             return Ok(root);
         }
@@ -165,7 +167,8 @@ fn refusal(endpoint: &str, params: &Params) -> String {
             };
             format!(
                 "{start} root cannot log in with {tried}; nothing was changed; correct etcd_root_password, or set \
-                 etcd_root_password_previous to the current password to have it changed"
+                 etcd_root_password_previous to the current password to have it changed; if that is lost: ./etcd-recover.yml \
+                 -e etcd_force=root_password"
             )
         }
     }

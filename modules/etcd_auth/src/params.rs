@@ -29,6 +29,7 @@ pub struct Params {
     pub(crate) retire: bool,
     numbered_users: bool,
     exact: bool,
+    pub(crate) repair: bool,
     purge_users: bool,
     purge_roles: bool,
     purge_grants: bool,

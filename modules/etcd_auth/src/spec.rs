@@ -90,6 +90,11 @@ const OPTIONS: &[Opt] = &[
         .default(Default::Bool(false)),
     Opt::new("exact", Kind::Bool, &["The listed users and roles have nothing but what is listed. It implies O(purge_grants) and O(purge_permissions), and a user without O(users[].roles) has no roles."])
         .default(Default::Bool(false)),
+    Opt::new("repair", Kind::Bool, &[
+        "If authentication is enabled, only check the passwords of root and O(users) on each member, and set those again that differ between the members or are empty on one.",
+        "If the cluster has members with etcd 3.4, one of them receives the passwords, so that all releases store them.",
+    ])
+    .default(Default::Bool(false)),
     Opt::new("purge_users", Kind::Bool, &["Delete users that are not in O(users), except root and O(login_user)."])
         .default(Default::Bool(false)),
     Opt::new("purge_roles", Kind::Bool, &["Delete roles that neither O(roles) nor O(users) names, except root."])
@@ -125,6 +130,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Manages authentication, users, roles and permissions of a cluster.",
         "To enable authentication, it first creates the user and the role root, enables authentication last, and then verifies that root can log in.",
         "If root can log in neither with O(root_password) nor with one of O(previous_passwords), the task fails and changes nothing.",
+        "While members with etcd 3.4 and with a newer release run together, a task that would set a password fails and changes nothing, because those with 3.4 would store an empty one.",
         "Passwords are checked by logging in, which takes the cluster about 0.1 s each.",
     ],
     options: OPTIONS,

@@ -4,6 +4,7 @@
 
 mod consumers;
 mod enabling;
+mod mixed;
 mod record;
 mod state;
 mod trouble;

@@ -14,7 +14,8 @@ fn a_wrong_password_fails_and_changes_nothing() {
         let failure = call(&cluster, &json!({ "root_password": "wrong" })).unwrap_err();
         let wanted = format!(
             "authentication is enabled on {endpoint}, and root cannot log in with etcd_root_password; nothing was changed; \
-             correct etcd_root_password, or set etcd_root_password_previous to the current password to have it changed"
+             correct etcd_root_password, or set etcd_root_password_previous to the current password to have it changed; \
+             if that is lost: ./etcd-recover.yml -e etcd_force=root_password"
         );
         assert_eq!((failure.kind, failure.msg), (ErrorKind::Auth, wanted), "{version:?}");
         let options = json!({ "root_password": "wrong", "previous_passwords": ["older", "oldest"] });
