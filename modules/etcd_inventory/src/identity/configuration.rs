@@ -75,6 +75,8 @@ fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
         "client-transport-security": tls,
         "peer-transport-security": tls,
         "log-level": "info",
+        // Patroni needs it. In etcd 3.4 it is on by default only as a flag, and not with a configuration file.
+        "enable-grpc-gateway": true,
     });
     config["peer-transport-security"]["client-cert-auth"] = json!(true);
     overlay(&mut config, &of("etcd_config_extra"));
