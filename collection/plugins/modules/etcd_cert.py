@@ -93,6 +93,26 @@ options:
     type: list
     elements: str
     default: []
+  source_addresses:
+    description:
+      - >
+        With O(state=signed), the addresses that O(state=requested) has added to O(subject_alt_names), and
+        returned. Pass these instead of all names that it returned, so that a host cannot choose its host
+        names.
+    type: list
+    elements: str
+    default: []
+  usage:
+    description:
+      - >
+        V(member) for a certificate that is valid for servers and clients. V(client) for one that is valid
+        only for clients, and cannot have a name with C(quorum-peer), by which members recognize each other.
+        Use the same value in all states.
+    type: str
+    default: member
+    choices:
+      - member
+      - client
   csr:
     description:
       - The signing request that O(state=requested) returned. Optional in check mode.
@@ -266,6 +286,13 @@ subject_alt_names:
   type: list
   returned: state is requested
   elements: str
+source_addresses:
+  description: >
+    The addresses from which the host connects to O(peers), unless O(subject_alt_names) has them. Pass
+    them as O(source_addresses).
+  type: list
+  returned: state is requested
+  elements: str
 trusted:
   description: >
     With O(trust_beside), the C(certificates) of the CAs that the host trusts, in PEM format, and the
@@ -413,6 +440,16 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "source_addresses": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
+            },
+            "usage": {
+                "type": "str",
+                "default": "member",
+                "choices": ["member", "client"],
             },
             "csr": {
                 "type": "str",

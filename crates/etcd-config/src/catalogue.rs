@@ -19,6 +19,7 @@ pub use keys::{GATES, KEYS, SECURITY};
 pub use translate::translate;
 pub use values::{coerce, normalise, pairs};
 
+use crate::peers;
 use crate::version::{KNOWN, Version};
 use ansible_protocol::{Object, nearest};
 use serde_json::Value;
@@ -178,6 +179,7 @@ fn check_section(version: Option<Version>, path: &str, keys: &[Key], config: &Ob
     for (name, value) in config.iter().filter(|(_, value)| !value.is_null()) {
         let full = format!("{path}{name}");
         match keys.iter().find(|key| key.name == name) {
+            None if full == peers::OLD_SECTION && peers::old_form(config).is_some() => {}
             None => problems.push(unknown(version, path, &full, name, keys)),
             Some(key) if !key.known_by(version) => {
                 problems.extend(version.map(|version| Problem::refusal(&full, elsewhere(key, version, effect(keys)))));

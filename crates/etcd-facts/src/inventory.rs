@@ -89,6 +89,8 @@ pub struct Member {
     pub ca_vaulted: bool,
     /// The additional names and addresses in its certificate.
     pub cert_names: Vec<String>,
+    /// The name that it requires in the certificates of its peers. `None` if the inventory has its own settings for those.
+    pub peer_name: Option<String>,
     /// `etcd_seq`, the member's number in the cluster.
     pub seq: u32,
 }

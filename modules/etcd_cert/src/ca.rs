@@ -4,7 +4,7 @@ use crate::authority;
 use crate::certificate::Certificate;
 use crate::chain::{self, anchor};
 use crate::decide::Found;
-use crate::{disk, names};
+use crate::{disk, names, peer};
 use ansible_protocol::clock;
 use etcd_facts::{Fact, Installed, Issuer};
 use std::collections::BTreeSet;
@@ -42,6 +42,14 @@ impl Authority {
     #[must_use]
     pub fn fingerprints(&self) -> Vec<String> {
         self.all.iter().map(Certificate::fingerprint).collect()
+    }
+
+    /// The peer name of a cluster, in a domain that the CA can certify; none if there is no such domain.
+    #[must_use]
+    pub fn peer_name(&self, cluster: &str) -> Option<String> {
+        let domains = self.all.iter().flat_map(|one| one.limits.domains()).map(Some);
+        let mut names = std::iter::once(None).chain(domains).map(|domain| peer::name(cluster, domain));
+        names.find(|name| is_name(name) && self.excludes(name).is_none())
     }
 
     /// Why TLS peers would reject a certificate of this CA with this name; none if they would accept it.

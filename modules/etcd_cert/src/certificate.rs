@@ -12,6 +12,9 @@ use x509_parser::oid_registry::{OID_PKCS1_MD5WITHRSAENC, OID_PKCS1_SHA1WITHRSA, 
 use x509_parser::prelude::FromDer;
 use x509_parser::public_key::PublicKey;
 
+/// The extended key usage of servers.
+pub(crate) const SERVER_AUTH: &str = "serverAuth";
+
 /// A parsed certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Certificate {
@@ -189,7 +192,7 @@ fn missing_usages(parsed: &X509Certificate<'_>) -> Vec<&'static str> {
     let usage = parsed.key_usage().ok().flatten().map(|usage| usage.value);
     // An absent extension restricts nothing.
     let lacks = [
-        ("serverAuth", extended.is_some_and(|usage| !usage.any && !usage.server_auth)),
+        (SERVER_AUTH, extended.is_some_and(|usage| !usage.any && !usage.server_auth)),
         ("clientAuth", extended.is_some_and(|usage| !usage.any && !usage.client_auth)),
         ("digitalSignature", usage.is_some_and(|usage| !usage.digital_signature())),
     ];

@@ -1,8 +1,9 @@
 //! Decides whether a host needs a new certificate, and why. Pure: it compares the observed with the desired state.
 
-use crate::certificate::{Certificate, same_set};
+use crate::certificate::{Certificate, SERVER_AUTH, same_set};
 use crate::chain::anchor;
 use crate::names::{self, Name};
+use crate::params::Usage;
 use jiff::Timestamp;
 use std::collections::BTreeSet;
 use std::fmt;
@@ -48,6 +49,8 @@ pub(crate) struct Wanted {
     pub(crate) common_name: Option<String>,
     /// The subject alternative names; none to accept any.
     pub(crate) names: Option<BTreeSet<Name>>,
+    /// What the certificate is valid for.
+    pub(crate) usage: Usage,
     /// The CAs to trust, the issuing one first. None if it does not exist yet.
     pub(crate) authorities: Option<Vec<Certificate>>,
     /// Renew a certificate that expires in fewer days than this.
@@ -76,6 +79,7 @@ pub(crate) enum Reason {
     CommonName { has: String, wanted: String },
     Names { missing: BTreeSet<Name>, extra: BTreeSet<Name> },
     Usages(Vec<&'static str>),
+    ValidForServers,
     Weak(String),
     Foreign { issuer: String },
     Superseded { issuer: String },
@@ -108,6 +112,7 @@ impl fmt::Display for Reason {
                 )
             }
             Self::Usages(missing) => write!(formatter, "it lacks the usage {}", missing.join(", ")),
+            Self::ValidForServers => formatter.write_str("it belongs to a client, but is valid for servers too"),
             Self::Weak(why) => write!(formatter, "it is too weak for current TLS: {why}"),
             Self::Foreign { issuer } => write!(formatter, "it was issued by another CA, \"{issuer}\""),
             Self::Superseded { issuer } => write!(formatter, "it was issued by the previous CA, {issuer}"),
@@ -185,8 +190,13 @@ fn leaf_reasons(wanted: &Wanted, now: Timestamp, leaf: &Certificate) -> Vec<Reas
             reasons.push(Reason::Names { missing, extra });
         }
     }
-    if !leaf.missing_usages.is_empty() {
-        reasons.push(Reason::Usages(leaf.missing_usages.clone()));
+    let mut missing = leaf.missing_usages.clone();
+    if wanted.usage == Usage::Client {
+        reasons.extend((!missing.contains(&SERVER_AUTH)).then_some(Reason::ValidForServers));
+        missing.retain(|usage| *usage != SERVER_AUTH);
+    }
+    if !missing.is_empty() {
+        reasons.push(Reason::Usages(missing));
     }
     reasons.extend(leaf.weakness.clone().map(Reason::Weak));
     reasons

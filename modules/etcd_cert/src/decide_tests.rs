@@ -30,7 +30,7 @@ fn issue(ca: &Ca, key: &Key, subject: &Subject, days: i64) -> Certificate {
 
 fn subject(name: &str, names: &[&str]) -> Subject {
     let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
-    Subject { common_name: name.into(), names: names::parse(&names).unwrap() }
+    Subject { common_name: name.into(), names: names::parse(&names).unwrap(), usage: Usage::Member }
 }
 
 /// A host that is in the desired state.
@@ -40,6 +40,7 @@ fn up_to_date(ca: &Ca, subject: &Subject, days: i64) -> (Wanted, Observed) {
     let wanted = Wanted {
         common_name: Some(subject.common_name.clone()),
         names: Some(subject.names.clone()),
+        usage: subject.usage,
         authorities: Some(vec![ca.certificate.clone()]),
         renew_before_days: 0,
         new_key: false,
@@ -78,7 +79,7 @@ proptest! {
         let mut strings: Vec<String> = hosts.into_iter().collect();
         strings.push(std::net::Ipv4Addr::from(v4).to_string());
         strings.push(std::net::Ipv6Addr::from(v6).to_string());
-        let subject = Subject { common_name, names: names::parse(&strings).unwrap() };
+        let subject = Subject { common_name, names: names::parse(&strings).unwrap(), usage: Usage::Member };
         let (mut wanted, mut observed) = up_to_date(&ca("ca", 5000), &subject, days);
         wanted.renew_before_days = renew % days;
         let nothing = Decision { reasons: vec![], authority: false, refusal: None, postponed: false };

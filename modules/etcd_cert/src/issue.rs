@@ -3,6 +3,7 @@
 use crate::certificate::{self, Certificate};
 use crate::key::{Key, tagged};
 use crate::names::Name;
+use crate::params::Usage;
 use jiff::Timestamp;
 use rcgen::{
     BasicConstraints, CertificateParams, CertificateSigningRequestParams, DistinguishedName, DnType,
@@ -25,6 +26,8 @@ pub(crate) struct Subject {
     pub(crate) common_name: String,
     /// The subject alternative names.
     pub(crate) names: BTreeSet<Name>,
+    /// What the certificate is valid for.
+    pub(crate) usage: Usage,
 }
 
 /// Creates the certificate of a new CA, in PEM format.
@@ -82,7 +85,10 @@ pub(crate) fn sign(
     {
         params.key_usages.push(KeyUsagePurpose::KeyEncipherment);
     }
-    params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
+    params.extended_key_usages = match subject.usage {
+        Usage::Member => vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth],
+        Usage::Client => vec![ExtendedKeyUsagePurpose::ClientAuth],
+    };
     let der = issue(&params, &asked.public_key, key, authority)?;
     let pem = crate::pem::encode("CERTIFICATE", &der);
     let issued = Certificate::from_der(der)?;

@@ -26,6 +26,8 @@ mod limits;
 mod names;
 /// The options, converted to what each state needs.
 mod params;
+/// The name that only the members of a cluster have.
+pub mod peer;
 /// PEM files.
 mod pem;
 /// The state `present`.
@@ -79,7 +81,9 @@ impl Module for EtcdCert {
             State::Requested => {
                 let (files, warning) = params.files(context)?;
                 let (wanted, subject, unnamed) = params.with_sources()?;
-                let mut outcome = requested::run(&wanted, &subject, (&files, params.named_ca_dir()), now, context)?;
+                let sources = names::strings(subject.names.difference(&params.subject()?.names));
+                let outcome = requested::run(&wanted, &subject, (&files, params.named_ca_dir()), now, context)?;
+                let mut outcome = outcome.with("source_addresses", sources);
                 outcome.warnings.extend(warning);
                 outcome.warnings.extend(unnamed);
                 Ok(outcome)
@@ -87,7 +91,7 @@ impl Module for EtcdCert {
             State::Signed => {
                 let (csr, dir) = (params.csr(), params.ca_dir());
                 let (dir, key) = (dir, params.ca_key());
-                let subject = params.subject()?;
+                let subject = params.subject_to_sign()?;
                 signed::refuse_peer_addresses(&subject, params.peers()?.as_slice())?;
                 signed::run(csr, (dir, key), &subject, params.validity_days, now, context)
             }

@@ -158,6 +158,13 @@ impl Limits {
         problems
     }
 
+    /// The domains that it is limited to.
+    pub(crate) fn domains(&self) -> impl Iterator<Item = &str> {
+        self.permitted
+            .iter()
+            .filter_map(|one| if let Subtree::Dns(domain) = one { Some(domain.as_str()) } else { None })
+    }
+
     /// The constraint that does not allow this name.
     pub(crate) fn refuses(&self, name: &Name) -> Option<String> {
         if let Some(found) = self.excluded.iter().find(|one| one.covers(name)) {

@@ -5,7 +5,7 @@ use crate::decide::Wanted;
 use crate::disk::Files;
 use crate::issue::Subject;
 use crate::names::Name;
-use crate::{authority, ca, chain, names};
+use crate::{authority, ca, chain, names, peer};
 use ansible_protocol::{Context, ErrorKind, Failure};
 use etcd_host::files::{read_mode, resolve_owner};
 use jiff::Timestamp;
@@ -34,6 +34,16 @@ pub(crate) enum State {
     Present,
 }
 
+/// The option `usage`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Usage {
+    /// A server that is also a client of other members.
+    Member,
+    /// Only a client.
+    Client,
+}
+
 /// The options, as the table describes them.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Params {
@@ -44,7 +54,9 @@ pub struct Params {
     ca_validity_days: i64,
     common_name: Option<String>,
     subject_alt_names: Option<Vec<String>>,
+    usage: Usage,
     peers: Vec<String>,
+    source_addresses: Vec<String>,
     csr: Option<String>,
     ca_key: Option<String>,
     trusted: Vec<Trusted>,
@@ -102,6 +114,15 @@ impl Params {
             Some(strings) => problems.extend(names::parse(strings).err()),
             None => {}
         }
+        if self.usage == Usage::Client {
+            let reserved = self.subject_alt_names.iter().flatten().filter(|name| peer::is_reserved(name));
+            problems.extend(reserved.map(|name| {
+                format!("a client cannot be named {name}, because names with {} identify members", peer::RESERVED)
+            }));
+            if !self.source_addresses.is_empty() {
+                problems.push("a client has no source_addresses".into());
+            }
+        }
         problems
             .extend([("key_mode", &self.key_mode), ("mode", &self.mode)].iter().filter_map(|(n, v)| mode(n, v).err()));
         if self.state == State::Present && self.ca_certificate().is_none() && !context.check_mode {
@@ -137,11 +158,14 @@ impl Params {
 
     /// The addresses of the other members.
     pub(crate) fn peers(&self) -> Result<Vec<IpAddr>, Failure> {
-        let address = |text: &String| {
-            let problem = || Failure::invalid_option(format!("\"{text}\" in peers is not an IP address"));
-            text.parse().map_err(|_| problem())
-        };
-        self.peers.iter().map(address).collect()
+        addresses("peers", &self.peers)
+    }
+
+    /// The subject with the addresses that the host has added. It cannot add host names.
+    pub(crate) fn subject_to_sign(&self) -> Result<Subject, Failure> {
+        let mut subject = self.subject()?;
+        subject.names.extend(addresses("source_addresses", &self.source_addresses)?.into_iter().map(Name::Ip));
+        Ok(subject)
     }
 
     /// The desired state of this host, including the addresses from which it connects to other members. Also returns a
@@ -181,7 +205,7 @@ impl Params {
     pub(crate) fn subject(&self) -> Result<Subject, Failure> {
         let strings = self.subject_alt_names.as_deref().unwrap_or_default();
         let names = names::parse(strings).map_err(Failure::invalid_option)?;
-        Ok(Subject { common_name: self.common_name.clone().unwrap_or_default(), names })
+        Ok(Subject { common_name: self.common_name.clone().unwrap_or_default(), names, usage: self.usage })
     }
 
     pub(crate) fn wanted(&self) -> Result<Wanted, Failure> {
@@ -197,6 +221,7 @@ impl Params {
         Ok(Wanted {
             common_name: self.common_name.clone(),
             names: strings.map(names::parse).transpose().map_err(Failure::invalid_option)?,
+            usage: self.usage,
             authorities,
             renew_before_days: self.renew_before_days,
             new_key: self.new_key,
@@ -231,6 +256,11 @@ impl Params {
 /// Treats an empty string as unset: ansible-core before 2.19 passes a template's null that way.
 fn given(text: Option<&String>) -> Option<&str> {
     text.map(String::as_str).filter(|text| !text.trim().is_empty())
+}
+
+fn addresses(option: &str, texts: &[String]) -> Result<Vec<IpAddr>, Failure> {
+    let problem = |text: &str| Failure::invalid_option(format!("\"{text}\" in {option} is not an IP address"));
+    texts.iter().map(|text| text.parse().map_err(|_| problem(text))).collect()
 }
 
 fn mode(name: &str, value: &Value) -> Result<u32, String> {

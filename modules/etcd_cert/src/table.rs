@@ -44,6 +44,19 @@ const OPTIONS: &[Opt] = &[
         &["The IP addresses of the other members. With O(state=requested), the certificate also gets the addresses from which the host connects to them, and additional addresses in it are no reason to renew it. With O(state=signed), a request that contains one of them is refused."],
     )
     .default(Default::Strs(&[])),
+    Opt::new(
+        "source_addresses",
+        Kind::List(&Kind::Str),
+        &["With O(state=signed), the addresses that O(state=requested) has added to O(subject_alt_names), and returned. Pass these instead of all names that it returned, so that a host cannot choose its host names."],
+    )
+    .default(Default::Strs(&[])),
+    Opt::new(
+        "usage",
+        Kind::Str,
+        &["V(member) for a certificate that is valid for servers and clients. V(client) for one that is valid only for clients, and cannot have a name with C(quorum-peer), by which members recognize each other. Use the same value in all states."],
+    )
+    .choices(&["member", "client"])
+    .default(Default::Str("member")),
     Opt::new("csr", Kind::Str, &["The signing request that O(state=requested) returned. Optional in check mode."]),
     Opt::new(
         "validity_days",
@@ -171,6 +184,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .when("state is requested"),
         Ret::new("reasons", "list", "Why a certificate is needed, as sentences.").when("state is requested"),
         Ret::new("subject_alt_names", "list", "All names and addresses of the certificate, including O(subject_alt_names).")
+            .when("state is requested"),
+        Ret::new("source_addresses", "list", "The addresses from which the host connects to O(peers), unless O(subject_alt_names) has them. Pass them as O(source_addresses).")
             .when("state is requested"),
         Ret::new("trusted", "list", "With O(trust_beside), the C(certificates) of the CAs that the host trusts, in PEM format, and the O(ca_dir). Pass it as O(trusted).")
             .when("state is requested"),

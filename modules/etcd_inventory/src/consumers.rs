@@ -137,6 +137,7 @@ fn certificate(member: Option<&Host<'_>>, consumer: &Consumer, host: &str) -> Op
     let own = certificate_options(consumer, host).filter(|_| consumer.state == State::Present)?;
     let mut options = member.map(|member| json!(member.certificate)).unwrap_or_default();
     options["peers"] = json!([]);
+    options["usage"] = json!("client");
     let mut options = options.as_object().cloned().unwrap_or_default();
     options.extend(own);
     Some(options)

@@ -5,6 +5,7 @@
     state: requested
     common_name: "{{ _etcd_certificate.common_name }}"
     subject_alt_names: "{{ _etcd_certificate.subject_alt_names }}"
+    usage: "{{ _etcd_certificate.usage | default(omit) }}"
     peers: "{{ _etcd_certificate.peers }}"
     ca_certificate: "{{ _etcd_certificate.ca_certificate }}"
     ca_dir: "{{ _etcd_certificate.ca_dir }}"
@@ -38,7 +39,10 @@
     ca_dir: "{{ _etcd_certificate.ca_dir }}"
     csr: "{{ _etcd_request.csr }}"
     common_name: "{{ _etcd_certificate.common_name }}"
-    subject_alt_names: "{{ _etcd_request.subject_alt_names }}"
+    # The inventory's names, because a host must not choose its own.
+    subject_alt_names: "{{ _etcd_certificate.subject_alt_names }}"
+    source_addresses: "{{ _etcd_request.source_addresses }}"
+    usage: "{{ _etcd_certificate.usage | default(omit) }}"
     peers: "{{ _etcd_certificate.peers }}"
     ca_key: "{{ lookup('ansible.builtin.file', _etcd_certificate.ca_dir ~ '/ca.key') if _etcd_member.ca_vaulted else omit }}"
     validity_days: "{{ _etcd_certificate.validity_days }}"
@@ -51,6 +55,7 @@
 - name: Install the certificate
   quorum.etcd.etcd_cert:
     state: present
+    usage: "{{ _etcd_certificate.usage | default(omit) }}"
     certificate: "{{ _etcd_signed.certificate | default(omit) }}"
     ca_certificate: "{{ _etcd_certificate.ca_certificate or _etcd_authority.authorities[_etcd_certificate.ca_dir].certificate }}"
     replace_foreign: "{{ _etcd_certificate.replace_foreign }}"
@@ -61,3 +66,4 @@
     owner: "{{ _etcd_certificate.owner | default(omit) }}"
     group: "{{ _etcd_certificate.group | default(omit) }}"
   when: _etcd_request.needed | length > 0
+  register: _etcd_certified

@@ -21,6 +21,7 @@ pub fn translate(version: Version, config: &Object) -> (Object, Vec<String>) {
             work.backward(key);
         }
     }
+    work.notes.extend(crate::peers::translate(version, &mut work.config));
     (work.config, work.notes)
 }
 

@@ -3,6 +3,8 @@
 
 /// The CA directory.
 mod authorities;
+/// The certificates of applications.
+mod clients;
 /// Interrupted and concurrent runs.
 mod interrupted;
 /// When certificates are renewed.

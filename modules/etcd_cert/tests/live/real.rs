@@ -112,6 +112,15 @@ fn issued_certificates_pass_the_strict_checks_of_openssl() {
 }
 
 #[test]
+fn the_certificate_of_a_client_is_not_valid_for_servers() {
+    let mut scene = Scene::new();
+    scene.set("usage", json!("client"));
+    scene.converge();
+    let purposes = String::from_utf8(scene.openssl("x509 -in etcd/server.crt -noout -purpose").stdout).unwrap();
+    assert!(purposes.contains("\nSSL client : Yes") && purposes.contains("\nSSL server : No"), "{purposes}");
+}
+
+#[test]
 fn existing_host_keys_of_other_types_are_reused() {
     for (command, usage) in [
         ("genrsa -traditional -out server.key 2048", "Digital Signature, Key Encipherment"),

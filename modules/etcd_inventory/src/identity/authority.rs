@@ -2,6 +2,8 @@
 
 use ansible_protocol::Object;
 use etcd_cert::ca::{self, Authority, CaDirectory};
+use etcd_cert::peer;
+use etcd_config::peers;
 use etcd_variables::{full_path, text};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -74,6 +76,23 @@ fn is_temporary(dir: &Path, job: Option<&Path>) -> bool {
     job.is_some_and(|job| dir.starts_with("/runner") || dir.starts_with(job))
 }
 
+/// The name by which the members of a cluster recognize each other. None if the authority can certify no such name.
+pub(crate) fn peer_name(cluster: &str, authority: Option<&Authority>) -> Option<String> {
+    authority.map_or_else(|| Some(peer::name(cluster, None)), |authority| authority.peer_name(cluster))
+}
+
+/// Whether `etcd_config_extra` says which peers pass, or gives them other certificates than the collection's.
+pub(crate) fn has_own_peers(variables: &Object) -> bool {
+    let Some(section) = variables.get("etcd_config_extra").and_then(|extra| extra.get(peers::SECTION)) else {
+        return false;
+    };
+    let other = |key: &&str| section.get(key).is_some_and(|file| file != "/etc/etcd/server.crt");
+    let set = |key: &&str| section.get(key).is_some();
+    !section.is_object()
+        || ["cert-file", "client-cert-file"].iter().any(other)
+        || ["allowed-cn", "allowed-hostname"].iter().any(set)
+}
+
 /// The names and addresses of a member's certificate: those that it requires, and those that are only convenient.
 pub(crate) struct Names {
     needed: Vec<String>,
@@ -81,13 +100,14 @@ pub(crate) struct Names {
 }
 
 impl Names {
-    pub(crate) fn of(host: &str, member: &str, address: IpAddr, variables: &Object) -> Self {
+    pub(crate) fn of(host: &str, member: &str, address: IpAddr, variables: &Object, peer_name: Option<&str>) -> Self {
         let own = further(variables).into_iter().filter_map(|name| name.as_str()).map(ToOwned::to_owned);
         let convenient = [member, host, "localhost", "127.0.0.1", "::1"];
+        // A host's name in the inventory may not be a valid host name, or be the peer name of another cluster.
+        let convenient = convenient.into_iter().filter(|name| ca::is_name(name) && !peer::is_reserved(name));
         Self {
             needed: std::iter::once(address.to_string()).chain(own).collect(),
-            // A host's name in the inventory may not be a valid host name.
-            convenient: convenient.into_iter().filter(|name| ca::is_name(name)).map(ToOwned::to_owned).collect(),
+            convenient: convenient.chain(peer_name).map(ToOwned::to_owned).collect(),
         }
     }
 
@@ -123,16 +143,39 @@ fn further(variables: &Object) -> Vec<&Value> {
 
 /// The problems of these names.
 pub(crate) fn name_problems(host: &str, variables: &Object) -> Vec<String> {
-    let wrong = further(variables).into_iter().filter(|name| !name.as_str().is_some_and(ca::is_name));
-    wrong
-        .map(|name| format!("etcd_cert_names of {host} has {name}, which is neither an IP address nor a host name"))
-        .collect()
+    let problem = |name: &Value| match name.as_str().filter(|name| ca::is_name(name)) {
+        None => Some(format!("etcd_cert_names of {host} has {name}, which is neither an IP address nor a host name")),
+        Some(text) => peer::is_reserved(text).then(|| {
+            format!(
+                "etcd_cert_names of {host} has {name}, but names with {} identify the members of a cluster: remove it",
+                peer::RESERVED
+            )
+        }),
+    };
+    further(variables).into_iter().filter_map(problem).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use test_case::test_case;
+
+    #[test_case(&serde_json::json!({ "trusted-ca-file": "/x", "cert-file": "/etc/etcd/server.crt" }), false; "our certificate")]
+    #[test_case(&serde_json::json!({ "cert-file": "/x" }), true; "another certificate")]
+    #[test_case(&serde_json::json!({ "allowed-cn": ["x"] }), true; "other names")]
+    #[test_case(&serde_json::json!({ "allowed-hostname": [] }), true; "any name")]
+    fn own_settings_for_peers_replace_the_peer_name(section: &Value, own: bool) {
+        let variables = serde_json::json!({ "etcd_config_extra": { peers::SECTION: section } });
+        assert_eq!(has_own_peers(variables.as_object().unwrap()), own);
+    }
+
+    #[test]
+    fn a_member_cannot_get_the_peer_name_of_another_cluster() {
+        let variables = serde_json::json!({ "etcd_cert_names": ["quorum-peer-b"] });
+        assert!(name_problems("x", variables.as_object().unwrap())[0].contains("identify the members"));
+        let names = Names::of("quorum-peer-b", "a-1", [192, 0, 2, 1].into(), &Object::new(), Some("quorum-peer-a"));
+        assert_eq!(names.allowed(None), ["192.0.2.1", "a-1", "localhost", "127.0.0.1", "::1", "quorum-peer-a"]);
+    }
 
     #[test_case("/runner/inventory/files/pki/ca", Some("/tmp/awx_7"), true; "in the job's directory")]
     #[test_case("/tmp/awx_7/project/pki/ca", Some("/tmp/awx_7"), true; "without a container")]

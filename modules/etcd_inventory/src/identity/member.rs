@@ -1,7 +1,7 @@
 //! One member, from its host's variables.
 
 use super::Inventory;
-use super::authority::Names;
+use super::authority::{self, Names};
 use crate::archive::VERSION;
 use crate::variables;
 use ansible_protocol::Findings;
@@ -45,8 +45,9 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
         return None;
     }
     let name = format!("{cluster}-{seq}");
-    let names = Names::of(host, &name, address, variables);
     let authority = params.authorities.of(variables);
+    let peer_name = authority::peer_name(cluster, authority);
+    let names = Names::of(host, &name, address, variables, peer_name.as_deref());
     if params.certifies {
         findings.problems.extend(authority.and_then(|authority| names.problem(host, authority)));
     }
@@ -90,6 +91,7 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
         }),
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         cert_names: names.allowed(authority),
+        peer_name: peer_name.filter(|_| !authority::has_own_peers(variables)),
         seq,
     })
 }

@@ -163,7 +163,8 @@ fn a_certificate_has_the_members_names_and_further_ones() {
     inventory["hosts"][HOSTS[0]]["etcd_cert_names"] = json!(["etcd.example.org", "192.0.2.7"]);
     let outcome = run(inventory).unwrap();
     let host = &outcome.values["hosts"][HOSTS[0]];
-    let names = ["10.0.0.1", "etcd.example.org", "192.0.2.7", "etcd-1", "localhost", "127.0.0.1", "::1"];
+    let names =
+        ["10.0.0.1", "etcd.example.org", "192.0.2.7", "etcd-1", "localhost", "127.0.0.1", "::1", "quorum-peer-etcd"];
     assert_eq!(host["certificate"]["subject_alt_names"], json!(names));
     assert_eq!(host["certificate"]["peers"], json!(["10.0.0.2", "10.0.0.3"]));
     let mut wrong = three();
