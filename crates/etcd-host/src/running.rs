@@ -87,13 +87,20 @@ pub fn pending(files: &Files, unit: &Unit) -> Vec<String> {
             pending.push(name.into());
         }
     }
-    if unit.drop_in_paths.iter().any(|path| changed_since(path, unit)) {
+    if unit.drop_in_paths.iter().any(|path| !is_generated(path) && changed_since(path, unit)) {
         pending.push("drop-ins".into());
     }
     if runs_as_another(unit) {
         pending.push("user".into());
     }
     pending
+}
+
+/// Whether a generator writes the drop-in again at each `daemon-reload`, so that its time says nothing. That of LXC and
+/// Incus writes to the directory for all services.
+fn is_generated(drop_in: &Path) -> bool {
+    let path = drop_in.to_string_lossy();
+    path.starts_with("/run/systemd/generator") || path.starts_with("/run/systemd/system/service.d/")
 }
 
 /// Whether the process runs as another user than that of the unit, for example because a drop-in was removed since.
@@ -197,6 +204,14 @@ mod tests {
         assert_eq!(pending(&files, &unit), ["drop-ins"]);
         unit.started_at = u64::MAX;
         assert_eq!(pending(&files, &unit), Vec::<String>::new());
+    }
+
+    #[test]
+    fn generated_drop_ins_are_recognized() {
+        assert!(is_generated(Path::new("/run/systemd/system/service.d/zzz-lxc-service.conf")));
+        assert!(is_generated(Path::new("/run/systemd/generator.late/etcd.service.d/a.conf")));
+        assert!(!is_generated(Path::new("/run/systemd/system/etcd.service.d/a.conf")));
+        assert!(!is_generated(Path::new("/etc/systemd/system/service.d/a.conf")));
     }
 
     #[test]

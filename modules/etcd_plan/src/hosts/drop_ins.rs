@@ -20,8 +20,15 @@ impl Case<'_> {
                 }
                 Fact::Unknown(reason) => format!("cannot be read ({reason}), and may change how etcd runs"),
             };
+            // Other services may need a drop-in that applies to all.
+            let next = if is_own(&drop_in.path) {
+                format!("remove it (rm {path}")
+            } else {
+                let (directory, name) = (format!("/etc/systemd/system/{UNIT}.d"), drop_in.path.file_name()?.display());
+                format!("mask it for etcd only (mkdir -p {directory} && ln -s /dev/null {directory}/{name}")
+            };
             Some(format!(
-                "{path} on {host} {cause}: remove it (rm {path} && systemctl daemon-reload), and set options of etcd in etcd_config_extra instead"
+                "{path} on {host} {cause}: {next} && systemctl daemon-reload), and set options of etcd in etcd_config_extra instead"
             ))
         };
         drop_ins.iter().filter_map(problem).collect()
@@ -34,10 +41,13 @@ impl Case<'_> {
 
     /// Drop-ins of this unit, without those for all services.
     pub(super) fn own_drop_ins(&self) -> Option<String> {
-        let directory = format!("{UNIT}.d");
-        let own = |path: &Path| path.parent().is_some_and(|parent| parent.ends_with(&directory));
-        let drop_ins = self.facts.drop_ins.known()?.iter().filter(|drop_in| own(&drop_in.path));
+        let drop_ins = self.facts.drop_ins.known()?.iter().filter(|drop_in| is_own(&drop_in.path));
         let paths: Vec<String> = drop_ins.map(|drop_in| drop_in.path.display().to_string()).collect();
         (!paths.is_empty()).then(|| paths.join(", "))
     }
+}
+
+/// Whether the drop-in applies only to this unit.
+fn is_own(path: &Path) -> bool {
+    path.parent().is_some_and(|parent| parent.ends_with(format!("{UNIT}.d")))
 }
