@@ -3,7 +3,10 @@
 use std::ffi::OsString;
 use std::io;
 use std::os::unix::ffi::OsStringExt;
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
+
+/// How many symbolic links the kernel follows in one path.
+const LINKS: usize = 40;
 
 /// Whether the directory is a mount point. This includes bind mounts.
 ///
@@ -58,17 +61,47 @@ pub fn unmounted(directory: &Path) -> Option<PathBuf> {
     missing(directory, &wanted(Path::new("/")), &points(&table).collect::<Vec<_>>())
 }
 
-/// The nearest of the wanted mount points, at or above the directory, at which nothing is mounted. The target of a
-/// symbolic link may only exist after mounting.
+/// The nearest of the wanted mount points, at or above the directory, at which nothing is mounted. The kernel lists
+/// mount points without symbolic links, while the directory and the wanted ones may have some.
 fn missing(directory: &Path, wanted: &[PathBuf], mounted: &[PathBuf]) -> Option<PathBuf> {
-    let beside = |target: PathBuf| directory.parent().unwrap_or(directory).join(target);
-    let target = directory.canonicalize().or_else(|_| std::fs::read_link(directory).map(beside)).ok();
-    let is = |points: &[PathBuf], path: &Path| points.iter().any(|point| point == path);
-    // Stop at a mounted file system: it contains the directory, even if a mount point above it is missing.
-    let below = |path: &'_ Path| !is(mounted, path) || path == Path::new("/");
-    let ways = std::iter::once(directory).chain(target.as_deref());
-    let all = ways.flat_map(|way| way.ancestors().take_while(|path| below(path)));
-    all.filter(|path| is(wanted, path) && !is(mounted, path)).map(Path::to_path_buf).next()
+    let resolved = |path: &Path| resolve(path, mounted);
+    let is_mounted = |place: &PathBuf| mounted.contains(place);
+    let mut absent: Vec<(PathBuf, &PathBuf)> = wanted.iter().map(|point| (resolved(point), point)).collect();
+    absent.retain(|(place, _)| !is_mounted(place));
+    // A link may itself be on a missing file system, so the path counts both as it is written and resolved.
+    let target = resolved(directory);
+    [directory, &target].into_iter().find_map(|way| {
+        // Stop at a mounted file system: it contains the directory, even if a mount point above it is missing.
+        let mut places = way.ancestors().map(resolved).take_while(|place| !is_mounted(place));
+        places.find_map(|place| absent.iter().find(|(other, _)| *other == place).map(|(_, point)| (*point).clone()))
+    })
+}
+
+/// The path without symbolic links. It need not exist, because the target of a link may only exist after mounting.
+/// Mount points are not accessed, because that of an unreachable server would block.
+fn resolve(path: &Path, mounted: &[PathBuf]) -> PathBuf {
+    let (mut place, mut rest) = (PathBuf::new(), path.to_path_buf());
+    let mut links = 0;
+    loop {
+        let mut components = rest.components();
+        match components.next() {
+            None => return place,
+            Some(Component::CurDir) => {}
+            Some(Component::ParentDir) => {
+                place.pop();
+            }
+            Some(name) => place.push(name),
+        }
+        rest = components.as_path().to_path_buf();
+        if links < LINKS
+            && !mounted.contains(&place)
+            && let Ok(target) = std::fs::read_link(&place)
+        {
+            links += 1;
+            place.pop();
+            rest = target.join(rest);
+        }
+    }
 }
 
 /// The mount points in `/etc/fstab`, and those of mount units of the administrator. Mount units of packages may be unused on purpose.
@@ -163,6 +196,22 @@ mod tests {
         assert_eq!(missing(Path::new("/nowhere/other"), &wanted, &mounted), Some(path("/nowhere")));
         assert_eq!(nearest(Path::new("/nowhere/data/etcd/"), &mounted), path("/nowhere/data"));
         assert_eq!(nearest(Path::new("/nowhere/other"), &mounted), path("/"));
+    }
+
+    #[test]
+    fn links_in_any_part_of_both_paths_are_resolved() {
+        let directory = tempfile::tempdir().unwrap();
+        let place = |path: &str| directory.path().canonicalize().unwrap().join(path);
+        std::fs::create_dir_all(place("real/etcd")).unwrap();
+        for (link, target) in [("srv2", "real"), ("other", "real/../srv2"), ("loop", "loop")] {
+            std::os::unix::fs::symlink(target, place(link)).unwrap();
+        }
+        let names = ["srv2/etcd", "real/etcd", "other/etcd"];
+        for (point, data) in names.iter().flat_map(|point| names.map(|data| (place(point), place(data).join("new")))) {
+            let wanted = [place("loop/x"), point.clone()];
+            assert_eq!(missing(&data, &wanted, &[place("real/etcd")]), None);
+            assert_eq!(missing(&data, &wanted, &[]), Some(point));
+        }
     }
 
     #[test]
