@@ -3,15 +3,18 @@
 //! It runs as the owner of its data, and is killed when this process ends for any reason. Use [`free_ports`] for its
 //! listeners, so that it does not take the ports of a member.
 
-use crate::{programs, startup};
-use ansible_protocol::{ErrorKind, Failure};
+use crate::startup;
+use ansible_protocol::Failure;
+use nix::errno::Errno;
 use nix::sys::memfd::{MFdFlags, memfd_create};
+use nix::sys::prctl::set_pdeathsig;
 use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+use nix::unistd::{Gid, Pid, Uid, getppid, setgid, setgroups, setuid};
 use std::fs::File;
 use std::io;
 use std::net::TcpListener;
 use std::os::unix::fs::FileExt;
+use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
 use std::time::{Duration, Instant};
@@ -35,30 +38,21 @@ impl Beside {
     ///
     /// # Errors
     ///
-    /// Fails with kind `io` if setpriv is not installed, or cannot run the executable.
+    /// Fails with kind `io` if the executable cannot be run as that user.
     pub fn start<S: AsRef<std::ffi::OsStr>>(
         program: &Path,
         arguments: impl IntoIterator<Item = S>,
         directory: &Path,
         owner: Option<(u32, u32)>,
     ) -> Result<Self, Failure> {
-        let setpriv = programs::find("setpriv").ok_or_else(|| {
-            let msg = "setpriv is not installed, and without it etcd would outlive a killed run: install util-linux";
-            Failure::new(ErrorKind::Io, msg)
-        })?;
-        let mut command = Command::new(setpriv);
-        command.current_dir(directory).env_clear().arg("--pdeathsig=KILL");
-        if let Some((user, group)) = owner {
-            command.args([format!("--reuid={user}"), format!("--regid={group}"), "--clear-groups".to_owned()]);
-        }
-        command.arg("--").arg(program).args(arguments);
+        let mut command = Command::new(program);
+        command.current_dir(directory).env_clear().args(arguments);
+        bind_to_parent(&mut command, owner);
         let failed = |error: io::Error| Failure::io(format_args!("run {}", program.display()), error);
         let log = memfd_create(c"etcd", MFdFlags::MFD_CLOEXEC).map_err(|errno| failed(errno.into()))?;
         let log = File::from(log);
         let output = || log.try_clone().map_err(failed);
-        let child = command.stdin(Stdio::null()).stdout(output()?).stderr(output()?).spawn().map_err(|error| {
-            Failure::io(format_args!("run setpriv, of util-linux, in {}", directory.display()), error)
-        })?;
+        let child = command.stdin(Stdio::null()).stdout(output()?).stderr(output()?).spawn().map_err(failed)?;
         Ok(Self { child, log, status: None })
     }
 
@@ -113,6 +107,25 @@ impl Drop for Beside {
     }
 }
 
+/// Makes the child change to the user and group, and die with the thread that starts it. `Command::uid` would change
+/// the user before the directory, and the standard library has no parent-death signal.
+#[expect(unsafe_code, reason = "only pre_exec runs code between fork and exec")]
+fn bind_to_parent(command: &mut Command, owner: Option<(u32, u32)>) {
+    let parent = Pid::this();
+    let prepare = move || {
+        if let Some((user, group)) = owner {
+            setgroups(&[])?;
+            setgid(Gid::from_raw(group))?;
+            setuid(Uid::from_raw(user))?;
+        }
+        // A change of the user clears the signal, so it comes last. The parent may have died before.
+        set_pdeathsig(Signal::SIGKILL)?;
+        if getppid() == parent { Ok(()) } else { Err(Errno::ESRCH.into()) }
+    };
+    // SAFETY: the closure only makes system calls. It neither allocates nor takes a lock.
+    unsafe { command.pre_exec(prepare) };
+}
+
 /// Returns different loopback ports that are not in use.
 ///
 /// # Errors
@@ -134,11 +147,10 @@ pub fn free_ports<const COUNT: usize>() -> io::Result<[u16; COUNT]> {
 mod tests {
     use super::*;
     use etcd_testbed::wait_for;
-    use std::path::PathBuf;
+    use std::os::unix::process::ExitStatusExt;
 
     fn beside(script: &str) -> Beside {
-        let shell = programs::find("sh").unwrap_or_else(|| PathBuf::from("/bin/sh"));
-        Beside::start(&shell, ["-c", script], &std::env::temp_dir(), None).unwrap()
+        Beside::start(Path::new("/bin/sh"), ["-c", script], &std::env::temp_dir(), None).unwrap()
     }
 
     #[test]
@@ -149,6 +161,13 @@ mod tests {
         // The environment of this process is not inherited.
         assert_eq!(beside.complaint().as_deref(), Some("over: "));
         assert!(beside.said("over") && !beside.said("else"));
+    }
+
+    #[test]
+    fn it_is_killed_with_its_parent() {
+        let mut beside = std::thread::spawn(|| beside("exec sleep 600")).join().unwrap();
+        wait_for("its end", || beside.ended().is_some());
+        assert_eq!(beside.ended().unwrap().signal(), Some(Signal::SIGKILL as i32));
     }
 
     #[test]

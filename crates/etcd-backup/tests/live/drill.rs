@@ -255,7 +255,7 @@ fn a_killed_drill_leaves_no_process() {
     site.configure_drill(&json!({ "etcd": fake, "timeout": 50 }));
     for signal in [nix::sys::signal::Signal::SIGKILL, nix::sys::signal::Signal::SIGTERM] {
         let child = site.command(0, &["--drill"]).spawn().unwrap();
-        // No longer setpriv, nor the script.
+        // No longer the script.
         let is_etcd = |words: &String| words.starts_with(etcd.to_str().unwrap());
         wait_for("its etcd", || servers(&site.scratch()).iter().any(is_etcd));
         assert!(site.run(0, &["--drill"]).failed().contains("another drill is running in "));

@@ -2,8 +2,8 @@
 
 use serde_json::Value;
 
-/// Markers of fatal errors: in JSON, in the format of etcd 3.4, and from setpriv.
-const FATAL: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", "panic:", " C | ", "setpriv:"];
+/// Markers of fatal errors: in JSON, and in the format of etcd 3.4.
+const FATAL: &[&str] = &["\"level\":\"fatal\"", "\"level\":\"panic\"", "panic:", " C | "];
 /// Markers of other relevant lines, the most severe first.
 const GRAVE: &[&[&str]] =
     &[&["\"level\":\"error\"", " E | ", "error verifying"], &["Failed"], &["\"level\":\"warn\"", " W | "]];
