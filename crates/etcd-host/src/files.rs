@@ -10,7 +10,6 @@ use std::fs::{File, Permissions};
 use std::io::{self, Write};
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown, fchown};
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::time::SystemTime;
 use tempfile::NamedTempFile;
 
@@ -153,7 +152,7 @@ fn resolve(kind: &str, database: &str, name: &str) -> Result<u32, String> {
     }
     let local = std::fs::read_to_string(format!("/etc/{database}")).ok();
     let id = local.and_then(|text| find_id(&text, name)).or_else(|| {
-        let found = Command::new("getent").args(["--", database, name]).output().ok()?;
+        let found = crate::programs::command("getent").args(["--", database, name]).output().ok()?;
         find_id(&String::from_utf8_lossy(&found.stdout), name)
     });
     id.ok_or_else(|| format!("this host has no {kind} {name}; create it, or install the package that does"))

@@ -32,3 +32,5 @@ pub mod storage;
 pub mod systemd;
 /// Temporary files, and those left by killed runs.
 pub mod temporary;
+/// The file of the member's unit.
+pub mod unit_file;

@@ -71,6 +71,13 @@ impl Releases {
         self.linked(CURRENT)
     }
 
+    /// The link to the etcd of the current release, if there is one.
+    #[must_use]
+    pub fn linked_etcd(&self) -> Option<PathBuf> {
+        let link = self.bin_dir.join("etcd");
+        (std::fs::read_link(&link).ok()? == self.directory.join(CURRENT).join("etcd")).then_some(link)
+    }
+
     /// The release before an unfinished upgrade.
     #[must_use]
     pub fn previous(&self) -> Option<Version> {

@@ -1,10 +1,11 @@
 //! Queries systemd with systemctl, which also works on hosts without a D-Bus daemon.
 
+use crate::programs::command;
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use std::collections::HashMap;
 use std::path::PathBuf;
-use std::process::Command;
+use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The state of a unit.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -100,7 +101,9 @@ impl From<Unit> for etcd_facts::Unit {
     }
 }
 
-const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,MainPID,User,Result,InvocationID,ExecMainStartTimestamp";
+const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,MainPID,User,Result,InvocationID,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic";
+/// A second in microseconds.
+const SECOND: u64 = 1_000_000;
 
 /// Reads the state of a unit. For a unit that does not exist, `load_state` is `not-found`.
 ///
@@ -108,6 +111,7 @@ const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileS
 ///
 /// Fails with kind `io` if systemd cannot be queried.
 pub fn show(unit: &str) -> Result<Unit, Failure> {
+    // Old versions reject the option, or ignore it. They print whole seconds.
     let text = systemctl(&["show", unit, PROPERTIES, "--timestamp=us+utc"])
         .or_else(|_| systemctl(&["show", unit, PROPERTIES]))?;
     Ok(parse(&text))
@@ -129,18 +133,33 @@ fn parse(text: &str) -> Unit {
         user: get("User"),
         invocation_id: get("InvocationID"),
         result: get("Result"),
-        started_at: started_at(&get("ExecMainStartTimestamp")),
+        started_at: started_at(&get("ExecMainStartTimestamp"), || {
+            Some(booted_at()? + get("ExecMainStartTimestampMonotonic").parse::<u64>().ok()?)
+        }),
         error: None,
     }
 }
 
-/// Converts `Sat 2026-11-21 01:04:47.123456 UTC` to microseconds since the Unix epoch. 0 if there is no time.
-fn started_at(text: &str) -> u64 {
+/// Converts `Sat 2026-11-21 01:04:47.123456 UTC` to microseconds since the Unix epoch. 0 if there is no time. A missing
+/// fraction comes from `estimate`, unless that is far from the second.
+fn started_at(text: &str, estimate: impl FnOnce() -> Option<u64>) -> u64 {
     let stamp = text.split_once(' ').map_or("", |(_, rest)| rest).trim_end_matches(" UTC").trim();
-    let (whole, fraction) = stamp.split_once('.').unwrap_or((stamp, "0"));
+    let (whole, fraction) = stamp.split_once('.').unwrap_or((stamp, ""));
     let second = clock::read(whole, "0000-00-00 00:00:00").and_then(|time| u64::try_from(time.as_second()).ok());
-    let part = format!("{fraction:0<6.6}").parse().ok();
-    second.zip(part).map_or(0, |(second, part): (u64, u64)| second * 1_000_000 + part)
+    let Some(start) = second.map(|second| second * SECOND) else { return 0 };
+    if fraction.is_empty() {
+        let near = estimate().filter(|time| (start..start + 2 * SECOND).contains(time));
+        return near.map_or(start, |time| time.min(start + SECOND - 1));
+    }
+    start + format!("{fraction:0<6.6}").parse().unwrap_or(0)
+}
+
+/// The time of the boot, in microseconds since the Unix epoch. It is up to 10 ms late.
+fn booted_at() -> Option<u64> {
+    let uptime = std::fs::read_to_string("/proc/uptime").ok()?;
+    let hundredths: u64 = uptime.split(' ').next()?.replace('.', "").parse().ok()?;
+    let now = u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_micros()).ok()?;
+    now.checked_sub(hundredths * (SECOND / 100))
 }
 
 /// Runs systemctl, and returns its output.
@@ -149,10 +168,9 @@ fn started_at(text: &str) -> u64 {
 ///
 /// Fails with kind `io` and the error output of systemctl.
 pub fn systemctl(arguments: &[&str]) -> Result<String, Failure> {
-    let output = Command::new("systemctl")
+    let output = command("systemctl")
         .args(arguments)
         .args(["--no-pager", "--no-ask-password"])
-        .env("LC_ALL", "C")
         .output()
         .map_err(|error| Failure::io("run systemctl, which manages the member", error))?;
     if output.status.success() {
@@ -170,8 +188,7 @@ pub fn systemctl(arguments: &[&str]) -> Result<String, Failure> {
 ///
 /// Returns the error message of systemd.
 pub fn read_calendar(time: &str) -> Result<(), String> {
-    let mut command = Command::new("systemd-analyze");
-    let output = command.args(["calendar", "--", time]).env("SYSTEMD_COLORS", "0").env("LC_ALL", "C").output();
+    let output = command("systemd-analyze").args(["calendar", "--", time]).env("SYSTEMD_COLORS", "0").output();
     match output {
         Ok(output) if !output.status.success() => {
             Err(String::from_utf8_lossy(&output.stderr).trim().replace('\n', " "))
@@ -190,31 +207,33 @@ pub fn journal_of_run(unit: &str, invocation_id: &str, lines: usize) -> Vec<Stri
         return journalctl(&["--unit", unit, "--lines", &lines]);
     }
     // The last lines may not be written yet. The time limit applies if the journal's disk hangs.
-    let _ = Command::new("timeout").args(["10", "journalctl", "--sync"]).output();
+    let _ = command("timeout").args(["10", "journalctl", "--sync"]).output();
     let found = journalctl(&["--lines", &lines, &format!("_SYSTEMD_INVOCATION_ID={invocation_id}")]);
     if found.is_empty() { last_run(unit, journalctl(&["--unit", unit, "--lines", &lines])) } else { found }
 }
 
 /// The lines of the last run whose processes have written something, or else of the last run. Lines of systemd contain
-/// the name of the unit, and each run starts with one.
+/// the name of the unit or, in old versions, a verb and its description. Each run starts with one.
 fn last_run(unit: &str, lines: Vec<String>) -> Vec<String> {
     let service = format!("{}.service", unit.trim_end_matches(".service"));
     let mut runs: Vec<Vec<String>> = vec![Vec::new()];
     for line in lines {
-        if line.starts_with(&format!("Starting {service}")) {
+        if line.starts_with("Starting ") && line.ends_with("...") {
             runs.push(Vec::new());
         }
         if let Some(run) = runs.last_mut() {
             run.push(line);
         }
     }
-    let speaks = |run: &Vec<String>| run.iter().any(|line| !line.contains(&service));
+    let verbs = ["Starting ", "Started ", "Stopping ", "Stopped ", "Failed to start "];
+    let is_systemd = |line: &String| line.contains(&service) || verbs.iter().any(|verb| line.starts_with(verb));
+    let speaks = |run: &Vec<String>| !run.iter().all(is_systemd);
     let last = runs.iter().rposition(speaks).unwrap_or(runs.len() - 1);
     runs.swap_remove(last)
 }
 
 fn journalctl(arguments: &[&str]) -> Vec<String> {
-    let output = Command::new("journalctl").args(["--output", "cat", "--no-pager", "--quiet"]).args(arguments).output();
+    let output = command("journalctl").args(["--output", "cat", "--no-pager", "--quiet"]).args(arguments).output();
     output.map_or_else(
         |_| Vec::new(),
         |output| String::from_utf8_lossy(&output.stdout).lines().map(ToOwned::to_owned).collect(),
@@ -237,6 +256,17 @@ mod tests {
     }
 
     #[test]
+    fn whole_seconds_of_an_old_systemd_get_their_fraction_from_the_monotonic_clock() {
+        let (text, second) = ("Sat 2026-11-21 01:04:47 UTC", 1_795_223_087_000_000);
+        assert_eq!(started_at(text, || Some(second + 250_000)), second + 250_000);
+        assert_eq!(started_at(text, || Some(second + SECOND + 5000)), second + SECOND - 1);
+        // The clock was set since then.
+        assert_eq!(started_at(text, || Some(second + 60 * SECOND)), second);
+        assert_eq!(started_at(text, || None), second);
+        assert!(booted_at().is_some());
+    }
+
+    #[test]
     fn the_last_run_that_has_said_anything_is_told() {
         let first = ["Starting etcd.service - etcd...", "old"];
         let second = ["Starting etcd.service - etcd...", "in use", "etcd.service: Failed with result 'exit-code'."];
@@ -245,6 +275,9 @@ mod tests {
         assert_eq!(last_run("etcd", lines(&[&first, &second, &third])), lines(&[&second]));
         assert_eq!(last_run("etcd.service", lines(&[&third, &third])), lines(&[&third]));
         assert!(last_run("etcd", Vec::new()).is_empty());
+        let old = ["Starting etcd member a...", "in use", "Failed to start etcd member a."];
+        let silent = ["Starting etcd member a...", "Stopped etcd member a."];
+        assert_eq!(last_run("etcd", lines(&[&first, &old, &silent])), lines(&[&old]));
     }
 
     #[test]

@@ -151,7 +151,7 @@ impl Params {
 
     /// The path of the etcd executable for units. If it is not installed yet, that of Debian's package.
     fn binary(&self) -> String {
-        let found = programs::find(&self.etcd_binary).map(|path| path.display().to_string());
+        let found = programs::etcd(&self.etcd_binary).map(|path| path.display().to_string());
         found.unwrap_or_else(|| Path::new("/usr/bin").join(&self.etcd_binary).display().to_string())
     }
 

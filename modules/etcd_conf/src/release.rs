@@ -2,7 +2,8 @@
 
 use ansible_protocol::{Context, ErrorKind, Failure};
 use etcd_config::version::{KNOWN, Version};
-use std::process::{Command, Stdio};
+use etcd_host::programs;
+use std::process::Stdio;
 
 /// The version in the options, otherwise that of the executable; none if there is no executable.
 ///
@@ -43,7 +44,8 @@ pub(crate) fn determine(
 }
 
 fn ask(binary: &str) -> Result<Option<Version>, String> {
-    let output = Command::new(binary).arg("--version").stdin(Stdio::null()).output();
+    let path = programs::etcd(binary).map_or_else(|| binary.to_owned(), |path| path.display().to_string());
+    let output = programs::command(&path).arg("--version").stdin(Stdio::null()).output();
     let output = output.map_err(|error| format!("{binary} --version: {error}"))?;
     let version = Version::from_output(&String::from_utf8_lossy(&output.stdout));
     version.map(Some).ok_or_else(|| format!("{binary} --version does not report a version"))

@@ -30,7 +30,7 @@ const POLL: Duration = Duration::from_millis(10);
 /// How often to try again, because another process may take a free port before etcd opens it.
 const ATTEMPTS: usize = 3;
 /// Errors that are not caused by the configuration.
-const UNRELATED: &[&str] = &["setpriv:", "no space left on device", "cannot allocate memory"];
+const UNRELATED: &[&str] = &["no space left on device", "cannot allocate memory"];
 /// The prefixes of keys for TLS.
 const TLS: &[&str] = &["client-transport-security", "peer-transport-security", "cipher-suites", "tls-"];
 /// Keys that the test omits: discovery, connections to other hosts, limits that only the unit has, and the log format,
@@ -63,7 +63,7 @@ const OMITTED: &[&str] = &[
 pub(crate) fn run(config: &Object, changed: &[String], binary: &str) -> Result<Option<String>, Failure> {
     let data = text(config, "data-dir").map(|data| Path::new(data).join("member"));
     let Some(data) = data.and_then(|data| data.metadata().ok()) else { return Ok(None) };
-    let Some(etcd) = programs::find(binary).filter(|_| !changed.is_empty()) else { return Ok(None) };
+    let Some(etcd) = programs::etcd(binary).filter(|_| !changed.is_empty()) else { return Ok(None) };
     let owner = (data.uid(), data.gid());
     let problem = match unusable(config) {
         Some(problem) => Some(problem),

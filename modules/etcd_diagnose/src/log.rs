@@ -1,8 +1,9 @@
 //! The log of the unit, from the journal.
 
+use etcd_host::programs;
 use etcd_host::systemd::Unit;
 use std::io::Read;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 /// The file with the log since the last start.
 pub(crate) const SINCE: &str = "log.txt";
@@ -25,7 +26,7 @@ pub(crate) fn read(unit: &Unit) -> [String; 2] {
 /// The newest lines of the log, the oldest of them first.
 fn journal(unit: &str, selection: &[&str]) -> String {
     // The time limit applies if the journal's disk hangs.
-    let child = Command::new("timeout")
+    let child = programs::command("timeout")
         .args([
             "60",
             "journalctl",
@@ -39,7 +40,6 @@ fn journal(unit: &str, selection: &[&str]) -> String {
             "--quiet",
         ])
         .args(selection)
-        .env("LC_ALL", "C")
         .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::null())

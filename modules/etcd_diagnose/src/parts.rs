@@ -1,9 +1,9 @@
 //! The host's files and the output of its programs.
 
 use ansible_protocol::Object;
+use etcd_host::programs;
 use etcd_host::systemd::Unit;
 use serde_json::Value;
-use std::process::Command;
 
 /// The file names with their contents, and with their sources. A source is a path, or a command. `{pid}` is the
 /// main process, and other words in braces are options.
@@ -56,6 +56,9 @@ pub(crate) fn read(options: &Object, unit: &Unit) -> impl Iterator<Item = (&'sta
     let word = |(name, value): (&String, &Value)| Some((format!("{{{name}}}"), value.as_str()?.to_owned()));
     let mut words: Vec<(String, String)> = options.iter().filter_map(word).collect();
     words.push(("{pid}".to_owned(), unit.main_pid.to_string()));
+    let etcd = options.get("binary").and_then(Value::as_str).and_then(programs::etcd);
+    // The first replacement of a word counts.
+    words.splice(..0, etcd.map(|etcd| ("{binary}".to_owned(), etcd.display().to_string())));
     PARTS.iter().map(move |(file, _, sources)| {
         let mut text = String::new();
         for source in *sources {
@@ -77,7 +80,7 @@ fn output(command: &[String]) -> String {
             .map_or_else(|error| error.to_string(), |bytes| String::from_utf8_lossy(&bytes).into_owned());
     }
     // A disk that hangs must not stop the rest.
-    let ran = Command::new("timeout").args(["--signal=KILL", "20"]).args(command).env("LC_ALL", "C").output();
+    let ran = programs::command("timeout").args(["--signal=KILL", "20"]).args(command).output();
     ran.map_or_else(
         |error| error.to_string(),
         |ran| String::from_utf8_lossy(&[ran.stdout, ran.stderr].concat()).into_owned(),

@@ -12,7 +12,6 @@ use etcd_host::release::PROGRAMS;
 use etcd_host::systemd::{self, systemctl};
 use std::ffi::OsStr;
 use std::path::Path;
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 /// The unit of the packages.
@@ -25,13 +24,9 @@ const LIST_AGE: Duration = Duration::from_secs(3600);
 /// lock of the package lists.
 const PATIENCE: Duration = Duration::from_secs(120);
 const POLL: Duration = Duration::from_secs(1);
-/// No questions, and messages that [`Complaint`] knows.
-const ENVIRONMENT: [(&str, &str); 4] = [
-    ("DEBIAN_FRONTEND", "noninteractive"),
-    ("APT_LISTCHANGES_FRONTEND", "none"),
-    ("ZYPP_LOCK_TIMEOUT", "120"),
-    ("LC_ALL", "C"),
-];
+/// No questions.
+const ENVIRONMENT: [(&str, &str); 3] =
+    [("DEBIAN_FRONTEND", "noninteractive"), ("APT_LISTCHANGES_FRONTEND", "none"), ("ZYPP_LOCK_TIMEOUT", "120")];
 
 /// Installs those of the packages that are missing.
 pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Result<Outcome, Failure> {
@@ -60,7 +55,7 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
                 .map_err(|error| Failure::io(&create_user, error).with("changed", !missing.is_empty()))?;
         }
     }
-    let etcd = programs::find(&params.binary);
+    let etcd = programs::etcd(&params.binary);
     let version = etcd.as_deref().and_then(programs::etcd_version);
     if missing.is_empty() || !context.check_mode {
         check(etcd.as_deref(), version, params).map_err(|failure| failure.with("changed", !missing.is_empty()))?;
@@ -127,12 +122,12 @@ impl Manager {
     /// Whether the package is installed. A version may follow its name, as in `etcd-server=3.5.16*`.
     fn has(self, package: &str) -> bool {
         if self != Self::Apt {
-            let output = Command::new("rpm").args(["--query", &package.replacen('=', "-", 1)]).output();
+            let output = programs::command("rpm").args(["--query", &package.replacen('=', "-", 1)]).output();
             return output.is_ok_and(|output| output.status.success());
         }
         let (name, version) = package.split_once('=').unwrap_or((package, "*"));
         let format = "--showformat=${db:Status-Status} ${Version}";
-        let output = Command::new("dpkg-query").args(["--show", format, name]).output();
+        let output = programs::command("dpkg-query").args(["--show", format, name]).output();
         output.is_ok_and(|output| {
             let status = String::from_utf8_lossy(&output.stdout);
             status.strip_prefix("installed ").is_some_and(|found| is_version(found, version))
@@ -166,8 +161,8 @@ impl Manager {
 
     /// Runs the package manager, and waits if another process uses it. Returns its output.
     fn run(self, arguments: &[&str], packages: &[&str]) -> Result<String, Complaint> {
-        let mut command = Command::new(self.program());
-        command.args(arguments).args(packages).envs(ENVIRONMENT).env("PATH", search_path());
+        let mut command = programs::command(self.program());
+        command.args(arguments).args(packages).envs(ENVIRONMENT);
         let until = Instant::now() + PATIENCE;
         loop {
             let output = command.output().map_err(|error| Complaint::of(&error.to_string()))?;
@@ -194,12 +189,6 @@ fn mask() -> Result<bool, Failure> {
     }
     systemctl(&["mask", "--runtime", UNIT])?;
     Ok(true)
-}
-
-/// The directories that scripts of packages need.
-fn search_path() -> String {
-    let directories = programs::directories().into_iter().chain(["/sbin".into(), "/bin".into()]);
-    directories.map(|directory| directory.display().to_string()).collect::<Vec<_>>().join(":")
 }
 
 /// Whether a package's version is the requested one, of which a `*` may stand for the end.

@@ -30,7 +30,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Str("/opt/etcd")),
         Opt::new("bin_dir", Kind::Path, &["The directory with links to the executables of the current release. They replace files of the same names."])
             .default(Default::Str("/usr/local/bin")),
-        Opt::new("binary", Kind::Str, &["The etcd executable that members use. A name is looked up in E(PATH) and the usual directories. The task fails if that is not the installed release."])
+        Opt::new("binary", Kind::Str, &["The etcd executable that members use. A name is looked up in the usual directories. The task fails if that is not the installed release."])
             .default(Default::Str("etcd")),
         Opt::new("user", Kind::Str, &["The system user that etcd runs as."]).default(Default::Str("etcd")),
     ],

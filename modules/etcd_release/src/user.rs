@@ -2,8 +2,7 @@
 
 use etcd_host::{files, programs};
 use std::io::{self, Write};
-use std::path::PathBuf;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 /// Its home directory, as in Debian's package. It is not created.
 const HOME: &str = "/var/lib/etcd";
@@ -25,7 +24,7 @@ pub(crate) fn create(user: &str) -> io::Result<()> {
     }
     let has_group = files::resolve_owner("0", user).is_ok();
     let group = if has_group { format!("--gid={user}") } else { "--user-group".to_owned() };
-    let output = Command::new(program("useradd"))
+    let output = programs::command("useradd")
         .args(["--system", "--no-create-home", "--home-dir", HOME, "--shell", "/usr/sbin/nologin"])
         .args([group.as_str(), user])
         .output()?;
@@ -37,14 +36,10 @@ pub(crate) fn create(user: &str) -> io::Result<()> {
 
 /// Lets systemd-sysusers create the user, which needs no other program.
 fn declare(user: &str) -> io::Result<()> {
-    let mut command = Command::new(program("systemd-sysusers"));
+    let mut command = programs::command("systemd-sysusers");
     let mut child = command.arg("-").stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
     let line = format!("u {user} - \"etcd\" {HOME}\n");
     let written = child.stdin.take().map_or(Ok(()), |mut input| input.write_all(line.as_bytes()));
     child.wait()?;
     written
-}
-
-fn program(name: &str) -> PathBuf {
-    programs::find(name).unwrap_or_else(|| PathBuf::from(name))
 }

@@ -19,6 +19,7 @@ use etcd_host::datadir::{self, DataDir, Identity};
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
 use serde_json::json;
+use std::path::Path;
 use std::time::Duration;
 use tokio::time::{Instant, MissedTickBehavior};
 
@@ -37,6 +38,10 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
         return Err(Failure::new(ErrorKind::Conflict, msg));
     };
     checks::no_restore(&unit.name)?;
+    let etcd = programs::etcd(&params.binary).ok_or_else(|| {
+        let msg = format!("{} is not installed: install it, then run ./etcd-recover.yml again", params.binary);
+        Failure::new(ErrorKind::Io, msg)
+    })?;
     // Of a running process, the log on disk is always behind, so the check is possible only after it was stopped.
     let to_be_stopped = context.check_mode && params.predicted.iter().any(predicted::Written::stops);
     if !unit.is_running() && !to_be_stopped {
@@ -58,7 +63,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     }
     let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
     datadir::mark_alone(&params.data_dir).map_err(marking)?;
-    let mut alone = Alone::start(params)?;
+    let mut alone = Alone::start(params, &etcd)?;
     let result = block_on(alone.until_alone(params, &identity));
     alone.0.etcd.stop();
     result?;
@@ -69,12 +74,8 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
 struct Alone(Transient);
 
 impl Alone {
-    fn start(params: &Params) -> Result<Self, Failure> {
-        let etcd = programs::find(&params.binary).ok_or_else(|| {
-            let msg = format!("{} is not installed: install it, then run ./etcd-recover.yml again", params.binary);
-            Failure::new(ErrorKind::Io, msg)
-        })?;
-        Transient::start(params, &etcd, "alone", isolate).map(Self)
+    fn start(params: &Params, etcd: &Path) -> Result<Self, Failure> {
+        Transient::start(params, etcd, "alone", isolate).map(Self)
     }
 
     async fn until_alone(&mut self, params: &Params, identity: &Identity) -> Result<(), Failure> {

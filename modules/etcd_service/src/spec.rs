@@ -14,7 +14,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("name", Kind::Str, &["The name of the unit."]).default(Default::Str("etcd")),
-        Opt::new("binary", Kind::Str, &["The etcd executable for O(state=alone) and O(state=upgraded). A name without a path is looked up in E(PATH)."]).default(Default::Str("etcd")),
+        Opt::new("binary", Kind::Str, &["The etcd executable for O(state=alone) and O(state=upgraded). A name without a path is looked up in the member's unit, and then in the usual directories."]).default(Default::Str("etcd")),
         Opt::new("host", Kind::Str, &["The host's name in the inventory, for commands in messages."])
             .default(Default::Str("HOST")),
         Opt::new(

@@ -120,7 +120,7 @@ const OPTIONS: &[Opt] = &[
         Kind::Path,
         &["The etcdutl, or an etcdctl up to 3.5, to restore with. By default, the one in the directory of O(binary) or in the usual directories."],
     ),
-    Opt::new("binary", Kind::Str, &["The etcd executable that will run with the restored data. A name without a path is looked up in E(PATH)."])
+    Opt::new("binary", Kind::Str, &["The etcd executable that will run with the restored data. A name without a path is looked up in the member's unit, and then in the usual directories."])
         .default(Default::Str("etcd")),
     Opt::new(
         "note",

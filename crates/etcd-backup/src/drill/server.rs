@@ -66,7 +66,7 @@ impl Server {
     fn start(config: &Config, scratch: &Path, owner: Option<(u32, u32)>) -> Result<Self, Failure> {
         let text = |name: &str| config.value(name).as_str().map(ToOwned::to_owned);
         let program = text("etcd").unwrap_or_default();
-        let program = programs::find(&program).ok_or_else(|| {
+        let program = programs::etcd(&program).ok_or_else(|| {
             let msg =
                 format!("this host has no {program} to serve the restored data: install it, or set its path with etcd");
             Failure::new(ErrorKind::Io, msg)

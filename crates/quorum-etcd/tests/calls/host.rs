@@ -8,7 +8,7 @@ use std::fs;
 #[track_caller]
 fn call_without_systemd(module: &str, options: &Value) -> Value {
     let mut command = quorum_etcd([module, "-"]);
-    result(&command.env("PATH", "/nonexistent").write_stdin(options.to_string()).output().unwrap())
+    result(&command.env("QUORUM_ETCD_PATH", "/nonexistent").write_stdin(options.to_string()).output().unwrap())
 }
 
 #[test]

@@ -41,7 +41,7 @@ fn fenced_in(units: &Path, unit: &str) -> Option<PathBuf> {
 /// Kind `conflict`, with another way that loses nothing.
 pub(super) fn no_loss(params: &Params) -> Result<(), Failure> {
     let end = datadir::log_end(&params.data_dir, params.wal_dir.as_deref());
-    let version = programs::find(&params.binary).and_then(|binary| programs::etcd_version(&binary));
+    let version = programs::etcd(&params.binary).and_then(|binary| programs::etcd_version(&binary));
     let Some(loss) = end.and_then(|end| loss(end, version)) else { return Ok(()) };
     let (host, data_dir) = (&params.host, params.data_dir.display());
     let msg = format!(

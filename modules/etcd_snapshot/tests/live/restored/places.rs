@@ -160,16 +160,16 @@ fn the_tool_of_the_installed_etcd_is_found() {
         let bin = cluster.directory().join("bin");
         fs::create_dir(&bin).unwrap();
         symlink(version.executable("etcd"), bin.join("etcd")).unwrap();
-        // The tool next to `binary` takes precedence over one in PATH.
+        // The tool next to `binary` takes precedence over one in the search path.
         let named = with(&options, &json!({ "binary": bin.join("etcd"), "_ansible_check_mode": true }));
         let other = Version::V3_5.executable("etcd").parent().unwrap().to_owned();
-        let output = command(&named).env("PATH", &other).output().unwrap();
+        let output = command(&named).env("QUORUM_ETCD_PATH", &other).output().unwrap();
         let said = String::from_utf8_lossy(&output.stdout).into_owned();
         let tool = version.executable(if version == Version::V3_4 { "etcdctl" } else { "etcdutl" });
         let tool = tool.canonicalize().unwrap();
         assert!(said.contains(&format!("by {tool:?}")), "{said}");
         // Environment variables of etcdctl have no effect.
-        let output = command(&options).env("PATH", &bin).env("ETCDCTL_API", "2").output().unwrap();
+        let output = command(&options).env("QUORUM_ETCD_PATH", &bin).env("ETCDCTL_API", "2").output().unwrap();
         assert!(output.status.success(), "{version:?} {}", String::from_utf8_lossy(&output.stderr));
         serves(&cluster, None);
     }

@@ -1,0 +1,29 @@
+//! The file of the member's unit, and the executable that it starts.
+
+use std::path::PathBuf;
+
+/// The path of the file that the collection writes.
+pub const PATH: &str = "/etc/systemd/system/etcd.service";
+/// The start of its first line.
+pub const HEADER: &str = "# Managed by quorum.etcd";
+
+/// The executable of the unit's command, if that is an absolute path.
+#[must_use]
+pub fn executable(text: &str) -> Option<PathBuf> {
+    let command = text.lines().filter_map(|line| line.trim().strip_prefix("ExecStart=")).next_back()?;
+    let path = PathBuf::from(command.split_whitespace().next()?.trim_matches('"'));
+    path.is_absolute().then_some(path)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("ExecStartPre=/bin/cp a b\nExecStart=/opt/etcd --config-file x\n", Some("/opt/etcd"); "after other commands")]
+    #[test_case("ExecStart=/a\nExecStart=\nExecStart=/b\n", Some("/b"); "the last one")]
+    #[test_case("# ExecStart=/a\nExecStart=etcd\n", None; "no path")]
+    fn the_executable_is_found(text: &str, wanted: Option<&str>) {
+        assert_eq!(executable(text), wanted.map(PathBuf::from));
+    }
+}
