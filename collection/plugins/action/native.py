@@ -74,6 +74,11 @@ def digest_of(path, mtime_ns, size):
     return rare().sha256(path)
 
 
+def is_mitogen(connection: object) -> bool:
+    """Mitogen's connections know no pipelining, yet always pass standard input, to a process of the become user."""
+    return hasattr(connection, "get_chain")
+
+
 class Refusal(Exception):
     """The module cannot be run; the text is for the user, and the kind one of those that modules have."""
 
@@ -149,6 +154,8 @@ class ActionModule(ActionBase):
     def _takes_stdin(self):
         """Whether standard input reaches the command as it is; the `pipelining` setting itself does not matter."""
         connection, become = self._connection, self._connection.become
+        if is_mitogen(connection):
+            return True
         # Up to ansible-core 2.18, become plugins do not say it themselves.
         if not connection.has_pipelining or (become and not getattr(become, "pipelining", become.name != "su")):
             return False
@@ -168,7 +175,8 @@ class ActionModule(ActionBase):
     def pipe(self, line, stdin):
         """Runs a command on the target, with that on its standard input."""
         # The local connection puts a terminal on standard input to ask for a password, except when pipelining.
-        before = self._connection.get_option("pipelining") if self._connection.transport == "local" else True
+        local = self._connection.transport == "local" and not is_mitogen(self._connection)
+        before = self._connection.get_option("pipelining") if local else True
         try:
             if not before:
                 self._connection.set_option("pipelining", True)

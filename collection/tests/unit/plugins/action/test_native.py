@@ -640,6 +640,15 @@ def test_files_are_used_and_removed(target, hinder):
     assert not target.cache.exists()
 
 
+def test_mitogen_gets_standard_input(target: Target) -> None:
+    """Its connections declare no pipelining, and cannot remove files in the way of Ansible's own."""
+    without_pipelining(target)
+    with_su(target)
+    target.connection.get_chain, target.connection.transport = None, "local"
+    assert target.run()["called"] == "etcd_info -"
+    assert not target.connection.put
+
+
 def test_files_are_removed_after_a_failure_too(target):
     without_pipelining(target)
     target.build("#!/bin/sh\nexit 3\n")
