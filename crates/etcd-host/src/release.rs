@@ -5,7 +5,8 @@
 
 use crate::files::{parent, sync_dir, write_atomic};
 use crate::programs;
-use etcd_config::version::Version;
+use etcd_config::upgrade;
+use etcd_config::version::{KNOWN, Version};
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
 use std::ffi::OsString;
@@ -20,6 +21,8 @@ pub const PROGRAMS: [&str; 3] = ["etcd", "etcdctl", "etcdutl"];
 pub const CURRENT: &str = "current";
 /// The permissions of executables and their directories.
 pub const MODE: u32 = 0o755;
+/// The architecture of this host, as in the names of etcd's archives.
+pub const ARCHITECTURE: &str = if cfg!(target_arch = "aarch64") { "arm64" } else { "amd64" };
 /// The name of the link to the release before an unfinished upgrade.
 const PREVIOUS: &str = "previous";
 /// The end of the names of temporary links.
@@ -159,6 +162,22 @@ impl Releases {
         }
         Ok(())
     }
+}
+
+/// The URL of the official archives for an architecture, as a value of `etcd_archive`.
+#[must_use]
+pub fn url(architecture: &str) -> String {
+    format!(
+        "https://github.com/etcd-io/etcd/releases/download/v{{version}}/etcd-v{{version}}-linux-{architecture}.tar.gz"
+    )
+}
+
+/// The options of a playbook that install the newest known release from its official archive.
+#[must_use]
+pub fn options(architecture: &str) -> String {
+    let newest = upgrade::Releases::known().newest(KNOWN.newest);
+    let version = newest.map_or_else(|| "VERSION".to_owned(), |version| version.to_string());
+    format!("-e etcd_install_method=archive -e etcd_archive={} -e etcd_version={version}", url(architecture))
 }
 
 /// Creates a directory and its parents, regardless of the umask. Returns those that were missing, parents first.

@@ -1,6 +1,7 @@
 //! Why a package manager has failed, from its output, and what to do then.
 
 use ansible_protocol::Failure;
+use etcd_host::release;
 
 /// The cause of a failure.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -70,11 +71,15 @@ impl Complaint {
     /// The message for the user.
     pub(crate) fn failure(&self, program: &str, packages: &str) -> Failure {
         let unhold = format!("release the packages: apt-mark unhold {packages}");
+        let sources = format!(
+            "set etcd_packages to packages that the host's sources have, or install an official release with {}",
+            release::options(release::ARCHITECTURE)
+        );
         let next = match self.cause {
             Cause::Locked => "wait until the other process has ended, and run again",
             Cause::Held => &unhold,
             Cause::Network => "correct the host's connection to its package sources",
-            Cause::Unknown => "set etcd_packages to packages that the host's sources have",
+            Cause::Unknown => &sources,
             Cause::Other => "correct that on the host",
         };
         let line = &self.line;

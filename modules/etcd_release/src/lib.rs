@@ -10,6 +10,8 @@ mod apply;
 mod archive;
 /// The failures of package managers.
 mod complaint;
+/// The packages of each distribution.
+mod distribution;
 /// The machine that an executable was built for.
 mod elf;
 /// The directory of all releases.

@@ -4,7 +4,7 @@ use crate::complaint::{Cause, Complaint};
 use crate::params::Params;
 use crate::report::{Installed, outcome};
 use crate::steps::Step;
-use crate::user;
+use crate::{distribution, user};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
 use etcd_config::version::Version;
 use etcd_host::programs;
@@ -35,7 +35,11 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
                    to a release archive";
         Failure::new(ErrorKind::Io, msg)
     })?;
-    let missing: Vec<&str> = names.iter().map(String::as_str).filter(|name| !manager.has(name)).collect();
+    let mut missing = distribution::packages(names, manager.packages(), |name| manager.has(name));
+    missing.retain(|name| !manager.has(name));
+    if context.check_mode && !missing.is_empty() {
+        manager.refuse_old(&missing)?;
+    }
     // Packages create their user themselves, so that is no change of its own.
     let create_user = Step::CreateUser(params.user.clone());
     let (actions, change) = if !missing.is_empty() {
@@ -65,8 +69,9 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
     Ok(outcome(actions, change, &Installed { version, executables, ..Installed::default() }))
 }
 
-/// Refuses packages without etcd, or with another version than the requested one.
+/// Refuses packages without etcd, with one that is too old, or with another version than the requested one.
 fn check(etcd: Option<&Path>, version: Option<Version>, params: &Params) -> Result<(), Failure> {
+    distribution::refuse_old("the packages have", version)?;
     let next = "set etcd_packages to packages of that version, or set etcd_install_method to archive";
     let problem = match (etcd.zip(version), params.version) {
         (None, _) => format!(
@@ -103,6 +108,25 @@ impl Manager {
         }
     }
 
+    /// The names of etcd's packages in the distributions that use it.
+    const fn packages(self) -> &'static [&'static str] {
+        match self {
+            Self::Apt => distribution::DEBIAN,
+            Self::Dnf => distribution::FEDORA,
+            Self::Zypper => distribution::SUSE,
+        }
+    }
+
+    /// Refuses apt's packages before they are installed, if their etcd is too old, as in Ubuntu 22.04.
+    fn refuse_old(self, packages: &[&str]) -> Result<(), Failure> {
+        if self != Self::Apt {
+            return Ok(());
+        }
+        // If this fails, so does the installation, which reports why.
+        let simulation = self.run(&["--simulate", "install"], packages).unwrap_or_default();
+        distribution::refuse_old("nothing was installed: the packages have", distribution::offered(&simulation))
+    }
+
     /// The arguments before the names of packages. Configuration files that were changed on the host are kept.
     const fn arguments(self) -> &'static [&'static str] {
         match self {
@@ -135,8 +159,9 @@ impl Manager {
     }
 
     fn install(self, packages: &[&str]) -> Result<(), Failure> {
-        let masked = mask()?;
         let outdated = self.update();
+        self.refuse_old(packages)?;
+        let masked = mask()?;
         let Err(complaint) = self.run(self.arguments(), packages) else { return Ok(()) };
         // Without its lists, apt knows no package.
         let complaint = outdated.filter(|_| complaint.cause == Cause::Unknown).unwrap_or(complaint);
