@@ -20,6 +20,11 @@ pub struct Facts {
     /// The path of the etcd executable.
     #[serde(deserialize_with = "Option::deserialize")]
     pub binary: Option<PathBuf>,
+    /// The etcd that the member's unit starts instead. `None` if it starts `binary`, or there is no unit or no data.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub unit_etcd: Option<UnitEtcd>,
+    /// The architecture of the host, as in the names of etcd's archives: `amd64` or `arm64`.
+    pub architecture: String,
     /// The systemd unit of the member.
     pub unit: Unit,
     /// The data directory of the member.
@@ -79,6 +84,22 @@ pub struct Facts {
     /// The last backups that the host knows of. `None` if none was ever tried there, and none is scheduled.
     #[serde(deserialize_with = "Option::deserialize")]
     pub backups: Option<Backups>,
+}
+
+/// The etcd that a member's unit starts.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct UnitEtcd {
+    /// Its path.
+    pub binary: PathBuf,
+    /// Its version. `None` if it is missing, or reports none.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub version: Option<String>,
+    /// The version of the running process. `None` if the member does not serve.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub running: Option<String>,
+    /// The version of the cluster in the member's database, such as `3.6.0`. `None` if it cannot be read.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub cluster: Option<String>,
 }
 
 /// The last backups of a cluster, as far as a host knows. Times are in UTC, such as `2026-01-02T03:04:05Z`.

@@ -31,7 +31,9 @@ mod timer;
 pub use cluster::{Alarm, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage};
 pub use fact::Fact;
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
-pub use info::{Backups, Certificate, CertificateRequest, Data, Facts, Founding, Installed, Issuer, Log, Note, Unit};
+pub use info::{
+    Backups, Certificate, CertificateRequest, Data, Facts, Founding, Installed, Issuer, Log, Note, Unit, UnitEtcd,
+};
 pub use inventory::{Cluster, Member, Steps, Trust};
 pub use preflight::{Connection, Disk, Preflight};
 pub use service::{Restart, Tried};

@@ -1,7 +1,7 @@
 //! Observes the host: installed version, unit, data directory and pending changes.
 
 use crate::own::Own;
-use crate::{Params, Said};
+use crate::{Params, Said, executable};
 use ansible_protocol::clock;
 use etcd_cluster::hex;
 use etcd_config::upgrade::{advisories, security_floor};
@@ -10,7 +10,7 @@ use etcd_facts::backup::Status;
 use etcd_facts::{Backups, Data, Fact, Facts, Installed, Log};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::Wanted;
-use etcd_host::release::Releases;
+use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Files, Started};
 use etcd_host::systemd::{self, Unit};
 use etcd_host::{mounts, programs};
@@ -38,7 +38,7 @@ pub(crate) struct Host {
 
 /// Observes the host. Missing files are no errors, and neither is a missing systemd.
 pub(crate) fn observe(params: &Params) -> Host {
-    let binary = programs::find(&params.binary);
+    let binary = programs::etcd(&params.binary);
     let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
     let files = Files {
         config_file: params.config_file.clone(),
@@ -81,6 +81,9 @@ impl Host {
             data: self.data(),
             note: self.own.note(params, &self.data),
             configured: self.own.founding(),
+            unit_etcd: executable::of_unit(params, &self.unit, self.binary.as_deref(), said.running.as_deref())
+                .filter(|_| matches!(self.data, DataDir::Member(_))),
+            architecture: release::ARCHITECTURE.to_owned(),
             binary: self.binary,
             unit: self.unit.into(),
             pending: self.pending,

@@ -2,6 +2,8 @@
 
 /// The contents of a cluster.
 mod contents;
+/// The etcd that the unit starts.
+mod executable;
 /// The keys of other etcd processes on the host.
 mod foreign;
 /// The facts of the host.

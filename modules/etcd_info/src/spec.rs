@@ -13,7 +13,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("unit", Kind::Str, &["The systemd unit of the member."]).default(Default::Str("etcd")),
-        Opt::new("binary", Kind::Str, &["The etcd executable; a name is looked up in E(PATH)."]).default(Default::Str("etcd")),
+        Opt::new("binary", Kind::Str, &["The etcd executable; a name is looked up in the member's unit, and then in the usual directories."]).default(Default::Str("etcd")),
         Opt::new("cert_file", Kind::Path, &["The member's certificate."]).default(Default::Str("/etc/etcd/server.crt")),
         Opt::new("probe", Kind::List(&Kind::Str), &["URLs to probe when the host has no data of its own, to find out whether a cluster already runs there."])
             .default(Default::Strs(&[])),
@@ -64,6 +64,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("advisories", "list", "The known security problems of this version, such as V(CVE-2026-33343: users can read and write keys without permission in nested transactions)."),
         Ret::new("security_floor", "str", "The oldest release of its series without known security problems; null if there is none."),
         Ret::new("binary", "str", "The full path of the executable; null when there is none."),
+        Ret::new("unit_etcd", "dict", "Null, unless the unit of a member with data starts another executable: its path C(binary) and its C(version), the version C(running) that the member reports, and that of the C(cluster) in its database. Unknown versions are null."),
+        Ret::new("architecture", "str", "The architecture of the host, as in the names of etcd's archives: V(amd64) or V(arm64)."),
         Ret::new("unit", "dict", "The systemd unit: load, active, sub and file state, main process. Where there is no systemd, C(load_state) is V(unknown) and C(error) says why; C(error) is null otherwise."),
         Ret::new(
             "data",

@@ -3,11 +3,14 @@
 
 /// Drop-ins of the unit.
 mod drop_ins;
+/// The release that the unit starts.
+mod executable;
 /// Other instances of etcd.
 mod foreign;
 /// Addresses and directories of a member.
 mod places;
 
+pub(crate) use executable::other_release;
 pub(crate) use foreign::replaced;
 
 use crate::observed::Observed;
@@ -29,6 +32,8 @@ pub(crate) enum Purpose {
     Configure,
     /// Repair or restore a cluster.
     Repair,
+    /// Give members another release.
+    Upgrade,
     /// Remove members.
     Remove,
 }
@@ -59,6 +64,9 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
         problems.extend(case.foreign(purpose));
         if purpose != Purpose::Remove {
             problems.extend(case.changed_by_drop_ins());
+        }
+        if purpose == Purpose::Repair {
+            problems.extend(other_release(&case.member.host, case.seen));
         }
         if purpose.writes() {
             problems.extend(case.places());

@@ -3,11 +3,13 @@
 use crate::observed::{Live, Observed};
 use etcd_config::version::Version;
 use etcd_facts::{Cluster, Member};
+use etcd_host::release;
 use std::collections::BTreeSet;
 
-/// An example of `etcd_archive`, in which the role replaces the version.
-pub(crate) const ARCHIVE: &str =
-    "https://github.com/etcd-io/etcd/releases/download/v{version}/etcd-v{version}-linux-amd64.tar.gz";
+/// An example of `etcd_archive` for the architecture of these hosts, in which the role replaces the version.
+pub(crate) fn archive<'a>(hosts: impl IntoIterator<Item = &'a Observed>) -> String {
+    release::url(hosts.into_iter().next().map_or(release::ARCHITECTURE, |seen| &seen.architecture))
+}
 
 /// The directory with the links to unpacked releases.
 const LINKS: &str = "/usr/local/bin";
@@ -48,10 +50,11 @@ pub(crate) fn other_series(
         (None, _) => false,
     };
     (!right).then(|| {
+        let archive = archive([seen]);
         let has = seen.version.as_ref().map_or_else(|| "no etcd".to_owned(), |version| format!("etcd {version}"));
         let wanted = wanted.map_or_else(|| "not set".to_owned(), |wanted| format!("{wanted:?}"));
         format!(
-            "{} has {has}, and could not join cluster {} with another series than {}.{} (etcd_version is {wanted}): run the same command again with -e etcd_version={newest} -e etcd_install_method=archive -e etcd_archive={ARCHIVE}, or better put these variables into the inventory",
+            "{} has {has}, and could not join cluster {} with another series than {}.{} (etcd_version is {wanted}): run the same command again with -e etcd_version={newest} -e etcd_install_method=archive -e etcd_archive={archive}, or better put these variables into the inventory",
             member.host, cluster.name, newest.major, newest.minor
         )
     })

@@ -251,7 +251,7 @@ impl<'a> Case<'a> {
 
     /// Problems with the hosts themselves.
     fn on_hosts(&self) -> Vec<String> {
-        let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
+        let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Upgrade);
         problems.extend(under_way(self.cluster, &self.seen));
         problems.extend(force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some()));
         problems
@@ -265,7 +265,10 @@ impl<'a> Case<'a> {
             let held = || live.members.iter().find(|listed| id == Some(&listed.id));
             let listed = live.by_url(&member.peer_url).or_else(held)?;
             let running = listed.status.as_ref().map(|status| status.version.as_str());
-            let version = running.or_else(|| seen.and_then(|seen| seen.version.as_deref()));
+            let version = running.or_else(|| {
+                let in_unit = seen?.unit_etcd.as_ref().and_then(|unit| unit.version.as_deref());
+                in_unit.or(seen?.version.as_deref())
+            });
             Some(Seat { member, listed, seen, version: version.and_then(|version| version.parse().ok()) })
         };
         self.cluster.members.iter().filter_map(seat).collect()

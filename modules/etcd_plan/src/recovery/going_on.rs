@@ -27,6 +27,12 @@ impl Case<'_> {
                 own.log(),
             ));
         }
+        if own.version.is_none() {
+            problems.push(format!(
+                "{} has no working etcd to run force-new-cluster with: install the release that its member had, or set etcd_binary to its path",
+                from.host
+            ));
+        }
         if own.data.log.is_none() {
             problems
                 .push(format!("the log of {} does not show how new its data is: check its data directory", from.host));

@@ -2,15 +2,29 @@
 
 use super::Case;
 use crate::observed::{Live, Observed, is_wanted_version};
-use crate::releases;
+use crate::{hosts, releases};
 use etcd_config::version::{KNOWN, Version};
 use etcd_facts::Member;
+use etcd_host::release;
 use std::collections::BTreeSet;
+
+/// Whether the installed etcd is older than the supported ones.
+fn is_too_old(seen: &Observed) -> bool {
+    let version = seen.version.as_ref().and_then(|version| version.parse::<Version>().ok());
+    version.is_some_and(|version| version.series() < KNOWN.oldest)
+}
+
+/// Whether the member serves although its etcd is not found.
+fn is_not_found(seen: &Observed) -> bool {
+    seen.serving && seen.version.is_none()
+}
 
 impl Case<'_> {
     /// Whether etcd is installed on the host. Members get another release only from role `etcd_upgrade`.
     pub(super) fn installs(&self, member: &Member, seen: &Observed) -> bool {
-        seen.version.is_none() || !self.stays(member, seen) && seen.other_version(member.version.as_deref())
+        let replaces = is_too_old(seen) && member.install_method == "archive";
+        seen.version.is_none()
+            || !self.stays(member, seen) && (replaces || seen.other_version(member.version.as_deref()))
     }
 
     /// Whether the host keeps its data.
@@ -19,12 +33,18 @@ impl Case<'_> {
         seen.data.state != "absent" && !stale && !self.cleans()
     }
 
+    /// Refuses an etcd that is too old, unless an archive takes its place.
     pub(super) fn too_old(&self) -> impl Iterator<Item = String> {
-        self.seen.iter().filter_map(|(host, seen)| {
-            let version: Version = seen.version.as_deref()?.parse().ok()?;
+        let old = self.members_seen().filter(|(_, seen)| is_too_old(seen));
+        old.filter_map(|(member, seen)| {
             let (major, minor) = KNOWN.oldest;
-            (version.series() < KNOWN.oldest)
-                .then(|| format!("etcd {version} on {host} is too old: install {major}.{minor} or newer first"))
+            let archive = match (self.stays(member, seen), member.install_method.as_str()) {
+                (true, _) => String::new(),
+                (false, "archive") => return None,
+                (false, _) => format!(", or install an official release: {}", release::options(&seen.architecture)),
+            };
+            let (version, host) = (seen.version.as_deref()?, &member.host);
+            Some(format!("etcd {version} on {host} is too old: install {major}.{minor} or newer first{archive}"))
         })
     }
 
@@ -52,9 +72,14 @@ impl Case<'_> {
         })
     }
 
-    /// Refuses hosts whose member serves although its etcd is not found. Its unit would start another release.
+    /// Refuses hosts whose unit would start another release than before.
     pub(super) fn not_found(&self) -> impl Iterator<Item = String> {
-        self.members_seen().filter(|(_, seen)| seen.serving && seen.version.is_none()).map(|(member, seen)| {
+        let kept = self.with_data().filter(|(member, seen)| self.stays(member, seen) && !is_not_found(seen));
+        kept.filter_map(|(member, seen)| hosts::other_release(&member.host, seen)).chain(self.missing_while_serving())
+    }
+
+    fn missing_while_serving(&self) -> impl Iterator<Item = String> {
+        self.members_seen().filter(|(_, seen)| is_not_found(seen)).map(|(member, seen)| {
             let mut processes = seen.host.processes.known().into_iter().flatten();
             let own = processes.find(|process| process.pid == seen.unit.main_pid);
             let path = own.and_then(|process| process.command.first()).map_or("its path", String::as_str);
@@ -75,7 +100,7 @@ impl Case<'_> {
                 let has = has.unwrap_or_else(|| "no etcd".to_owned());
                 let wanted = member.version.as_ref().map(|version| format!(" (etcd_version asks for {version})"));
                 Some(format!(
-                    "{} has {has}{} and etcd_install_method is none: install etcd first, or set etcd_install_method to package or archive",
+                    "{} has {has}{} and etcd_install_method is none: install etcd first, or set etcd_install_method to package or archive; for one outside of the usual directories, set etcd_binary to its path",
                     member.host,
                     wanted.unwrap_or_default()
                 ))

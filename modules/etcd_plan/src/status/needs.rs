@@ -7,7 +7,7 @@ use crate::hosts::{self, Purpose};
 use crate::live::{Listing, is_at};
 use crate::observed::{LiveMember, Observed};
 use crate::perf;
-use crate::releases::ARCHIVE;
+use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
 use ansible_protocol::clock;
@@ -292,7 +292,7 @@ impl Case<'_> {
         let archive = if self.cluster.members.iter().all(|member| member.install_method == "archive") {
             String::new()
         } else {
-            format!(" -e etcd_install_method=archive -e etcd_archive={ARCHIVE}")
+            format!(" -e etcd_install_method=archive -e etcd_archive={}", releases::archive([seen]))
         };
         let next = seen.security_floor.as_ref().map_or_else(
             || "upgrade it to a newer series".to_owned(),

@@ -2,7 +2,7 @@
 
 use super::{Case, Seat};
 use crate::observed::Live;
-use crate::releases::ARCHIVE;
+use crate::releases::archive;
 use etcd_config::upgrade::{
     Defect, Gate, NoPath, Releases, Step, advisories, defect, is_newer, path, security_floor, without_defect,
 };
@@ -256,8 +256,10 @@ impl Case<'_> {
     pub(super) fn without_archive(&self) -> Option<String> {
         let other = self.cluster.members.iter().find(|member| member.install_method != "archive")?;
         Some(format!(
-            "etcd_install_method of cluster {} is {}, and upgrades need release archives, because packages replace the release to go back to: -e etcd_install_method=archive -e etcd_archive={ARCHIVE}",
-            self.cluster.name, other.install_method
+            "etcd_install_method of cluster {} is {}, and upgrades need release archives, because packages replace the release to go back to: -e etcd_install_method=archive -e etcd_archive={}",
+            self.cluster.name,
+            other.install_method,
+            archive(self.seen.values())
         ))
     }
 
@@ -266,8 +268,8 @@ impl Case<'_> {
         let [_, .., last] = way.steps.as_slice() else { return None };
         self.cluster.members.iter().any(|member| !member.any_release).then(|| {
             format!(
-                "etcd_archive of cluster {} names one archive, and the path to etcd {} takes several: write {{version}} in place of the version, such as -e etcd_archive={ARCHIVE}",
-                self.cluster.name, last.to
+                "etcd_archive of cluster {} names one archive, and the path to etcd {} takes several: write {{version}} in place of the version, such as -e etcd_archive={}",
+                self.cluster.name, last.to, archive(self.seen.values())
             )
         })
     }

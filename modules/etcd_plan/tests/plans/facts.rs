@@ -49,7 +49,7 @@ fn complete(path: &str, value: &mut Value) {
 fn unsaid(path: &str) -> Value {
     match path {
         "" => {
-            json!({ "version": null, "advisories": [], "security_floor": null, "binary": null, "unit": {}, "data": {}, "pending": [], "client_urls": [], "serving": false,
+            json!({ "version": null, "advisories": [], "security_floor": null, "binary": null, "unit_etcd": null, "architecture": "amd64", "unit": {}, "data": {}, "pending": [], "client_urls": [], "serving": false,
                       "learner": false, "upgrading": false, "certificate": null, "certificate_request": null, "configuration_changes": null, "authentication_changes": null, "perf": null, "restore": null, "note": null,
                       "configured": null, "cluster": null, "cluster_error": null, "answering": [], "space": null, "timers": null, "clock": 1_767_323_045, "backups": {} })
         }

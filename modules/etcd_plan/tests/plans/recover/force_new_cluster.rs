@@ -25,6 +25,12 @@ fn an_interrupted_force_new_cluster_is_not_started_with_the_others() {
 }
 
 #[test]
+fn a_survivor_without_etcd_is_refused_before_anything_stops() {
+    let scene = Scene::new(&[Member { version: None, ..TRIED }, LOST, LOST]);
+    scene.ask("from", "10.0.0.1").refused(&["10.0.0.1 has no working etcd to run force-new-cluster with"]);
+}
+
+#[test]
 fn another_host_can_continue_instead() {
     // Starting it has appended to its log, which does not make its data newer.
     let ahead = Member { log: (3, 14, Some(14), Some(14)), ..INTERRUPTED };

@@ -2,6 +2,7 @@
 
 use super::{HOSTS, fresh, holder, planned, refused, settle, three};
 use serde_json::{Value, json};
+use test_case::test_case;
 
 /// The facts of a member that serves, with this version.
 fn serving(index: usize, version: Value) -> Value {
@@ -52,6 +53,41 @@ fn a_member_keeps_an_etcd_that_is_not_found() {
         planned(three(), &[(HOSTS[0], serving(0, Value::Null))]),
         &["the member of 10.0.0.1 serves, but its etcd is not found", "set etcd_binary to"],
     );
+}
+
+/// The versions are those of `etcd_binary`, of the unit's etcd, of the running process, and of the cluster in the data.
+#[test_case(["3.5.16", "3.5.36", "3.5.36", "3.5.0"], Some("has etcd 3.5.36, and etcd_binary selects /b/etcd, which is etcd 3.5.16: set etcd_binary to /a/etcd"); "older")]
+#[test_case(["3.6.14", "3.5.16", "", "3.5.0"], Some("only ./etcd-upgrade.yml changes"); "newer, while it is stopped")]
+#[test_case(["", "3.6.14", "", "3.6.0"], Some("selects no working etcd"); "none, while it is stopped")]
+#[test_case(["3.5.16", "", "3.6.14", "3.6.0"], Some("put that release back at /a/etcd"); "deleted while it runs")]
+#[test_case(["3.5.16", "", "", "3.6.0"], Some("has etcd 3.6, and"); "deleted while it is stopped")]
+#[test_case(["3.6.14", "3.6.14", "3.6.14", "3.6.0"], None; "a copy")]
+#[test_case(["3.6.14", "3.5.16", "3.6.14", "3.6.0"], None; "back to the release that runs")]
+#[test_case(["3.6.14", "3.5.16", "", "3.6.0"], None; "back to the series of the data")]
+fn a_member_keeps_its_release(versions: [&str; 4], refusal: Option<&str>) {
+    let [wanted, version, running, cluster] = versions.map(|text| json!(Some(text).filter(|text| !text.is_empty())));
+    let mut seen = serving(0, wanted);
+    seen["serving"] = json!(!running.is_null());
+    seen["cluster_error"] = json!({});
+    seen["binary"] = json!("/b/etcd");
+    seen["unit_etcd"] = json!({ "binary": "/a/etcd", "version": version, "running": running, "cluster": cluster });
+    let outcome = planned(three(), &[(HOSTS[0], seen)]);
+    match refusal {
+        Some(refusal) => refused(outcome, &[refusal]),
+        None => assert!(outcome.is_ok(), "{outcome:?}"),
+    }
+}
+
+#[test]
+fn an_archive_for_the_architecture_replaces_an_etcd_that_is_too_old() {
+    let hosts = HOSTS.map(|host| {
+        let mut seen = fresh();
+        (seen["version"], seen["architecture"]) = (json!("3.3.25"), json!("arm64"));
+        (host, seen)
+    });
+    refused(planned(three(), &hosts), &["etcd 3.3.25 on 10.0.0.1 is too old", "linux-arm64.tar.gz -e etcd_version=3."]);
+    let archive = json!({ "etcd_install_method": "archive", "etcd_archive": "/etcd.tar.gz" });
+    assert_eq!(planned(with(&archive), &hosts).unwrap().values["hosts"][HOSTS[0]]["installs"], true);
 }
 
 #[test]
