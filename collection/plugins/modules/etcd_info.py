@@ -24,7 +24,7 @@ options:
     default: etcd
   binary:
     description:
-      - The etcd executable; a name is looked up in E(PATH).
+      - The etcd executable; a name is looked up in the member's unit, and then in the usual directories.
     type: str
     default: etcd
   cert_file:
@@ -189,6 +189,17 @@ etcd:
       returned: success
     binary:
       description: The full path of the executable; null when there is none.
+      type: str
+      returned: success
+    unit_etcd:
+      description: >
+        Null, unless the unit of a member with data starts another executable: its path C(binary) and its
+        C(version), the version C(running) that the member reports, and that of the C(cluster) in its
+        database. Unknown versions are null.
+      type: dict
+      returned: success
+    architecture:
+      description: "The architecture of the host, as in the names of etcd's archives: V(amd64) or V(arm64)."
       type: str
       returned: success
     unit:

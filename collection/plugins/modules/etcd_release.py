@@ -44,7 +44,9 @@ options:
     description:
       - >
         The packages to install instead of an archive. With C(apt-get) and C(zypper), a version can follow
-        the name, as in V(etcd-server=3.5.16*).
+        the name, as in V(etcd-server=3.5.16*). V([etcd-server, etcd-client]) stands for V(etcd) with C(dnf),
+        and for V(etcd), V(etcdctl) and V(etcdutl) with C(zypper). Packages with an etcd before 3.4 are
+        refused.
     type: list
     elements: str
   version:
@@ -74,8 +76,8 @@ options:
   binary:
     description:
       - >
-        The etcd executable that members use. A name is looked up in E(PATH) and the usual directories. The
-        task fails if that is not the installed release.
+        The etcd executable that members use. A name is looked up in the usual directories. The task fails
+        if that is not the installed release.
     type: str
     default: etcd
   user:

@@ -31,7 +31,7 @@ options:
     description:
       - >
         The etcd executable for O(state=alone) and O(state=upgraded). A name without a path is looked up in
-        E(PATH).
+        the member's unit, and then in the usual directories.
     type: str
     default: etcd
   host:

@@ -182,8 +182,8 @@ options:
   binary:
     description:
       - >
-        The etcd executable that will run with the restored data. A name without a path is looked up in
-        E(PATH).
+        The etcd executable that will run with the restored data. A name without a path is looked up in the
+        member's unit, and then in the usual directories.
     type: str
     default: etcd
   note:

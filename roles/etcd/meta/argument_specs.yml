@@ -148,7 +148,9 @@ argument_specs:
           - none
       etcd_packages:
         description:
-          - The packages that V(package) installs.
+          - >
+            The packages that V(package) installs. The default stands for V(etcd) with C(dnf), and for V(etcd),
+            V(etcdctl) and V(etcdutl) with C(zypper).
         type: list
         elements: str
         default:
@@ -166,7 +168,10 @@ argument_specs:
         default: ""
       etcd_binary:
         description:
-          - The etcd executable. A name without a path is looked up in the usual directories.
+          - >
+            The etcd executable. A name without a path is the release installed from an archive, or else the
+            executable in the member's unit, or else one in the usual directories. A member keeps its release: an
+            executable with another one is refused.
         type: str
         default: etcd
       etcd_pki_dir:

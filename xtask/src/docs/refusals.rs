@@ -75,7 +75,7 @@ const CHANGING: &[Refusal] = &[
     ("one machine under two names of the inventory", "two members would have the same files"),
     (
         "drop-ins of `etcd.service` that change the command, its user, or the environment, files and network it has",
-        "etcd would not run as configured; other drop-ins, such as limits, are kept and stay in force, and every run names them",
+        "etcd would not run as configured; only the effective values count; other drop-ins, such as limits, are kept and stay in force, and every run names them",
     ),
     (
         "an address that no interface of the host has, unless `etcd_config_extra` makes it listen on others",
@@ -172,6 +172,10 @@ const CHANGING: &[Refusal] = &[
     (
         "a member that serves while its etcd is not found",
         "its unit would start another release; the message names the path for `etcd_binary`",
+    ),
+    (
+        "an `etcd_binary` with another release than the member has",
+        "only `./etcd-upgrade.yml` checks the way to a release, and can go back; another path to the same release is accepted",
     ),
     (
         "an application in `etcd_consumers` that contradicts itself, or logs in without a password although etcd does not read names in certificates",
