@@ -224,7 +224,7 @@ prop_compose! {
             users: users.into_iter().map(|(name, wanted)| (name.to_owned(), wanted)).collect(),
             roles: roles.into_iter().map(|(name, wanted)| (name.to_owned(), wanted)).collect(),
             purge: Purge { users: purge.0, roles: purge.1, grants: purge.2, permissions: purge.3 },
-            retired: Vec::new(),
+            consumers: Default::default(),
             listed: None,
         }
     }
