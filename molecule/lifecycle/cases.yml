@@ -154,6 +154,19 @@ steps:
     says: [of its database are unused]
     proves: for host in etcd-1 etcd-2 etcd-3; do own $host endpoint status --write-out=json | jq -e '.[0].Status.dbSize | numbers < 5000000'; done
 
+  - name: Timers follow a new port, and a host that joins gets them
+    prepare: |
+      {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_backup_conf -e '{etcd_backup_schedule: 2199-01-01 UTC, etcd_backup_window: 3s}'
+      members 1 2 3 4
+    set: {etcd_port: 2479}
+    args: [-e, etcd_init=existing]
+    proves: on etcd-4 grep OnCalendar=2199 /etc/systemd/system/etcd-backup.timer
+
+  - name: They also follow a root password that a run for one host and one step changes
+    set: {etcd_root_password: Third.Root}
+    args: [-t, etcd_auth, -l, "{{ addresses[1] }}", -e, etcd_root_password_previous=Next.Root]
+    omits: [Third.Root]
+
   - name: Parts of a cluster are not stopped
     playbook: etcd-maintain.yml
     args: [-t, etcd_stop, -l, "{{ addresses[0] }}"]

@@ -57,6 +57,11 @@ options:
           - The permissions, as a quoted octal number such as V('0640').
         type: raw
         default: "0755"
+      preserve:
+        description:
+          - A directory that exists keeps its owner, group and permissions.
+        type: bool
+        default: false
       recurse:
         description:
           - >
@@ -130,9 +135,21 @@ options:
       content:
         description:
           - >
-            The content. Required unless O(files[].executable) or O(files[].state=absent). V(@etcd_binary@)
-            stands for the full path of O(etcd_binary), and V(@root_password@) for O(root_password).
+            The content. Required unless O(files[].executable), O(files[].update) or O(files[].state=absent).
+            V(@etcd_binary@) stands for the full path of O(etcd_binary), and V(@root_password@) for
+            O(root_password).
         type: str
+      update:
+        description:
+          - >
+            For a JSON object: new values for those of its keys that it has. They apply to O(files[].content),
+            or without that to the existing file.
+        type: dict
+      create:
+        description:
+          - With V(false), a file that does not exist is skipped.
+        type: bool
+        default: true
       executable:
         description:
           - Write the executable of this collection instead of O(files[].content).
@@ -388,6 +405,10 @@ def main():
                         "type": "raw",
                         "default": "0755",
                     },
+                    "preserve": {
+                        "type": "bool",
+                        "default": False,
+                    },
                     "recurse": {
                         "type": "bool",
                         "default": False,
@@ -436,6 +457,13 @@ def main():
                     },
                     "content": {
                         "type": "str",
+                    },
+                    "update": {
+                        "type": "dict",
+                    },
+                    "create": {
+                        "type": "bool",
+                        "default": True,
                     },
                     "executable": {
                         "type": "bool",

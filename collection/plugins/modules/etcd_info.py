@@ -345,6 +345,10 @@ etcd:
       type: list
       returned: success
       elements: str
+    schedules:
+      description: The content of the settings and units of scheduled jobs, by path.
+      type: dict
+      returned: O(cluster), if there are any
     clock:
       description: The time on the host, in seconds since 1970.
       type: int

@@ -186,10 +186,11 @@ hosts:
     C(configuration) with the options of M(quorum.etcd.etcd_conf) for the selected steps, C(certificate) with those of
     M(quorum.etcd.etcd_cert), C(endpoints) with its own first, C(ca_vaulted), C(inspection), the names of
     those fields that are options of M(quorum.etcd.etcd_info), C(forced) with the values of
-    C(etcd_force), C(quota), C(config_extra), C(parsed) with the plain form of variables that have a unit, no value
-    or another notation, and C(archive), null without C(etcd_archive): the C(path) of the release archive
-    on the controller, the C(url) to fetch it from, null if it is there, and the URL of the C(checksums)
-    that are published with it. In each, C({version}) stands for the version.
+    C(etcd_force), C(dependents) with the files that list the members, C(quota), C(config_extra), C(parsed) with the
+    plain form of variables that have a unit, no value or another notation, and C(archive), null without
+    C(etcd_archive): the C(path) of the release archive on the controller, the C(url) to fetch it from,
+    null if it is there, and the URL of the C(checksums) that are published with it. In each, C({version})
+    stands for the version.
   type: dict
   returned: success
 releases:

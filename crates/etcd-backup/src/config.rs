@@ -4,6 +4,7 @@ use crate::NAME;
 use crate::reports::Reports;
 use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Support, read_arguments};
 use etcd_cluster::connection::Connection;
+use etcd_host::running;
 use etcd_snapshot::series::{Retention, Series};
 use secrecy::SecretString;
 use serde_json::Value;
@@ -77,7 +78,7 @@ pub struct Config {
     given: Object,
     pub(crate) cluster: String,
     pub(crate) member: String,
-    pub(crate) endpoints: Value,
+    endpoints: Vec<String>,
     pub(crate) dir: PathBuf,
     pub(crate) prefix: String,
     pub(crate) retention: Retention,
@@ -112,7 +113,10 @@ impl Config {
             Ok(_) => return Err(Failure::invalid_option(format!("{name} does not contain a JSON object"))),
             Err(error) => return Err(Failure::invalid_option(format!("{name} is not valid JSON: {error}"))),
         };
-        Self::check(object).map_err(|failure| failure.context(name))
+        let mut config = Self::check(object).map_err(|failure| failure.context(name))?;
+        running::prefer_running(&config.member, &mut config.endpoints);
+        config.given.insert("endpoints".into(), config.endpoints.clone().into());
+        Ok(config)
     }
 
     /// The name of this host's member.
@@ -161,7 +165,7 @@ impl Config {
         Ok(Self {
             cluster: word("cluster"),
             member: word("member"),
-            endpoints: given["endpoints"].clone(),
+            endpoints: serde_json::from_value(given["endpoints"].clone()).unwrap_or_default(),
             dir: word("dir").into(),
             prefix: word("prefix"),
             reports: Reports::of(&given),
@@ -189,9 +193,8 @@ impl Config {
             ),
             None => None,
         };
-        let endpoints = self.endpoints.as_array().map(Vec::as_slice).unwrap_or_default();
         Ok(Connection {
-            endpoints: endpoints.iter().filter_map(Value::as_str).map(ToOwned::to_owned).collect(),
+            endpoints: self.endpoints.clone(),
             ca_cert: path("ca_cert"),
             client_cert: path("client_cert"),
             client_key: path("client_key"),

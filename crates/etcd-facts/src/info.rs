@@ -4,6 +4,7 @@ use crate::perf::Perf;
 use crate::{Fact, Host, Live, Space, Timer, Trouble};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// The facts of a host, its member and the member's cluster. IDs are in hexadecimal, as etcdctl prints them.
@@ -79,6 +80,9 @@ pub struct Facts {
     /// The scheduled jobs. `None` if they were not requested.
     #[serde(deserialize_with = "Option::deserialize")]
     pub timers: Option<Vec<Timer>>,
+    /// The settings and units of the scheduled jobs, by path, if the cluster was queried.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub schedules: BTreeMap<PathBuf, String>,
     /// The time on the host, in seconds since 1970.
     pub clock: i64,
     /// The last backups that the host knows of. `None` if none was ever tried there, and none is scheduled.

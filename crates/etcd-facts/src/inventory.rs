@@ -1,6 +1,7 @@
 //! Clusters and members as described by the inventory. `etcd_inventory` returns them, and `etcd_plan` reads them.
 
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
@@ -24,6 +25,21 @@ pub struct Cluster {
     /// Why authentication could not be enabled if the cluster were created, such as a role that only a running one may have.
     #[serde(default)]
     pub bootstrap_problems: Vec<String>,
+}
+
+impl Cluster {
+    /// The client URLs, the member's own first.
+    #[must_use]
+    pub fn endpoints_of<'a>(&'a self, member: &'a Member) -> Vec<&'a str> {
+        let others = self.members.iter().filter(|other| other.host != member.host);
+        std::iter::once(member).chain(others).map(|member| member.client_url.as_str()).collect()
+    }
+
+    /// The keys in the settings of a member's scheduled jobs that follow from the members of the inventory.
+    #[must_use]
+    pub fn job_settings(&self, member: &Member) -> Value {
+        json!({ "member": member.name, "endpoints": self.endpoints_of(member) })
+    }
 }
 
 /// A member of the inventory.

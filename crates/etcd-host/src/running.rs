@@ -63,6 +63,22 @@ impl Started {
     }
 }
 
+/// Puts the URL at which the host's member runs first among the endpoints of its scheduled jobs. They already have the one of its
+/// configuration file, which it takes only with a restart.
+pub fn prefer_running(member: &str, endpoints: &mut Vec<String>) {
+    prefer_started(Path::new("/run/etcd/etcd.conf"), member, endpoints);
+}
+
+fn prefer_started(copy: &Path, member: &str, endpoints: &mut Vec<String>) {
+    let started = std::fs::read_to_string(copy).ok().and_then(|text| settings::of_file(&text).ok());
+    let url = started
+        .filter(|started| started.name == member)
+        .and_then(|started| started.advertise_client_urls.into_iter().next());
+    if let Some(url) = url.filter(|url| !endpoints.contains(url)) {
+        endpoints.insert(0, url);
+    }
+}
+
 /// What a restart would apply: configuration keys, `unit`, `certificate authority`, `drop-ins` and `user`. Empty if
 /// nothing differs, or etcd does not run.
 #[must_use]
@@ -178,6 +194,18 @@ mod tests {
         std::fs::write(&files.config_file, "name: a\nheartbeat-interval: 200\n").unwrap();
         std::fs::write(&files.ca_file, "z").unwrap();
         assert_eq!(pending(&files, &unit), ["heartbeat-interval", "certificate authority"]);
+    }
+
+    #[test]
+    fn jobs_reach_a_member_that_has_not_taken_its_new_port() {
+        let copy = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&copy, "name: a\nadvertise-client-urls: https://10.0.0.1:2379\n").unwrap();
+        let (old, new) = ("https://10.0.0.1:2379", "https://10.0.0.1:2479");
+        for (member, configured, wanted) in [("a", new, vec![old, new]), ("a", old, vec![old]), ("b", new, vec![new])] {
+            let mut endpoints = vec![configured.to_owned()];
+            prefer_started(copy.path(), member, &mut endpoints);
+            assert_eq!(endpoints, wanted);
+        }
     }
 
     #[test]

@@ -42,6 +42,8 @@ mod tests;
 pub mod trial;
 /// The timers among the files.
 mod units;
+/// Sets keys in JSON files.
+mod update;
 /// URLs in the format that etcd accepts.
 mod url;
 /// Values in a configuration.

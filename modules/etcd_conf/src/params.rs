@@ -1,6 +1,7 @@
 //! The module's options, and their conversion to the desired state.
 
 use crate::content::Content;
+use crate::update;
 use ansible_protocol::Object;
 use etcd_config::file;
 use etcd_host::files::{read_mode, resolve_owner};
@@ -9,6 +10,7 @@ use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Component, Path, PathBuf};
 
 /// The ID for a user or group that does not exist yet, which only check mode accepts. No real one has it.
@@ -61,6 +63,7 @@ pub(crate) struct Directory {
     owner: String,
     group: String,
     mode: Value,
+    preserve: bool,
     recurse: bool,
 }
 
@@ -69,6 +72,8 @@ pub(crate) struct File {
     path: PathBuf,
     state: State,
     content: Option<String>,
+    update: Option<Object>,
+    create: bool,
     executable: bool,
     owner: String,
     group: String,
@@ -160,13 +165,16 @@ impl Params {
         let mut read = Reader { check_mode, findings, seen: Vec::new() };
         let mut wanted = Wanted::default();
         for item in &self.directories {
+            let existing = item.path.metadata().ok().filter(|_| item.preserve);
+            let existing =
+                existing.map(|found| Attributes { uid: found.uid(), gid: found.gid(), mode: found.mode() & 0o7777 });
             let attributes = (item.state == State::Present)
-                .then(|| read.attributes(&item.path, &item.owner, &item.group, &item.mode));
+                .then(|| existing.unwrap_or_else(|| read.attributes(&item.path, &item.owner, &item.group, &item.mode)));
             let directory =
                 read.path(&item.path).map(|path| WantedDirectory { path, attributes, recurse: item.recurse });
             wanted.directories.extend(directory);
         }
-        for item in &self.files {
+        for item in self.files.iter().filter(|item| item.create || item.path.exists()) {
             let present = (item.state == State::Present).then(|| {
                 let attributes = read.attributes(&item.path, &item.owner, &item.group, &item.mode);
                 Present { content: read.content(item, self), attributes }
@@ -215,6 +223,9 @@ impl Reader<'_> {
     }
 
     fn content(&mut self, file: &File, params: &Params) -> Content {
+        if let Some(values) = &file.update {
+            return self.updated(file, values).into();
+        }
         match (&file.content, file.executable) {
             (None, true) => return Content::Executable,
             (Some(_), true) => {
@@ -233,6 +244,25 @@ impl Reader<'_> {
             return Vec::new().into();
         };
         content.replace(PASSWORD, password.expose_secret()).into_bytes().into()
+    }
+
+    /// A file that cannot be updated stays as it is, because a damaged file of a timer must not stop work on the member.
+    fn updated(&mut self, file: &File, values: &Object) -> Vec<u8> {
+        let path = file.path.display();
+        let present = file.content.clone().map_or_else(|| std::fs::read(&file.path), |text| Ok(text.into_bytes()));
+        let present = present.unwrap_or_else(|error| {
+            self.findings.host.push(format!("{path} cannot be updated: {error}"));
+            b"{}".into()
+        });
+        update::keys(String::from_utf8_lossy(&present).into_owned(), values).map(String::into_bytes).unwrap_or_else(
+            |error| {
+                let next = "run the playbook that wrote it, ./etcd-backup.yml or ./etcd-maintain.yml";
+                self.findings
+                    .warnings
+                    .push(format!("{path} is not updated, because it is no JSON object ({error}): {next}"));
+                present
+            },
+        )
     }
 
     fn attributes(&mut self, path: &Path, owner: &str, group: &str, mode: &Value) -> Attributes {

@@ -31,6 +31,8 @@ const OPTIONS: &[Opt] = &[
         Opt::new("owner", Kind::Str, OWNER).default(Default::Str("root")),
         Opt::new("group", Kind::Str, GROUP).default(Default::Str("root")),
         Opt::new("mode", Kind::Raw, MODE).default(Default::Str("0755")),
+        Opt::new("preserve", Kind::Bool, &["A directory that exists keeps its owner, group and permissions."])
+            .default(Default::Bool(false)),
         Opt::new(
             "recurse",
             Kind::Bool,
@@ -79,8 +81,10 @@ const OPTIONS: &[Opt] = &[
         Opt::new("state", Kind::Str, &["With V(absent), the file is removed, and only O(files[].path) is required."])
             .choices(STATES)
             .default(Default::Str("present")),
-        Opt::new("content", Kind::Str, &["The content. Required unless O(files[].executable) or O(files[].state=absent). V(@etcd_binary@) stands for the full path of O(etcd_binary), and V(@root_password@) for O(root_password)."])
+        Opt::new("content", Kind::Str, &["The content. Required unless O(files[].executable), O(files[].update) or O(files[].state=absent). V(@etcd_binary@) stands for the full path of O(etcd_binary), and V(@root_password@) for O(root_password)."])
             .no_log_if("sensitive"),
+        Opt::new("update", Kind::Dict, &["For a JSON object: new values for those of its keys that it has. They apply to O(files[].content), or without that to the existing file."]),
+        Opt::new("create", Kind::Bool, &["With V(false), a file that does not exist is skipped."]).default(Default::Bool(true)),
         Opt::new("executable", Kind::Bool, &["Write the executable of this collection instead of O(files[].content)."])
             .default(Default::Bool(false)),
         Opt::new("owner", Kind::Str, OWNER).default(Default::Str("root")),

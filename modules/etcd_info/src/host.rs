@@ -103,6 +103,7 @@ impl Host {
             answering: said.answering,
             space: etcd_host::space::observe(&params.data_dir, params.wal_dir.as_deref()),
             timers: params.timers.then(|| crate::timers::observe(&params.config_file)),
+            schedules: if params.cluster { crate::schedules::observe(&params.config_file) } else { Default::default() },
             clock: clock::now().as_second(),
             backups: backups(&params.backup_status_dir, &params.config_file.with_file_name("backup.json")),
         }

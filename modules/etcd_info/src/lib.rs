@@ -12,6 +12,8 @@ mod host;
 mod own;
 /// What other modules would change on the host.
 mod previews;
+/// The files of scheduled jobs.
+mod schedules;
 /// The option table and documentation.
 mod spec;
 /// The scheduled jobs.

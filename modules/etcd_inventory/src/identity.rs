@@ -6,6 +6,8 @@ mod authority;
 mod configuration;
 /// Checks across the hosts of a cluster.
 mod group;
+/// The settings of scheduled jobs.
+mod jobs;
 /// One member, from its host's variables.
 mod member;
 
@@ -113,6 +115,8 @@ pub(crate) struct Host<'a> {
     cluster_without_data: bool,
     /// The cluster's client URLs, the member's own first.
     endpoints: Vec<&'a str>,
+    /// The files that list the members, in the format of `etcd_conf`.
+    dependents: Vec<Value>,
     /// All client and peer URLs of the cluster, the member's own first.
     probe: Vec<&'a str>,
     /// Whether the authority's key is encrypted with ansible-vault.
@@ -134,6 +138,7 @@ impl Host<'_> {
     pub(crate) fn names(&self) -> Value {
         let mut names = json!(self);
         names["configuration"]["files"].take();
+        names["dependents"].take();
         names["parsed"].take();
         names
     }
@@ -221,12 +226,17 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
     let mut inspection = vec!["binary", "endpoints", "data_dir", "wal_dir", "probe", "cluster_without_data"];
     inspection.extend(steps.certify.then_some("certificate"));
     inspection.extend(steps.conf.then_some("configuration"));
+    let jobs = jobs::files(variables, cluster, member);
+    let mut configuration = configuration::configuration(variables, cluster, member, steps);
+    if let Some(files) = configuration["files"].as_array_mut().filter(|_| steps.conf) {
+        files.extend(jobs.clone());
+    }
     Host {
         name: &member.name,
         address: member.address,
         client_url: &member.client_url,
         peer_url: &member.peer_url,
-        configuration: configuration::configuration(variables, cluster, member, steps),
+        configuration,
         certificate: Certificate::of(
             variables,
             cluster,
@@ -239,7 +249,8 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
         forced: &member.forced,
         binary: value_or_default(variables, "etcd_binary"),
         cluster_without_data: steps.starts && !member.joins && !member.is_forced("foreign"),
-        endpoints: own_first().map(|member| member.client_url.as_str()).collect(),
+        endpoints: cluster.endpoints_of(member),
+        dependents: jobs.into_iter().chain([environment(cluster)]).collect(),
         probe: own_first().flat_map(|member| [member.client_url.as_str(), member.peer_url.as_str()]).collect(),
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         archive: None,

@@ -13,6 +13,8 @@ mod fresh;
 mod names;
 /// The steps on each host.
 mod rows;
+/// The scheduled jobs of hosts that join.
+mod schedules;
 /// Versions of etcd.
 mod versions;
 
@@ -59,6 +61,8 @@ pub(crate) struct HostPlan {
     starts_first: bool,
     /// How it joins the running cluster, if it is not a member yet.
     joins: Option<Entry>,
+    /// The scheduled jobs that it gets then.
+    schedules: Option<schedules::Schedules>,
     /// Whether it is started only after it was added to that cluster.
     starts_late: bool,
     /// The bootstrap settings for its first start.
@@ -187,7 +191,10 @@ pub(crate) fn plan(
             plan.certificates.extend(case.certificates());
             findings.warnings.extend(case.version_warnings());
             findings.warnings.extend(case.not_in_the_inventory());
-            findings.warnings.extend(hosts::warnings(cluster, &case.seen, &case.others));
+            // Hosts that join get the cluster's scheduled backups.
+            let mut members = case.seen.clone();
+            members.retain(|host, _| !case.joining.entries.contains_key(*host));
+            findings.warnings.extend(hosts::warnings(cluster, &members, &case.others));
         }
         for (member, seen) in case.members_seen() {
             let host = case.host(member, seen, starts);
@@ -263,9 +270,9 @@ impl<'a> Case<'a> {
         self.cluster.members.iter().filter_map(|member| Some((member, self.seen.get(member.host.as_str())?)))
     }
 
-    /// Hosts outside of the run that query the cluster for joining hosts, which have no certificate yet.
+    /// Hosts outside of the run that query the cluster for joining hosts, which have no certificate yet, and report their scheduled jobs.
     fn ask(&self) -> impl Iterator<Item = String> {
-        let joins = self.members_seen().any(|(member, seen)| member.joins && !seen.serving);
+        let joins = self.members_seen().any(|(member, seen)| member.joins && (!seen.serving || seen.learner));
         self.outside().filter(move |_| joins).map(str::to_owned)
     }
 
@@ -284,6 +291,7 @@ impl<'a> Case<'a> {
             starts_late: entry.is_some_and(|entry| entry.starts),
             initial_cluster: self.initial_cluster(member),
             joins: entry.cloned(),
+            schedules: self.schedules(member, seen),
             initial_cluster_state: if new { "new" } else { "existing" },
             token: self.token.clone(),
             has_place: seen.data.unmounted.is_none() && !(founds && lost),

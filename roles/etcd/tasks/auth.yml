@@ -13,3 +13,13 @@
     predicted_new: "{{ _etcd_this.founds | default(false) }}"
   when: inventory_hostname == _etcd_speaker
   any_errors_fatal: true
+
+# Timers and etcdctl log in with it. A loop on one host, because with run_once an unreachable host would end the run for all.
+- name: Write the new root password to the members that this run does not configure
+  quorum.etcd.etcd_conf:
+    root_password: "{{ _etcd_authentication.root_password }}"
+    files: [{path: /etc/etcd/etcd.pass, content: '@root_password@', group: etcd, mode: '0640', sensitive: true, create: false}]
+  loop: "{{ _etcd_unconfigured if _etcd_parsed_root_password_previous and inventory_hostname == _etcd_speaker else [] }}"
+  delegate_to: "{{ item }}"
+  # The next run of the whole role writes it there.
+  ignore_unreachable: true

@@ -25,6 +25,14 @@
         state: started
       when: _etcd_this.starts_late
 
+    # While it is a learner, by which the next run knows that it has not finished joining.
+    - name: Install the scheduled jobs that the other members have
+      quorum.etcd.etcd_conf:
+        directories: "{{ _etcd_this.schedules.directories }}"
+        files: "{{ _etcd_this.schedules.files }}"
+        units: "{{ _etcd_this.schedules.units }}"
+      when: _etcd_this.schedules is truthy
+
     - name: Promote the member once it is in sync
       quorum.etcd.etcd_member:
         state: present

@@ -5,7 +5,7 @@
     config: {initial-cluster: "{{ _etcd_peers.initial_cluster }}"}
     merge: true
     group: etcd
-    files: ["{{ _etcd_inventory.environments[item.cluster] }}"]
+    files: "{{ _etcd_inventory.hosts[item.host].dependents }}"
   vars:
     _etcd_peers: "{{ _etcd_inventory.clusters[item.cluster] }}"
   # A loop on one host, because with run_once an unreachable host would end the run for all.

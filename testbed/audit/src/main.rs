@@ -55,7 +55,7 @@ fn audit(bed: &Bed, cluster: &Cluster) -> Vec<Result<()>> {
     }
     results.extend(on_each(cluster, "release", |member| members::release(bed, member)));
     results.extend(on_each(cluster, "logins", |member| logins::check(bed, member)));
-    results.extend(on_each(cluster, "timers", |member| timers::check(bed, member)));
+    results.extend(on_each(cluster, "timers", |member| timers::check(bed, cluster.first(), member)));
     results.push(writes::check(bed, cluster).context("writes"));
     results.push(permissions::check(bed, cluster).context("permissions"));
     for consumer in &cluster.first().consumers {

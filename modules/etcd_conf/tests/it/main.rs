@@ -12,6 +12,8 @@ mod refusals;
 mod removing;
 /// Calls of the module.
 mod support;
+/// Files and directories of other runs.
+mod updating;
 /// Writing files and directories.
 mod writing;
 

@@ -43,6 +43,9 @@ impl Case<'_> {
         let steps = scope.steps;
         if scope.starts && (!steps.known || if plan.joins.is_some() { steps.member } else { steps.launch }) {
             rows.extend(self.member_row(member, seen, plan));
+            rows.extend(plan.schedules.as_ref().map(|schedules| {
+                Row::new(&member.host, format!("install {}", schedules.units.join(", ")), "the other members have them")
+            }));
         }
         rows
     }

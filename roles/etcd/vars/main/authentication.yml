@@ -8,3 +8,6 @@ _etcd_authentication:
   consumers: "{{ _etcd_parsed_consumers }}"
   # Without it, every run would log in as each user, which takes time.
   record: /etc/etcd/users.json
+
+# The hosts of the cluster whose files this run does not write.
+_etcd_unconfigured: "{{ _etcd_peers.hosts | reject('in', ansible_play_hosts_all if _etcd_plan is defined and _etcd_inventory.steps.conf else []) }}"

@@ -36,6 +36,10 @@ fn joined(inventory: Value, observed: &[(&str, Value)], live: Option<Value>) -> 
         |live| {
             let mut up = holder(0, true);
             up["cluster"] = live;
+            up["schedules"] = json!({
+                "/etc/etcd/backup.json": r#"{"member": "etcd-1", "dir": "/srv/backups"}"#,
+                "/etc/systemd/system/etcd-backup.timer": "[Timer]\nOnCalendar=daily\n",
+            });
             // It runs a release from an archive.
             up["binary"] = json!("/usr/local/bin/etcd");
             json!({ HOSTS[0]: up })
@@ -60,13 +64,23 @@ fn new_hosts_join_one_by_one() {
 }
 
 #[test]
-fn hosts_that_join_without_backups_are_named_if_a_member_has_them() {
-    let mut new = fresh();
+fn hosts_that_join_get_the_scheduled_jobs_of_a_member_and_keep_their_own_settings() {
+    let (mut new, mut former) = (fresh(), fresh());
     new["backups"] = Value::Null;
-    let observed = [("10.0.0.4", new.clone()), ("10.0.0.5", new)];
+    former["schedules"] = json!({ "/etc/etcd/backup.json": r#"{"dir": "/own"}"# });
+    let observed = [("10.0.0.4", new), ("10.0.0.5", former)];
     let outcome = joined(five(json!({ "etcd_init": "existing" })), &observed, Some(live([true; 3]))).unwrap();
-    let warnings = outcome.warnings;
-    assert!(matches!(&warnings[..], [one] if one.contains("5 have no scheduled backups")), "{warnings:?}");
+    assert_eq!(outcome.warnings, [""; 0]);
+    for (host, name, dir) in [("10.0.0.4", "etcd-4", "/srv/backups"), ("10.0.0.5", "etcd-5", "/own")] {
+        let schedules = &outcome.values["hosts"][host]["schedules"];
+        assert_eq!(schedules["units"], json!(["etcd-backup.timer"]));
+        assert_eq!(schedules["directories"], json!([{ "path": dir, "mode": "0700", "preserve": true }]));
+        let update = &schedules["files"][0]["update"];
+        assert_eq!(
+            (&update["member"], &update["endpoints"][0]),
+            (&json!(name), &json!(format!("https://{host}:2379")))
+        );
+    }
 }
 
 #[test]

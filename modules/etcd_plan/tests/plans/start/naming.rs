@@ -125,8 +125,8 @@ fn unusable_passwords_are_refused_and_never_shown() {
             "4 problems: ",
             "etcd_root_password of 10.0.0.1, 10.0.0.2, 10.0.0.3 ends with a newline",
             "etcd_root_password_previous of 10.0.0.1, 10.0.0.2, 10.0.0.3 has 128 bytes",
-            "the password of user app in etcd_users of 10.0.0.1, 10.0.0.2, 10.0.0.3 has 128 bytes in UTF-8, and etcd takes 72",
-            "the password of user ops in etcd_users of 10.0.0.1, 10.0.0.2, 10.0.0.3 has white space at its beginning",
+            "the password of etcd_users[0] (app) has 128 bytes in UTF-8, and etcd takes 72",
+            "the password of etcd_users[1] (ops) has white space at its beginning",
         ],
     );
     // For a removal or a backup, they are only warnings.

@@ -1,0 +1,17 @@
+//! Reads the files of the host's scheduled jobs, for hosts that join its cluster.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+/// The settings and units of all jobs, by path. They have no secrets.
+pub(crate) fn observe(config_file: &Path) -> BTreeMap<PathBuf, String> {
+    let settings = ["backup.json", "defrag.json"].map(|name| config_file.with_file_name(name));
+    let units = ["backup", "drill", "defrag"].into_iter().flat_map(|job| {
+        ["service", "timer"].map(|kind| PathBuf::from(format!("/etc/systemd/system/etcd-{job}.{kind}")))
+    });
+    settings
+        .into_iter()
+        .chain(units)
+        .filter_map(|path| Some((path.clone(), std::fs::read_to_string(path).ok()?)))
+        .collect()
+}
