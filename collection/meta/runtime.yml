@@ -5,7 +5,11 @@ requires_ansible: '>=2.17.0'
 action_groups:
   etcd:
     - etcd_auth
+    - etcd_cert
+    - etcd_conf
+    - etcd_data
     - etcd_info
+    - etcd_inventory
     - etcd_maintenance
     - etcd_member
     - etcd_perf

@@ -116,6 +116,12 @@ class ActionModule(ActionBase):
         self._update_module_args(self._task.action, args, task_vars)
         # Whether hosts wait for each other is not among the variables.
         args["_ansible_strategy"] = self._templar.template(getattr(getattr(self._task, "play", None), "strategy", ""))
+        # Ansible passes all defaults of the action group to each of its modules, which takes those that it has.
+        groups = (defaults.get("group/quorum.etcd.etcd") for defaults in self._task.module_defaults or ())
+        args["_ansible_group_defaults"] = [name for group in groups if group
+                                           for name in (self._templar.template(group) if isinstance(group, str) else group)]
+        # Elsewhere, messages name the module's options instead of the variables of the roles.
+        args["_ansible_in_role"] = self._task._role is not None and "_etcd_variables" in task_vars
         self.args = json.dumps(args, default=lambda value: rare().plain(value)).encode()
         own_vars = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to) or task_vars
         cache_dir = own_vars.get("quorum_etcd_cache_dir")

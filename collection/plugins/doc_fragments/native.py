@@ -12,8 +12,8 @@ class ModuleDocFragment:
 attributes:
   action_group:
     description: >
-      Use C(group/quorum.etcd.etcd) in C(module_defaults) to set the connection options of all modules
-      that have them.
+      Use C(group/quorum.etcd.etcd) in C(module_defaults) to set options, such as those of the
+      connection, for all modules of the group that have them.
   async:
     description: Supports the C(async) keyword.
     support: none

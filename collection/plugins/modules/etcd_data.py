@@ -86,8 +86,9 @@ extends_documentation_fragment:
   - quorum.etcd.native
 attributes:
   action_group:
-    support: none
-    membership: []
+    support: full
+    membership:
+      - quorum.etcd.etcd
   check_mode:
     support: full
   diff_mode:

@@ -71,7 +71,7 @@ pub(crate) fn documentation_value(spec: &ModuleSpec, inline_fragments: bool) -> 
         if !inline_fragments {
             object.insert("extends_documentation_fragment".into(), fragments.into());
         }
-        let group = if spec.connects() {
+        let group = if spec.is_in_group() {
             json!({ "support": "full", "membership": ["quorum.etcd.etcd"] })
         } else {
             json!({ "support": "none", "membership": [] })

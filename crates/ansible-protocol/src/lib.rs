@@ -31,6 +31,8 @@ mod result;
 pub mod stub;
 /// The option tables.
 mod table;
+/// What depends on the task that calls a module.
+mod task;
 /// JSON as YAML.
 mod yaml;
 
@@ -42,6 +44,7 @@ pub use mask::Masker;
 pub use preview::{Preview, parameters, preview};
 pub use result::{Diff, ErrorKind, Failure, Outcome};
 pub use table::{Context, Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
+pub use task::Reword;
 
 /// The JSON object type of arguments and results.
 pub type Object = serde_json::Map<String, serde_json::Value>;

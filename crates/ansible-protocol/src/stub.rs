@@ -125,7 +125,7 @@ class ModuleDocFragment:
 pub fn native_fragment() -> String {
     let attributes = json!({
         "attributes": {
-            "action_group": { "description": "Use C(group/quorum.etcd.etcd) in C(module_defaults) to set the connection options of all modules that have them." },
+            "action_group": { "description": "Use C(group/quorum.etcd.etcd) in C(module_defaults) to set options, such as those of the connection, for all modules of the group that have them." },
             "async": { "description": "Supports the C(async) keyword.", "support": "none", "details": "It needs Python on the host. A task with C(async) is refused." },
             "platform": { "description": "Where the module runs.", "support": "full", "platforms": "Linux on x86_64 and aarch64" },
             "check_mode": { "description": "Can run in check mode and say what would change, without changing it." },

@@ -1,5 +1,10 @@
 //! The modules of the collection.
 
+/// Advice for tasks outside of the roles.
+pub mod advice;
+/// The deprecated options of `etcd_inventory`.
+mod deprecated;
+
 use ansible_protocol::Entry;
 
 /// The table the executable dispatches on, in the order of the names.
@@ -12,7 +17,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_data::EtcdData>(),
     Entry::of::<etcd_diagnose::EtcdDiagnose>(),
     Entry::of::<etcd_info::EtcdInfo>(),
-    Entry::of::<etcd_inventory::EtcdInventory>(),
+    Entry::of::<deprecated::Inventory>(),
     Entry::of::<etcd_maintenance::EtcdMaintenance>(),
     Entry::of::<etcd_member::EtcdMember>(),
     Entry::of::<etcd_perf::EtcdPerf>(),

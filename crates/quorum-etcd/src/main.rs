@@ -1,5 +1,6 @@
 //! The multi-call executable: dispatches on the name of the module, script or program. After the last module of a removal, it deletes itself.
 
+use quorum_etcd::{MODULES, advice};
 use std::ffi::OsStr;
 use std::path::Path;
 use std::process::ExitCode;
@@ -17,7 +18,7 @@ fn main() -> ExitCode {
         Some(etcd_check::NAME) => etcd_check::main(words),
         Some(name) if etcd_scripts::SCRIPTS.contains(&name) => etcd_scripts::main(name, words),
         _ => {
-            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), quorum_etcd::MODULES);
+            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, advice::for_module);
             if std::env::var_os("QUORUM_ETCD_UNINSTALL").is_some() {
                 uninstall();
             }

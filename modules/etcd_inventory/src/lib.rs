@@ -17,6 +17,8 @@ mod identity;
 mod ineffective;
 /// The values of variables in their plain form.
 mod parsing;
+/// Variables of Pigsty.
+mod pigsty;
 /// The controller's directories for certificate authorities, snapshots and release archives.
 mod places;
 /// The strategy of the play.
@@ -45,7 +47,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-pub use steps::TAGS;
+pub use steps::{TAGS, select};
 use unreadable::Unreadable;
 
 /// The module.
@@ -98,15 +100,16 @@ impl Module for EtcdInventory {
     type Params = Params;
     const SPEC: ModuleSpec = spec::SPEC;
 
-    fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         let mut findings = Findings::default();
         findings.problems.extend(play::strategy(&context.strategy));
         findings.report(ErrorKind::InvalidOption)?;
         let steps = steps::select(&params.run_tags, &params.skip_tags);
         let mut secrets = Secrets::read(&params.secrets)?;
         secrets.override_with(&Secrets::read(&params.play_secrets)?);
-        let (given, unreadable) = rendered(params.hosts);
         let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
+        findings.warnings.extend(pigsty::adopt(&mut params.hosts, &mut params.play, play_host.as_ref()));
+        let (given, unreadable) = rendered(params.hosts);
         let parsing::Parsed { hosts, play, corrections } =
             parsing::Parsed::of(&given, &params.play, play_host.as_ref(), &params.role, &mut findings);
         let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());

@@ -8,6 +8,8 @@ const CLEAN: [&str; 2] = ["etcd_clean", "etcd_purge"];
 
 /// The tags of all roles.
 pub const TAGS: &[&str] = &[
+    "add_metrics",
+    "deregister",
     "etcd_assert",
     "etcd_auth",
     "etcd_backup_conf",
@@ -49,11 +51,14 @@ pub const TAGS: &[&str] = &[
     "etcd_stop",
     "etcd_svc",
     "etcd_upgrade_plan",
+    "register",
+    "rm_metrics",
 ];
 
 /// The steps that `--tags` and `--skip-tags` select. Without `--tags`, Ansible passes `all`. A tag that is not one of
 /// the role may belong to a whole play, so it selects all steps, except those that start members.
-pub(crate) fn select(run: &[String], skip: &[String]) -> Steps {
+#[must_use]
+pub fn select(run: &[String], skip: &[String]) -> Steps {
     let is_own = |tag: &String| TAGS.contains(&tag.as_str());
     let own = run.iter().any(is_own);
     let all = !own || run.iter().any(|tag| tag == "all");
@@ -135,6 +140,7 @@ mod tests {
     #[test_case("all", "etcd_launch", "dirs conf env auth"; "without starting")]
     #[test_case("etcd_config", "etcd_env", "dirs conf"; "without environment")]
     #[test_case("etcd_auth", "", "auth"; "nothing to write")]
+    #[test_case("register,add_metrics", "", ""; "the names that Pigsty has for etcd_register")]
     #[test_case("etcd_of_my_own", "", "dirs conf env auth"; "a tag with the prefix of the role")]
     #[test_case("all", "etcd_config", "dirs env auth member launch"; "no configuration")]
     fn tags_select(run: &str, skip: &str, wanted: &str) {

@@ -27,3 +27,6 @@ etcd_cert_renew_before: 30
 etcd_timeout: 60
 etcd_force: ""
 etcd_targets_dir: /infra/targets/etcd
+etcd_pki_dir: >-
+  {{ '' if _etcd_locating is defined else _etcd_inventory.files.pki
+  | default(inventory_dir | default(playbook_dir, true) ~ '/files/pki') }}

@@ -3,6 +3,7 @@
   delegate_to: localhost
   connection: local
   become: false
+  environment: "{{ _etcd_proxy_env }}"
   # These would otherwise come from the inventory, which may set them for all hosts.
   vars:
     ansible_become: false

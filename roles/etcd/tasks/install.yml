@@ -4,6 +4,7 @@
     packages: "{{ _etcd_parsed_packages }}"
     version: "{{ _etcd_parsed_version | default(omit, true) }}"
     binary: "{{ _etcd_parsed_binary }}"
+  environment: "{{ _etcd_proxy_env }}"
   when: _etcd_parsed_install_method == 'package'
 
 - name: Install the release archive

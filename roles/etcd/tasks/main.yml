@@ -54,7 +54,23 @@
       when: >-
         _etcd_alone | default(false) and ansible_play_hosts | length == ansible_play_hosts_all | length
         and not (_etcd_plan.acts or groups.infra is defined or _etcd_inventory.consumers | length > 0)
-      tags: [always]
+      # With those of act.yml, because --list-tags does not follow includes. A run that skips one of them only ends a few tasks later.
+      tags:
+        - always
+        - add_metrics
+        - etcd_auth
+        - etcd_cert
+        - etcd_cert_copy
+        - etcd_cert_issue
+        - etcd_conf
+        - etcd_config
+        - etcd_dir
+        - etcd_env
+        - etcd_install
+        - etcd_launch
+        - etcd_member
+        - etcd_register
+        - register
 
     - name: Carry out the plan
       ansible.builtin.include_tasks: act.yml

@@ -27,6 +27,9 @@
         configures: _etcd_configures
         run_tags: ansible_run_tags
         skip_tags: ansible_skip_tags
+  vars:
+    # The defaults of the controller's directories are results of this task.
+    _etcd_locating: true
   delegate_to: localhost
   connection: local
   become: false

@@ -29,4 +29,4 @@
 
 - name: Register the member with monitoring
   ansible.builtin.import_tasks: register.yml
-  tags: [etcd_register]
+  tags: [etcd_register, register, add_metrics]

@@ -6,3 +6,6 @@ etcd_backup_keep: 24
 etcd_backup_copy_to: []
 etcd_backup_timeout: 600
 etcd_backup_window: 300
+etcd_fetch_dir: >-  # noqa: var-naming[no-role-prefix]
+  {{ '' if _etcd_locating is defined else _etcd_inventory.files.backups
+  | default(inventory_dir | default(playbook_dir, true) ~ '/files/backups') }}

@@ -43,6 +43,13 @@ _etcd_backup_restrictions: |-
   RestrictRealtime=yes
   LockPersonality=yes
 
+# A program that is killed, or does not start, cannot correct its metric. systemd makes one dollar or percent sign of two.
+_etcd_backup_failure: >-
+  {{ _etcd_backup_after_failure if _etcd_parsed_backup_metrics_dir else '' }}
+_etcd_backup_after_failure: >-
+  ExecStopPost=-/bin/sh -c '[ "$$SERVICE_RESULT" = success ] || sed -i "/^@NAME@_last_run_success/s/ 1$$/ 0/" "$$0"'
+  {{ (_etcd_parsed_backup_metrics_dir ~ '/@NAME@.prom') | to_json(ensure_ascii=false) | replace('$', '$$') | replace('%', '%%') }}
+
 _etcd_backup_files:
   - path: /usr/local/bin/quorum-etcd
     mode: '0755'
@@ -63,6 +70,7 @@ _etcd_backup_files:
       # It ends by itself, unless a disk hangs. The limit allows for three members, one after the other, and their waits.
       TimeoutStartSec={{ 3 * (_etcd_parsed_backup_timeout | int) + 300 }}
       ExecStart=/usr/local/bin/quorum-etcd etcd-backup --config /etc/etcd/backup.json
+      {{ _etcd_backup_failure | replace('@NAME@', 'etcd_backup') }}
       Nice=10
       IOSchedulingClass=best-effort
       IOSchedulingPriority=7
@@ -77,6 +85,7 @@ _etcd_backup_files:
       [Service]
       Type=oneshot
       ExecStart=/usr/local/bin/quorum-etcd etcd-backup --config /etc/etcd/backup.json --drill
+      {{ _etcd_backup_failure | replace('@NAME@', 'etcd_drill') }}
       TimeoutStartSec=2h
       # It loads a second database: if memory runs out, it is killed instead of the etcd that serves.
       OOMScoreAdjust=1000

@@ -65,7 +65,7 @@
       delegate_to: "{{ item }}"
       # A monitoring host may be down for a while, and the removal does not wait for it.
       ignore_unreachable: true
-      tags: [etcd_deregister]
+      tags: [etcd_deregister, deregister, rm_metrics]
 
     - name: Take a last snapshot
       ansible.builtin.import_tasks: snapshot.yml

@@ -33,7 +33,7 @@ const ETCD: &[Tag] = &[
     (&["etcd_member"], "joins new hosts to the running cluster (`etcd_init=existing`), and promotes learners"),
     (&["etcd_launch"], "starts stopped members, and restarts those that run with an older configuration"),
     (&["etcd_auth"], "manages root and further users, roles and permissions, and enables authentication"),
-    (&["etcd_register"], "writes scrape targets to the hosts of group `infra`"),
+    (&["etcd_register", "register", "add_metrics"], "writes scrape targets to the hosts of group `infra`"),
     (&["etcd_consumers"], "gives applications their users, certificates and endpoints"),
     (&["etcd_clean"], "only if named: removes members and clusters, as role `etcd_remove` does"),
     (&["etcd_purge"], "only if named: the same, regardless of `etcd_safeguard`"),
@@ -77,7 +77,7 @@ const CONSUMERS: &[Tag] = &[(&["etcd_consumers"], "all steps")];
 const REMOVE: &[Tag] = &[
     (&["etcd_safeguard"], "checks, and changes nothing; runs with every tag"),
     (&["etcd_pause"], "pauses for 3 seconds"),
-    (&["etcd_deregister"], "removes the scrape targets from the hosts of group `infra`"),
+    (&["etcd_deregister", "deregister", "rm_metrics"], "removes the scrape targets from the hosts of group `infra`"),
     (
         &["etcd_snapshot"],
         "saves a snapshot of a cluster that is removed as a whole; runs with every tag that deletes data",

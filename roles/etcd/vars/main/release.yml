@@ -11,3 +11,6 @@ _etcd_archive:
   path: "{{ _etcd_member.archive.path | replace('{version}', _etcd_release_version) }}"
   url: "{{ _etcd_member.archive.url | default('', true) | replace('{version}', _etcd_release_version) }}"
   checksums: "{{ _etcd_member.archive.checksums | default('', true) | replace('{version}', _etcd_release_version) }}"
+
+# Pigsty's variable with the proxies for downloads.
+_etcd_proxy_env: "{{ proxy_env if proxy_env | default(none) is mapping else {} }}"

@@ -4,6 +4,7 @@
 # Which variables etcd_inventory reads of each host: from the inventory, as secrets, and as a task of the play has them.
 _etcd_variables:
   - ansible_host
+  - cert_validity
   - etcd_address
   - etcd_archive
   - etcd_backup_copy_to

@@ -126,7 +126,7 @@ class Target:
         monkeypatch.setattr(self.native, "BIN_DIR", str(self.bin))
         self.task = SimpleNamespace(action="quorum.etcd.etcd_info", args={"endpoints": ["https://10.0.0.1:2379"]}, async_val=0,
                                     check_mode=False, diff=False, no_log=False, delegate_to=None, environment=[],
-                                    connection="fake", become=True, play=SimpleNamespace(strategy="linear"))
+                                    connection="fake", become=True, play=SimpleNamespace(strategy="linear"), module_defaults=[], _role=None)
         self.vars = {"inventory_hostname": "node-1"}
         self.build(EXECUTABLE)
 
@@ -674,3 +674,9 @@ def test_json_is_exactly_one_object_on_standard_input(target):
     target.run()
     sent = target.connection.stdin[-1]
     assert json.loads(sent)["endpoints"] == ["https://10.0.0.1:2379"]
+
+
+def test_defaults_of_the_group_are_named(target) -> None:
+    target.task.module_defaults = [{"group/quorum.etcd.etcd": {"login_user": "root"}, "quorum.etcd.etcd_info": {"log": 1}}]
+    args = target.run()["args"]
+    assert (args["_ansible_group_defaults"], args["_ansible_in_role"]) == (["login_user"], False)
