@@ -128,3 +128,17 @@ pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> O
         )
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{Phase, read};
+
+    #[test]
+    fn the_records_of_earlier_releases_load() {
+        for release in etcd_releases::releases().unwrap() {
+            let record = std::fs::read(release.files.join("var/lib/etcd-restore/restore.json")).unwrap();
+            let note = read(Some(&serde_json::from_slice(&record).unwrap())).unwrap().unwrap();
+            assert_eq!((note.phase, note.asides.len()), (Phase::Restored, 1), "{}", release.name);
+        }
+    }
+}
