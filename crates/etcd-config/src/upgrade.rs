@@ -92,10 +92,13 @@ impl Step {
         !wants(self.from) && wants(self.to)
     }
 
-    /// The oldest release of an application that works after the step with authentication, if older ones did before.
+    /// The next release of an application that works after the step with authentication, if this one does only before it.
     #[must_use]
-    pub fn needs(self, application: &str) -> Option<Version> {
-        (application == "patroni" && self.begins_to_want_logins()).then(|| Version::new(4, 1, 1))
+    pub fn needs(self, application: &str, release: Version) -> Option<Version> {
+        // The first release of each series that logs in before it reads the members.
+        let fixed = [Version::new(3, 3, 9), Version::new(4, 0, 8), Version::new(4, 1, 1)];
+        let least = fixed.into_iter().find(|fixed| (release.major, release.minor) <= (fixed.major, fixed.minor))?;
+        (application == "patroni" && self.begins_to_want_logins() && release < least).then_some(least)
     }
 
     /// Which clients stop working, each as the rest of a sentence that starts with "clients".
@@ -104,7 +107,7 @@ impl Step {
         let ends_v2 = self.from.minor < 6 && self.to.minor >= 6;
         [
             (ends_v2, "that use etcd's v2 API stop working, such as Patroni with the section etcd instead of etcd3"),
-            (self.begins_to_want_logins(), "that read the members without a login stop working if authentication is on, such as Patroni before 4.1.1"),
+            (self.begins_to_want_logins(), "that read the members without a login stop working if authentication is on, such as Patroni before 4.1.1, 4.0.8 or 3.3.9"),
         ]
         .into_iter()
         .filter_map(|(breaks, clients)| breaks.then_some(clients))

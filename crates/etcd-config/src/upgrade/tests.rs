@@ -161,5 +161,5 @@ fn clients_that_stop_working_are_known(from: &str, to: &str, wanted: &[&str]) {
         "{found:?}"
     );
     let old_patroni = wanted.iter().any(|part| part.contains("4.1.1"));
-    assert_eq!(step.needs("patroni"), old_patroni.then(|| Version::new(4, 1, 1)));
+    assert_eq!(step.needs("patroni", Version::new(4, 1, 0)), old_patroni.then(|| Version::new(4, 1, 1)));
 }

@@ -242,10 +242,10 @@ impl Case<'_> {
         for result in found {
             let (name, version) = (&result["application"]["name"], &result["application"]["version"]);
             let Some((application, version)) = name.as_str().zip(version.as_str()) else { continue };
-            let needs = |least: &Version| version.parse::<Version>().is_ok_and(|version| version < *least);
-            let Some(least) = way.steps.iter().find_map(|step| step.needs(application)).filter(needs) else { continue };
+            let Ok(release) = version.parse::<Version>() else { continue };
+            let Some(least) = way.steps.iter().find_map(|step| step.needs(application, release)) else { continue };
             problems.push(format!(
-                "{application} {version} on {} cannot use cluster {} with etcd {}: upgrade it to {least} or newer; to upgrade etcd anyway: -e etcd_force=release",
+                "{application} {version} on {} cannot use cluster {} with etcd {}: upgrade it to {least}, or to the latest release of a newer series; to upgrade etcd anyway: -e etcd_force=release",
                 result["item"]["host"].as_str().unwrap_or("its host"), self.cluster.name, way.target
             ));
         }

@@ -119,6 +119,10 @@ fn all_problems_are_in_one_message() {
 /// Applications that stop working are known by their version.
 #[test_case("3.0.2", "on", false; "an old release")]
 #[test_case("4.1.5", "on", true; "a new release")]
+#[test_case("3.3.9", "on", true; "the fix in the oldest series")]
+#[test_case("4.0.8", "on", true; "the fix in the previous series")]
+#[test_case("4.0.7", "on", false; "a release just before the fix")]
+#[test_case("4.2.0", "on", true; "a newer series")]
 #[test_case("3.0.2", "off", true; "an old release without authentication")]
 fn old_applications(version: &str, auth: &'static str, accepted: bool) {
     let found = json!({ "application": { "name": "patroni", "version": version }, "item": { "host": "10.0.0.9" } });
@@ -129,8 +133,8 @@ fn old_applications(version: &str, auth: &'static str, accepted: bool) {
         scene.plan();
     } else {
         scene.refused(&[
-            "patroni 3.0.2 on 10.0.0.9 cannot use cluster etcd",
-            "4.1.1 or newer",
+            &format!("patroni {version} on 10.0.0.9 cannot use cluster etcd"),
+            if version == "4.0.7" { "upgrade it to 4.0.8" } else { "upgrade it to 3.3.9" },
             "-e etcd_force=release",
         ]);
         scene.force("release").plan();
