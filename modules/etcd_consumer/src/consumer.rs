@@ -166,7 +166,7 @@ const CERTIFICATE: &[Opt] = &[
 ];
 
 const ENDPOINTS: &[Opt] = &[
-    Opt::new("path", Kind::Path, &["The file. In YAML, only the keys of the format are changed, and all else stays as it is. Other files are replaced."]).required(),
+    Opt::new("path", Kind::Path, &["The file. In YAML and JSON, only the keys of the format are changed, and all else stays. Other formats replace the whole file, and refuse one with settings of others."]).required(),
     Opt::new("format", Kind::Str, &[
         "V(env) for C(etcdctl) and systemd's C(EnvironmentFile); V(list), URLs separated by commas; V(json) and V(yaml); V(patroni), the section C(etcd3) of its configuration; V(vip_manager), the keys of its configuration; V(haproxy), a backend C(etcd); V(confd), its C(confd.toml); V(kube_apiserver), a drop-in of systemd with the variable C(ETCD_ARGS); or V(template).",
     ])
@@ -201,7 +201,7 @@ pub static CONSUMER: [Opt; 9] = [
         "check",
         Kind::Str,
         &[
-            "After a reload or restart, wait until this command succeeds, or until this C(http) URL answers with status 200, before the next host follows.",
+            "After a reload or restart, wait until this command succeeds, or until this C(http) or C(https) URL answers with status 200, before the next host follows. The server's certificate is not verified.",
         ],
     ),
     Opt::new("state", Kind::Str, &["With V(absent), its user, role and files are deleted."])
@@ -217,7 +217,7 @@ impl Consumer {
     }
 
     pub(crate) fn is_patroni(&self) -> bool {
-        self.preset == Some(Preset::Patroni)
+        self.preset == Some(Preset::Patroni) || self.has_format(Format::Patroni)
     }
 
     /// What it does after a change of the endpoints, and after one of the certificate.

@@ -3,13 +3,14 @@
 use crate::consumer::Endpoints;
 use crate::failure;
 use crate::format::{Content, Format};
-use crate::keys;
-use ansible_protocol::{Diff, Failure};
+use crate::{keys, ownership, patroni};
+use ansible_protocol::{Diff, Failure, Object};
 use etcd_config::file::parse;
 use etcd_host::files::{parent, read_mode, resolve_owner, write_atomic};
+use serde_json::Value;
 use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// The permissions of a new file, which may contain a password.
 const MODE: u32 = 0o640;
@@ -24,6 +25,8 @@ pub(crate) struct Change {
     after: String,
     owner: (u32, u32),
     mode: u32,
+    /// The file that marks it as ours, if its content does not.
+    marker: Option<PathBuf>,
 }
 
 impl Change {
@@ -35,13 +38,8 @@ impl Change {
             Err(error) if error.kind() == ErrorKind::NotFound => None,
             read => Some(read.map_err(|error| Failure::io(format!("read {}", path.display()), error))?),
         };
-        let after = match content {
-            Content::Text(text) => Some(text).filter(|text| before.as_ref() != Some(text)),
-            Content::Keys(keys) => {
-                let set = keys::set(before.as_deref().unwrap_or(TOP), &keys);
-                set.map_err(|problem| failure(format!("{} {problem}", path.display())))?
-            }
-        };
+        let after = updated(file, before.as_deref(), content);
+        let after = after.map_err(|problem| failure(format!("{} {problem}", path.display())))?;
         let present = path.metadata().ok();
         let (uid, gid, present_mode) = present
             .as_ref()
@@ -64,7 +62,8 @@ impl Change {
         }
         let before = before.unwrap_or_default();
         let after = after.unwrap_or_else(|| before.clone());
-        Ok(Some(Self { path, before, after, owner: wanted, mode }))
+        let marker = (file.format == Format::Template).then(|| ownership::marker(&file.path));
+        Ok(Some(Self { path, before, after, owner: wanted, mode, marker }))
     }
 
     /// The difference, unless the file has passwords. It may also have those of others.
@@ -85,20 +84,30 @@ impl Change {
     pub(crate) fn write(&self) -> Result<(), Failure> {
         let failed = |error| Failure::io(format!("write {}", self.path.display()), error);
         std::fs::create_dir_all(parent(&self.path)).map_err(failed)?;
+        if let Some(marker) = &self.marker {
+            write_atomic(marker, b"", Some(self.owner), 0o644).map_err(failed)?;
+        }
         write_atomic(&self.path, self.after.as_bytes(), Some(self.owner), self.mode).map_err(failed)
     }
 }
 
-/// Whether the file has keys of others, or may have.
-pub(crate) fn is_shared(file: &Endpoints) -> bool {
-    if !matches!(file.format, Format::Yaml | Format::Patroni | Format::VipManager) {
-        return false;
+/// The new text of the file. `None` if it stays.
+fn updated(file: &Endpoints, before: Option<&str>, content: Content) -> Result<Option<String>, String> {
+    let shared = before.filter(|text| !ownership::is_ours(file, text));
+    match (content, shared) {
+        (Content::Text(text), _) if before == Some(&text) => Ok(None),
+        (Content::Text(text), None) => Ok(Some(text)),
+        (Content::Text(text), Some(shared)) => {
+            let object = |text: &str| serde_json::from_str::<Object>(text).ok().filter(|_| file.format == Format::Json);
+            let (present, own) = object(shared).zip(object(&text)).ok_or_else(|| ownership::refusal(file))?;
+            let mut merged = present.clone();
+            merged.extend(own);
+            Ok((merged != present).then(|| format!("{:#}\n", Value::Object(merged))))
+        }
+        (Content::Keys(keys), _) => {
+            let text = before.unwrap_or(TOP);
+            let config = parse(text).ok().filter(|_| file.format == Format::Patroni);
+            config.as_ref().and_then(patroni::conflict).map_or_else(|| keys::set(text, &keys), Err)
+        }
     }
-    let own = |key: &String| match file.format {
-        Format::Patroni => key == "etcd3",
-        Format::VipManager => key.starts_with("dcs-") || key.starts_with("etcd-"),
-        _ => ["endpoints", "ca_file", "cert_file", "key_file", "username", "password"].contains(&key.as_str()),
-    };
-    let text = |path: &Path| std::fs::read_to_string(path).ok();
-    text(&file.path).is_some_and(|text| parse(&text).map_or(true, |keys| !keys.keys().all(own)))
 }

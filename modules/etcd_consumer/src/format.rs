@@ -57,7 +57,6 @@ const HAPROXY: &str = "\
 # Managed by quorum.etcd: the next run overwrites changes.
 backend etcd
     mode tcp
-    server {host} {host} check
 ";
 
 const CONFD: &str = "\
@@ -90,8 +89,13 @@ impl Values {
 
     /// The endpoints without their scheme.
     fn hosts(&self) -> Vec<String> {
-        let host = |url: &String| url.split_once("://").map_or(url.as_str(), |(_, host)| host).to_owned();
-        self.endpoints.iter().map(host).collect()
+        self.endpoints.iter().map(|url| without_scheme(url).to_owned()).collect()
+    }
+
+    fn haproxy(&self) -> String {
+        // The name of a server may have colons, but no brackets.
+        let server = |host: &String| format!("    server {} {host} check\n", host.replace(['[', ']'], ""));
+        HAPROXY.to_owned() + &self.hosts().iter().map(server).collect::<String>()
     }
 
     /// The file in this format.
@@ -116,7 +120,7 @@ impl Values {
         match file.format {
             Format::Env => Content::Text(self.fill(ENV)),
             Format::List => Content::Text(self.fill("{endpoints}\n")),
-            Format::Haproxy => Content::Text(self.fill(HAPROXY)),
+            Format::Haproxy => Content::Text(self.haproxy()),
             Format::Confd => Content::Text(self.fill(CONFD)),
             Format::KubeApiserver => Content::Text(self.fill(KUBE_APISERVER)),
             Format::Template => Content::Text(self.fill(file.content.as_deref().unwrap_or_default())),
@@ -172,6 +176,26 @@ impl Values {
         }
         text
     }
+}
+
+/// The host and the port of a URL.
+pub(crate) fn without_scheme(url: &str) -> &str {
+    url.split_once("://").map_or(url, |(_, host)| host)
+}
+
+/// Whether each line of a text is a line of the template, with any values.
+pub(crate) fn follows(text: &str, template: &str) -> bool {
+    let fills = |line: &str, pattern: &str| {
+        let parts = parts(pattern);
+        let mut texts = parts.iter().filter_map(|part| if let Part::Text(text) = part { Some(*text) } else { None });
+        let Some(rest) = texts.next().and_then(|first| line.strip_prefix(first)) else { return false };
+        let Some(last) = texts.next_back() else { return rest.is_empty() };
+        let Some(rest) = rest.strip_suffix(last) else { return false };
+        // A line of nothing but a value would stand for any line.
+        let is_value = line.trim() != rest.trim() || !rest.contains([' ', '=']);
+        is_value && texts.try_fold(rest, |rest, text| Some(rest.split_once(text)?.1)).is_some()
+    };
+    text.lines().all(|line| line.trim().is_empty() || template.lines().any(|pattern| fills(line, pattern)))
 }
 
 /// The names that a template may use.
@@ -277,6 +301,13 @@ mod tests {
         assert_eq!(Value::Object(keys), wanted);
         let haproxy = text(render(&file("haproxy"), None));
         assert!(haproxy.ends_with("    server 10.0.0.2:2379 10.0.0.2:2379 check\n"), "{haproxy}");
+    }
+
+    #[test]
+    fn haproxy_gets_valid_names_for_ipv6() {
+        let consumer = read(&json!({ "name": "app" })).unwrap();
+        let haproxy = Values::of(&consumer, &["https://[fd00::1]:2379".to_owned()], String::new()).haproxy();
+        assert!(haproxy.ends_with("    server fd00::1:2379 [fd00::1]:2379 check\n"), "{haproxy}");
     }
 
     proptest! {

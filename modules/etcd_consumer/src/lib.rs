@@ -10,8 +10,16 @@ mod consumer;
 mod file;
 /// The formats of that file.
 mod format;
+/// Since when the file has had each endpoint.
+mod history;
 /// Keys in YAML files of others.
 mod keys;
+/// Whether a file has settings of others.
+mod ownership;
+/// What Patroni reads, and when.
+mod patroni;
+/// Requests to the application.
+mod probe;
 /// The option table and documentation.
 mod spec;
 /// The application's unit.
@@ -28,7 +36,7 @@ use format::Values;
 
 use serde::Deserialize;
 use std::path::PathBuf;
-use std::time::SystemTime;
+use std::time::{Duration, SystemTime};
 use unit::Application;
 
 /// The module.
@@ -43,6 +51,8 @@ pub struct Params {
     endpoints: Vec<String>,
     /// The user with its password. Empty if the cluster was not asked.
     username: Option<String>,
+    /// The client URLs that remain when others go away.
+    remaining: Option<Vec<String>>,
     /// Options of `etcd_cert`, to find out whether a certificate is needed.
     certificate: Option<Object>,
     /// When the cluster was restored. Empty if it was not.
@@ -63,7 +73,11 @@ impl Module for EtcdConsumer {
             let msg = format!("consumer {}: {}", params.consumer.name, problems.join("; "));
             return Err(Failure::invalid_option(msg));
         }
-        if params.consumer.state == State::Absent { params.remove(context) } else { params.refresh(context) }
+        match (&params.remaining, params.consumer.state) {
+            (Some(remaining), _) => params.wait(remaining, context),
+            (None, State::Absent) => params.remove(context),
+            (None, State::Present) => params.refresh(context),
+        }
     }
 }
 
@@ -79,6 +93,20 @@ impl Params {
             Some(given) => given.to_owned(),
             None => present.map_or(derived, str::to_owned),
         }
+    }
+
+    /// Waits until the application knows one of these endpoints.
+    fn wait(&self, remaining: &[String], context: &Context) -> Result<Outcome, Failure> {
+        let time = match self.consumer.state {
+            State::Present => Application::observe(&self.consumer, &self.state_dir)?.time_to_learn(remaining)?,
+            State::Absent => Duration::ZERO,
+        };
+        if !context.check_mode {
+            std::thread::sleep(time);
+        }
+        let action =
+            (!time.is_zero()).then(|| format!("wait {} s until Patroni knows a remaining member", time.as_secs()));
+        Ok(Outcome::new(false).with("certify", false).with("outdated", false).with("actions", Vec::from_iter(action)))
     }
 
     fn refresh(self, context: &Context) -> Result<Outcome, Failure> {
@@ -108,12 +136,15 @@ impl Params {
         outcome.warnings = warnings;
         let password = consumer.has_password();
         outcome.warnings.extend(change.as_ref().filter(|_| password).and_then(Change::exposure));
-        let secret = password || file.is_some_and(file::is_shared);
+        let secret = password || file.is_some_and(ownership::is_shared);
         outcome.diff.extend(change.as_ref().map(|change| change.diff(secret)));
         if context.check_mode {
             return Ok(outcome);
         }
         if let Some(change) = &change {
+            if consumer.is_patroni() && !consumer.hosts.is_empty() {
+                history::write(consumer, &unit::stamp(&self.state_dir, &consumer.name), &self.endpoints)?;
+            }
             change.write()?;
         }
         if reaction != Reaction::Nothing {
@@ -127,14 +158,14 @@ impl Params {
         let mut paths: Vec<PathBuf> = self.consumer.certificate_files().into_iter().flatten().collect();
         let mut warnings = Vec::new();
         if let Some(file) = &self.consumer.endpoints {
-            if file::is_shared(file) {
+            if ownership::is_shared(file) {
                 warnings.push(format!("{} stays, because it has other settings too", file.path.display()));
             } else {
-                paths.push(file.path.clone());
+                paths.extend([file.path.clone(), ownership::marker(&file.path)]);
             }
         }
         let stamp = unit::stamp(&self.state_dir, &self.consumer.name);
-        paths.extend([unit::pending(&stamp), stamp]);
+        paths.extend([unit::pending(&stamp), history::path(&stamp), stamp]);
         paths.retain(|path| path.symlink_metadata().is_ok());
         let actions: Vec<String> = paths.iter().map(|path| format!("delete {}", path.display())).collect();
         if !context.check_mode {

@@ -1,25 +1,20 @@
 //! The application's unit: whether it has read its files, and how it gets to read them again.
 
 use crate::consumer::{Consumer, Reaction};
-use crate::{changed_at, failure};
+use crate::patroni::{self, Discovery};
+use crate::{changed_at, failure, history, probe};
 use ansible_protocol::Failure;
 use etcd_host::files::{parent, write_atomic};
 use etcd_host::systemd::{self, Unit, systemctl};
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{TcpStream, ToSocketAddrs};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-/// The usual address of Patroni's REST API.
-const PATRONI: &str = "127.0.0.1:8008";
 const POLL: Duration = Duration::from_millis(200);
-/// How long to wait for a URL.
-const PATIENCE: Duration = Duration::from_secs(2);
-/// The maximum length of an answer.
-const ANSWER: u64 = 1 << 16;
+/// The manifest with which kubeadm runs the API server of Kubernetes.
+const STATIC_POD: &str = "/etc/kubernetes/manifests/kube-apiserver.yaml";
 
 /// The application of a consumer on this host.
 pub(crate) struct Application<'a> {
@@ -48,6 +43,16 @@ pub(crate) fn pending(stamp: &Path) -> PathBuf {
 impl<'a> Application<'a> {
     pub(crate) fn observe(consumer: &'a Consumer, state_dir: &Path) -> Result<Self, Failure> {
         let unit = consumer.unit().map(systemd::show).transpose()?.filter(|unit| unit.load_state == "loaded");
+        if consumer.is_kube_apiserver()
+            && !consumer.hosts.is_empty()
+            && unit.is_none()
+            && Path::new(STATIC_POD).exists()
+        {
+            return Err(failure(format!(
+                "kube-apiserver is a static pod ({STATIC_POD}), which has no unit to restart and reads no drop-in: remove the preset from {}, give its user roles: [root], write the endpoints with format: list, and put them into the manifest",
+                consumer.name
+            )));
+        }
         let stamp = stamp(state_dir, &consumer.name);
         let started = unit.as_ref().map(|unit| UNIX_EPOCH + Duration::from_micros(unit.started_at));
         let started = started.filter(|at| *at > UNIX_EPOCH).or_else(|| changed_at(&stamp));
@@ -91,14 +96,37 @@ impl<'a> Application<'a> {
         unit.is_running() && reaction == Reaction::Nothing && (endpoints || !self.has_read[0])
     }
 
+    /// How long to wait until it knows one of the endpoints that remain when the others go away.
+    ///
+    /// # Errors
+    ///
+    /// Fails if it runs, and would be left without an endpoint.
+    pub(crate) fn time_to_learn(&self, remaining: &[String]) -> Result<Duration, Failure> {
+        let consumer = self.consumer;
+        let answers = || consumer.is_patroni() && patroni::query(consumer, "/patroni").is_some();
+        if !self.unit.as_ref().map_or_else(answers, Unit::is_running) {
+            return Ok(Duration::ZERO);
+        }
+        let name = &consumer.name;
+        let Some(since) = history::read(consumer, &self.stamp, remaining).into_values().min() else {
+            return Err(failure(format!("{name} is running, and would lose all endpoints that it knows")));
+        };
+        if !consumer.is_patroni() {
+            return Ok(Duration::ZERO);
+        }
+        let started = self.unit.as_ref().map(|unit| UNIX_EPOCH + Duration::from_micros(unit.started_at));
+        let Some(known) = Discovery::observe(consumer, started).knows_at(since) else {
+            return Err(failure(format!(
+                "Patroni of {name} has etcd3.use_proxies, so it knows only the endpoints that it has started with, and none of them remains: restart it"
+            )));
+        };
+        Ok(known.duration_since(SystemTime::now()).unwrap_or_default())
+    }
+
     /// The release of Patroni, as its REST API says.
     pub(crate) fn release(&self) -> Option<Value> {
         self.unit.as_ref().filter(|unit| unit.is_active() && self.consumer.is_patroni())?;
-        let check = self.consumer.check.as_deref().and_then(|check| check.strip_prefix("http://")?.split('/').next());
-        let mut answer = String::new();
-        let url = format!("http://{}/patroni", check.unwrap_or(PATRONI));
-        get(&url).ok()?.read_to_string(&mut answer).ok()?;
-        let answer: Value = serde_json::from_str(answer.split_once("\r\n\r\n")?.1).ok()?;
+        let answer = patroni::query(self.consumer, "/patroni")?;
         Some(json!({ "name": "patroni", "version": answer["patroni"]["version"].as_str()? }))
     }
 
@@ -118,13 +146,14 @@ impl<'a> Application<'a> {
             systemctl(&["daemon-reload"])?;
         }
         // Patroni has a REST API, unless it is elsewhere.
-        let usual = Some(format!("http://{PATRONI}/health"))
-            .filter(|health| self.consumer.is_patroni() && self.consumer.check.is_none() && ask(health).is_none());
+        let usual = Some(patroni::url(self.consumer, "/health")).filter(|health| {
+            self.consumer.is_patroni() && self.consumer.check.is_none() && probe::get(health, None).is_ok()
+        });
         let check = self.consumer.check.clone().or(usual);
         let began = SystemTime::now();
         systemctl(&[verb, unit])?;
         let deadline = Instant::now() + Duration::from_secs(timeout);
-        while let Some(trouble) = trouble(unit, check.as_deref())? {
+        while let Some(trouble) = trouble(self.consumer, unit, check.as_deref())? {
             if Instant::now() >= deadline {
                 let msg = format!(
                     "{unit}, which uses etcd as {}, does not work {timeout} s after its {verb}: {trouble}; the hosts after this one were left as they are: correct that, then run ./etcd-consumers.yml",
@@ -143,12 +172,15 @@ impl<'a> Application<'a> {
 }
 
 /// Why the application does not work.
-fn trouble(unit: &str, check: Option<&str>) -> Result<Option<String>, Failure> {
+fn trouble(consumer: &Consumer, unit: &str, check: Option<&str>) -> Result<Option<String>, Failure> {
     let state = systemd::show(unit)?;
     if !state.is_active() {
         return Ok(Some(format!("it is {} (see journalctl -u {unit})", state.active_state)));
     }
-    Ok(check.and_then(|check| if check.starts_with("http://") { ask(check) } else { call(check) }))
+    let certificate = consumer.certificate_files();
+    Ok(check.and_then(
+        |check| if probe::is_url(check) { probe::get(check, certificate.as_ref()).err() } else { call(check) },
+    ))
 }
 
 fn verb(reaction: Reaction) -> Option<&'static str> {
@@ -170,59 +202,5 @@ fn call(command: &str) -> Option<String> {
             Some(format!("{command} fails ({}){said}", output.status))
         }
         Err(error) => Some(format!("{command}: {error}")),
-    }
-}
-
-/// Asks a URL. Returns why it did not answer with status 200.
-fn ask(url: &str) -> Option<String> {
-    let status = || {
-        let mut line = String::new();
-        get(url)?.read_line(&mut line)?;
-        Ok::<_, std::io::Error>(line.trim_end().to_owned())
-    };
-    match status() {
-        Ok(line) if line.split(' ').nth(1) == Some("200") => None,
-        Ok(line) => Some(format!("{url} answers {line:?}")),
-        Err(error) => Some(format!("{url}: {error}")),
-    }
-}
-
-/// The answer to a request.
-fn get(url: &str) -> std::io::Result<impl BufRead> {
-    let address = url.strip_prefix("http://").unwrap_or(url);
-    let (host, path) = address.split_once('/').unwrap_or((address, ""));
-    let address = if host.contains(':') { host.to_owned() } else { format!("{host}:80") };
-    let address = address.to_socket_addrs()?.next().ok_or_else(|| std::io::Error::other("it has no address"))?;
-    let mut stream = TcpStream::connect_timeout(&address, PATIENCE)?;
-    stream.set_read_timeout(Some(PATIENCE))?;
-    // In one piece: a server that answers after a part of it would reset the connection.
-    stream.write_all(format!("GET /{path} HTTP/1.0\r\nHost: {host}\r\n\r\n").as_bytes())?;
-    Ok(BufReader::new(stream.take(ANSWER)))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::ask;
-    use std::io::{Read, Write};
-    use std::net::TcpListener;
-    use test_case::test_case;
-
-    #[test_case("", "200 OK", true; "without a path")]
-    #[test_case("/health", "200 OK", true; "with a path")]
-    #[test_case("/health", "503 Service Unavailable", false; "another status")]
-    fn a_url_has_to_answer_with_status_200(path: &str, status: &str, works: bool) {
-        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
-        let url = format!("http://{}{path}", listener.local_addr().unwrap());
-        std::thread::scope(|scope| {
-            scope.spawn(|| {
-                let (mut stream, _) = listener.accept().unwrap();
-                let mut request = [0; 256];
-                let length = stream.read(&mut request).unwrap();
-                let wanted = format!("GET {} HTTP/1.0\r\n", if path.is_empty() { "/" } else { path });
-                assert!(request[..length].starts_with(wanted.as_bytes()));
-                write!(stream, "HTTP/1.0 {status}\r\n\r\n").unwrap();
-            });
-            assert_eq!(ask(&url).is_none(), works);
-        });
     }
 }

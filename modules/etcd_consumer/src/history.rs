@@ -1,0 +1,62 @@
+//! Since when each endpoint has been in a consumer's file. It has served at least as long.
+
+use crate::changed_at;
+use crate::consumer::Consumer;
+use crate::format::without_scheme;
+use ansible_protocol::Failure;
+use etcd_host::files::{parent, write_atomic};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::SystemTime;
+
+/// The file with the times, beside the consumer's stamp.
+pub(crate) fn path(stamp: &Path) -> PathBuf {
+    PathBuf::from(format!("{}.endpoints", stamp.display()))
+}
+
+/// The time of each of these endpoints: as recorded, or else that of the consumer's file if that has it, or else now.
+pub(crate) fn read(consumer: &Consumer, stamp: &Path, endpoints: &[String]) -> BTreeMap<String, SystemTime> {
+    let record = std::fs::read(path(stamp)).unwrap_or_default();
+    let recorded: BTreeMap<String, SystemTime> = serde_json::from_slice(&record).unwrap_or_default();
+    let file = consumer.endpoints_file();
+    let text = file.and_then(|file| std::fs::read_to_string(file).ok()).unwrap_or_default();
+    let words: Vec<&str> = text.split(|letter: char| letter.is_whitespace() || ",/\"'".contains(letter)).collect();
+    let since = |endpoint: &String| {
+        let written = || file.filter(|_| words.contains(&without_scheme(endpoint))).and_then(changed_at);
+        recorded.get(endpoint).copied().or_else(written).unwrap_or_else(SystemTime::now)
+    };
+    endpoints.iter().map(|endpoint| (endpoint.clone(), since(endpoint))).collect()
+}
+
+/// Records the times, before the consumer's file gets these endpoints.
+pub(crate) fn write(consumer: &Consumer, stamp: &Path, endpoints: &[String]) -> Result<(), Failure> {
+    let path = path(stamp);
+    let write = || {
+        std::fs::create_dir_all(parent(&path))?;
+        write_atomic(&path, &serde_json::to_vec(&read(consumer, stamp, endpoints))?, None, 0o644)
+    };
+    write().map_err(|error| Failure::io(format!("write {}", path.display()), error))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use std::time::{Duration, UNIX_EPOCH};
+
+    #[test]
+    fn an_endpoint_keeps_its_time_when_the_file_changes() {
+        let directory = tempfile::tempdir().unwrap();
+        let (file, stamp) = (directory.path().join("patroni.yml"), directory.path().join("app"));
+        let consumer = crate::read(&json!({ "name": "app", "endpoints": { "path": file } })).unwrap();
+        let old = UNIX_EPOCH + Duration::from_secs(1000);
+        std::fs::write(&file, "hosts:\n- 10.0.0.1:23790\n- 10.0.0.2:2379\n").unwrap();
+        std::fs::File::options().write(true).open(&file).unwrap().set_modified(old).unwrap();
+        let endpoints = ["https://10.0.0.1:2379", "https://10.0.0.2:2379"].map(str::to_owned);
+        write(&consumer, &stamp, &endpoints).unwrap();
+        std::fs::write(&file, "hosts:\n- 10.0.0.1:2379\n- 10.0.0.2:2379\n").unwrap();
+        let since = read(&consumer, &stamp, &endpoints);
+        assert!(since[&endpoints[0]] > old);
+        assert_eq!(since[&endpoints[1]], old);
+    }
+}

@@ -1,0 +1,103 @@
+//! What Patroni does with its configuration, and which endpoints a running one knows.
+//!
+//! According to `patroni/dcs/etcd.py`, it reads the endpoints in its file only when it starts: a reload takes the user and the password.
+//! It asks the cluster for the members when it starts, and then with the first request after ten times its `ttl`.
+
+use crate::consumer::Consumer;
+use crate::probe;
+use ansible_protocol::Object;
+use etcd_config::file::parse;
+use serde_json::Value;
+use std::time::{Duration, SystemTime};
+
+/// The usual address of its REST API.
+const API: &str = "http://127.0.0.1:8008";
+const DEFAULT_TTL: u64 = 30;
+/// The keys of `etcd3` that it prefers to `hosts`.
+const PREFERRED: [&str; 5] = ["url", "proxy", "srv", "srv_domain", "discovery_srv"];
+/// The sections of other stores. It uses only one, the first by name.
+const STORES: [&str; 6] = ["consul", "etcd", "exhibitor", "kubernetes", "raft", "zookeeper"];
+
+/// Why the keys for the cluster do not belong in this configuration.
+pub(crate) fn conflict(config: &Object) -> Option<String> {
+    let section = config.get("etcd3").and_then(Value::as_object);
+    if let Some(key) = PREFERRED.iter().find(|key| section.is_some_and(|section| section.contains_key(**key))) {
+        return Some(format!(
+            "has etcd3.{key}, which Patroni prefers to the members of the cluster: remove that key, and restart Patroni after the next run"
+        ));
+    }
+    let competes = |store: &&&str| config.contains_key(**store) && (section.is_none() || **store < "etcd3");
+    STORES.iter().find(competes).map(|store| {
+        format!("has the section {store}, and Patroni uses only one store: to move it to etcd3, remove that section")
+    })
+}
+
+/// A URL of its REST API, which is where the consumer's check is.
+pub(crate) fn url(consumer: &Consumer, path: &str) -> String {
+    let check = consumer.check.as_deref().filter(|check| probe::is_url(check)).unwrap_or(API);
+    format!("{}{path}", check.split('/').take(3).collect::<Vec<_>>().join("/"))
+}
+
+/// An answer of its REST API.
+pub(crate) fn query(consumer: &Consumer, path: &str) -> Option<Value> {
+    serde_json::from_str(&probe::get(&url(consumer, path), consumer.certificate_files().as_ref()).ok()?).ok()
+}
+
+/// How a running Patroni learns of members.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Discovery {
+    pub(crate) started: Option<SystemTime>,
+    /// Its `ttl` in seconds. None with `use_proxies`, with which it never asks.
+    pub(crate) ttl: Option<u64>,
+}
+
+impl Discovery {
+    pub(crate) fn observe(consumer: &Consumer, started: Option<SystemTime>) -> Self {
+        let text = consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());
+        let file = Value::Object(text.and_then(|text| parse(&text).ok()).unwrap_or_default());
+        let dynamic = query(consumer, "/config").unwrap_or_else(|| file["bootstrap"]["dcs"].clone());
+        let ttl = dynamic["ttl"].as_u64().or_else(|| dynamic["ttl"].as_str()?.parse().ok());
+        // It asks every five minutes until it has applied another ttl.
+        let ttl = ttl.map_or(DEFAULT_TTL, |ttl| ttl.max(DEFAULT_TTL));
+        Self { started, ttl: (file["etcd3"]["use_proxies"] != true).then_some(ttl) }
+    }
+
+    /// When it knows an endpoint that has served since this time. None if only a restart would tell it.
+    pub(crate) fn knows_at(self, since: SystemTime) -> Option<SystemTime> {
+        // Its next request follows within one more ttl.
+        let asked = || Some(since + Duration::from_secs(self.ttl?.saturating_mul(11)));
+        self.started.filter(|started| *started >= since).or_else(asked)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::time::UNIX_EPOCH;
+    use test_case::test_case;
+
+    #[test_case("etcd3: {hosts: [a], use_proxies: true}", None; "hosts")]
+    #[test_case("etcd3: {host: a}\nzookeeper: {}", None; "what it does not prefer")]
+    #[test_case("etcd3: {url: 'https://a'}", Some("etcd3.url"); "a url")]
+    #[test_case("etcd3: {hosts: [a], proxy: 'https://a'}", Some("etcd3.proxy"); "a proxy")]
+    #[test_case("etcd3: {srv: example.org}", Some("etcd3.srv"); "discovery")]
+    #[test_case("etcd3: {}\netcd: {}", Some("section etcd,"); "the v2 api")]
+    #[test_case("zookeeper: {}", Some("section zookeeper"); "a store that it would leave")]
+    fn settings_that_compete_with_the_members_are_refused(config: &str, wanted: Option<&str>) {
+        let found = conflict(&parse(config).unwrap());
+        assert_eq!(found.as_ref().map(|found| wanted.is_some_and(|part| found.contains(part))), wanted.map(|_| true));
+    }
+
+    #[test_case(Some(1001), Some(30), Some(1001); "it has started since")]
+    #[test_case(Some(999), Some(30), Some(1330); "it has to ask")]
+    #[test_case(None, Some(60), Some(1660); "its start is unknown")]
+    #[test_case(Some(999), None, None; "it never asks")]
+    fn a_new_member_is_known_after_a_start_or_the_next_request(
+        started: Option<u64>,
+        ttl: Option<u64>,
+        at: Option<u64>,
+    ) {
+        let time = |seconds| UNIX_EPOCH + Duration::from_secs(seconds);
+        assert_eq!(Discovery { started: started.map(time), ttl }.knows_at(time(1000)), at.map(time));
+    }
+}
