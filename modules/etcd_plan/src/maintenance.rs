@@ -192,7 +192,7 @@ impl Case<'_> {
         let kubernetes = clients.iter().any(|client| client.starts_with("Kubernetes"));
         (kubernetes && !self.forced("compact")).then(|| {
             format!(
-                "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes: nothing needs to be done; to do it anyway: -e etcd_force=compact",
+                "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes if its user has the role root, as with the preset kube_apiserver of etcd_consumers; to compact it now: -e etcd_force=compact",
                 self.cluster.name
             )
         })

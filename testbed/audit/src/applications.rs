@@ -19,8 +19,17 @@ pub(crate) fn check(bed: &Bed, consumer: &Consumer) -> Result<()> {
     match file.format.as_deref() {
         None | Some("env") => with_etcdctl(bed, consumer, user, &file.path),
         Some("patroni") => on_its_hosts(bed, consumer, &["python3", "-c", PATRONI]),
+        Some("kube_apiserver") => consumer.addresses.iter().try_for_each(|host| through_kubernetes(host)),
         Some(format) => bail!("the audit has no client for the format {format}: add one to {}", file!()),
     }
+}
+
+/// Has the running API server store an object. The token is that of molecule/kubernetes.
+fn through_kubernetes(host: &str) -> Result<()> {
+    let mut curl = Command::new("curl");
+    curl.args(["--silent", "--show-error", "--fail", "--insecure", "--noproxy", "*", "--oauth2-bearer", "audit"]);
+    curl.args(["--json", r#"{"metadata": {"generateName": "audit-"}}"#]);
+    output(curl.arg(format!("https://{host}:6443/api/v1/namespaces"))).map(drop).with_context(|| format!("on {host}"))
 }
 
 fn with_etcdctl(bed: &Bed, consumer: &Consumer, user: &Prefixes, file: &str) -> Result<()> {

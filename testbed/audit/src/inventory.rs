@@ -100,6 +100,7 @@ pub(crate) struct Consumer {
     /// Empty if its files are on the controller.
     #[serde(skip)]
     pub(crate) addresses: Vec<String>,
+    pub(crate) preset: Option<String>,
     pub(crate) user: Option<Prefixes>,
     pub(crate) endpoints: Option<Endpoints>,
 }
@@ -109,6 +110,7 @@ pub(crate) struct Consumer {
 pub(crate) struct Prefixes {
     pub(crate) read: Vec<String>,
     pub(crate) readwrite: Vec<String>,
+    pub(crate) roles: Option<Vec<String>>,
 }
 
 #[derive(Deserialize)]

@@ -1,7 +1,7 @@
 //! Users, roles and permissions are exactly those of the inventory.
 
 use crate::bed::Bed;
-use crate::inventory::{Access, Cluster, Member};
+use crate::inventory::{Access, Cluster, Consumer, Member};
 use anyhow::{Context, Result, ensure};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use serde::Deserialize;
@@ -63,7 +63,8 @@ fn desired_roles(member: &Member) -> Roles {
         let Some(user) = &consumer.user else { continue };
         let read = user.read.iter().map(|key| range(Access::Read, key, true));
         let readwrite = user.readwrite.iter().map(|key| range(Access::ReadWrite, key, true));
-        roles.insert(consumer.name.clone(), read.chain(readwrite).collect());
+        let compaction = is_kubernetes(consumer).then(|| range(Access::ReadWrite, "compact_rev_key", false));
+        roles.insert(consumer.name.clone(), read.chain(readwrite).chain(compaction).collect());
     }
     roles
 }
@@ -81,12 +82,21 @@ fn observed_users(bed: &Bed, member: &Member) -> Result<Users> {
 }
 
 fn desired_users(member: &Member) -> Users {
-    let consumers = member.consumers.iter().filter(|consumer| consumer.user.is_some());
-    let names = consumers.map(|consumer| consumer.name.clone()).chain(["root".to_owned()]);
-    let mut users: Users = names.map(|name| (name.clone(), [name].into())).collect();
+    let mut users: Users = vec![("root".to_owned(), ["root".to_owned()].into())];
+    for consumer in &member.consumers {
+        let Some(user) = &consumer.user else { continue };
+        let default = Vec::from_iter(is_kubernetes(consumer).then(|| "root".to_owned()));
+        let roles = user.roles.clone().unwrap_or(default).into_iter().chain([consumer.name.clone()]);
+        users.push((consumer.name.clone(), roles.collect()));
+    }
     users.extend(member.users.iter().map(|user| (user.name.clone(), user.roles.iter().cloned().collect())));
     users.sort();
     users
+}
+
+fn is_kubernetes(consumer: &Consumer) -> bool {
+    let format = consumer.endpoints.as_ref().and_then(|file| file.format.as_deref());
+    [consumer.preset.as_deref(), format].contains(&Some("kube_apiserver"))
 }
 
 fn range(access: Access, key: &str, prefix: bool) -> (Access, String, String) {

@@ -1,0 +1,55 @@
+---
+- name: The API server of Kubernetes uses the cluster
+  hosts: localhost
+  gather_facts: false
+  vars:
+    consumer:
+      name: kubernetes
+      hosts: etcd
+      preset: kube_apiserver
+      user: {readwrite: [/registry/]}
+      certificate: {directory: /etc/kubernetes/etcd, cn: name}
+      endpoints: {format: kube_apiserver, path: /etc/systemd/system/kube-apiserver.service.d/etcd.conf}
+      check: https://127.0.0.1:6443/readyz
+    cases:
+      - name: A static pod is refused
+        set:
+          etcd_config_extra: {bcrypt-cost: 4, client-transport-security: {client-cert-auth: true}}
+          etcd_consumers: ["{{ consumer }}"]
+        prepare: on etcd-1 install -D /dev/null /etc/kubernetes/manifests/kube-apiserver.yaml
+        args: []
+        fails: true
+        says: [kube-apiserver is a static pod]
+        restore: on etcd-1 rm /etc/kubernetes/manifests/kube-apiserver.yaml
+
+      - name: It starts with its files, and compacts
+        prepare: |
+          on etcd-1 sh -c 'cat >/usr/local/bin/kube-apiserver; chmod +x /usr/local/bin/kube-apiserver' <"$("{{ root }}/testbed/kubernetes")/kube-apiserver"
+          openssl genrsa 2048 | on etcd-1 sh -c 'cat >/etc/kubernetes/accounts.key'
+          on etcd-1 sh -c 'echo audit,audit,1,system:masters >/etc/kubernetes/tokens.csv'
+          on etcd-1 sh -c 'cat >/etc/systemd/system/kube-apiserver.service' <<'UNIT'
+          [Service]
+          ExecStart=/usr/local/bin/kube-apiserver $ETCD_ARGS --etcd-compaction-interval=5s --advertise-address={{ addresses[0] }} \
+            --service-account-issuer=https://kubernetes.default.svc --service-account-key-file=/etc/kubernetes/accounts.key \
+            --service-account-signing-key-file=/etc/kubernetes/accounts.key --service-cluster-ip-range=10.96.0.0/24 \
+            --authorization-mode=RBAC --token-auth-file=/etc/kubernetes/tokens.csv
+          UNIT
+        playbook: etcd-consumers.yml
+        args: []
+        restore: |
+          on etcd-1 sh -c 'systemctl daemon-reload; systemctl start kube-apiserver'
+          compacted() { [[ $(etcdctl etcd-1 get --rev 2 key 2>&1 || :) == *'has been compacted'* ]]; }
+          patience=180 pause=2 await compacted
+
+      - name: It restarts with a new certificate, and its check is requested
+        playbook: etcd-consumers.yml
+        prepare: on etcd-1 rm /etc/kubernetes/etcd/client.crt
+        args: [-v]
+        says: [restart kube-apiserver]
+  tasks:
+    - name: Run
+      ansible.builtin.include_tasks: ../shared/step.yml
+      loop: "{{ cases }}"
+      loop_control:
+        loop_var: step
+        label: "{{ step.name }}"

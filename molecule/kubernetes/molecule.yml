@@ -1,0 +1,8 @@
+---
+# A real kube-apiserver, set up as in docs/guides/clients.md, stores objects and compacts.
+ansible:
+  env:
+    HOSTS: --count 1
+scenario:
+  name: kubernetes
+  test_sequence: [create, converge, destroy]
