@@ -92,11 +92,12 @@ cases:
     members: [1, 2, 3, 4, 5]
     playbook: etcd-rm.yml
     prepare: |
+      # As for a Patroni that is not listed, the run does not wait; the scenario patroni has that.
       # The leader leaves last. If Patroni is connected to it, it does not notice before that the others have left.
       for host in etcd-1 etcd-2 etcd-3; do
         ! on etcd-6 ss --no-header --numeric --tcp state established dst "$(on $host hostname -I | cut -d' ' -f1):2379" | grep -q . || lead $host etcd-{1..5}
       done
-    args: [-l, "{{ addresses[0] }},{{ addresses[1] }},{{ addresses[2] }}", --skip-tags, etcd_pause]
+    args: [-l, "{{ addresses[0] }},{{ addresses[1] }},{{ addresses[2] }}", --skip-tags, etcd_pause, -e, etcd_force=in_use]
     restore: |
       {{ settled }}
       knows {{ addresses[3] }} {{ addresses[4] }}
@@ -114,7 +115,7 @@ cases:
     leaves: [" revision "]
     says: ["the applications on {{ addresses[6] }} could not be told", "-e etcd_force=unreachable"]
 
-  - name: Other passwords reach the hosts that are up
+  - name: Other passwords reach the hosts that are up, and a prefix is revoked
     members: [4, 5]
     password: Pg.Second
     set: {etcd_root_password: Root.Second}
@@ -124,6 +125,7 @@ cases:
     restore: |
       {{ settled }}
       on etcd-6 grep -q 'password: Pg.Second' /etc/patroni/config.yml
+      on etcd-6 grep -q 'username: pg-main-00002' /etc/patroni/config.yml
       "{{ testbed }}" reconnect "{{ bed }}" etcd-7
 
   - name: The next run finishes it, and renews their certificates

@@ -26,7 +26,7 @@
                   check: http://127.0.0.1:8008/health
                 - name: tool
                   hosts: ["{{ addresses[6] }}"]
-                  user: {password: "it's $1", read: [/pg/]}
+                  user: {password: "it's $1", read: [/pg/{{ ', /old/' if password == 'Pg.First' else '' }}]}
                   certificate: {directory: /etc/tool}
                   endpoints: {path: /etc/tool/etcd.env}
                 - name: proxy

@@ -229,8 +229,8 @@ options:
           path:
             description:
               - >
-                The file. In YAML, only the keys of the format are changed, and all else stays as it is. Other
-                files are replaced.
+                The file. In YAML and JSON, only the keys of the format are changed, and all else stays. Other
+                formats replace the whole file, and refuse one with settings of others.
             type: path
             required: true
           format:
@@ -300,8 +300,8 @@ options:
       check:
         description:
           - >
-            After a reload or restart, wait until this command succeeds, or until this C(http) URL answers with
-            status 200, before the next host follows.
+            After a reload or restart, wait until this command succeeds, or until this C(http) or C(https) URL
+            answers with status 200, before the next host follows. The server's certificate is not verified.
         type: str
       state:
         description:

@@ -114,8 +114,8 @@ options:
           path:
             description:
               - >
-                The file. In YAML, only the keys of the format are changed, and all else stays as it is. Other
-                files are replaced.
+                The file. In YAML and JSON, only the keys of the format are changed, and all else stays. Other
+                formats replace the whole file, and refuse one with settings of others.
             type: path
             required: true
           format:
@@ -185,8 +185,8 @@ options:
       check:
         description:
           - >
-            After a reload or restart, wait until this command succeeds, or until this C(http) URL answers with
-            status 200, before the next host follows.
+            After a reload or restart, wait until this command succeeds, or until this C(http) or C(https) URL
+            answers with status 200, before the next host follows. The server's certificate is not verified.
         type: str
       state:
         description:
@@ -211,6 +211,13 @@ options:
         If it is not set, a numbered name in the file stays. Otherwise, the name is the one that
         M(quorum.etcd.etcd_auth) creates without its option C(numbered_users).
     type: str
+  remaining:
+    description:
+      - >
+        The client URLs that remain when others go away. The task then writes nothing: it waits until a
+        running Patroni has learned one of them, and fails if a running application would be left without any.
+    type: list
+    elements: str
   certificate:
     description:
       - >
@@ -231,7 +238,9 @@ options:
     default: 60
   state_dir:
     description:
-      - The directory in which the time of the last reload is kept.
+      - >
+        The directory in which the time of the last reload is kept, and since when Patroni has had each
+        endpoint.
     type: path
     default: /var/lib/etcd-consumers
 extends_documentation_fragment:
@@ -405,6 +414,10 @@ def main():
             },
             "username": {
                 "type": "str",
+            },
+            "remaining": {
+                "type": "list",
+                "elements": "str",
             },
             "certificate": {
                 "type": "dict",

@@ -134,6 +134,10 @@ options:
     type: list
     elements: str
     default: []
+  removed_members:
+    description:
+      - C(etcd_rm_members). With it, the hosts of a removal stay among the endpoints of applications.
+    type: raw
   removes:
     description:
       - >
@@ -450,6 +454,9 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "removed_members": {
+                "type": "raw",
             },
             "removes": {
                 "type": "bool",

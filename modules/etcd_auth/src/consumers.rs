@@ -102,6 +102,10 @@ pub(crate) async fn resolve(
     let mut resolved = desired.clone();
     for consumer in &consumers.all {
         let has_user = consumer.user.is_some() && consumer.state == State::Present;
+        // No file has to get another user first.
+        if consumer.user.is_none() && consumer.state == State::Present && desired.purge.grants {
+            retire(consumer, &consumers.users_of(consumer, current), current, &mut resolved);
+        }
         // The files of those without hosts are passed on at any time.
         let skipped = if consumers.retire { has_user && consumer.hosts.is_empty() } else { !has_user };
         if skipped {

@@ -194,6 +194,10 @@ mod tests {
 
     /// The inventory of clusters a and b with these applications.
     fn read(a: &Value, b: &Value) -> Result<Value, String> {
+        read_with(a, b, &json!({}))
+    }
+
+    fn read_with(a: &Value, b: &Value, more: &Value) -> Result<Value, String> {
         let host = |cluster: &str| json!({ "etcd_seq": 1, "etcd_cluster": cluster });
         let hidden = |list: &Value| {
             let text: String = list.to_string().bytes().map(|byte| format!("{byte:02x}")).collect();
@@ -204,7 +208,9 @@ mod tests {
             "hosts": { "10.0.0.1": host("a"), "10.0.0.2": host("b") }, "play_hosts": ["10.0.0.1", "10.0.0.2"],
             "secrets": { "10.0.0.1": hidden(a), "10.0.0.2": hidden(b) },
         });
-        let (params, _) = parameters::<EtcdInventory>(options.as_object().unwrap().clone());
+        let mut options = options.as_object().unwrap().clone();
+        options.extend(more.as_object().unwrap().clone());
+        let (params, _) = parameters::<EtcdInventory>(options);
         let outcome = EtcdInventory::run(params.unwrap(), &Context::default()).map_err(|failure| failure.msg)?;
         Ok(outcome.values["consumers"].clone())
     }
@@ -231,6 +237,19 @@ mod tests {
             problem.map(|_| true),
             "{found:?}"
         );
+    }
+
+    #[test]
+    fn the_hosts_stay_when_other_members_are_removed() {
+        let list = json!([app("one", &json!(["x"]), &json!({}))]);
+        let found = read_with(&list, &json!([]), &json!({ "removes": true, "removed_members": "old" })).unwrap();
+        assert_eq!(found["a"]["endpoints"], json!(["https://10.0.0.1:2379"]));
+    }
+
+    #[test]
+    fn kubernetes_gets_no_password() {
+        let list = json!([app("one", &json!(["x"]), &json!({ "preset": "kube_apiserver" }))]);
+        assert!(read(&list, &json!([])).unwrap_err().contains("kube-apiserver cannot send a password"));
     }
 
     #[test]

@@ -92,6 +92,8 @@ pub struct Params {
     skip_tags: Vec<String>,
     /// Whether the run removes members.
     removes: bool,
+    /// The members that it removes instead of those of its hosts.
+    removed_members: Option<Value>,
     /// The snapshot file, as the user specifies it.
     file: Option<file::Named>,
 }
@@ -161,7 +163,8 @@ impl Module for EtcdInventory {
             findings.problems.extend(removal::safeguard(&inventory));
         }
         findings.report(ErrorKind::InvalidOption)?;
-        let leaving = |host: &str| params.removes && inventory.play_hosts.iter().any(|other| other == host);
+        let removes_hosts = params.removes && params.removed_members.is_none();
+        let leaving = |host: &str| removes_hosts && inventory.play_hosts.iter().any(|other| other == host);
         let consumers = consumers::of(&clusters, &hosts, &inventory.groups, &secrets, leaving, &mut findings);
         findings.report(ErrorKind::InvalidOption)?;
         let environments: BTreeMap<&str, Value> =

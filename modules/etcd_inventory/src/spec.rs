@@ -41,6 +41,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Str("/infra/targets/etcd")),
         Opt::new("run_tags", Kind::List(&Kind::Str), &["The C(--tags) of the run."]).default(Default::Strs(&["all"])),
         Opt::new("skip_tags", Kind::List(&Kind::Str), &["The C(--skip-tags) of the run."]).default(Default::Strs(&[])),
+        Opt::new("removed_members", Kind::Raw, &["C(etcd_rm_members). With it, the hosts of a removal stay among the endpoints of applications."]),
         Opt::new("removes", Kind::Bool, &["Whether the run removes members. The task then fails if C(etcd_safeguard) is true, unless the run has the tag C(etcd_purge)."]).default(Default::Bool(false)),
         Opt::new("file", Kind::Dict, &["A snapshot file. C(named) is C(HOST:/FILE) with one of the C(hosts) of the inventory, or a path on this machine. A relative path starts at C(directory)."]),
     ],

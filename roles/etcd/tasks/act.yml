@@ -19,7 +19,7 @@
 
 - name: Prepare the host
   ansible.builtin.include_tasks: prepare.yml
-  when: _etcd_plan.prepares
+  when: _etcd_plan.prepares or _etcd_moves
   tags: [always]
 
 # Before anything is written, so that a wrong password ends the run here. Clusters that do not run yet: see launch.yml.

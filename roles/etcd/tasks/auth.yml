@@ -7,10 +7,13 @@
     users: "{{ _etcd_authentication.users }}"
     roles: "{{ _etcd_authentication.roles }}"
     consumers: "{{ _etcd_authentication.consumers }}"
+    exact: "{{ _etcd_authentication.exact }}"
+    numbered_users: "{{ _etcd_authentication.numbered_users }}"
     record: "{{ _etcd_authentication.record }}"
     # Each user's password takes etcd some 50 ms to check or to set.
     timeout: "{{ _etcd_parsed_timeout | int + _etcd_parsed_users | length }}"
     predicted_new: "{{ _etcd_this.founds | default(false) }}"
+  register: _etcd_authenticated
   when: inventory_hostname == _etcd_speaker
   any_errors_fatal: true
 

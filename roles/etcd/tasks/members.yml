@@ -24,6 +24,7 @@
         playbook_dir: playbook_dir
         file: _etcd_reads
         removes: _etcd_removes
+        removed_members: etcd_rm_members
         configures: _etcd_configures
         run_tags: ansible_run_tags
         skip_tags: ansible_skip_tags

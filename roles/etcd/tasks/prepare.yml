@@ -30,6 +30,16 @@
   when: not _etcd_plan.safe_to_start and not _etcd_inventory.steps.starts
   tags: [etcd_launch]
 
+- name: Keep applications connected while the port changes
+  ansible.builtin.include_role:
+    name: quorum.etcd.etcd_consumers
+    tasks_from: move.yml
+    rolespec_validate: false
+    apply:
+      tags: [always]
+  when: _etcd_moves
+  tags: [always]
+
 # A wrong password ends the run before anything is installed.
 - name: Authenticate
   ansible.builtin.import_tasks: auth.yml

@@ -17,6 +17,7 @@
   quorum.etcd.etcd_consumer:
     consumer: "{{ _etcd_parsed_consumers[_etcd_consumer.index] }}"
     endpoints: "{{ _etcd_consumers_endpoints }}"
+    username: "{{ _etcd_consumers_users[_etcd_consumer.name] | default('') }}"
   delegate_to: localhost
   connection: local
   become: false

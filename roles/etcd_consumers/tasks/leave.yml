@@ -33,3 +33,12 @@
   ansible.builtin.import_tasks: update.yml
   vars: *remaining
   when: _etcd_consumers_speaker | length > 0
+
+- name: Keep an endpoint for each application
+  ansible.builtin.import_tasks: wait.yml
+  vars:
+    <<: *remaining
+    _etcd_consumers_remaining: "{{ _etcd_consumers_endpoints | select('in', _etcd_consumers_serving) | default(_etcd_consumers_endpoints, true) }}"
+    _etcd_consumers_skipped: "{{ _etcd_consumers_missed }}"
+    _etcd_consumers_advice: no member was removed. Correct that, and run the same command again
+  when: _etcd_consumers_speaker | length > 0

@@ -7,10 +7,7 @@
   ansible.builtin.include_tasks: query.yml
   when: inventory_hostname == _etcd_first and _etcd_consumers_cluster is skipped
 
-- name: Inspect the consumers
-  ansible.builtin.import_tasks: inspect.yml
-
-# Before a file has a new password. In check mode, the cluster may not exist yet. Authentication that is off stays off.
+# First, because the files get the names of the users. In check mode, the cluster may not exist yet. Authentication that is off stays off.
 - name: Create or change their users and roles
   ansible.builtin.include_role:
     name: quorum.etcd.etcd
@@ -25,6 +22,9 @@
     and ((_etcd_consumers_cluster.etcd | default({})).cluster | default({}, true)).auth | default('on') != 'off'
   tags: [etcd_auth, etcd_consumers]
 
+- name: Inspect the consumers
+  ansible.builtin.import_tasks: inspect.yml
+
 - name: Update the consumers
   ansible.builtin.import_tasks: update.yml
 
@@ -32,7 +32,10 @@
 - name: Delete the users of old passwords
   quorum.etcd.etcd_auth:
     root_password: "{{ _etcd_authentication.root_password }}"
+    users: "{{ _etcd_authentication.users }}"
+    roles: "{{ _etcd_authentication.roles }}"
     consumers: "{{ _etcd_authentication.consumers }}"
+    numbered_users: true
     retire: true
   when: >-
     inventory_hostname == _etcd_first and _etcd_consumers_cluster is not skipped and not ansible_check_mode

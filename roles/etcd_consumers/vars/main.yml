@@ -5,10 +5,15 @@
 _etcd_consumers_own: "{{ _etcd_inventory.consumers[_etcd_parsed_cluster] | default({'endpoints': [], 'hosts': [], 'controller': []}) }}"
 # The inventory's members that the cluster has; if it does not answer, all of them.
 _etcd_consumers_endpoints: "{{ _etcd_consumers_own.endpoints | select('in', _etcd_consumers_live) | default(_etcd_consumers_own.endpoints, true) }}"
-_etcd_consumers_live: >-
+_etcd_consumers_live: "{{ _etcd_consumers_voters | map(attribute='client_urls') | flatten | unique }}"
+_etcd_consumers_serving: "{{ _etcd_consumers_voters | selectattr('healthy') | map(attribute='client_urls') | flatten | unique }}"
+_etcd_consumers_voters: >-
   {{ _etcd_consumers_views | selectattr('etcd', 'defined') | map(attribute='etcd.cluster') | select | map(attribute='members') | flatten
-  | rejectattr('is_learner') | map(attribute='client_urls') | flatten | unique }}
+  | rejectattr('is_learner') }}
 _etcd_consumers_views: "{{ [_etcd_consumers_cluster] }}"
+
+# The user in etcd of each application, if this run has asked the cluster.
+_etcd_consumers_users: "{{ _etcd_authenticated.auth.consumers | default({}) }}"
 
 # When the cluster was restored, if it was. The record of that is on its hosts.
 _etcd_consumers_restored_at: >-

@@ -107,7 +107,7 @@ fn what_the_inventory_no_longer_grants_is_revoked() {
     let keys: Vec<&Value> =
         roles.flat_map(|role| role["permissions"].as_array().unwrap()).map(|one| &one["key"]).collect();
     assert_eq!(keys, ["/a/", "a", "", "c"]);
-    let userless = ok(&cluster, &inventory(&[app(Value::Null)], &json!({ "retire": true })));
+    let userless = ok(&cluster, &inventory(&[app(Value::Null)], &json!({})));
     assert_eq!(actions(&userless), ["delete user app-00001", "delete user app-00002"]);
 }
 

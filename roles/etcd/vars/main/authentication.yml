@@ -6,6 +6,9 @@ _etcd_authentication:
   users: "{{ _etcd_parsed_users }}"
   roles: "{{ _etcd_parsed_roles }}"
   consumers: "{{ _etcd_parsed_consumers }}"
+  # What the inventory no longer grants is revoked.
+  exact: true
+  numbered_users: true
   # Without it, every run would log in as each user, which takes time.
   record: /etc/etcd/users.json
 

@@ -22,3 +22,9 @@ _etcd_starts: "{{ _etcd_inventory.steps.starts }}"
 # The host that queries the cluster for a joining host: the joining host itself, which in check mode has no certificate yet.
 _etcd_voice: "{{ _etcd_plan.voices[_etcd_parsed_cluster] if ansible_check_mode else omit }}"
 _etcd_this: "{{ _etcd_plan.hosts[inventory_hostname] }}"
+# The client URLs on which members in this run listen until they restart.
+_etcd_ending_urls: >-
+  {{ _etcd_peers.hosts | select('in', ansible_play_batch) | map('extract', hostvars, ['_etcd_info', 'etcd', 'client_urls']) | flatten
+  | reject('in', _etcd_peers.members | map(attribute='client_url') | list) | list }}
+# Whether applications of this cluster lose endpoints that way.
+_etcd_moves: "{{ _etcd_inventory.consumers[_etcd_parsed_cluster] is defined and _etcd_inventory.steps.starts and _etcd_ending_urls | length > 0 }}"

@@ -1,0 +1,23 @@
+---
+security_fixes:
+  - >-
+    etcd role - permissions and roles that ``etcd_consumers``, ``etcd_roles`` and ``etcd_users`` no longer list are revoked from the users
+    and roles that they name. Before the first run, add what was granted by hand to the inventory; ``--check --diff`` shows it.
+  - >-
+    etcd_consumers role - the user of a new password gets a number, such as ``pg-main-00001``, instead of digits that help to guess the
+    password. Existing users keep their names until their passwords change, so change them.
+minor_changes:
+  - etcd_auth - new options ``exact`` and ``numbered_users``, and the result ``auth.consumers``.
+  - etcd_consumer - new options ``username``, ``remaining`` and ``consumer.user.roles``.
+bugfixes:
+  - >-
+    etcd_consumers role - members leave only once each running Patroni knows a remaining one, which can take 330 seconds. A change of
+    ``etcd_port`` that would leave a running application without an endpoint is refused; change one member first.
+  - >-
+    etcd_consumers role - the user of ``kube_apiserver`` gets ``compact_rev_key`` and the role ``root``, without which it never compacts.
+    Set ``roles`` of its ``user`` to an empty list to withhold the role. A password and a static pod are refused.
+  - >-
+    etcd_consumer - a file with settings of others is neither replaced nor deleted, and JSON is merged. A configuration of Patroni with
+    ``etcd3.url``, ``proxy``, ``srv`` or another store is refused.
+  - etcd_consumer - ``check`` requests ``https`` URLs, and HAProxy gets valid server names for IPv6 addresses.
+  - etcd_upgrade role - Patroni 4.0.8 and 3.3.9 are accepted.

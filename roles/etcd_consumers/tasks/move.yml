@@ -1,0 +1,16 @@
+---
+# Before members restart with other client URLs. Applications get the new ones only at the end of the run.
+- name: Query the cluster
+  ansible.builtin.import_tasks: query.yml
+
+# A cluster that does not serve has no clients to lose.
+- name: Keep an endpoint for each application
+  ansible.builtin.import_tasks: wait.yml
+  vars:
+    _etcd_consumers_remaining: "{{ _etcd_consumers_serving | reject('in', _etcd_ending_urls) }}"
+    _etcd_consumers_advice: >-
+      no member was changed. The members of cluster {{ _etcd_parsed_cluster }} would stop listening on {{ _etcd_ending_urls | join(', ') }}:
+      {{ 'correct that, and run the same command again' if _etcd_consumers_remaining | length > 0
+      else 'change one member first, with ./etcd.yml -l ' ~ inventory_hostname ~ ', and then run the same command again' if _etcd_consumers_serving | length > 1
+      else 'add a second member with the new port first, or stop the applications during the change' }}
+  when: _etcd_consumers_serving | length > 0
