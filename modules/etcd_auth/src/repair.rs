@@ -2,7 +2,7 @@
 
 use crate::model::{Desired, LoginMethod, ROOT, Step};
 use crate::params::Params;
-use crate::{apply, observe};
+use crate::{apply, consumers, observe};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::Session;
@@ -19,6 +19,7 @@ pub(crate) async fn repair(
     check_mode: bool,
 ) -> Result<Vec<String>, Failure> {
     let voters = voters(session, client).await?;
+    let desired = &with_applications(client, &voters, desired).await?;
     let mut damaged = Vec::new();
     for (name, password) in passwords(desired) {
         if is_damaged(&voters, name, password).await? {
@@ -50,6 +51,20 @@ pub(crate) async fn repair(
         }
     }
     Ok(actions)
+}
+
+/// Adds the users of applications. They are found by their passwords, which only some members may have.
+async fn with_applications(
+    client: &MemberClient,
+    voters: &[MemberClient],
+    desired: &Desired,
+) -> Result<Desired, Failure> {
+    let current = observe::read(client, true).await?;
+    let mut all = desired.clone();
+    for voter in voters {
+        all.users.extend(consumers::resolve(Some(voter), &mut current.clone(), desired).await?.users);
+    }
+    Ok(all)
 }
 
 /// The desired passwords. Root's is the last, because setting it ends this login.

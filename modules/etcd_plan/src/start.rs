@@ -11,6 +11,8 @@ mod data;
 mod fresh;
 /// Names and addresses of members.
 mod names;
+/// Passwords in clusters with several releases.
+mod passwords;
 /// The steps on each host.
 mod rows;
 /// The scheduled jobs of hosts that join.
@@ -188,6 +190,9 @@ pub(crate) fn plan(
             // So is a unit that starts another one.
             plan.refuses |= (scope.steps.install || scope.steps.conf) && case.not_found().next().is_some();
             findings.problems.extend(case.problems(scope));
+            let unsafe_passwords = case.passwords_while_mixed().filter(|_| scope.steps.auth);
+            plan.refuses |= unsafe_passwords.is_some();
+            findings.problems.extend(unsafe_passwords);
             plan.certificates.extend(case.certificates());
             findings.warnings.extend(case.version_warnings());
             findings.warnings.extend(case.not_in_the_inventory());

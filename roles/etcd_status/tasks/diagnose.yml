@@ -7,6 +7,9 @@
     wal_dir: "{{ _etcd_member.wal_dir }}"
     binary: "{{ _etcd_member.binary }}"
     login_password: "{{ _etcd_parsed_root_password }}"
+    passwords: >-
+      {{ (_etcd_parsed_users + _etcd_parsed_consumers | map(attribute='user', default={}) | select('mapping') | list)
+         | map(attribute='password', default='') | select | list + [_etcd_parsed_root_password_previous] | select | list }}
   # With -v, Ansible would print megabytes.
   no_log: true
   ignore_unreachable: true
