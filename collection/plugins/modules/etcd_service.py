@@ -59,6 +59,10 @@ options:
         would lose applied entries, which happens with the data of a killed member and etcd before 3.5.22 or
         3.6.1.
       - >
+        With V(password_reset), root's password in the whole cluster becomes O(login_password), whatever it
+        was. The unit must be stopped, and stays so. The member runs once with a temporary certificate for
+        root, for clients on loopback only, and needs its cluster's quorum for that.
+      - >
         With V(upgraded), the member is restarted with the release O(version), after the same checks as
         before a restart. M(quorum.etcd.etcd_release) must have unpacked it before. Keys of the configuration
         that the release has under other names are translated. If the member does not serve with it, the old
@@ -73,6 +77,7 @@ options:
       - stopped
       - alone
       - upgraded
+      - password_reset
   restart_when:
     description:
       - >
@@ -238,7 +243,7 @@ def main():
             "state": {
                 "type": "str",
                 "default": "started",
-                "choices": ["started", "restarted", "stopped", "alone", "upgraded"],
+                "choices": ["started", "restarted", "stopped", "alone", "upgraded", "password_reset"],
             },
             "restart_when": {
                 "type": "str",

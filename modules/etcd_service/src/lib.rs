@@ -6,6 +6,8 @@
 
 /// The state `alone`: one start with `force-new-cluster`.
 mod alone;
+/// The state `password_reset`: root's password is set without the current one.
+mod password_reset;
 /// Predicted results of earlier tasks, in check mode.
 mod predicted;
 /// The record of the member that serves.
@@ -54,6 +56,7 @@ enum State {
     Stopped,
     Alone,
     Upgraded,
+    PasswordReset,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
@@ -186,6 +189,9 @@ impl Module for EtcdService {
 pub fn converge(params: &Params, unit: Unit, context: &Context) -> Result<Outcome, Failure> {
     if params.state == State::Alone {
         return alone::run(params, &unit, context);
+    }
+    if params.state == State::PasswordReset {
+        return password_reset::run(params, &unit, context);
     }
     let plan = block_on(plan(params, unit, context))?;
     let outcome = plan.outcome();

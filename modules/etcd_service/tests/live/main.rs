@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "test helpers")]
 
 mod alone;
+mod password_reset;
 mod quorum_role;
 mod restarting;
 mod upgrading;
