@@ -88,9 +88,16 @@ options:
   usage:
     description:
       - >
-        Tell who uses the cluster, by its leases and the names of its keys. Needs O(cluster) and, where the
-        cluster asks for a login, one as root. At most 100000 keys are looked at, without their values, and
-        no longer than O(timeout).
+        Tell who uses the cluster, by its leases, its watchers, its writes within a second, and the names
+        of its keys. Needs O(cluster) and, where the cluster asks for a login, one as root. Of more than 10000
+        keys, only those at the usual prefixes of Patroni and Kubernetes are looked at.
+    type: bool
+    default: false
+  logins:
+    description:
+      - >
+        Check the logins on the host's own member: O(login_password) for root, and an empty password for
+        each user. Each takes the member about 0.1 s, and it logs a warning for each that it rejects.
     type: bool
     default: false
   metrics:
@@ -303,6 +310,13 @@ etcd:
         host's member does not serve.
       type: dict
       returned: success
+    logins:
+      description: >
+        With O(logins), under C(known): whether authentication is C(enabled), the member C(has_root), and
+        the password is C(accepted), and the users with an C(empty_password). The reason under C(unknown) if
+        the check failed; null otherwise, or if the host's member does not serve or is a learner.
+      type: dict
+      returned: success
     authentication_changes:
       description: >
         With O(authentication): the changes of users, roles and permissions; null otherwise, if the host's
@@ -318,13 +332,16 @@ etcd:
         its newest revision in C(revisions)), C(usage) and C(contents) (C(revision), C(keys), which is null
         where that revision has been compacted, C(users), C(roles)), each of which is null unless it was asked
         for; null when it cannot be reached, or was not to be looked at. C(usage) holds C(leases) (C(count),
-        and a C(sample) of up to five with C(id) and the seconds C(ttl) that each lasts), C(clients) such as
-        V(Patroni cluster pg-main in /service), the number of all C(keys), the newest C(revision), and
-        C(complete), which is false when not all of them could be looked at; it is null while there is no leader.
+        and a C(sample) of up to five with C(id) and the seconds C(ttl) that each lasts), the numbers of
+        C(watchers) and C(writes), C(clients) such as V(Patroni cluster pg-main in /service), the number of all
+        C(keys), the newest C(revision), and C(complete), which is false when only known prefixes were looked
+        at, and C(keys) may then include deleted ones; it is null while there is no leader.
       type: dict
       returned: success
     cluster_error:
-      description: "Why the cluster cannot be reached: C(kind) and C(reason); null otherwise."
+      description: >
+        Why the cluster cannot be reached, or did not answer O(hash), O(contents_at) or O(usage): C(kind)
+        and C(reason); null otherwise.
       type: dict
       returned: success
     answering:
@@ -424,6 +441,10 @@ def main():
                 "default": False,
             },
             "usage": {
+                "type": "bool",
+                "default": False,
+            },
+            "logins": {
                 "type": "bool",
                 "default": False,
             },

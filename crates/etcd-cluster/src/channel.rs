@@ -110,3 +110,23 @@ async fn ask<A: Message + Default + 'static>(channel: Channel, path: &'static st
     let codec = ProstCodec::<(), A>::default();
     Ok(grpc.unary(tonic::Request::new(()), PathAndQuery::from_static(path), codec).await?.into_inner())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use http_body_util::Full;
+    use prost::bytes::Bytes;
+
+    /// A real member takes minutes to grant so many.
+    #[test]
+    fn the_list_of_leases_may_exceed_the_limit_of_tonic() {
+        let message = Leases { leases: vec![Lease { id: i64::MAX }; 400_000] }.encode_to_vec();
+        assert!(message.len() > 4 << 20);
+        let frame = Bytes::from([&[0][..], &u32::try_from(message.len()).unwrap().to_be_bytes(), &message].concat());
+        let member = tower::service_fn(move |_: Request<Body>| {
+            std::future::ready(Ok::<_, BoxError>(http::Response::new(Body::new(Full::new(frame.clone())))))
+        });
+        let channel = Channel::Custom(BoxCloneSyncService::new(member));
+        assert_eq!(crate::block_on(async { Ok(leases(channel).await) }).unwrap().unwrap().len(), 400_000);
+    }
+}

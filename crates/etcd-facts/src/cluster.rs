@@ -141,11 +141,15 @@ pub struct Contents {
 pub struct Usage {
     /// The live leases.
     pub leases: Leases,
+    /// The number of watchers on all members.
+    pub watchers: u64,
+    /// The number of writes during the inspection, which takes at least a second.
+    pub writes: u64,
     /// Descriptions of the clients, such as `Patroni cluster pg-main in /service`.
     pub clients: Vec<String>,
-    /// The number of keys.
+    /// The number of keys. Unless `complete`, it may include deleted ones that have not been compacted.
     pub keys: u64,
-    /// Whether all keys were inspected.
+    /// Whether all keys were inspected, and not only those with well-known prefixes.
     pub complete: bool,
     /// The newest revision at that time.
     pub revision: i64,

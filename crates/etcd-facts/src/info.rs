@@ -52,6 +52,9 @@ pub struct Facts {
     /// The changes that `etcd_auth` would make. `None` if that was not requested, or only the module itself can tell.
     #[serde(deserialize_with = "Option::deserialize")]
     pub authentication_changes: Option<Vec<String>>,
+    /// Whom the member lets in. `None` if that was not requested, or it does not serve or is a learner.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub logins: Option<Fact<crate::Logins>>,
     /// How fast the member is, by its own metrics. `None` if that was not requested, or it does not serve.
     #[serde(deserialize_with = "Option::deserialize")]
     pub perf: Option<Fact<Perf>>,

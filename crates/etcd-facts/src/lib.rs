@@ -15,6 +15,8 @@ mod host;
 mod info;
 /// The clusters that `etcd_inventory` returns.
 mod inventory;
+/// Whom a member lets in.
+mod logins;
 /// How fast members and clusters are.
 pub mod perf;
 /// What `etcd_preflight` measures.
@@ -35,6 +37,7 @@ pub use info::{
     Backups, Certificate, CertificateRequest, Data, Facts, Founding, Installed, Issuer, Log, Note, Unit, UnitEtcd,
 };
 pub use inventory::{Cluster, Member, Steps, Trust};
+pub use logins::Logins;
 pub use preflight::{Connection, Disk, Preflight};
 pub use service::{Restart, Tried};
 pub use snapshot::{Restored, SavedMember, Snapshot};

@@ -96,6 +96,7 @@ impl Host {
             perf: None,
             configuration_changes: None,
             authentication_changes: None,
+            logins: None,
             restore: self.restore,
             host: self.facts,
             cluster: said.cluster,

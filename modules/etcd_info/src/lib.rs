@@ -8,6 +8,8 @@ mod executable;
 mod foreign;
 /// The facts of the host.
 mod host;
+/// Whom the host's member lets in.
+mod logins;
 /// The record of the host's member, and its configuration.
 mod own;
 /// What other modules would change on the host.
@@ -66,6 +68,7 @@ pub struct Params {
     log: bool,
     timers: bool,
     usage: bool,
+    logins: bool,
     metrics: bool,
     certificate: Option<Object>,
     configuration: Option<Object>,
@@ -104,6 +107,10 @@ impl Module for EtcdInfo {
         })?;
         let mut facts = host.facts(&params, said);
         let serving = facts.serving;
+        if params.logins && serving && !facts.learner {
+            let own = params.own_connection(&facts.client_urls);
+            facts.logins = Some(block_on(logins::logins(&own, &params.connection)).into());
+        }
         let warnings = previews::add(&mut facts, &mut params, context.check_mode);
         let mut outcome = Outcome { warnings, ..Outcome::new(false) };
         if params.metrics {
@@ -159,23 +166,37 @@ async fn ask_cluster(params: &Params, host: &mut Host) -> Said {
     if host.data == DataDir::Absent {
         host.data = params.data();
     }
-    let cluster = match seen {
-        Ok((session, view)) => describe(params, host, &session, view).await,
-        Err(failure) => Err(failure),
+    let (cluster, failure) = match seen {
+        Ok((session, view)) => {
+            let mut live = view.facts();
+            let failure = describe(params, host, &session, &view, &mut live).await.err();
+            (Some(live), failure)
+        }
+        Err(failure) => (None, Some(failure)),
     };
     // Hosts with data do not need to probe other hosts.
     let urls = if host.data == DataDir::Absent { params.probe.as_slice() } else { &[] };
     let answering = answering(urls, Duration::from_secs(params.connection.dial_timeout)).await;
-    let (cluster, cluster_error) = match cluster {
-        Ok(cluster) => (Some(cluster), None),
-        Err(failure) => (None, Some(Trouble { kind: failure.kind.to_string(), reason: failure.msg })),
-    };
+    let cluster_error = failure.map(|failure| Trouble { kind: failure.kind.to_string(), reason: failure.msg });
     let own = cluster.as_ref().and_then(|cluster| cluster.local_member.as_ref());
-    let running = own.filter(|own| own.healthy).and_then(|own| own.status.as_ref());
+    let mut running = own.filter(|own| own.healthy).and_then(|own| Some(own.status.as_ref()?.version.clone()));
+    let mut learner = own.is_some_and(|own| own.is_learner);
+    let is_rejected =
+        |trouble: Option<&Trouble>| trouble.is_some_and(|trouble| trouble.kind == ErrorKind::Auth.to_string());
+    let rejected = is_rejected(cluster_error.as_ref());
+    // A member that rejects the login may serve all the same.
+    if running.is_none()
+        && (rejected || is_rejected(own.and_then(|own| own.error.as_ref())))
+        && let Ok((version, is_learner)) = serving(params, host).await
+    {
+        (running, learner) = (Some(version), is_learner);
+    }
     Said {
-        running: running.map(|status| status.version.clone()),
-        learner: own.is_some_and(|own| own.is_learner),
-        cluster,
+        running,
+        learner,
+        // Nothing may be planned for a cluster that would reject its steps, or whose data could not be compared.
+        cluster: cluster
+            .filter(|_| cluster_error.is_none() || !(rejected || params.hash || params.contents_at.is_some())),
         cluster_error,
         answering,
     }
@@ -214,21 +235,27 @@ async fn observe_cluster(params: &Params, host: &Host) -> Result<(Session, Clust
     }
 }
 
-async fn describe(params: &Params, host: &Host, session: &Session, view: ClusterView) -> Result<Live, Failure> {
-    let mut live = view.facts();
+/// Adds what was requested. If that fails, the members are still as they were observed.
+async fn describe(
+    params: &Params,
+    host: &Host,
+    session: &Session,
+    view: &ClusterView,
+    live: &mut Live,
+) -> Result<(), Failure> {
     if let DataDir::Member(identity) = &host.data {
         live.local_member = view.member_facts(identity.member_id);
     }
     if params.hash {
-        live.hashes = Some(hashes(session, &view).await?);
+        live.hashes = Some(hashes(session, view).await?);
     }
     if let Some(revision) = params.contents_at {
-        live.contents = contents::contents(session, &view, revision).await?;
+        live.contents = contents::contents(session, view, revision).await?;
     }
     if params.usage {
-        live.usage = usage::usage(session, &view).await?;
+        live.usage = usage::usage(session, view).await?;
     }
-    Ok(live)
+    Ok(())
 }
 
 /// The hash of all keys of each healthy member, at the newest revision that all of them have. A member that lost its

@@ -30,7 +30,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("backup_status_dir", Kind::Path, &["Where C(etcd-backup) notes its last runs."]).default(Default::Str("/var/lib/etcd-backup")),
         Opt::new("log", Kind::Bool, &["Report how far the log of the data directory goes, by which the data of members that do not run can be compared. Reads a file of up to 64 MB."])
             .default(Default::Bool(false)),
-        Opt::new("usage", Kind::Bool, &["Tell who uses the cluster, by its leases and the names of its keys. Needs O(cluster) and, where the cluster asks for a login, one as root. At most 100000 keys are looked at, without their values, and no longer than O(timeout)."])
+        Opt::new("usage", Kind::Bool, &["Tell who uses the cluster, by its leases, its watchers, its writes within a second, and the names of its keys. Needs O(cluster) and, where the cluster asks for a login, one as root. Of more than 10000 keys, only those at the usual prefixes of Patroni and Kubernetes are looked at."])
+            .default(Default::Bool(false)),
+        Opt::new("logins", Kind::Bool, &["Check the logins on the host's own member: O(login_password) for root, and an empty password for each user. Each takes the member about 0.1 s, and it logs a warning for each that it rejects."])
             .default(Default::Bool(false)),
         Opt::new("metrics", Kind::Bool, &["Return the metrics of the host's own member, and the hash of its keys, as text."]).default(Default::Bool(false)),
         Opt::new("wait", Kind::Bool, &["Wait first, at most O(timeout), while another run adds, removes or restarts a member of the cluster. It continues on its host if its controller was killed."])
@@ -89,13 +91,14 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("certificate_request", "dict", "With O(certificate): whether anything is C(needed), and the C(error) that prevents it, or null."),
         Ret::new("configuration_changes", "list", "With O(configuration): the files that would change; null otherwise, or if M(quorum.etcd.etcd_conf) would fail."),
         Ret::new("perf", "dict", "With O(perf): what M(quorum.etcd.etcd_perf) returns under this name; null otherwise, or if the host's member does not serve."),
+        Ret::new("logins", "dict", "With O(logins), under C(known): whether authentication is C(enabled), the member C(has_root), and the password is C(accepted), and the users with an C(empty_password). The reason under C(unknown) if the check failed; null otherwise, or if the host's member does not serve or is a learner."),
         Ret::new("authentication_changes", "list", "With O(authentication): the changes of users, roles and permissions; null otherwise, if the host's member does not serve, or if only M(quorum.etcd.etcd_auth) itself can tell."),
         Ret::new(
             "cluster",
             "dict",
-            "The live cluster: C(id), C(leader), C(auth) (V(on) or V(off)), C(members) with health, reason, version, sizes in bytes and whether the alarm C(CORRUPT) names it (C(corrupt)), C(alarms) with C(kind) and C(member_id), C(local_member), C(hashes) (each member's at the common C(revision) in C(members), its newest revision in C(revisions)), C(usage) and C(contents) (C(revision), C(keys), which is null where that revision has been compacted, C(users), C(roles)), each of which is null unless it was asked for; null when it cannot be reached, or was not to be looked at. C(usage) holds C(leases) (C(count), and a C(sample) of up to five with C(id) and the seconds C(ttl) that each lasts), C(clients) such as V(Patroni cluster pg-main in /service), the number of all C(keys), the newest C(revision), and C(complete), which is false when not all of them could be looked at; it is null while there is no leader.",
+            "The live cluster: C(id), C(leader), C(auth) (V(on) or V(off)), C(members) with health, reason, version, sizes in bytes and whether the alarm C(CORRUPT) names it (C(corrupt)), C(alarms) with C(kind) and C(member_id), C(local_member), C(hashes) (each member's at the common C(revision) in C(members), its newest revision in C(revisions)), C(usage) and C(contents) (C(revision), C(keys), which is null where that revision has been compacted, C(users), C(roles)), each of which is null unless it was asked for; null when it cannot be reached, or was not to be looked at. C(usage) holds C(leases) (C(count), and a C(sample) of up to five with C(id) and the seconds C(ttl) that each lasts), the numbers of C(watchers) and C(writes), C(clients) such as V(Patroni cluster pg-main in /service), the number of all C(keys), the newest C(revision), and C(complete), which is false when only known prefixes were looked at, and C(keys) may then include deleted ones; it is null while there is no leader.",
         ),
-        Ret::new("cluster_error", "dict", "Why the cluster cannot be reached: C(kind) and C(reason); null otherwise."),
+        Ret::new("cluster_error", "dict", "Why the cluster cannot be reached, or did not answer O(hash), O(contents_at) or O(usage): C(kind) and C(reason); null otherwise."),
         Ret::new("answering", "list", "Those of O(probe) that something answers on."),
         Ret::new("space", "dict", "The free bytes on the file system of O(data_dir) in C(data), and on that of O(wal_dir) in C(wal) if it is another one; null if they are not reported."),
         Ret::new("timers", "list", "With O(timers): for each scheduled C(job), the units C(timer) and C(service), and the files that it needs and that are C(missing); null otherwise."),

@@ -157,22 +157,22 @@ pub(crate) fn in_use(name: &str, seen: &BTreeMap<&str, Observed>, act: &str) -> 
     let Some(usage) = seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref()) else {
         // A stopped cluster has no clients, a running one may have some.
         let (host, seen) = seen.iter().find(|(_, seen)| seen.unit.active_state == "active")?;
-        let reason = seen.cluster_trouble().unwrap_or("it does not answer");
+        let failed = seen.cluster_error.as_ref().map(|error| error.reason.as_str());
+        let reason = failed.or_else(|| seen.cluster_trouble()).unwrap_or("it does not answer");
         return Some(format!(
             "etcd runs on {host}, but the clients of cluster {name} are unknown ({reason}): correct that, or stop etcd first; to {act} anyway: -e etcd_force=in_use"
         ));
     };
-    let leases = usage.leases.count;
-    let mut users = usage.clients.clone();
-    if leases > 0 {
-        users.push(format!("{leases} live lease{}", if leases == 1 { "" } else { "s" }));
-    }
-    let cause = match (users.is_empty(), usage.complete) {
-        (true, true) => return None,
-        (true, false) => "has too many keys to find all of its clients".to_owned(),
-        (false, _) => format!("is in use by {}", users.join(", ")),
-    };
-    Some(format!("cluster {name} {cause}: stop its clients first; to {act} anyway: -e etcd_force=in_use"))
+    let live = [(usage.leases.count as u64, "live lease"), (usage.watchers, "watcher"), (usage.writes, "recent write")];
+    let live = live.into_iter().filter(|(count, _)| *count > 0);
+    let live: Vec<String> =
+        live.map(|(count, what)| format!("{count} {what}{}", if count == 1 { "" } else { "s" })).collect();
+    // Keys stay when their clients stop.
+    let next =
+        if live.is_empty() { "it has their keys, although no client is active now" } else { "stop its clients first" };
+    let users = [usage.clients.clone(), live].concat().join(", ");
+    (!users.is_empty())
+        .then(|| format!("cluster {name} is in use by {users}: {next}; to {act} anyway: -e etcd_force=in_use"))
 }
 
 #[cfg(test)]

@@ -86,6 +86,24 @@ impl MemberClient {
         self.metric("etcd_debugging_auth_revision", "read the auth revision").await.map(whole)
     }
 
+    /// The number of keys in the member's index, which has deleted ones until they are compacted. Needs no login.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer, or its metrics lack the value.
+    pub async fn indexed_keys(&self) -> Result<u64, Failure> {
+        self.metric("etcd_debugging_mvcc_keys_total", "read the number of keys").await.map(whole)
+    }
+
+    /// The number of watchers on the member. Needs no login.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer, or its metrics lack the value.
+    pub async fn watchers(&self) -> Result<u64, Failure> {
+        self.metric("etcd_debugging_mvcc_watcher_total", "read the number of watchers").await.map(whole)
+    }
+
     /// All metrics, in Prometheus' text format. Needs no login.
     ///
     /// # Errors

@@ -8,6 +8,8 @@ mod cluster;
 mod contract;
 /// What a host is said to have.
 mod host;
+/// Whom a member lets in.
+mod logins;
 /// Who is said to use a cluster.
 mod usage;
 

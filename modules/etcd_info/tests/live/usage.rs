@@ -3,6 +3,7 @@
 use super::{observe, options, revisions};
 use ansible_protocol::{ErrorKind, Module, read_arguments};
 use etcd_client::{Client, Txn, TxnOp};
+use etcd_cluster::connection::Session;
 use etcd_info::EtcdInfo;
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use serde_json::{Value, json};
@@ -36,7 +37,7 @@ fn nobody_uses_a_fresh_cluster() {
     for version in Version::tested(&[Version::V3_4]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let leases = json!({ "count": 0, "sample": [] });
-        let wanted = json!({ "leases": leases, "clients": [], "keys": 0, "complete": true, "revision": 1 });
+        let wanted = json!({ "leases": leases, "watchers": 0, "writes": 0, "clients": [], "keys": 0, "complete": true, "revision": 1 });
         assert_eq!(usage(&cluster, 0, &json!({})), wanted, "{version:?}");
         let facts = observe(&cluster, 0, &json!({}));
         assert_eq!(facts["cluster"].get("usage"), Some(&Value::Null), "nobody asked");
@@ -103,6 +104,7 @@ fn whoever_may_not_read_everything_is_told_so() {
     let facts = observe(&cluster, 0, &guest);
     assert_eq!(facts["cluster_error"]["kind"], "auth", "{facts:#}");
     assert!(facts["cluster_error"]["reason"].as_str().unwrap().contains("such as root"), "{facts:#}");
+    assert_eq!(facts["serving"], true, "a failed question says nothing about the member");
 }
 
 #[test]
@@ -116,6 +118,42 @@ fn many_keys_are_looked_through_page_by_page() {
         let wanted = ["Kubernetes in /registry", "Patroni cluster pg-main in /service"];
         assert_eq!(usage["clients"], json!(wanted), "{version:?}");
         assert_eq!((&usage["keys"], &usage["complete"]), (&json!(4201), &json!(true)));
+    }
+}
+
+#[test]
+fn a_large_cluster_is_judged_by_known_prefixes() {
+    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    fill(&cluster, "/data/", 12_000);
+    cluster.etcdctl(&["put", "/service/pg-main/initialize", "1"]);
+    let usage = usage(&cluster, 0, &json!({}));
+    assert_eq!(usage["clients"], json!(["Patroni cluster pg-main in /service"]));
+    assert_eq!((&usage["keys"], &usage["complete"]), (&json!(12_001), &json!(false)));
+}
+
+#[test]
+fn watchers_and_writes_are_counted() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        let cluster = Cluster::start(version, 1, Options::tls());
+        let mut options = options(&cluster, 0);
+        options["usage"] = true.into();
+        let session = Session::new(&serde_json::from_value(options.clone()).unwrap()).unwrap();
+        let inspection = || super::facts(&options)["cluster"]["usage"].clone();
+        let usage = std::thread::scope(|scope| {
+            etcd_cluster::block_on(async {
+                let client = session.connect_any().await?;
+                let mut watch = client.call("watch", async |mut etcd| etcd.watch("/other", None).await).await?;
+                client.call("write", async |mut etcd| etcd.put("/other", "", None).await).await?;
+                watch.message().await.unwrap();
+                let inspecting = scope.spawn(inspection);
+                while !inspecting.is_finished() {
+                    client.call("write", async |mut etcd| etcd.put("/key", "", None).await).await?;
+                }
+                Ok(inspecting.join().unwrap())
+            })
+        });
+        let usage = usage.unwrap();
+        assert!(usage["watchers"] == 1 && usage["writes"].as_u64().unwrap() > 0, "{version:?} {usage}");
     }
 }
 

@@ -50,7 +50,7 @@ fn unsaid(path: &str) -> Value {
     match path {
         "" => {
             json!({ "version": null, "advisories": [], "security_floor": null, "binary": null, "unit_etcd": null, "architecture": "amd64", "unit": {}, "data": {}, "pending": [], "client_urls": [], "serving": false,
-                      "learner": false, "upgrading": false, "certificate": null, "certificate_request": null, "configuration_changes": null, "authentication_changes": null, "perf": null, "restore": null, "note": null,
+                      "learner": false, "upgrading": false, "certificate": null, "certificate_request": null, "configuration_changes": null, "authentication_changes": null, "logins": null, "perf": null, "restore": null, "note": null,
                       "configured": null, "cluster": null, "cluster_error": null, "answering": [], "space": null, "timers": null, "clock": 1_767_323_045, "backups": {} })
         }
         "unit" => {
@@ -82,7 +82,7 @@ fn unsaid(path: &str) -> Value {
                                             "raft_applied_index": 0, "errors": [], "downgrade_to": null })
         }
         "cluster.hashes" => json!({ "revisions": {} }),
-        "cluster.usage" => json!({ "keys": 0, "revision": 0 }),
+        "cluster.usage" => json!({ "keys": 0, "revision": 0, "watchers": 0, "writes": 0 }),
         "cluster.usage.leases" => json!({ "sample": [] }),
         "backups" => json!({ "taken_at": null, "error": null, "drilled_at": null, "drill_error": null }),
         "cluster_error" => json!({ "kind": "unreachable", "reason": "refused" }),

@@ -323,7 +323,9 @@ fn a_cluster_in_use_is_not_removed() {
 fn a_running_cluster_with_unknown_clients_is_not_removed() {
     let mut scene = Scene::new(3, &[0, 1, 2]);
     scene.usage = json!({ "leases": { "count": 0 }, "clients": [], "complete": false });
-    scene.refused(&["has too many keys to find all of its clients", "-e etcd_force=in_use"]);
+    assert!(scene.plan().is_ok());
+    scene.usage = json!({ "leases": { "count": 0 }, "watchers": 1, "writes": 3, "clients": [], "complete": false });
+    scene.refused(&["is in use by 1 watcher, 3 recent writes: stop its clients first", "-e etcd_force=in_use"]);
     // As with a wrong password: the members serve, and reject queries. Skipping the snapshot does not skip this check.
     let mute = |member: &mut Member| member.mute = true;
     let scene = Scene::new(2, &[0, 1]).with(0, mute).with(1, mute).set("etcd_rm_snapshot", json!(false));

@@ -1,0 +1,62 @@
+//! Checks whom the host's own member lets in.
+
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
+use etcd_cluster::connection::{Connection, Login, Session};
+use etcd_facts::Logins;
+use secrecy::SecretString;
+use tokio::task::JoinSet;
+
+const ROOT: &str = "root";
+/// How many passwords the member checks at a time. Each takes a processor for about 50 ms.
+const PARALLEL: usize = 2;
+
+/// Tries the connection's password, and an empty one for each user, on the member of `own`. `all` has the other members too.
+pub(crate) async fn logins(own: &Connection, all: &Connection) -> Result<Logins, Failure> {
+    let session = Session::new(own)?.with_login(None);
+    let mut client = session.connect_any().await?;
+    if client.auth_state().await? == AuthState::Off {
+        let has_root = users(&client).await?.iter().any(|name| name == ROOT);
+        return Ok(Logins { enabled: false, has_root, accepted: false, empty_password: Vec::new() });
+    }
+    let Some((user, password)) = own.login_user.clone().zip(own.login_password.clone()) else {
+        return Err(Failure::new(ErrorKind::Auth, "logins needs login_user and login_password"));
+    };
+    let accepted = client.log_in_as(Login { user, password }).await? == PasswordCheck::Right;
+    let empty = Login { user: ROOT.to_owned(), password: SecretString::default() };
+    let names = if accepted || client.log_in_as(empty).await? == PasswordCheck::Right {
+        users(&client).await?
+    } else {
+        users_by_another_member(all).await
+    };
+    let mut empty_password = Vec::new();
+    for names in names.chunks(PARALLEL) {
+        let mut tasks = JoinSet::new();
+        for name in names {
+            let (client, name) = (client.clone(), name.clone());
+            tasks.spawn(async move { client.accepts_empty_password(&name).await.map(|open| open.then_some(name)) });
+        }
+        for open in tasks.join_all().await {
+            empty_password.extend(open?);
+        }
+    }
+    empty_password.sort();
+    Ok(Logins { enabled: true, has_root: true, accepted, empty_password })
+}
+
+async fn users(client: &MemberClient) -> Result<Vec<String>, Failure> {
+    Ok(client.call("list the users", async |mut etcd| etcd.user_list().await).await?.users().to_vec())
+}
+
+/// Empty if no member accepts the password, which each host reports for its own.
+async fn users_by_another_member(all: &Connection) -> Vec<String> {
+    let Ok(session) = Session::new(all) else { return Vec::new() };
+    for endpoint in session.endpoints().iter().skip(1) {
+        if let Ok(client) = session.connect(endpoint).await
+            && let Ok(names) = users(&client.with_deadline(session.soon())).await
+        {
+            return names;
+        }
+    }
+    Vec::new()
+}

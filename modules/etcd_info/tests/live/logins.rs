@@ -1,0 +1,36 @@
+//! Whom a member lets in.
+
+use super::observe;
+use etcd_client::Client;
+use etcd_testbed::{Cluster, Options, Version};
+use serde_json::{Value, json};
+
+fn logins(cluster: &Cluster, password: &str) -> Value {
+    let facts = observe(cluster, 0, &json!({ "logins": true, "login_user": "root", "login_password": password }));
+    assert_eq!(facts["serving"], true, "{facts:#}");
+    facts["logins"]["known"].clone()
+}
+
+#[test]
+fn passwords_are_tried_on_the_member() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        let cluster = Cluster::start(version, 1, Options::tls());
+        let found = |enabled, has_root, accepted, empty: &[&str]| json!({ "enabled": enabled, "has_root": has_root, "accepted": accepted, "empty_password": empty });
+        assert_eq!(logins(&cluster, "secret"), found(false, false, false, &[]));
+        for command in ["user add root:secret", "user add app:other", "role add root", "user grant-role root root"] {
+            cluster.etcdctl(&command.split(' ').collect::<Vec<_>>());
+        }
+        etcd_cluster::block_on(async {
+            let mut connection = super::options(&cluster, 0);
+            connection["timeout"] = 60.into();
+            let session = etcd_cluster::connection::Session::new(&serde_json::from_value(connection).unwrap())?;
+            let add = async |mut etcd: Client| etcd.user_add("open", "", None).await;
+            session.connect_any().await?.call("add a user", add).await
+        })
+        .unwrap();
+        assert_eq!(logins(&cluster, "secret"), found(false, true, false, &[]));
+        cluster.etcdctl(&["auth", "enable"]);
+        assert_eq!(logins(&cluster, "secret"), found(true, true, true, &["open"]), "{version:?}");
+        assert_eq!(logins(&cluster, "wrong"), found(true, true, false, &[]), "{version:?}");
+    }
+}
