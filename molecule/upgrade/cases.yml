@@ -44,6 +44,14 @@ steps:
     recap: 0
     says: [cluster etcd has etcd 3.6.]
 
+  - name: Neither sudo's secure_path nor the drop-in of a container changes a member
+    prepare: |
+      all sh -c 'echo "Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin" >/etc/sudoers.d/path; cd /run/systemd/system
+        mkdir -p service.d; printf "[Service]\nPrivateNetwork=no\n" >service.d/zzz-lxc-service.conf; systemctl daemon-reload'
+    args: [-e, ansible_user=admin]
+    leaves: []
+    recap: 0
+
   - name: One run goes back to 3.5
     set: {etcd_version: '3.5'}
     playbook: etcd-upgrade.yml

@@ -11,8 +11,11 @@ use std::path::Path;
 pub(crate) fn of_unit(params: &Params, unit: &Unit, binary: Option<&Path>, running: Option<&str>) -> Option<UnitEtcd> {
     let text = std::fs::read_to_string(&unit.fragment_path).ok()?;
     let started = unit_file::executable(&text).filter(|started| Some(started.as_path()) != binary)?;
-    // Another unit may start a script, which would start a server when it is asked for its version.
-    if !text.starts_with(unit_file::HEADER) && !started.ends_with("etcd") {
+    // The unit of a package may never have run the member. Another one may start a script, which would start a server
+    // when it is asked for its version.
+    let is_used = running.is_some() || unit.fragment_path == unit_file::PATH;
+    let counts = text.starts_with(unit_file::HEADER) || (is_used && started.ends_with("etcd"));
+    if !counts {
         return None;
     }
     let database = File::open(params.data_dir.join("member/snap/db")).ok();

@@ -75,7 +75,22 @@ impl Case<'_> {
     /// Refuses hosts whose unit would start another release than before.
     pub(super) fn not_found(&self) -> impl Iterator<Item = String> {
         let kept = self.with_data().filter(|(member, seen)| self.stays(member, seen) && !is_not_found(seen));
-        kept.filter_map(|(member, seen)| hosts::other_release(&member.host, seen)).chain(self.missing_while_serving())
+        let problems = kept.filter_map(|(member, seen)| {
+            hosts::other_release(&member.host, seen).or_else(|| self.other_series_for_data(member, seen))
+        });
+        problems.chain(self.missing_while_serving())
+    }
+
+    /// Refuses to replace a member's missing etcd with another series than its data has.
+    fn other_series_for_data(&self, member: &Member, seen: &Observed) -> Option<String> {
+        let data: Version = seen.unit_etcd.as_ref()?.cluster.as_ref()?.parse().ok()?;
+        let wanted = member.version.as_deref().filter(|_| seen.version.is_none() && !self.has_begun(member))?;
+        (wanted.parse::<Version>().ok()?.series() != data.series()).then(|| {
+            format!(
+                "{} has the data of etcd {}.{} but no etcd, and etcd_version asks for {wanted}: set etcd_version to the release that its member had, then upgrade with ./etcd-upgrade.yml",
+                member.host, data.major, data.minor
+            )
+        })
     }
 
     fn missing_while_serving(&self) -> impl Iterator<Item = String> {

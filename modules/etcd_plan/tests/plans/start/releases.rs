@@ -103,6 +103,16 @@ fn a_member_keeps_its_release(versions: [&str; 4], refusal: Option<&str>) {
 }
 
 #[test]
+fn a_missing_etcd_is_installed_only_in_the_series_of_the_data() {
+    let mut seen = serving(0, Value::Null);
+    (seen["serving"], seen["cluster_error"]) = (json!(false), json!({}));
+    seen["unit_etcd"] = json!({ "binary": "/a/etcd", "version": null, "running": null, "cluster": "3.6.0" });
+    let plan = |version: &str| planned(with(&json!({ "etcd_version": version })), &[(HOSTS[0], seen.clone())]);
+    refused(plan("3.7.4"), &["10.0.0.1 has the data of etcd 3.6 but no etcd, and etcd_version asks for 3.7.4"]);
+    assert_eq!(plan("3.6.17").unwrap().values["hosts"][HOSTS[0]]["installs"], true);
+}
+
+#[test]
 fn an_archive_for_the_architecture_replaces_an_etcd_that_is_too_old() {
     let hosts = HOSTS.map(|host| {
         let mut seen = fresh();
