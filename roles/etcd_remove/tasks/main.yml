@@ -110,7 +110,8 @@
 
     - name: Remove the packages
       ansible.builtin.package:
-        name: "{{ _etcd_parsed_packages }}"
+        # The default also stands for the names in other distributions.
+        name: "{{ _etcd_parsed_packages + (['etcd', 'etcdctl', 'etcdutl'] if _etcd_parsed_packages == ['etcd-server', 'etcd-client'] else []) }}"
         state: absent
       when: _etcd_remove_this.removes_packages
       tags: [etcd_pkg]
