@@ -1,5 +1,7 @@
 //! A client for one member, which logs in when that is required. The calls themselves are those of etcd-client.
 
+/// Separate listeners for HTTP.
+mod listeners;
 /// Requests over HTTP.
 mod pages;
 
@@ -126,7 +128,7 @@ impl MemberClient {
         let etcd = Client::from_channel(channel.clone(), None).await;
         Ok(Self {
             endpoint: endpoint.to_owned(),
-            channel,
+            channel: listeners::with_listeners(channel, endpoint, session),
             etcd: etcd.map_err(|error| etcd_failure(endpoint, "connect", &status_of(error)))?,
             login: session.login.clone(),
             token,

@@ -5,7 +5,7 @@ use crate::membership::address::parts;
 use ansible_protocol::{Default, ErrorKind, Failure, Fragment, Kind, Opt};
 use secrecy::SecretString;
 use serde::Deserialize;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -79,6 +79,8 @@ pub struct Session {
     pub(crate) login: Option<Arc<Login>>,
     /// The token of the last login, which is valid for all members.
     pub(crate) token: TokenCell,
+    /// The configuration of this host's member, as it was started and as it is now. It may name listeners for HTTP.
+    pub(crate) config_files: Vec<PathBuf>,
     dial_timeout: Duration,
     deadline: Instant,
 }
@@ -107,6 +109,7 @@ impl Session {
             tls: if secure { Some(tls(connection)?) } else { None },
             login: login.map(|(user, password)| Arc::new(Login { user, password })),
             token: TokenCell::default(),
+            config_files: vec!["/run/etcd/etcd.conf".into(), "/etc/etcd/etcd.conf".into()],
             dial_timeout: Duration::from_secs(connection.dial_timeout.max(1)),
             deadline: Instant::now() + Duration::from_secs(connection.timeout.max(1)),
         })
@@ -146,6 +149,13 @@ impl Session {
     #[must_use]
     pub fn afresh(&self) -> Self {
         Self { token: TokenCell::default(), ..self.clone() }
+    }
+
+    /// A clone for a host whose member has this configuration file, and a copy of it in `runtime_dir`.
+    #[must_use]
+    pub fn with_config(&self, config_file: &Path, runtime_dir: &Path) -> Self {
+        let started = runtime_dir.join(config_file.file_name().unwrap_or_default());
+        Self { config_files: vec![started, config_file.to_owned()], ..self.clone() }
     }
 
     /// A clone with another deadline.
@@ -206,7 +216,7 @@ fn tls(connection: &Connection) -> Result<Tls, Failure> {
     Ok(Tls { config, has_identity })
 }
 
-fn read_pem(path: &PathBuf, label: &str, what: &str) -> Result<Vec<u8>, Failure> {
+fn read_pem(path: &Path, label: &str, what: &str) -> Result<Vec<u8>, Failure> {
     let bytes = std::fs::read(path)
         .map_err(|error| Failure::new(ErrorKind::Tls, format!("cannot read {what} {}: {error}", path.display())))?;
     if !String::from_utf8_lossy(&bytes).contains(&format!("{label}-----")) {

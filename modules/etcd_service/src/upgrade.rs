@@ -173,7 +173,7 @@ impl Found {
 /// message has the cause, and which release it has now.
 pub async fn run(params: &Params, control: &impl Control, context: &Context) -> Result<Outcome, Failure> {
     let to = params.release()?;
-    let mut session = params.session()?;
+    let mut session = params.member_session()?;
     let mut found = Found::observe(control, &session).await?;
     if context.check_mode {
         found.preview(params, &session, to).await?;
@@ -206,7 +206,7 @@ pub async fn run(params: &Params, control: &impl Control, context: &Context) -> 
     let before = guarded.as_ref().and_then(|guarded| guarded.view.as_ref());
     // Another leader would need longer to end a downgrade.
     let led = before.is_some_and(|before| before.leader == Some(id)) && !params.downgrade;
-    agreed::until_agreed(&params.session()?, &view, to, led.then_some(id)).await?;
+    agreed::until_agreed(&params.member_session()?, &view, to, led.then_some(id)).await?;
     Ok(outcome.with("member", view.member_facts(id)).with("cluster_id", hex(view.id)))
 }
 
@@ -386,6 +386,11 @@ impl Params {
     fn release(&self) -> Result<Version, Failure> {
         let version = self.version.as_deref().unwrap_or_default().parse::<Version>();
         version.map_err(|error| Failure::invalid_option(format!("version: {error}")))
+    }
+
+    /// A session that also finds the member's listeners for HTTP, on which it reports its versions.
+    fn member_session(&self) -> Result<Session, Failure> {
+        Ok(self.session()?.with_config(&self.config_file, &self.runtime_dir))
     }
 
     fn releases(&self) -> Releases {

@@ -41,8 +41,9 @@ pub(super) async fn until_agreed(
                 Err(failure) => failure.msg,
             };
             if Instant::now() >= session.deadline() {
+                let (major, minor) = version.series();
                 let msg = format!(
-                    "all members have etcd {version}, but {state}: run the same command again; to wait longer: -e etcd_timeout=SECONDS"
+                    "all members have etcd {major}.{minor}, but {state}: run the same command again; to wait longer: -e etcd_timeout=SECONDS"
                 );
                 return Err(Failure::new(ErrorKind::Timeout, msg).with("changed", true));
             }
@@ -66,7 +67,7 @@ async fn disagreement(
         }
         return Ok(Some(format!("{url} still reports a downgrade to {to}")));
     }
-    let found = client.cluster_version().await?;
+    let Some(found) = client.agreed_version().await? else { return Ok(None) };
     let differs = found.series().cmp(&version.series()) != Ordering::Equal;
     Ok(differs.then(|| format!("{url} still reports version {}.{} of the cluster", found.major, found.minor)))
 }

@@ -37,7 +37,7 @@ async fn unprepared(session: &Session, view: &ClusterView, to: Version) -> Resul
         let Some(url) = member.client_urls.first() else { continue };
         let client = session.connect(url).await?.with_deadline(session.soon());
         // Before 3.6, the data has no version of its own.
-        let data = match client.data_version().await? {
+        let data = match client.storage_version().await? {
             Some(version) => version,
             None => client.cluster_version().await?,
         };

@@ -141,6 +141,23 @@ fn members_are_upgraded_one_by_one_without_lost_writes() {
     assert_eq!((hosts[0].releases.current(), cluster.member(0).pid()), (Some(new), pid));
 }
 
+/// The client URLs then serve only gRPC, and no host knows the ports of the other members.
+#[test]
+fn members_with_separate_listeners_for_http_are_upgraded() {
+    let cluster = Cluster::start(Version::V3_5, 2, Options::auth("secret"));
+    let new = release(Version::V3_6);
+    let hosts = [0, 1].map(|member| Host::new(&cluster, member));
+    for (host, scheme) in hosts.iter().zip(["https", "http"]) {
+        let url = format!("{scheme}://127.0.0.1:{}", etcd_testbed::free_port());
+        host.member().configure("listen-client-http-urls", &url);
+        assert!(host.upgrade(new, &json!({ "force": true })).unwrap().changed);
+    }
+    // It reads the version that serves over HTTP.
+    for host in &hosts {
+        assert!(!host.upgrade(new, &json!({})).unwrap().changed);
+    }
+}
+
 #[test]
 fn members_are_downgraded_one_by_one_without_lost_writes() {
     let cluster = Cluster::start(Version::V3_5, 3, Options::auth("secret"));

@@ -1,0 +1,178 @@
+//! The listeners of `listen-client-http-urls`. With them, a member's client URLs serve only gRPC.
+//!
+//! etcd does not advertise these URLs. So they come from the configuration of this host's member, and other members are
+//! expected on the same ports.
+
+use super::MemberClient;
+use crate::connection::{Session, Tls};
+use crate::membership::address::{parts, same_url};
+use ansible_protocol::{Failure, Object};
+use etcd_client::Channel;
+use etcd_config::file;
+use etcd_config::version::Version;
+use http::{Method, Request, Response};
+use http_body_util::{BodyExt, Full};
+use prost::bytes::Bytes;
+use std::io::{Read, Write};
+use std::net::{IpAddr, TcpStream, ToSocketAddrs};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+use tonic::body::Body;
+use tonic::transport::Endpoint;
+use tower::util::BoxCloneSyncService;
+use tower::{BoxError, ServiceExt, service_fn};
+
+/// The cause of a failure if a member has no HTTP listener that this host reaches.
+const ONLY_GRPC: &str = "it serves only gRPC there, and no URL of listen-client-http-urls answers";
+/// A connection may take this part of the dial timeout. Behind a firewall, the rest is needed to ask over gRPC.
+const SHARE: u32 = 4;
+
+/// Sends the HTTP requests of a channel to these listeners, if its endpoint does not answer them.
+pub(super) fn with_listeners(channel: Channel, endpoint: &str, session: &Session) -> Channel {
+    let listeners = Arc::new(Listeners {
+        endpoint: endpoint.to_owned(),
+        config_files: session.config_files.clone(),
+        tls: session.tls.clone(),
+        dial_timeout: session.dial_timeout(),
+    });
+    Channel::Custom(BoxCloneSyncService::new(service_fn(move |request| {
+        let (channel, listeners) = (channel.clone(), listeners.clone());
+        async move { listeners.route(channel, request).await }
+    })))
+}
+
+impl MemberClient {
+    /// Like [`Self::cluster_version`]. If the member has no HTTP listener that this host reaches, it is the version of
+    /// its data, which needs a login, and is `None` before etcd 3.6.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer, or the cluster has not agreed on a version yet.
+    pub async fn agreed_version(&self) -> Result<Option<Version>, Failure> {
+        self.or_from_status(self.cluster_version().await.map(Some)).await
+    }
+
+    /// Like [`Self::data_version`], also for a member without an HTTP listener that this host reaches.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer.
+    pub async fn storage_version(&self) -> Result<Option<Version>, Failure> {
+        self.or_from_status(self.data_version().await).await
+    }
+
+    async fn or_from_status(&self, over_http: Result<Option<Version>, Failure>) -> Result<Option<Version>, Failure> {
+        if !over_http.as_ref().is_err_and(|failure| failure.msg.contains(ONLY_GRPC)) {
+            return over_http;
+        }
+        let status = self.call("read the status", async |mut etcd| etcd.status().await).await?;
+        Ok(status.storage_version().parse().ok())
+    }
+}
+
+/// What is needed to find and reach the listeners of one member.
+struct Listeners {
+    /// Its client URL.
+    endpoint: String,
+    config_files: Vec<PathBuf>,
+    tls: Option<Tls>,
+    dial_timeout: Duration,
+}
+
+impl Listeners {
+    async fn route(&self, channel: Channel, request: Request<Body>) -> Result<Response<Body>, BoxError> {
+        let path = (request.method() == Method::GET).then(|| request.uri().path().to_owned());
+        let answer = channel.oneshot(request).await;
+        let Some(path) = path else { return answer };
+        // Old releases reset the stream instead of answering with a status.
+        let cause = match answer {
+            Ok(answer) if answer.headers().contains_key("grpc-status") => ONLY_GRPC.into(),
+            Ok(answer) => return Ok(answer),
+            Err(cause) => cause,
+        };
+        let body = self.page(&path).await.ok_or(cause)?;
+        Ok(Response::new(Body::new(Full::new(body))))
+    }
+
+    /// The body of a page. `None` if no listener answers.
+    async fn page(&self, path: &str) -> Option<Bytes> {
+        let read = |path: &PathBuf| file::parse(&std::fs::read_to_string(path).ok()?).ok();
+        let mut urls: Vec<String> =
+            self.config_files.iter().filter_map(read).flat_map(|config| urls_for(&self.endpoint, &config)).collect();
+        urls.dedup();
+        for url in urls {
+            if let Ok(body) = self.get(&url, path).await {
+                return Some(body);
+            }
+        }
+        None
+    }
+
+    async fn get(&self, url: &str, path: &str) -> Result<Bytes, BoxError> {
+        let Some(tls) = self.tls.as_ref().filter(|_| url.starts_with("https://")) else {
+            let (url, path, timeout) = (url.to_owned(), path.to_owned(), self.dial_timeout);
+            return tokio::task::spawn_blocking(move || get_plain(&url, &path, timeout)).await?;
+        };
+        let endpoint = Endpoint::from_shared(url.to_owned())?.tls_config(tls.config.clone())?;
+        let channel = endpoint.connect_timeout(self.dial_timeout / SHARE).connect().await?;
+        let answer = channel.oneshot(Request::get(format!("{url}{path}")).body(Body::empty())?).await?;
+        Ok(answer.into_body().collect().await?.to_bytes())
+    }
+}
+
+/// Without TLS, etcd has no HTTP/2, which is all that the channel has. An answer in HTTP/1.0 is not chunked.
+fn get_plain(url: &str, path: &str, timeout: Duration) -> Result<Bytes, BoxError> {
+    let authority = url.strip_prefix("http://").ok_or("it needs TLS")?;
+    let address = authority.to_socket_addrs()?.next().ok_or("it has no address")?;
+    let mut stream = TcpStream::connect_timeout(&address, timeout / SHARE)?;
+    stream.set_read_timeout(Some(timeout))?;
+    stream.write_all(format!("GET {path} HTTP/1.0\r\nHost: {authority}\r\n\r\n").as_bytes())?;
+    let mut answer = String::new();
+    stream.read_to_string(&mut answer)?;
+    let (_, body) = answer.split_once("\r\n\r\n").ok_or("the answer has no body")?;
+    Ok(Bytes::from(body.to_owned()))
+}
+
+/// The HTTP URLs of the member with this client URL, according to the configuration of this host's member.
+fn urls_for(endpoint: &str, config: &Object) -> Vec<String> {
+    let list = |key: &str| config.get(key).and_then(|urls| urls.as_str()).unwrap_or_default().split(',').map(str::trim);
+    let Ok((_, host, _)) = parts(endpoint) else { return Vec::new() };
+    let is_own = list("listen-client-urls").chain(list("advertise-client-urls")).any(|url| same_url(url, endpoint));
+    let reached = |(scheme, listens, port): (String, String, u16)| {
+        let address = listens.parse::<IpAddr>().ok();
+        let host = match address {
+            Some(address) if address.is_unspecified() => &host,
+            _ if is_own => &listens,
+            // Only the other member's own host reaches it, or it would be this host's listener.
+            _ if address.is_none_or(|address| address.is_loopback()) || listens == host => return None,
+            _ => &host,
+        };
+        Some(if host.contains(':') {
+            format!("{scheme}://[{host}]:{port}")
+        } else {
+            format!("{scheme}://{host}:{port}")
+        })
+    };
+    list("listen-client-http-urls").filter_map(|url| parts(url).ok()).filter_map(reached).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("https://10.0.0.1:2379", "https://10.0.0.1:2382", &["https://10.0.0.1:2382"]; "its own")]
+    #[test_case("https://127.0.0.1:2379", "https://10.0.0.1:2382", &["https://10.0.0.1:2382"]; "its own, asked on loopback")]
+    #[test_case("https://10.0.0.1:2379", "http://127.0.0.1:2382", &["http://127.0.0.1:2382"]; "its own on loopback")]
+    #[test_case("https://10.0.0.2:2379", "http://127.0.0.1:2382, https://10.0.0.1:2383", &["https://10.0.0.2:2383"]; "another")]
+    #[test_case("https://[fd00::2]:2379", "https://[::]:2382", &["https://[fd00::2]:2382"]; "all addresses")]
+    #[test_case("https://10.0.0.1:3379", "https://10.0.0.1:2382", &[]; "another on this host")]
+    #[test_case("https://10.0.0.1:2379", "", &[]; "none")]
+    fn http_urls_follow_the_configuration(endpoint: &str, listens: &str, wanted: &[&str]) {
+        let text = format!(
+            "listen-client-urls: https://10.0.0.1:2379,https://127.0.0.1:2379\nlisten-client-http-urls: '{listens}'\n"
+        );
+        assert_eq!(urls_for(endpoint, &file::parse(&text).unwrap()), wanted);
+    }
+}
