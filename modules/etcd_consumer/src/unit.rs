@@ -5,9 +5,11 @@ use crate::patroni::{self, Discovery};
 use crate::{changed_at, failure, history, probe};
 use ansible_protocol::Failure;
 use etcd_host::files::{parent, write_atomic};
+use etcd_host::programs;
 use etcd_host::systemd::{self, Unit, systemctl};
 use jiff::Timestamp;
 use serde_json::{Value, json};
+use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
@@ -193,7 +195,13 @@ fn verb(reaction: Reaction) -> Option<&'static str> {
 
 /// Runs a command. Returns why it failed.
 fn call(command: &str) -> Option<String> {
-    let run = Command::new("/bin/sh").args(["-c", command]).stdin(Stdio::null()).output();
+    // The usual directories come first, whoever calls. The user's command may also need those of the caller.
+    let path: Vec<_> = std::iter::once(programs::search_path()).chain(std::env::var_os("PATH")).collect();
+    let run = Command::new("/bin/sh")
+        .args(["-c", command])
+        .env("PATH", path.join(OsStr::new(":")))
+        .stdin(Stdio::null())
+        .output();
     match run {
         Ok(output) if output.status.success() => None,
         Ok(output) => {

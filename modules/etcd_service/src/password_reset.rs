@@ -42,7 +42,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
         let msg = format!("{} contains no data of a member", params.data_dir.display());
         return Err(Failure::new(ErrorKind::Conflict, msg));
     };
-    let etcd = programs::find(&params.binary)
+    let etcd = programs::etcd(&params.binary)
         .ok_or_else(|| Failure::new(ErrorKind::Io, format!("{} is not installed: install it", params.binary)))?;
     let outcome = Outcome::new(true).with("actions", ["password_reset"]).with_fields(Restart::default());
     if context.check_mode {
