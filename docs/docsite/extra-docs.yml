@@ -35,6 +35,7 @@ sections:
       - refusals
       - overrides
       - files
+      - sandbox
       - metrics
       - limits
       - benchmarks

@@ -24,7 +24,7 @@ options:
     description:
       - >
         V(authority), on the controller: creates a CA in each directory of O(ca_dirs) that has neither
-        file. An existing CA is not changed.
+        file. An existing CA is changed only with O(renew_ca).
       - >
         V(requested), on the host: returns what the host needs, why, and the signing request for it.
         Corrects owners and modes.
@@ -66,9 +66,16 @@ options:
       - The common name of a new CA.
     type: str
     default: quorum.etcd CA
+  renew_ca:
+    description:
+      - >
+        With O(state=authority), renew a self-signed CA that has expired, or expires within 90 days. It
+        keeps its key and its name.
+    type: bool
+    default: false
   ca_validity_days:
     description:
-      - For how many days a new CA is valid.
+      - For how many days a new or renewed CA is valid.
     type: int
     default: 7300
   common_name:
@@ -425,6 +432,10 @@ def main():
             "ca_common_name": {
                 "type": "str",
                 "default": "quorum.etcd CA",
+            },
+            "renew_ca": {
+                "type": "bool",
+                "default": False,
             },
             "ca_validity_days": {
                 "type": "int",

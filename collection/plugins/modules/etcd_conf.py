@@ -136,8 +136,8 @@ options:
         description:
           - >
             The content. Required unless O(files[].executable), O(files[].update) or O(files[].state=absent).
-            V(@etcd_binary@) stands for the full path of O(etcd_binary), and V(@root_password@) for
-            O(root_password).
+            V(@etcd_binary@) stands for the full path of O(etcd_binary), V(@root_password@) for O(root_password),
+            and V(@sandbox@) for the directives that sandbox etcd's unit, as far as O(config) and the host allow.
         type: str
       update:
         description:

@@ -31,6 +31,14 @@ pub fn require(config: &mut Object, name: &str) {
     }
 }
 
+/// Makes the configuration require the name that the present one does, unless it has its own list.
+pub fn keep(config: &mut Object, present: &Object) {
+    let has_own = config.get(SECTION).is_some_and(|section| section.get(KEY).is_some());
+    if let Some(name) = required(present).filter(|_| !has_own) {
+        require(config, name);
+    }
+}
+
 fn new_form(config: &Object) -> Option<&str> {
     match config.get(SECTION)?.get(KEY)?.as_array()?.as_slice() {
         [name] => name.as_str(),
@@ -80,6 +88,9 @@ mod tests {
         assert_eq!((required(&old), check(Some(OLD), &old)), (Some("peer"), Vec::new()));
         assert_eq!(translate(OLD, &old), (old.clone(), Vec::new()));
         assert_eq!(translate(NEW, &old).0, config);
+        let mut kept = Object::new();
+        keep(&mut kept, &old);
+        assert_eq!(kept, config);
     }
 
     #[test]

@@ -145,6 +145,9 @@ pub struct Settings {
     pub advertise_client_urls: Vec<String>,
     /// `initial-advertise-peer-urls`.
     pub advertise_peer_urls: Vec<String>,
+    /// The name that its configuration file requires in the certificates of peers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub peer_name: Option<String>,
 }
 
 impl Settings {

@@ -126,6 +126,13 @@ pub struct Trust {
     pub description: String,
     /// The fingerprints of all trusted certificates, starting with the CA's own.
     pub trusted: Vec<String>,
+    /// Whole days until it expires; negative once it has expired. `None` if it cannot be read.
+    pub remaining_days: Option<i64>,
+}
+
+impl Trust {
+    /// A CA that expires in fewer days than this is warned of, and renewed on request.
+    pub const SOON_DAYS: i64 = 90;
 }
 
 /// The steps of the roles that the run's tags select.

@@ -2,7 +2,7 @@
 
 use crate::certificate::Certificate;
 use crate::key::Key;
-use crate::{chain, issue, pem};
+use crate::{chain, issue, pem, renewal};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
 use etcd_host::files;
 use jiff::Timestamp;
@@ -18,8 +18,8 @@ const CERTIFICATE: &str = "ca.crt";
 /// The directory in which a new CA is written. Its files are linked into place once both are complete, so an
 /// interrupted run can be finished.
 const STAGING: &str = ".ca.quorum-new";
-/// Warn about a CA that expires in fewer days than this.
-const ENDS_SOON_DAYS: i64 = 90;
+/// Warn about a CA that expires in fewer days than this, and renew it on request.
+pub(crate) const ENDS_SOON_DAYS: i64 = etcd_facts::Trust::SOON_DAYS;
 
 /// A CA.
 #[derive(Debug)]
@@ -43,6 +43,9 @@ pub(crate) struct Request<'a> {
     pub(crate) now: Timestamp,
     /// Additional certificates to trust in PEM format, by the directory of the new CA.
     pub(crate) trusted: BTreeMap<&'a Path, Vec<&'a str>>,
+    /// Whether to renew a CA that expires soon, and its key if `ca.key` is encrypted.
+    pub(crate) renews: bool,
+    pub(crate) key: Option<&'a str>,
 }
 
 /// Creates the missing CAs, and returns all of them.
@@ -51,7 +54,8 @@ pub(crate) fn ensure(request: &Request<'_>, context: &Context) -> Result<Outcome
     let mut problems = Vec::new();
     for dir in &request.dirs {
         let found = lock(dir).and_then(|_lock| load(dir, None, request.now));
-        problems.extend(found.err());
+        let current = |found: Authority| refuse_expired(dir, &found.certificate, request.now);
+        problems.extend(found.and_then(|found| found.filter(|_| !request.renews).map_or(Ok(()), current)).err());
     }
     if let Some(first) = problems.first() {
         let all: Vec<&str> = problems.iter().map(|problem| problem.msg.as_str()).collect();
@@ -60,8 +64,13 @@ pub(crate) fn ensure(request: &Request<'_>, context: &Context) -> Result<Outcome
     let mut outcome = Outcome::default();
     let mut authorities = Object::new();
     for dir in &request.dirs {
-        let (authority, made) = ensure_one(dir, request, context)?;
-        outcome.changed |= made;
+        let renewed = if request.renews { renew(dir, request, context)? } else { None };
+        let (mut authority, made) = ensure_one(dir, request, context)?;
+        if context.check_mode && renewed.is_some() {
+            authority = None;
+        }
+        outcome.changed |= made || renewed.is_some();
+        outcome.diff.extend(renewed);
         if made {
             let after = authority.as_ref().map_or_else(|| predicted(request), |made| summary(&made.certificate));
             outcome.diff.push(Diff::of(dir.join(CERTIFICATE).display().to_string(), "", after));
@@ -108,7 +117,43 @@ fn ensure_one(dir: &Path, request: &Request<'_>, context: &Context) -> Result<(O
     Ok((made, true))
 }
 
-/// Loads the CA. The key is read from the directory, unless it is passed.
+/// Replaces the first certificate of `ca.crt` if it expires soon.
+fn renew(dir: &Path, request: &Request<'_>, context: &Context) -> Result<Option<Diff>, Failure> {
+    let _lock = lock(dir)?;
+    let due = |found: &Authority| found.certificate.remaining_days(request.now) < ENDS_SOON_DAYS;
+    let Some(old) = load(dir, request.key, request.now)?.filter(due) else { return Ok(None) };
+    let path = dir.join(CERTIFICATE);
+    let failed =
+        |problem: String| Failure::new(ErrorKind::Conflict, format!("cannot renew {}: {problem}", path.display()));
+    let key =
+        old.key.as_ref().ok_or_else(|| failed(format!("{KEY} is encrypted with ansible-vault; pass it as ca_key")))?;
+    let new = renewal::renew(&old.certificate, key, request.now, request.days).map_err(failed)?;
+    if !context.check_mode {
+        let all = std::iter::once(&new).chain(old.all.iter().skip(1));
+        let text: String = all.map(|one| pem::encode("CERTIFICATE", &one.der)).collect();
+        files::write_atomic(&path, text.as_bytes(), None, 0o644).map_err(|error| unwritable(dir, &error))?;
+    }
+    Ok(Some(Diff::of(path.display().to_string(), summary(&old.certificate), summary(&new))))
+}
+
+/// Refuses a CA that has expired, with the way to renew it.
+pub(crate) fn refuse_expired(dir: &Path, certificate: &Certificate, now: Timestamp) -> Result<(), Failure> {
+    if now <= certificate.not_after {
+        return Ok(());
+    }
+    let next = if certificate.is_signed_by(certificate) {
+        "renew it and all certificates, which restarts all members together:".to_owned()
+    } else {
+        format!("have \"{}\" issue it again for the same key, put that there, and run", certificate.issuer)
+    };
+    let (dir, end) = (dir.display(), certificate.not_after);
+    let msg = format!(
+        "cannot use the CA in {dir}: {CERTIFICATE} expired at {end}, so members accept no new connections; {next} ./etcd.yml -e etcd_force=renew_ca,restart"
+    );
+    Err(Failure::new(ErrorKind::Conflict, msg))
+}
+
+/// Loads the CA, even if it has expired. The key is read from the directory, unless it is passed.
 pub(crate) fn open(dir: &Path, key: Option<&str>, now: Timestamp) -> Result<Option<Authority>, Failure> {
     let _lock = lock(dir)?;
     load(dir, key, now)
@@ -212,9 +257,6 @@ fn load(dir: &Path, key: Option<&str>, now: Timestamp) -> Result<Option<Authorit
     };
     let Some(authority) = load_pair(dir, key).map_err(refuse)? else { return Ok(None) };
     let certificate = &authority.certificate;
-    if now > certificate.not_after {
-        return Err(refuse(format!("{CERTIFICATE} expired at {}", certificate.not_after)));
-    }
     if now < certificate.not_before {
         let from = certificate.not_before;
         return Err(refuse(format!("{CERTIFICATE} is not valid before {from}, and this machine's clock says {now}")));
@@ -277,7 +319,7 @@ fn warnings(dir: &Path, authority: &Authority, now: Timestamp) -> Vec<String> {
     let certificate = &authority.certificate;
     if certificate.remaining_days(now) < ENDS_SOON_DAYS {
         let (path, end) = (dir.join(CERTIFICATE), certificate.not_after);
-        warnings.push(format!("the CA {} and its certificates expire at {end}; plan its rotation", path.display()));
+        warnings.push(format!("the CA {} and its certificates expire at {end}; renew it with ./etcd.yml -e etcd_force=renew_ca, or plan its rotation", path.display()));
     }
     warnings
 }

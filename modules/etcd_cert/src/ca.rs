@@ -1,6 +1,6 @@
 //! Facts about CAs and certificates, for other modules. Creates and signs nothing.
 
-use crate::authority;
+use crate::authority::{self, ENDS_SOON_DAYS};
 use crate::certificate::Certificate;
 use crate::chain::{self, anchor};
 use crate::decide::Found;
@@ -17,7 +17,7 @@ pub enum CaDirectory {
     Empty,
     /// Files that cannot be used, with a message that names the directory and the cause.
     Unusable(String),
-    /// A CA that can sign.
+    /// A CA that can sign, or could after a renewal.
     Usable(Authority),
 }
 
@@ -28,6 +28,12 @@ pub struct Authority {
     pub pem: String,
     /// Whether `ca.key` is encrypted with ansible-vault.
     pub vaulted: bool,
+    /// Whole days until it expires; negative if it has expired.
+    pub remaining_days: i64,
+    /// Whether it is self-signed, and expires soon or has expired.
+    pub renewable: bool,
+    /// The message about it if it has expired.
+    pub expired: Option<String>,
     all: Vec<Certificate>,
 }
 
@@ -63,10 +69,19 @@ impl Authority {
 /// Reads a CA directory.
 #[must_use]
 pub fn inspect(directory: &Path) -> CaDirectory {
-    match authority::open(directory, None, clock::now()) {
+    let now = clock::now();
+    match authority::open(directory, None, now) {
         Ok(None) => CaDirectory::Empty,
         Ok(Some(found)) => {
-            CaDirectory::Usable(Authority { pem: found.pem, vaulted: found.key.is_none(), all: found.all })
+            let own = &found.certificate;
+            CaDirectory::Usable(Authority {
+                remaining_days: own.remaining_days(now),
+                renewable: own.remaining_days(now) < ENDS_SOON_DAYS && own.is_signed_by(own),
+                expired: authority::refuse_expired(directory, own, now).err().map(|failure| failure.msg),
+                pem: found.pem,
+                vaulted: found.key.is_none(),
+                all: found.all,
+            })
         }
         Err(failure) => CaDirectory::Unusable(failure.msg),
     }

@@ -18,7 +18,8 @@ pub(crate) const SERVER_AUTH: &str = "serverAuth";
 /// A parsed certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Certificate {
-    der: Vec<u8>,
+    /// The encoded certificate.
+    pub(crate) der: Vec<u8>,
     /// The subject as a string.
     pub(crate) subject: String,
     /// The issuer as a string.

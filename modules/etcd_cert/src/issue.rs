@@ -130,8 +130,8 @@ fn issue(
     Ok(tagged(SEQUENCE, &[&signed, algorithm, &bits(&signature)].concat()))
 }
 
-const SEQUENCE: u8 = 0x30;
-const BIT_STRING: u8 = 0x03;
+pub(crate) const SEQUENCE: u8 = 0x30;
+pub(crate) const BIT_STRING: u8 = 0x03;
 
 /// The offset of a DER value's content, after tag and length.
 fn content_start(der: &[u8]) -> Option<usize> {

@@ -32,6 +32,8 @@ pub mod peer;
 mod pem;
 /// The state `present`.
 mod present;
+/// Extends the validity of a CA.
+mod renewal;
 /// The state `requested`.
 mod requested;
 /// The state `signed`.

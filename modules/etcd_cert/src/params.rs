@@ -52,6 +52,7 @@ pub struct Params {
     ca_dir: Option<PathBuf>,
     ca_common_name: String,
     ca_validity_days: i64,
+    renew_ca: bool,
     common_name: Option<String>,
     subject_alt_names: Option<Vec<String>>,
     usage: Usage,
@@ -145,7 +146,8 @@ impl Params {
         for one in &self.trusted {
             trusted.entry(&one.ca_dir).or_default().push(&one.certificates);
         }
-        authority::Request { dirs, common_name: &self.ca_common_name, days: self.ca_validity_days, now, trusted }
+        let (common_name, days) = (self.ca_common_name.as_str(), self.ca_validity_days);
+        authority::Request { dirs, common_name, days, now, trusted, renews: self.renew_ca, key: self.ca_key() }
     }
 
     pub(crate) fn csr(&self) -> Option<&str> {

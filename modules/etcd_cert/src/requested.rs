@@ -62,7 +62,7 @@ pub(crate) fn run(
         && leaf.remaining_days(now) < wanted.renew_before_days
     {
         let (path, end) = (host.certificate.display(), leaf.not_after);
-        outcome.warn(format!("the certificate in {path} and its CA expire at {end}; rotate the CA before that"));
+        outcome.warn(format!("the certificate in {path} and its CA expire at {end}; rotate the CA before that, or renew it: ./etcd.yml -e etcd_force=renew_ca"));
     }
     Ok(outcome
         .with("needed", needed)

@@ -35,6 +35,8 @@ pub(crate) fn run(
     let (csr, authority) = match (csr, authority) {
         // In check mode, the key for the request, or the CA, may not exist yet.
         (None, _) | (_, None) if context.check_mode => return predicted(),
+        // Or an earlier task has only predicted the renewal of the CA.
+        (_, Some(found)) if context.check_mode && now > found.certificate.not_after => return predicted(),
         (None, _) => return Err(Failure::invalid_option("csr is required when state is signed")),
         (Some(_), None) => {
             let msg =
@@ -43,6 +45,7 @@ pub(crate) fn run(
         }
         (Some(csr), Some(authority)) => (csr, authority),
     };
+    authority::refuse_expired(dir, &authority.certificate, now)?;
     let Some(key) = &authority.key else {
         let msg = format!(
             "cannot sign: {} is encrypted with ansible-vault; pass the vault password, for example with --ask-vault-pass, or decrypt the file with ansible-vault decrypt",

@@ -7,7 +7,7 @@ const OPTIONS: &[Opt] = &[
         "state",
         Kind::Str,
         &[
-            "V(authority), on the controller: creates a CA in each directory of O(ca_dirs) that has neither file. An existing CA is not changed.",
+            "V(authority), on the controller: creates a CA in each directory of O(ca_dirs) that has neither file. An existing CA is changed only with O(renew_ca).",
             "V(requested), on the host: returns what the host needs, why, and the signing request for it. Corrects owners and modes.",
             "V(signed), on the controller: checks the request and returns the certificate. Changes no files.",
             "V(present), on the host: verifies that certificate, key and CA match, then installs them.",
@@ -26,7 +26,9 @@ const OPTIONS: &[Opt] = &[
     .default(Default::Strs(&[])),
     Opt::new("ca_common_name", Kind::Str, &["The common name of a new CA."])
         .default(Default::Str("quorum.etcd CA")),
-    Opt::new("ca_validity_days", Kind::Int, &["For how many days a new CA is valid."])
+    Opt::new("renew_ca", Kind::Bool, &["With O(state=authority), renew a self-signed CA that has expired, or expires within 90 days. It keeps its key and its name."])
+        .default(Default::Bool(false)),
+    Opt::new("ca_validity_days", Kind::Int, &["For how many days a new or renewed CA is valid."])
         .default(Default::Int(7300)),
     Opt::new(
         "common_name",

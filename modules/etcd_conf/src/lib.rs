@@ -31,6 +31,8 @@ mod release;
 mod removal;
 /// The module's result and diffs.
 mod report;
+/// The sandbox of etcd's unit.
+mod sandbox;
 /// The option table and documentation.
 mod spec;
 /// The steps of a plan.
@@ -100,11 +102,14 @@ impl Module for EtcdConf {
 }
 
 /// The changes that the module would make to the configuration and the files. No configuration is tested, and nothing is
-/// planned for `units`. An `initial-cluster-token` without a value stands for the one in the file. `None` if the module
-/// would fail.
+/// planned for `units`. An `initial-cluster-token` without a value stands for the one in the file. The name that the file
+/// requires of peers is kept too, because the planner decides about it. `None` if the module would fail.
 #[must_use]
 pub fn changes(mut params: Params) -> Option<Preview> {
     params.keep_token();
+    if let (Some(config), Ok(present)) = (&mut params.config, std::fs::read_to_string(&params.config_file)) {
+        etcd_config::peers::keep(config, &etcd_config::file::parse(&present).unwrap_or_default());
+    }
     let context = Context { check_mode: true, ..Context::default() };
     let Comparison { desired, wanted, disk, steps, warnings } = compare(&params, &context).ok()?;
     let keys = desired.as_ref().zip(wanted.config.as_ref()).map(|(desired, file)| {
@@ -143,7 +148,8 @@ fn compare(params: &Params, context: &Context) -> Result<Comparison, Failure> {
         None => None,
     };
     let text = desired.as_ref().map(|desired| desired.text.clone());
-    let wanted = params.wanted(text, context.check_mode, &mut findings);
+    let mut wanted = params.wanted(text, context.check_mode, &mut findings);
+    sandbox::fill(&mut wanted.files, desired.as_ref().map(|desired| &desired.config), &params.etcd_binary);
     findings.problems.extend(units::unreadable(&params.schedules));
     let disk = Disk::observe(&wanted);
     let plan = plan::plan(&wanted, &disk);

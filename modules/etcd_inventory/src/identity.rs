@@ -237,12 +237,7 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
         client_url: &member.client_url,
         peer_url: &member.peer_url,
         configuration,
-        certificate: Certificate::of(
-            variables,
-            cluster,
-            member,
-            authority.map_or("", |authority| authority.pem.as_str()),
-        ),
+        certificate: Certificate::of(variables, cluster, member, authority),
         data_dir: &member.data_dir,
         wal_dir: member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir)),
         has_wal_dir: member.wal_dir.is_some(),

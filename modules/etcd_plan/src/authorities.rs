@@ -5,6 +5,9 @@ use ansible_protocol::listed;
 use etcd_facts::{Cluster, Fact, Installed, Issuer, Member};
 use std::collections::BTreeMap;
 
+/// `etcd_force=renew_ca` renews a CA that expires in fewer days than this.
+const SOON: i64 = etcd_facts::Trust::SOON_DAYS;
+
 /// Members with a valid certificate of another CA than the one in their directory, and that certificate.
 pub(crate) struct Strays<'a>(pub(crate) Vec<(&'a Member, &'a Installed)>);
 
@@ -14,7 +17,7 @@ impl<'a> Strays<'a> {
             let seen = seen.get(member.host.as_str())?;
             let installed = seen.installed().filter(|certificate| certificate.valid)?;
             let is_stray = match &installed.issued_by {
-                Some(issuer) => !is_trusted(member, issuer)?,
+                Some(issuer) => !is_trusted(member, issuer)? && !is_renewed(member, seen, issuer),
                 // The host itself does not trust it. Only a comparison with the CA tells whether that or the certificate is wrong.
                 None => seen.certificate_request.as_ref()?.error.is_some(),
             };
@@ -71,6 +74,21 @@ impl<'a> Strays<'a> {
 fn is_trusted(member: &Member, issuer: &Issuer) -> Option<bool> {
     let trusted = &member.authority.as_ref()?.trusted;
     (!trusted.is_empty()).then(|| trusted.contains(&issuer.fingerprint))
+}
+
+/// Whether the CA in the directory is the issuer after a renewal: it has another fingerprint, but the same subject, and the host has
+/// verified its certificate against it.
+fn is_renewed(member: &Member, seen: &Observed, issuer: &Issuer) -> bool {
+    let subject = issuer.description.split(&issuer.fingerprint).next().unwrap_or_default();
+    let named = member.authority.as_ref().is_some_and(|authority| authority.description.starts_with(subject));
+    // These runs replace any certificate, so the host reports no error.
+    let renews = member.is_forced("renew_ca") && days(member).is_some_and(|days| days < SOON);
+    let verified = seen.certificate_request.as_ref().is_some_and(|request| request.error.is_none());
+    named && verified && !renews && !member.is_forced("foreign_ca")
+}
+
+fn days(member: &Member) -> Option<i64> {
+    member.authority.as_ref()?.remaining_days
 }
 
 impl Observed {

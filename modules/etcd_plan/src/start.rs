@@ -13,6 +13,8 @@ mod fresh;
 mod names;
 /// Passwords in clusters with several releases.
 mod passwords;
+/// The name that members require of each other.
+mod peers;
 /// The steps on each host.
 mod rows;
 /// The scheduled jobs of hosts that join.
@@ -80,6 +82,8 @@ pub(crate) struct HostPlan {
     /// Whether its certificate or the files next to it change, and whether the CA key has to be decrypted for that.
     pub(crate) certifies: bool,
     pub(crate) decrypts: bool,
+    /// Whether its member accepts only members on its peer port.
+    restriction: peers::Restriction,
     /// Whether its member serves as configured, and nothing has to be started.
     pub(crate) settled: bool,
     /// The units of other etcd instances that are stopped and disabled first, with `etcd_force=foreign`.
@@ -177,9 +181,9 @@ pub(crate) fn plan(
             findings.problems.extend(case.not_recreated(scope));
             plan.cleans = true;
             plan.inspect_clusters = true;
-        } else if starts && !case.is_known() {
+        } else if starts && !case.is_known(scope) {
             plan.inspect_clusters = true;
-            plan.ask.extend(case.ask());
+            plan.ask.extend(case.ask(scope));
         } else {
             let mistaken = case.mistaken();
             plan.mistakes |= !mistaken.is_empty();
@@ -196,13 +200,14 @@ pub(crate) fn plan(
             plan.certificates.extend(case.certificates());
             findings.warnings.extend(case.version_warnings());
             findings.warnings.extend(case.not_in_the_inventory());
+            findings.warnings.extend(case.unrestricted(scope));
             // Hosts that join get the cluster's scheduled backups.
             let mut members = case.seen.clone();
             members.retain(|host, _| !case.joining.entries.contains_key(*host));
             findings.warnings.extend(hosts::warnings(cluster, &members, &case.others));
         }
         for (member, seen) in case.members_seen() {
-            let host = case.host(member, seen, starts);
+            let host = case.host(member, seen, scope);
             plan.rows.extend(case.rows(member, seen, &host, scope));
             plan.configures |= scope.steps.conf && case.configures(seen, &host);
             asked &= seen.looked();
@@ -258,12 +263,13 @@ impl<'a> Case<'a> {
 
     /// Whether the facts are sufficient: all hosts serve as configured, or all have queried their cluster. After an
     /// interrupted join, a host serves although the configuration files of members outside of the run may not list it.
-    fn is_known(&self) -> bool {
+    fn is_known(&self, scope: Scope<'_>) -> bool {
         let all_in_run = self.outside().next().is_none();
         let settled = |member: &Member, seen: &Observed| {
             seen.is_settled(member) && (all_in_run || !member.joins) && hosts::replaced(member, seen).is_empty()
         };
-        self.members_seen().all(|(member, seen)| settled(member, seen)) || self.seen.values().all(Observed::looked)
+        self.members_seen().all(|(member, seen)| settled(member, seen)) && !self.needs_other_certificates(scope)
+            || self.seen.values().all(Observed::looked)
     }
 
     /// Its hosts that are not in the run, or do not answer.
@@ -275,13 +281,16 @@ impl<'a> Case<'a> {
         self.cluster.members.iter().filter_map(|member| Some((member, self.seen.get(member.host.as_str())?)))
     }
 
-    /// Hosts outside of the run that query the cluster for joining hosts, which have no certificate yet, and report their scheduled jobs.
-    fn ask(&self) -> impl Iterator<Item = String> {
+    /// Hosts outside of the run that query the cluster for joining hosts, which have no certificate yet, and report their scheduled jobs
+    /// and their own certificates.
+    fn ask(&self, scope: Scope<'_>) -> impl Iterator<Item = String> {
         let joins = self.members_seen().any(|(member, seen)| member.joins && (!seen.serving || seen.learner));
-        self.outside().filter(move |_| joins).map(str::to_owned)
+        let asks = joins || self.needs_other_certificates(scope);
+        self.outside().filter(move |_| asks).map(str::to_owned)
     }
 
-    fn host(&self, member: &Member, seen: &Observed, starts: bool) -> HostPlan {
+    fn host(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> HostPlan {
+        let starts = scope.starts;
         let founds = seen.data.state == "absent" && !member.joins;
         let lost = seen.was_member().is_some() && !member.is_forced("found");
         // Without a query, the data may belong to a running cluster.
@@ -302,6 +311,7 @@ impl<'a> Case<'a> {
             has_place: seen.data.unmounted.is_none() && !(founds && lost),
             forgets: seen.note.is_some() && (new || entry.is_some_and(|entry| entry.starts)),
             installs: self.installs(member, seen),
+            restriction: self.restriction(member, seen, scope),
             settled: seen.is_settled(member),
             replaces: hosts::replaced(member, seen),
             serves: seen.serving,
@@ -321,7 +331,11 @@ impl<'a> Case<'a> {
     fn configures(&self, seen: &Observed, plan: &HostPlan) -> bool {
         let founding = seen.configured.as_ref().and_then(Fact::known);
         let same_token = founding.is_some_and(|founding| founding.initial_cluster_token.as_ref() == Some(&self.token));
-        plan.forgets || !same_token || seen.configuration_changes.as_ref().is_none_or(|changes| !changes.is_empty())
+        plan.forgets
+            || plan.restriction.begins
+            || plan.restriction.ends
+            || !same_token
+            || seen.configuration_changes.as_ref().is_none_or(|changes| !changes.is_empty())
     }
 
     /// Whether users, roles or permissions may change. One host has compared them.

@@ -21,6 +21,7 @@ etcd_packages:
   - etcd-client
 etcd_archive: ""
 etcd_binary: etcd
+etcd_sandbox: true
 etcd_cert_names: []
 etcd_cert_validity: 3650
 etcd_cert_renew_before: 30

@@ -174,6 +174,13 @@ argument_specs:
             executable with another one is refused.
         type: str
         default: etcd
+      etcd_sandbox:
+        description:
+          - >
+            Whether systemd runs etcd in a sandbox. It leaves the paths and ports of etcd's configuration
+            usable, and omits what a host does not support.
+        type: bool
+        default: true
       etcd_pki_dir:
         description:
           - >
@@ -209,9 +216,9 @@ argument_specs:
         description:
           - >
             Overrides refusals. Each message names the value to use; separate several with commas: V(restart),
-            V(foreign_ca), V(new_ca), V(remove), V(in_use), V(unreachable), V(replace), V(damaged), V(restore),
-            V(other_cluster), V(unhashed), V(foreign), V(found), V(release), V(outage), V(learner), V(downgrade),
-            V(v2_store) or V(compact).
+            V(foreign_ca), V(new_ca), V(renew_ca), V(remove), V(in_use), V(unreachable), V(replace), V(damaged),
+            V(restore), V(other_cluster), V(unhashed), V(foreign), V(found), V(release), V(outage), V(learner),
+            V(downgrade), V(v2_store) or V(compact).
         type: str
         default: ""
       etcd_targets_dir:

@@ -33,6 +33,19 @@
   run_once: true
   register: _etcd_authority
 
+# An existing authority is left out of the options only if the run renews it. The first host does that, and the others read the result.
+- name: Renew the certificate authority
+  quorum.etcd.etcd_cert:
+    state: authority
+    ca_dirs: ["{{ _etcd_certificate.ca_dir }}"]
+    ca_key: "{{ lookup('ansible.builtin.file', _etcd_certificate.ca_dir ~ '/ca.key') if _etcd_member.ca_vaulted else omit }}"
+    renew_ca: true
+  when: not _etcd_certificate.ca_certificate and _etcd_certificate.ca_dir not in _etcd_inventory.missing_authorities
+  delegate_to: localhost
+  connection: local
+  become: false
+  register: _etcd_renewed
+
 - name: Sign the certificate on the controller
   quorum.etcd.etcd_cert:
     state: signed
@@ -57,7 +70,9 @@
     state: present
     usage: "{{ _etcd_certificate.usage | default(omit) }}"
     certificate: "{{ _etcd_signed.certificate | default(omit) }}"
-    ca_certificate: "{{ _etcd_certificate.ca_certificate or _etcd_authority.authorities[_etcd_certificate.ca_dir].certificate }}"
+    ca_certificate: >-
+      {{ _etcd_certificate.ca_certificate
+      or (_etcd_authority if _etcd_renewed is skipped else _etcd_renewed).authorities[_etcd_certificate.ca_dir].certificate }}
     replace_foreign: "{{ _etcd_certificate.replace_foreign }}"
     trust_beside: "{{ _etcd_certificate.trust_beside }}"
     key_file: "{{ _etcd_certificate.key_file | default(omit) }}"

@@ -2,7 +2,7 @@
 - name: Write directories, configuration, unit, password file and environment
   quorum.etcd.etcd_conf:
     directories: "{{ _etcd_directories }}"
-    config: "{{ _etcd_member.configuration.config | combine(_etcd_initial) }}"
+    config: "{{ _etcd_member.configuration.config | combine(_etcd_initial, _etcd_this.restriction.config if _etcd_restricts else {}, recursive=true) }}"
     group: "{{ _etcd_member.configuration.group }}"
     files: "{{ _etcd_member.configuration.files + _etcd_forgotten }}"
     root_password: "{{ _etcd_parsed_root_password }}"

@@ -7,6 +7,15 @@
   when: _etcd_this.certifies
   tags: [etcd_config, etcd_cert, etcd_cert_issue, etcd_cert_copy]
 
+# Only now, because a member that restarts with it has no connection to members with older certificates.
+- name: Restrict the peer port to members
+  ansible.builtin.include_tasks:
+    file: configure.yml
+    apply:
+      tags: [etcd_config, etcd_conf]
+  when: _etcd_this.restriction.awaits | length > 0 and not ansible_check_mode
+  tags: [etcd_config, etcd_conf]
+
 # Skipped if the member serves as configured, and no file was written since then.
 - name: Launch the member
   ansible.builtin.include_tasks:

@@ -17,6 +17,11 @@ pub(super) const OVERRIDES: &[[&str; 3]] = &[
         "a new authority after the [old one is lost](../guides/certificates.md#the-ca-is-lost); run it twice",
         "members restart one by one, and clients have to trust the new one",
     ],
+    [
+        "renew_ca",
+        "the [renewal of an authority](../guides/certificates.md#the-ca-expires) that has expired, or expires within 90 days",
+        "its key stays in use; members restart, and clients need the new `ca.crt`",
+    ],
     ["remove", "removing or replacing a member while another voter is down", "one more failure may cost the quorum"],
     ["in_use", "stopping, removing or restoring a cluster that clients use", "they fail, or lose what they wrote"],
     [

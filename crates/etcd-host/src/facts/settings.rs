@@ -22,11 +22,12 @@ pub(crate) fn of_file(text: &str) -> Result<Settings, ConfigError> {
 
 /// The settings in a parsed configuration.
 pub(crate) fn of_config(config: &Object) -> Settings {
-    of(|key| match config.get(key)? {
+    let settings = of(|key| match config.get(key)? {
         Value::String(text) => Some(text.clone()),
         Value::Null => None,
         other => Some(other.to_string()),
-    })
+    });
+    Settings { peer_name: etcd_config::peers::required(config).map(ToOwned::to_owned), ..settings }
 }
 
 /// The settings of a command line. Flags take precedence over `ETCD_` variables.
@@ -50,6 +51,7 @@ fn of(get: impl Fn(&str) -> Option<String>) -> Settings {
         listen_peer_urls: urls("listen-peer-urls", PEERS),
         advertise_client_urls: urls("advertise-client-urls", CLIENTS),
         advertise_peer_urls: urls("initial-advertise-peer-urls", PEERS),
+        peer_name: None,
         name,
     }
 }

@@ -6,6 +6,24 @@ use ansible_protocol::ErrorKind;
 use serde_json::{Value, json};
 
 #[test]
+fn a_renewed_ca_verifies_old_and_new_certificates() {
+    let mut scene = Scene::new();
+    std::fs::create_dir_all(scene.ca_dir()).unwrap();
+    openssl(
+        &scene.ca_dir(),
+        "req -new -x509 -newkey rsa:2048 -nodes -sha512 -keyout ca.key -days 5 -out ca.crt -subj /O=x/OU=a/OU=b/CN=ca",
+    );
+    scene.converge();
+    std::fs::copy(scene.ca_file("ca.crt"), scene.file("old-ca.crt")).unwrap();
+    scene.set("renew_ca", json!(true));
+    assert!(scene.authority().unwrap().changed && !scene.authority().unwrap().changed);
+    scene.openssl("verify -check_ss_sig -CAfile pki/ca/ca.crt etcd/server.crt");
+    scene.converge();
+    scene.openssl("x509 -in etcd/server.crt -noout -checkend 31536000");
+    scene.openssl("verify -CAfile etcd/old-ca.crt etcd/server.crt");
+}
+
+#[test]
 fn a_ca_is_created_once() {
     let scene = Scene::new();
     let made = scene.authority().unwrap();

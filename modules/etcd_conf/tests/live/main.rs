@@ -4,6 +4,7 @@
 
 mod catalogue;
 mod mounts;
+mod peers;
 mod servers;
 #[path = "../it/support.rs"]
 mod support;

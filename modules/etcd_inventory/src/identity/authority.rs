@@ -76,6 +76,11 @@ fn is_temporary(dir: &Path, job: Option<&Path>) -> bool {
     job.is_some_and(|job| dir.starts_with("/runner") || dir.starts_with(job))
 }
 
+/// Whether the run renews a host's authority.
+pub(crate) fn renews(variables: &Object, authority: &Authority) -> bool {
+    authority.renewable && crate::variables::forced(variables).iter().any(|word| word == "renew_ca")
+}
+
 /// The name by which the members of a cluster recognize each other. None if the authority can certify no such name.
 pub(crate) fn peer_name(cluster: &str, authority: Option<&Authority>) -> Option<String> {
     authority.map_or_else(|| Some(peer::name(cluster, None)), |authority| authority.peer_name(cluster))

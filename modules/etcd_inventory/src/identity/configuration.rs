@@ -1,9 +1,11 @@
 //! The options of `etcd_conf` and `etcd_cert` for a member that serves.
 
+use super::authority::renews;
 use super::member::url;
 use ansible_protocol::Object;
+use etcd_cert::ca::Authority;
 use etcd_facts::{Cluster, Member, Steps};
-use etcd_variables::value_or_default;
+use etcd_variables::{flag, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::net::{IpAddr, Ipv4Addr};
@@ -15,7 +17,7 @@ pub(crate) const PROXIES: &str = "http_proxy https_proxy all_proxy no_proxy HTTP
 pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Member, steps: Steps) -> Value {
     let mut directories = vec![json!({ "path": "/etc/etcd", "owner": "root", "group": "root", "mode": "0755" })];
     directories.extend(data_directories(member));
-    let mut files = if steps.conf { unit(member) } else { Vec::new() };
+    let mut files = if steps.conf { unit(variables, member) } else { Vec::new() };
     files.extend(steps.env.then(|| environment(cluster)));
     json!({
         "directories": if steps.dirs { directories } else { Vec::new() },
@@ -30,8 +32,9 @@ pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Memb
 }
 
 /// The unit with the files that it needs.
-fn unit(member: &Member) -> Vec<Value> {
+fn unit(variables: &Object, member: &Member) -> Vec<Value> {
     let unit = include_str!("files/etcd.service").replace("{name}", &member.name).replace("{proxies}", PROXIES);
+    let unit = if flag(variables, "etcd_sandbox") == Some(false) { unit.replace("@sandbox@\n", "") } else { unit };
     vec![
         // Before each start, it checks that the data belongs to the member.
         json!({ "path": "/usr/local/bin/quorum-etcd", "mode": "0755", "executable": true }),
@@ -108,7 +111,7 @@ pub(crate) struct Certificate<'a> {
     subject_alt_names: &'a [String],
     /// The addresses of the other members.
     peers: Vec<IpAddr>,
-    /// In PEM format. Empty while the authority does not exist.
+    /// In PEM format. Empty while the authority does not exist, or is yet to be renewed.
     ca_certificate: &'a str,
     ca_dir: &'a str,
     renew_before_days: Value,
@@ -118,7 +121,13 @@ pub(crate) struct Certificate<'a> {
 }
 
 impl<'a> Certificate<'a> {
-    pub(super) fn of(variables: &Object, cluster: &'a Cluster, member: &'a Member, ca_certificate: &'a str) -> Self {
+    pub(super) fn of(
+        variables: &Object,
+        cluster: &'a Cluster,
+        member: &'a Member,
+        authority: Option<&'a Authority>,
+    ) -> Self {
+        let renews = authority.is_some_and(|authority| renews(variables, authority));
         Self {
             common_name: &member.name,
             subject_alt_names: &member.cert_names,
@@ -128,11 +137,12 @@ impl<'a> Certificate<'a> {
                 .filter(|other| other.host != member.host)
                 .map(|other| other.address)
                 .collect(),
-            ca_certificate,
+            ca_certificate: authority.filter(|_| !renews).map_or("", |authority| &authority.pem),
             ca_dir: &member.ca_dir,
             renew_before_days: value_or_default(variables, "etcd_cert_renew_before"),
             validity_days: value_or_default(variables, "etcd_cert_validity"),
-            replace_foreign: member.is_forced("foreign_ca"),
+            // The planner still refuses certificates of another CA.
+            replace_foreign: renews || member.is_forced("foreign_ca"),
             trust_beside: member.is_forced("new_ca"),
         }
     }

@@ -51,6 +51,12 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
     if params.certifies {
         findings.problems.extend(authority.and_then(|authority| names.problem(host, authority)));
     }
+    let expired =
+        authority.filter(|found| !authority::renews(variables, found)).and_then(|found| found.expired.clone());
+    // Other runs, such as the status, name it as the cause of their trouble. Hosts share their CA.
+    let list = if params.certifies { &mut findings.problems } else { &mut findings.warnings };
+    let expired = expired.filter(|problem| !list.contains(problem));
+    list.extend(expired);
     let (client_url, peer_url) = (url(address, client_port), url(address, peer_port));
     Some(Member {
         host: host.to_owned(),
@@ -88,6 +94,7 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
         authority: (!params.authorities.is_missing(variables)).then(|| Trust {
             description: authority.map(Authority::describe).unwrap_or_default(),
             trusted: authority.map(Authority::fingerprints).unwrap_or_default(),
+            remaining_days: authority.map(|authority| authority.remaining_days),
         }),
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         cert_names: names.allowed(authority),

@@ -35,6 +35,9 @@ impl Case<'_> {
         if let Some(changes) = changes.filter(|_| scope.steps.conf && seen.data.state == "member") {
             row("write its files".into(), format!("changes in {}", changes.join(", ")));
         }
+        if plan.restriction.begins && seen.data.state == "member" {
+            row("restrict its peer port to members".into(), "it accepts every certificate of the CA".into());
+        }
         let changes = seen.authentication_changes.as_ref().filter(|changes| !changes.is_empty());
         if let Some(changes) = changes.filter(|_| scope.steps.auth) {
             row("change users, roles or permissions".into(), changes.join(", "));

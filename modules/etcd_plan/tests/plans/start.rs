@@ -16,6 +16,8 @@ mod members;
 mod naming;
 /// Which member a host is, or was, and the token of its cluster.
 mod own;
+/// The name that members require of each other.
+mod peers;
 /// Which release of etcd hosts have and get.
 mod releases;
 

@@ -10,5 +10,11 @@ _etcd_first_start:
   initial-cluster-state: "{{ _etcd_this.initial_cluster_state }}"
   initial-cluster: "{{ _etcd_this.initial_cluster }}"
 
+# Whether the member may require the peer name by now: the hosts that the plan awaits have installed certificates with it.
+_etcd_restricts: >-
+  {{ ansible_check_mode or _etcd_this.restriction.awaits | map('extract', hostvars)
+  | map(attribute='_etcd_certified.certificate.subject_alt_names', default=[])
+  | reject('contains', _etcd_this.restriction.name) | list | length == 0 }}
+
 # The record of the host's former member. The new member gets its own once it serves.
 _etcd_forgotten: "{{ [{'path': '/etc/etcd/member.json', 'state': 'absent'}] if _etcd_this.forgets and not (_etcd_made | default(false)) else [] }}"

@@ -54,6 +54,7 @@ _etcd_variables:
   - etcd_rm_snapshot_dir
   - etcd_roles
   - etcd_safeguard
+  - etcd_sandbox
   - etcd_seq
   - etcd_snapshot
   - etcd_status_format
@@ -119,6 +120,7 @@ _etcd_play:
   - etcd_rm_snapshot_dir
   - etcd_roles
   - etcd_safeguard
+  - etcd_sandbox
   - etcd_seq
   - etcd_snapshot
   - etcd_status_format
@@ -229,6 +231,8 @@ _etcd_parsed_roles: >-
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_roles | default(etcd_roles) | default([]) }}
 _etcd_parsed_safeguard: >-
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_safeguard | default(etcd_safeguard) | default(false) }}
+_etcd_parsed_sandbox: >-
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_sandbox | default(etcd_sandbox) | default(true) }}
 _etcd_parsed_seq: >-
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_seq | default(etcd_seq) | default("") }}
 _etcd_parsed_snapshot: >-

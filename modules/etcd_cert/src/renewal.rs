@@ -1,0 +1,67 @@
+//! Extends the validity of a CA. Its key, subject and extensions stay, so that old and new certificates verify against both.
+
+use crate::certificate::Certificate;
+use crate::issue;
+use crate::key::{Key, tagged};
+use jiff::Timestamp;
+use rcgen::SigningKey;
+use x509_parser::asn1_rs::{Any, FromDer};
+
+/// The places of the signature algorithm and the validity in the signed part of a certificate of version 3 (RFC 5280, section 4.1).
+const ALGORITHM: usize = 2;
+const VALIDITY: usize = 4;
+
+/// The certificate of a self-signed CA, valid for so many days from now.
+pub(crate) fn renew(old: &Certificate, key: &Key, now: Timestamp, days: i64) -> Result<Certificate, String> {
+    if !old.is_signed_by(old) {
+        return Err(format!("it was issued by \"{}\": have that CA issue it again for the same key", old.issuer));
+    }
+    // The library cannot write all subjects and extensions, so it only supplies the two fields that change.
+    let model = Certificate::all_from_pem(&issue::authority(key, "model", now, days)?)?;
+    let model = signed_fields(model.first().ok_or("no certificate was made")?)?;
+    let mut fields = signed_fields(old)?;
+    for place in [ALGORITHM, VALIDITY] {
+        fields[place] = model[place];
+    }
+    let signed = tagged(issue::SEQUENCE, &fields.concat());
+    let signature = key.pair().sign(&signed).map_err(|error| error.to_string())?;
+    let bits = tagged(issue::BIT_STRING, &[&[0], signature.as_slice()].concat());
+    let renewed = Certificate::from_der(tagged(issue::SEQUENCE, &[&signed, model[ALGORITHM], &bits].concat()))?;
+    if renewed.is_signed_by(old) { Ok(renewed) } else { Err("the result does not verify".into()) }
+}
+
+fn signed_fields(certificate: &Certificate) -> Result<Vec<&[u8]>, String> {
+    let fields = elements(&certificate.der).and_then(|parts| elements(parts.first()?));
+    fields.filter(|fields| fields.len() > VALIDITY).ok_or_else(|| "it is damaged".to_owned())
+}
+
+/// The encoded elements of a DER sequence.
+fn elements(sequence: &[u8]) -> Option<Vec<&[u8]>> {
+    let mut rest = Any::from_der(sequence).ok()?.1.data;
+    let mut found = Vec::new();
+    while !rest.is_empty() {
+        let (after, _) = Any::from_der(rest).ok()?;
+        found.push(&rest[..rest.len() - after.len()]);
+        rest = after;
+    }
+    Some(found)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::certificate::timestamp;
+
+    #[test]
+    fn only_the_validity_changes() {
+        let key = Key::generate().unwrap();
+        let old = issue::authority(&key, "ca", timestamp(1_000_000_000), 10).unwrap();
+        let old = Certificate::all_from_pem(&old).unwrap().remove(0);
+        let now = timestamp(1_900_000_000);
+        let new = renew(&old, &key, now, 20_000).unwrap();
+        assert_eq!((old.is_valid_at(now), new.remaining_days(now)), (false, 20_000));
+        let kept = |one: Certificate| (one.raw_subject, one.public, one.limits, one.key_identifier, one.serial);
+        assert_eq!(kept(new), kept(old.clone()));
+        assert!(renew(&old, &Key::generate().unwrap(), now, 1).is_err());
+    }
+}
