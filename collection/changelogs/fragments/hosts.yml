@@ -9,7 +9,7 @@ bugfixes:
   - Changed drop-ins restart members also with systemd 239 to 250 outside of UTC.
   - Recoveries, restore drills and tests of a configuration no longer need C(setpriv).
   - A disk that C(/etc/fstab) names through a symbolic link no longer counts as missing.
-  - HTTP requests follow C(listen-client-http-urls), with which upgrades failed.
+  - HTTP requests and scrape targets follow C(listen-client-http-urls), with which upgrades failed.
   - Modules work with the strategy C(mitogen_linear).
   - >-
     The default of C(etcd_packages) works with C(dnf) and C(zypper). Packages with etcd 3.3 are refused before C(apt-get) installs them, an

@@ -169,8 +169,9 @@ fn metrics_url(variables: &Object, address: IpAddr, client_url: &str) -> String 
         let at = if at.is_unspecified() { address } else { at };
         Some(url(at, port).replacen("https", &scheme, 1))
     };
-    let own = urls(variables, "listen-metrics-urls").unwrap_or_default();
-    own.iter().find_map(reached).unwrap_or_else(|| client_url.to_owned())
+    // With listeners for HTTP, the client URL serves only gRPC.
+    let own = ["listen-metrics-urls", "listen-client-http-urls"].map(|key| urls(variables, key).unwrap_or_default());
+    own.iter().flatten().find_map(reached).unwrap_or_else(|| client_url.to_owned())
 }
 
 fn wal_dir(variables: &Object) -> Option<String> {

@@ -6,6 +6,14 @@ use crate::{FIRST, HOSTS, SECOND, THIRD};
 use serde_json::{Value, json};
 use test_case::test_case;
 
+#[test_case(json!({ "listen-client-http-urls": "https://127.0.0.1:2383,https://0.0.0.0:2382" }), 2382; "for HTTP")]
+#[test_case(json!({ "listen-client-http-urls": "https://0.0.0.0:2382", "listen-metrics-urls": "http://0.0.0.0:2381" }), 2381; "for metrics")]
+fn scrape_targets_follow_separate_listeners(extra: Value, port: u16) {
+    let inventory = Run::on("fresh").set(json!({ "etcd_config_extra": extra })).inventory().unwrap();
+    let target = inventory.values["targets"][0]["content"].as_str().unwrap();
+    assert!(target.contains(&format!("- {FIRST}:{port}\n")), "{target}");
+}
+
 #[test]
 fn a_host_without_a_number() {
     Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": null })).converge().refused(&[
