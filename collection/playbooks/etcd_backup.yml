@@ -1,10 +1,7 @@
 ---
-# Without this expression, a run with an inventory that lacks the group would do nothing and succeed. Without any
-# inventory, as when the syntax is checked, Ansible says enough.
 - name: Back up etcd clusters
-  hosts: >-
-    {{ 'etcd' if groups.etcd is defined and groups.etcd | length > 0 or not groups.all
-    else undef(hint='the inventory has no hosts in a group named etcd: put the members into it, each with its etcd_seq') }}
+  # The group etcd. A run without hosts of it fails.
+  hosts: "{{ lookup('quorum.etcd.etcd_hosts') }}"
   # All hosts are done with one task before the next one begins.
   strategy: ansible.builtin.linear
   gather_facts: false

@@ -11,6 +11,15 @@ steps:
     leaves: []
     says: [the inventory has no hosts in a group named etcd]
 
+  - name: An empty inventory
+    inventory: |
+      all: {}
+    alone: true
+    playbook: etcd-status.yml
+    fails: true
+    leaves: []
+    says: [the inventory has no hosts in a group named etcd]
+
   - name: A variable that is set only for the play
     prepare: |
       echo '- {import_playbook: quorum.etcd.etcd, vars: {etcd_port: 3379}}' >{{ site }}

@@ -1,0 +1,68 @@
+# Copyright: the quorum.etcd contributors
+# GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The hosts of the collection's plays. Only a plugin can tell a run from a check of the syntax, which has no inventory."""
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: etcd_hosts
+short_description: The host pattern of a play for etcd, or an error if the run would have no hosts
+version_added: "1.0.0"
+author: The quorum.etcd authors (@quorum-etcd)
+description:
+  - Ansible skips a play without hosts, and succeeds. With this as its C(hosts), the run fails if the group C(etcd) is missing or empty.
+  - It also fails if C(--limit) leaves no host of the group, unless the playbook has other plays than those of this collection.
+  - C(--syntax-check), C(--list-tags) and C(--list-tasks) need no hosts.
+"""
+
+EXAMPLES = r"""
+- name: Create or refresh etcd clusters
+  hosts: "{{ lookup('quorum.etcd.etcd_hosts') }}"
+  roles: [quorum.etcd.etcd]
+"""
+
+RETURN = r"""
+_raw:
+  description: The name of the group, V(etcd).
+  type: list
+  elements: str
+"""
+
+from pathlib import Path  # noqa: E402
+from typing import Any  # noqa: E402
+
+from ansible import context  # noqa: E402
+from ansible.errors import AnsibleError  # noqa: E402
+from ansible.plugins.lookup import LookupBase  # noqa: E402
+
+GROUP = "etcd"
+COLLECTION = "quorum.etcd."
+PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
+
+
+class LookupModule(LookupBase):
+    """Returns the group, if the run has hosts of it."""
+
+    def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[str]:
+        known = variables or {}
+        if any(context.CLIARGS.get(option) for option in ("syntax", "listtags", "listtasks")):
+            return [GROUP]
+        members = known["groups"].get(GROUP)
+        if not members:
+            step = "put the members into it, each with its etcd_seq" if known["groups"].get("all") else "name one that can be read with -i"
+            raise AnsibleError(f"the inventory has no hosts in a group named {GROUP}: {step}")
+        # Until the play has its pattern, these are all hosts within the limit.
+        if set(members).isdisjoint(known["ansible_play_hosts_all"]) and all(map(self._is_ours, context.CLIARGS["args"])):
+            raise AnsibleError(f"--limit {known.get('ansible_limit')} selects no host of the group {GROUP}: name a cluster, or hosts of one")
+        return [GROUP]
+
+    def _is_ours(self, playbook: str) -> bool:
+        """Whether the playbook belongs to this collection, or only imports such playbooks."""
+        path = Path(playbook).resolve()
+        if not path.is_file():
+            return playbook.startswith(COLLECTION)
+        if path.parent == PLAYBOOKS:
+            return True
+        plays = self._loader.load_from_file(str(path))
+        imported = (play.get("ansible.builtin.import_playbook") or play.get("import_playbook") for play in plays)
+        return all(str(name).startswith(COLLECTION) for name in imported)
