@@ -91,9 +91,10 @@ cases:
     restore: '"{{ testbed }}" reconnect "{{ bed }}" etcd-3; await own etcd-3 endpoint health'
 
   - name: The stopped member alone
-    args: []
+    args: [-e, etcd_status_strict=true]
+    fails: true
     leaves: [' leader$']
-    says: ["cluster etcd serves, with 2 of 3 members", "does not serve", "start it with ./etcd.yml"]
+    says: ["cluster etcd serves, with 2 of 3 members", "has no spare voter", "does not serve", "start it with ./etcd.yml"]
 
   - name: What others need to find the cause, without passwords and keys
     args: [-t, etcd_diagnose, -e, "etcd_diagnose_dir={{ bed_dir }}/found"]
@@ -186,10 +187,6 @@ cases:
     args: []
     says: ["CRITICAL: cluster etcd has the alarm NOSPACE", ./etcd-recover.yml, "NOTE: files of {{ addresses[0] }} differ from the inventory"]
 
-  - name: The quota of the inventory is set again
+  - name: The quota of the inventory is set again, which disarms it
     playbook: etcd.yml
-
-  - name: The alarm is disarmed
-    playbook: etcd-maintain.yml
-    args: [-t, etcd_disarm]
     restore: own etcd-1 put small value

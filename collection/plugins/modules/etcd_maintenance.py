@@ -17,6 +17,10 @@ description:
     A member does not answer requests while it is defragmented. Therefore each member is defragmented
     only while all others serve, and must serve again before the next one. The leader is last, after it
     has transferred its leadership.
+  - >
+    A defragmentation writes a second copy of the data in use, and a member can crash if that fills its
+    disk. It is refused if the copy would leave no room for the next WAL files. The module knows the
+    disk of the member on its own host, and those in O(space); it warns of others.
   - The alarm C(NOSPACE) is disarmed only if every database is smaller than its quota.
 options:
   compact:
@@ -39,6 +43,24 @@ options:
       - "The same in bytes: this many must be unused too."
     type: int
     default: 0
+  members:
+    description:
+      - The names of the members to defragment. By default all.
+    type: list
+    elements: str
+    default: []
+  space:
+    description:
+      - >
+        The free space of members by their ID, as M(quorum.etcd.etcd_info) returns it in C(space). If it
+        has any, other members are not defragmented.
+    type: dict
+    default: {}
+  config_file:
+    description:
+      - The configuration file of the member on this host, if there is one. It names the disk to check.
+    type: path
+    default: /etc/etcd/etcd.conf
   disarm:
     description:
       - The alarms to disarm. Disarm C(CORRUPT) only after the damaged members are replaced.
@@ -153,6 +175,19 @@ def main():
             "unused_bytes": {
                 "type": "int",
                 "default": 0,
+            },
+            "members": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
+            },
+            "space": {
+                "type": "dict",
+                "default": {},
+            },
+            "config_file": {
+                "type": "path",
+                "default": "/etc/etcd/etcd.conf",
             },
             "disarm": {
                 "type": "list",

@@ -26,8 +26,8 @@ options:
         data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster
         has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one
         step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for;
-        V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(fetch),
-        to choose the newest undamaged snapshot of each cluster.
+        V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(backup),
+        whether backups can be set up; V(fetch), to choose the newest undamaged snapshot of each cluster.
     type: str
     required: true
     choices:
@@ -43,6 +43,7 @@ options:
       - maintain
       - perf
       - preflight
+      - backup
       - fetch
   clusters:
     description:
@@ -85,7 +86,7 @@ options:
     description:
       - >
         Whether the run starts members. If it does not, what would be unsafe to start is only a warning.
-        With O(state=start).
+        With O(state=start); with O(state=backup), whether it starts a backup.
     type: bool
     default: false
   batched:
@@ -107,6 +108,18 @@ options:
     type: list
     elements: str
     default: []
+  consumers:
+    description:
+      - >
+        What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With
+        O(state=status).
+    type: dict
+    default: {}
+  local_consumers:
+    description:
+      - The same for applications whose files are on the controller.
+    type: dict
+    default: {}
   page:
     description:
       - Whether to return RV(page). With O(state=status).
@@ -542,6 +555,7 @@ def main():
                     "maintain",
                     "perf",
                     "preflight",
+                    "backup",
                     "fetch",
                 ],
             },
@@ -584,6 +598,14 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "consumers": {
+                "type": "dict",
+                "default": {},
+            },
+            "local_consumers": {
+                "type": "dict",
+                "default": {},
             },
             "page": {
                 "type": "bool",

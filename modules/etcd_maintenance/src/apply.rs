@@ -2,15 +2,17 @@
 
 use crate::find_leader;
 use crate::plan::{self, Alarm, Quotas, Wanted};
+use crate::room::Disks;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions, GetOptions, ResponseHeader};
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::turn::{self, Asked, Purpose};
-use etcd_cluster::view::{ClusterView, MemberView};
+use etcd_cluster::view::{self, ClusterView, MemberView};
 use etcd_cluster::{hex, leader};
 use serde_json::{Value, json};
+use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::{Instant, MissedTickBehavior};
 
@@ -37,6 +39,8 @@ pub(crate) struct Done {
     pub(crate) sizes: Vec<Sizes>,
     pub(crate) disarmed: Vec<(u64, Alarm)>,
     pub(crate) moved_leader: bool,
+    /// The names of members that were defragmented although their free space was unknown.
+    pub(crate) unchecked: BTreeSet<String>,
     /// Databases that are nearly full, and a missing lock against other runs.
     pub(crate) warnings: Vec<String>,
 }
@@ -63,6 +67,7 @@ pub(crate) struct Work<'a> {
     wanted: &'a Wanted,
     view: ClusterView,
     client: MemberClient,
+    disks: Disks<'a>,
     pub(crate) done: Done,
 }
 
@@ -73,7 +78,14 @@ impl<'a> Work<'a> {
         if wanted.defragment && !wanted.compact && wanted.disarm.is_empty() {
             plan::may_begin(&view, backup(&client).await?.as_deref())?;
         }
-        Ok(Self { session, wanted, view, client, done: Done::default() })
+        let disks = Disks::of(wanted, &view)?;
+        let work = Self { session, wanted, view, client, disks, done: Done::default() };
+        // Before the first member pauses. What a compaction leaves in use is known only afterwards.
+        if wanted.defragment && !wanted.compact {
+            let mut due = work.view.members.iter().filter(|member| work.is_due(member));
+            due.try_for_each(|member| work.disks.check(member))?;
+        }
+        Ok(work)
     }
 
     /// Predicts the changes. How much space a compaction frees is unknown before it runs.
@@ -131,7 +143,8 @@ impl<'a> Work<'a> {
     }
 
     fn is_due(&self, member: &MemberView) -> bool {
-        self.wanted.compact || plan::needs_defragmentation(member, self.wanted.unused_above, self.wanted.unused_bytes)
+        let wasteful = plan::needs_defragmentation(member, self.wanted.unused_above, self.wanted.unused_bytes);
+        self.disks.selects(member) && (self.wanted.compact || wasteful)
     }
 
     async fn revision(&self) -> Result<i64, Failure> {
@@ -160,7 +173,9 @@ impl<'a> Work<'a> {
     /// updated only by the next write. There is a time limit, because the quota is checked at the end anyway.
     async fn defragment_again(&mut self) -> Result<(), Failure> {
         let patience = self.session.deadline().min(Instant::now() + Duration::from_secs(300));
-        while let Some(id) = plan::larger(&self.view).filter(|_| Instant::now() < patience) {
+        while let Some(id) = plan::larger(&self.view, |member| self.disks.selects(member))
+            && Instant::now() < patience
+        {
             self.defragment(id, true).await?;
         }
         Ok(())
@@ -171,6 +186,7 @@ impl<'a> Work<'a> {
         self.view = self.until_all_serve(id).await?;
         let Some(member) = self.view.member(id).filter(|member| again || self.is_due(member)) else { return Ok(()) };
         let before = sizes(member);
+        self.until_room(member).await.map_err(|failure| self.with_completed(failure))?;
         let turn = self.turn(member).await?;
         if let (Asked::Untaken { reason, .. }, true) = (&turn, self.done.warnings.is_empty()) {
             let msg =
@@ -190,6 +206,7 @@ impl<'a> Work<'a> {
             turn.proved()?;
         }
         client.call("defragment", async |mut etcd| etcd.defragment().await).await?;
+        self.done.unchecked.extend(self.disks.is_unknown(id).then(|| member.name.clone()));
         self.view = self.until_all_serve(id).await?;
         drop(turn);
         let after = self.view.member(id).and_then(|member| member.status.as_ref()).map(|status| status.db_size);
@@ -198,6 +215,25 @@ impl<'a> Work<'a> {
             None => self.done.sizes.push(Sizes { after, ..before }),
         }
         Ok(())
+    }
+
+    /// Checks that the member's disk has room for the copy. After a compaction, a member counts the deleted revisions as in
+    /// use until it has compacted too, and has committed twice more. With `NOSPACE`, no write does that, but a hash does.
+    async fn until_room(&self, member: &MemberView) -> Result<(), Failure> {
+        let mut member = member.clone();
+        let in_use = |member: &MemberView| member.status.as_ref().map(|status| status.db_size_in_use);
+        let mut poll = tokio::time::interval(Duration::from_secs(1));
+        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut unchanged = 0;
+        while self.wanted.compact && unchanged < 5 && self.disks.check(&member).is_err() {
+            poll.tick().await;
+            let client = self.session.connect(member.client_urls.first().map_or("", String::as_str)).await?;
+            client.call("commit the database", async |mut etcd| etcd.hash().await).await?;
+            let before = in_use(&member);
+            member.status = Some(view::status(&client).await?.1);
+            unchanged = if in_use(&member) < before { 0 } else { unchanged + 1 };
+        }
+        self.disks.check(&member)
     }
 
     /// Claims the turn to take a member down. A cluster without space accepts no claims, and is defragmented anyway.

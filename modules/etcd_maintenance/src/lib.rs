@@ -9,6 +9,8 @@ mod apply;
 mod metrics;
 /// Decides what is allowed, and in which order.
 mod plan;
+/// Which members are defragmented, and whether their disks have room for it.
+mod room;
 /// The option table and documentation.
 mod spec;
 
@@ -74,6 +76,12 @@ fn maintain(params: &Params, context: &Context) -> Result<Outcome, Failure> {
                     .collect::<Vec<_>>(),
             );
         outcome.warnings.extend(done.warnings);
+        if !done.unchecked.is_empty() {
+            let names = Vec::from_iter(done.unchecked).join(", ");
+            outcome.warn(format!(
+                "the free disk space of {names} was not checked, and a full disk can crash a member: pass it in the option space"
+            ));
+        }
         Ok(outcome)
     })
 }

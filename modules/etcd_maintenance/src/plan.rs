@@ -3,8 +3,10 @@
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::AlarmType;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
+use etcd_facts::Space;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
 
 /// etcd's default quota, in bytes.
 const DEFAULT_QUOTA: u64 = 2 << 30;
@@ -17,6 +19,12 @@ pub(crate) struct Wanted {
     /// The percentage of a database that must be unused, and the bytes.
     pub(crate) unused_above: u64,
     pub(crate) unused_bytes: u64,
+    /// The names of the members to defragment; empty for all.
+    pub(crate) members: Vec<String>,
+    /// The free space by member ID. If it has any, other members are not defragmented.
+    pub(crate) space: BTreeMap<String, Option<Space>>,
+    /// The configuration of this host's member, which names its directories.
+    pub(crate) config_file: PathBuf,
     pub(crate) disarm: Vec<Alarm>,
     /// In bytes; 0 for etcd's default.
     pub(crate) quota: u64,
@@ -66,12 +74,13 @@ pub(crate) fn needs_defragmentation(member: &MemberView, unused_above: u64, unus
     unused.saturating_mul(100) > size.saturating_mul(unused_above) && unused >= unused_bytes
 }
 
-/// A member whose database is still clearly larger than the smallest one after both were defragmented.
-pub(crate) fn larger(view: &ClusterView) -> Option<u64> {
+/// A selected member whose database is still clearly larger than the smallest one after both were defragmented.
+pub(crate) fn larger(view: &ClusterView, is_selected: impl Fn(&MemberView) -> bool) -> Option<u64> {
     let size = |member: &MemberView| Some(member.status.as_ref()?.db_size);
     let least = view.members.iter().filter_map(size).min()?;
     let most = least.saturating_add(least / 10).saturating_add(4 << 20);
-    view.members.iter().find(|member| size(member).is_some_and(|size| size > most)).map(|member| member.id)
+    let mut selected = view.members.iter().filter(|member| is_selected(member));
+    selected.find(|member| size(member).is_some_and(|size| size > most)).map(|member| member.id)
 }
 
 /// Checks that nothing is the matter with a cluster that is only defragmented, and that no member takes a `backup`.
@@ -267,10 +276,10 @@ mod tests {
 
     #[test]
     fn a_member_that_has_not_compacted_yet_is_larger() {
-        assert_eq!(larger(&view(&[(true, 60 << 20, 0), (true, 66 << 20, 0)], 1)), None);
-        assert_eq!(larger(&view(&[(true, 400 << 10, 0), (true, 40 << 20, 0)], 1)), Some(2));
+        assert_eq!(larger(&view(&[(true, 60 << 20, 0), (true, 66 << 20, 0)], 1), |_| true), None);
+        assert_eq!(larger(&view(&[(true, 400 << 10, 0), (true, 40 << 20, 0)], 1), |_| true), Some(2));
         assert_eq!(
-            larger(&view(&[(true, 100, 0), (true, 900, 0)], 1)),
+            larger(&view(&[(true, 100, 0), (true, 900, 0)], 1), |_| true),
             None,
             "differences of small databases are ignored"
         );

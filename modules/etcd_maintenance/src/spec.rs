@@ -9,6 +9,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     description: &[
         "Runs the requested operations in this order: compact, defragment, disarm, transfer the leadership.",
         "A member does not answer requests while it is defragmented. Therefore each member is defragmented only while all others serve, and must serve again before the next one. The leader is last, after it has transferred its leadership.",
+        "A defragmentation writes a second copy of the data in use, and a member can crash if that fills its disk. It is refused if the copy would leave no room for the next WAL files. The module knows the disk of the member on its own host, and those in O(space); it warns of others.",
         "The alarm C(NOSPACE) is disarmed only if every database is smaller than its quota.",
     ],
     options: &[
@@ -28,6 +29,22 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         .default(Default::Int(10)),
         Opt::new("unused_bytes", Kind::Int, &["The same in bytes: this many must be unused too."])
             .default(Default::Int(0)),
+        Opt::new("members", Kind::List(&Kind::Str), &["The names of the members to defragment. By default all."])
+            .default(Default::Strs(&[])),
+        Opt::new(
+            "space",
+            Kind::Dict,
+            &[
+                "The free space of members by their ID, as M(quorum.etcd.etcd_info) returns it in C(space). If it has any, other members are not defragmented.",
+            ],
+        )
+        .default(Default::EmptyDict),
+        Opt::new(
+            "config_file",
+            Kind::Path,
+            &["The configuration file of the member on this host, if there is one. It names the disk to check."],
+        )
+        .default(Default::Str(etcd_host::space::CONFIG_FILE)),
         Opt::new(
             "disarm",
             Kind::List(&Kind::Str),

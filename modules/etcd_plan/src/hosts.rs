@@ -72,8 +72,13 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
             problems.extend(case.places());
         }
     }
-    problems.extend(foreign::plain(cluster, &cases(cluster, seen).collect::<Vec<_>>()));
+    problems.extend(plain(cluster, seen));
     problems
+}
+
+/// The message about members that use http, with the way to TLS.
+pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+    foreign::plain(cluster, &cases(cluster, seen).collect::<Vec<_>>())
 }
 
 /// Warnings that every run repeats. The others are members outside of the run.

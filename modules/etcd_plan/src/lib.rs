@@ -7,6 +7,8 @@
 mod answers;
 /// The certificate authorities of members.
 mod authorities;
+/// Whether backups can be set up.
+mod backups;
 /// The newest snapshot of each cluster.
 mod fetching;
 /// Files in the format of `etcd_conf`.
@@ -23,6 +25,8 @@ mod leaving;
 mod live;
 /// Maintenance.
 mod maintenance;
+/// Members with a new address.
+mod moved;
 /// The facts of hosts and clusters.
 mod observed;
 /// The member that a host is, or was.
@@ -43,6 +47,8 @@ mod removal;
 mod report;
 /// Restores and rollbacks.
 mod restoring;
+/// Free space for a step.
+mod room;
 /// The option table and documentation.
 mod spec;
 /// Starting members.
@@ -169,6 +175,11 @@ impl Module for EtcdPlan {
                     .with("report", report.lines())
                     .with("problems", report.problems)
                     .with("advice", report.advice)
+            }
+            Params::Backup(request) => {
+                backups::check(&request, &mut findings);
+                findings.report(ErrorKind::Conflict)?;
+                Outcome::new(false)
             }
             Params::Fetch(fetch) => {
                 let plan = fetching::choose(&fetch.clusters, &fetch.listed, context.check_mode, &mut findings);

@@ -7,6 +7,7 @@ use crate::answers::Answers;
 use crate::live::Listing;
 use crate::observed::LiveMember;
 use crate::report::Row;
+use crate::room::{self, Spaces};
 use crate::status::{Case, Seat, WORTH, size};
 use ansible_protocol::Findings;
 use etcd_facts::{Cluster, Member};
@@ -39,9 +40,10 @@ enum Operation {
     Start,
 }
 
+/// In the order of the operations.
 const TAGS: [(&str, Operation); 6] = [
-    ("etcd_defrag", Operation::Defragment),
     ("etcd_compact", Operation::Compact),
+    ("etcd_defrag", Operation::Defragment),
     ("etcd_disarm", Operation::Disarm),
     ("etcd_move_leader", Operation::MoveLeader),
     ("etcd_stop", Operation::Stop),
@@ -68,6 +70,8 @@ pub(crate) struct Turn {
     defragment: bool,
     /// A member is left alone if not more than this percentage of its database is unused.
     unused_above: i64,
+    /// The free space of the members whose hosts were inspected. The others are not defragmented.
+    space: Spaces,
     disarm: Vec<&'static str>,
     /// The ID of the member that becomes the leader; empty if the leader stays.
     leader: String,
@@ -163,7 +167,7 @@ impl Case<'_> {
                     turn.defragment = true;
                     turn.unused_above =
                         self.cluster.members.first().map_or(WORTH, |member| member.unused.0.min(WORTH)) - 1;
-                    maintenance.rows.extend(seats.iter().filter_map(|seat| defragmentation(seat, turn.unused_above)));
+                    self.defragment(&seats, &mut turn, maintenance, findings);
                 }
                 Operation::Disarm => self.disarm(&mut turn, maintenance, findings),
                 Operation::MoveLeader => match self.next_leader() {
@@ -183,6 +187,26 @@ impl Case<'_> {
         }
         if maintenance.rows.len() > rows {
             maintenance.turns.push(turn);
+        }
+    }
+
+    /// Plans the defragmentation of the members whose disks have room for it.
+    fn defragment(&self, seats: &[Seat], turn: &mut Turn, maintenance: &mut Maintenance, findings: &mut Findings) {
+        let Some(live) = &self.live else { return };
+        turn.space = room::spaces(self.cluster, &self.seen, live);
+        for seat in seats {
+            let Some(row) = defragmentation(seat, turn.unused_above) else { continue };
+            let member = self.cluster.members.iter().find(|member| seat.host.as_ref() == Some(&member.host));
+            let Some(member) = member.filter(|member| self.seen.contains_key(member.host.as_str())) else {
+                findings.warnings.push(format!(
+                    "{} is not defragmented, because its host was not inspected, and its disk may be too full: run ./etcd-maintain.yml -l {} when all of its hosts answer",
+                    seat.name, self.cluster.name
+                ));
+                continue;
+            };
+            // What a compaction leaves in use is known only afterwards, when the module checks it.
+            findings.problems.extend(self.too_small_to_defragment(member).filter(|_| !turn.compact));
+            maintenance.rows.push(row);
         }
     }
 

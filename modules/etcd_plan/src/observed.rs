@@ -45,7 +45,7 @@ impl Observed {
     }
 
     /// Whether the configuration file has this peer URL.
-    fn is_at(&self, peer_url: &str) -> bool {
+    pub(crate) fn is_at(&self, peer_url: &str) -> bool {
         let urls = self.configured().map(|settings| settings.advertise_peer_urls.as_slice()).unwrap_or_default();
         urls.iter().any(|url| address::same_url(url, peer_url))
     }

@@ -1,7 +1,7 @@
 //! The parameters of each `state`.
 
 use crate::answers::Answers;
-use crate::{fetching, maintenance, perf, preflight, recovery, removal, restoring, status, upgrade};
+use crate::{backups, fetching, maintenance, perf, preflight, recovery, removal, restoring, status, upgrade};
 use etcd_facts::{Cluster, Steps};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -37,6 +37,8 @@ pub enum Params {
     Perf(perf::Asked),
     /// Find out whether hosts are ready for etcd.
     Preflight(preflight::Asked),
+    /// Check that backups can be set up.
+    Backup(backups::Request),
     /// Choose the newest snapshots, to fetch them or to run drills.
     Fetch(Fetch),
 }

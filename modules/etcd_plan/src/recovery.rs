@@ -24,6 +24,7 @@ mod tasks;
 use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
 use crate::restoring::under_way;
+use crate::room::Spaces;
 use ansible_protocol::Findings;
 pub(crate) use asked::Asked;
 use case::Case;
@@ -101,6 +102,8 @@ pub(crate) struct Recovery {
     join: Vec<String>,
     /// Clusters that have to free space.
     space: Vec<At>,
+    /// The free space of their members, by cluster.
+    disks: BTreeMap<String, Spaces>,
     /// The cluster that role `etcd_restore` restores from the snapshot. Empty if there is none.
     restore: String,
     /// Whether all hosts of the run were inspected.

@@ -12,9 +12,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("state", Kind::Str, &[
-            "What to plan: V(start), to bring members to their desired state; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(fetch), to choose the newest undamaged snapshot of each cluster.",
+            "What to plan: V(start), to bring members to their desired state; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(backup), whether backups can be set up; V(fetch), to choose the newest undamaged snapshot of each cluster.",
         ])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "fetch"])
+        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "backup", "fetch"])
         .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -24,13 +24,15 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Str("skip")),
         Opt::new("outside", Kind::Dict, &["The same on members that are not in the run."]).default(Default::EmptyDict),
         Opt::new("steps", Kind::Dict, &["What the tags select, as M(quorum.etcd.etcd_inventory) returned it. With O(state=start) and O(state=remove)."]),
-        Opt::new("starts", Kind::Bool, &["Whether the run starts members. If it does not, what would be unsafe to start is only a warning. With O(state=start)."])
+        Opt::new("starts", Kind::Bool, &["Whether the run starts members. If it does not, what would be unsafe to start is only a warning. With O(state=start); with O(state=backup), whether it starts a backup."])
             .default(Default::Bool(false)),
         Opt::new("batched", Kind::List(&Kind::Str), &["Hosts of the run in other batches of C(serial) than the current one. With O(state=start)."])
             .default(Default::Strs(&[])),
         Opt::new("restarts", Kind::Dict, &["What M(quorum.etcd.etcd_service) returned on each host. With O(state=restart)."]).default(Default::EmptyDict),
         Opt::new("hosts", Kind::List(&Kind::Str), &["The hosts of the run. With O(state=remove), O(state=restore), O(state=recover) and O(state=maintain)."])
             .default(Default::Strs(&[])),
+        Opt::new("consumers", Kind::Dict, &["What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With O(state=status)."]).default(Default::EmptyDict),
+        Opt::new("local_consumers", Kind::Dict, &["The same for applications whose files are on the controller."]).default(Default::EmptyDict),
         Opt::new("page", Kind::Bool, &["Whether to return RV(page). With O(state=status)."]).default(Default::Bool(false)),
         Opt::new("tags", Kind::List(&Kind::Str), &["The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact), C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain)."])
             .default(Default::Strs(&[])),

@@ -1,6 +1,8 @@
 //! Plans `state=start`, which brings members to their desired state. There is one function for each kind of risk, and
 //! each message contains the host, the cause and the next step.
 
+/// Alarms of a running cluster.
+mod alarms;
 /// Problems with certificates.
 mod certificates;
 /// Clusters that `etcd_clean` replaces.
@@ -30,6 +32,7 @@ use crate::own;
 use crate::releases;
 use crate::report::Row;
 use crate::restoring::under_way;
+use crate::room;
 use ansible_protocol::Findings;
 use etcd_facts::{Cluster, Fact, Member, Steps};
 use serde::Serialize;
@@ -88,6 +91,10 @@ pub(crate) struct HostPlan {
     pub(crate) settled: bool,
     /// The units of other etcd instances that are stopped and disabled first, with `etcd_force=foreign`.
     replaces: Vec<String>,
+    /// Whether its member, the only one, gets a new peer URL once it serves.
+    moves: bool,
+    /// Whether it disarms `NOSPACE` after the restarts.
+    disarms: bool,
     /// Whether its member serves, even with an old configuration.
     serves: bool,
     /// Whether the members of its cluster that are in the run all serve. Otherwise, the run starts some before it restarts any.
@@ -185,7 +192,7 @@ pub(crate) fn plan(
             plan.inspect_clusters = true;
             plan.ask.extend(case.ask(scope));
         } else {
-            let mistaken = case.mistaken();
+            let mistaken = case.mistaken(starts);
             plan.mistakes |= !mistaken.is_empty();
             findings.problems.extend(mistaken);
             // Installing another version under a member is as bad as starting it.
@@ -198,6 +205,7 @@ pub(crate) fn plan(
             plan.refuses |= unsafe_passwords.is_some();
             findings.problems.extend(unsafe_passwords);
             plan.certificates.extend(case.certificates());
+            findings.warnings.extend(case.alarm(scope));
             findings.warnings.extend(case.version_warnings());
             findings.warnings.extend(case.not_in_the_inventory());
             findings.warnings.extend(case.unrestricted(scope));
@@ -291,6 +299,7 @@ impl<'a> Case<'a> {
 
     fn host(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> HostPlan {
         let starts = scope.starts;
+        let (moves, disarms) = (self.moves(member), self.disarms(scope) == Some(member));
         let founds = seen.data.state == "absent" && !member.joins;
         let lost = seen.was_member().is_some() && !member.is_forced("found");
         // Without a query, the data may belong to a running cluster.
@@ -312,7 +321,9 @@ impl<'a> Case<'a> {
             forgets: seen.note.is_some() && (new || entry.is_some_and(|entry| entry.starts)),
             installs: self.installs(member, seen),
             restriction: self.restriction(member, seen, scope),
-            settled: seen.is_settled(member),
+            settled: seen.is_settled(member) && !moves && self.disarms(scope).is_none(),
+            moves,
+            disarms,
             replaces: hosts::replaced(member, seen),
             serves: seen.serving,
             peers_serve: self.seen.values().all(|seen| seen.serving),
@@ -381,11 +392,11 @@ impl<'a> Case<'a> {
     }
 
     /// Members with a wrong name or address in the inventory, or with wrong data.
-    fn mistaken(&self) -> Vec<String> {
+    fn mistaken(&self, starts: bool) -> Vec<String> {
         let mut problems: Vec<String> = self.contradicted().collect();
         problems.extend(self.foreign_data());
         problems.extend(self.renamed());
-        problems.extend(self.moved());
+        problems.extend(self.moved(starts));
         problems.extend(self.copies());
         problems
     }
@@ -407,9 +418,13 @@ impl<'a> Case<'a> {
             Some(live) => {
                 problems.extend(self.fresh_beside_live(live));
                 problems.extend(self.other_series(live));
+                let new = self
+                    .members_seen()
+                    .filter(|(member, _)| self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts));
+                problems.extend(new.filter_map(|(member, seen)| room::for_joining(member, seen, live)));
             }
             // Without a running cluster, the plan for hosts without data depends on the others being in order.
-            None if starts && problems.is_empty() && self.mistaken().is_empty() => {
+            None if starts && problems.is_empty() && self.mistaken(starts).is_empty() => {
                 problems.extend(self.fresh_without_live());
             }
             None if !starts => problems.extend(self.former_members()),

@@ -1,23 +1,31 @@
 //! How clusters are: their members as a table, and what they need, the most urgent first. It works with hosts that do not answer.
 
+/// The applications that use a cluster.
+mod applications;
+/// Free space.
+mod disks;
 /// What a cluster needs.
 mod needs;
 /// The status as a web page.
 mod page;
+/// Units and timers.
+mod units;
 
 use crate::answers::Answers;
+use crate::hosts;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
 use crate::report::{Finding, Urgency, columns};
 use ansible_protocol::Findings;
-use etcd_facts::{Backups, Cluster, Fact, Member};
+use applications::Inspections;
+use etcd_facts::{Backups, Cluster, Fact, Member, Place};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 pub(crate) use page::page;
 
 /// The share of the quota, in percent, from which the database needs attention.
-const FULL: i64 = 80;
+pub(crate) const FULL: i64 = 80;
 /// The share of a database that is unused, in percent, from which defragmentation helps.
 pub(crate) const WORTH: i64 = 10;
 
@@ -25,6 +33,8 @@ pub(crate) const WORTH: i64 = 10;
 const CLOCKS: i64 = 60;
 /// From how many days on the last backup is old.
 const OLD: i64 = 2;
+/// Below how many days of validity a certificate needs attention, whenever the inventory renews it.
+const SOON: i64 = 7;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
@@ -32,6 +42,9 @@ pub struct Asked {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
     pub(crate) observed: Answers,
+    /// The results of `etcd_consumer` on the hosts of applications, and on the controller.
+    consumers: Inspections,
+    local_consumers: Inspections,
     /// Whether to return the status as a web page too.
     pub(crate) page: bool,
 }
@@ -39,7 +52,7 @@ pub struct Asked {
 /// How a cluster is.
 #[derive(Debug, Serialize)]
 pub(crate) struct Status {
-    /// Whether it has a leader, and so accepts writes. None if its members reject us.
+    /// Whether it has a leader, and so accepts writes. None if it cannot be queried.
     serves: Option<bool>,
     /// When the last backup was taken, and when a snapshot was last restored on trial.
     backup: Option<String>,
@@ -79,6 +92,8 @@ pub(crate) struct Seat {
     pub(crate) fragmented: bool,
     /// Days until its certificate expires.
     certificate_days: Option<i64>,
+    /// The free bytes on the disk of its data directory.
+    disk_free: Option<u64>,
 }
 
 /// A cluster with the facts of its hosts.
@@ -98,9 +113,11 @@ pub(crate) fn of(asked: &Asked, findings: &mut Findings) -> BTreeMap<String, Sta
     let status = |(name, cluster): (&String, &Cluster)| {
         let case = Case::new(cluster, &asked.observed, findings);
         let mut needs = case.needs();
+        needs.extend(applications::findings(cluster, &asked.consumers));
+        needs.extend(applications::findings(cluster, &asked.local_consumers));
         needs.sort();
         needs.dedup();
-        let serves = if case.live.is_none() && case.denied().is_some() { None } else { Some(case.live.is_some()) };
+        let serves = (!case.is_hidden()).then_some(case.live.is_some());
         let newest = |time: fn(&Backups) -> &Option<String>| {
             case.seen.values().filter_map(|seen| time(seen.backups.as_ref()?).clone()).max()
         };
@@ -139,7 +156,7 @@ impl Status {
         match self.serves {
             Some(true) => format!("cluster {name} serves, with {serving} of {} members", self.members.len()),
             Some(false) => format!("cluster {name} does not serve"),
-            None => format!("cluster {name} rejects us"),
+            None => format!("cluster {name} cannot be queried"),
         }
     }
 
@@ -189,6 +206,12 @@ impl Seat {
     }
 }
 
+/// Whether etcd runs with the member's data, in its unit or not.
+pub(crate) fn has_process(seen: &Observed) -> bool {
+    let mut processes = seen.host.processes.known().into_iter().flatten();
+    runs(seen) || processes.any(|process| process.place != Place::Elsewhere)
+}
+
 impl<'a> Case<'a> {
     pub(crate) fn new(cluster: &'a Cluster, observed: &'a Answers, findings: &mut Findings) -> Self {
         let seen = read(cluster, &observed.found, findings);
@@ -214,7 +237,7 @@ impl<'a> Case<'a> {
             Some(listed) if listed.is_learner => Role::Learner,
             Some(listed) if leader == Some(&listed.id) => Role::Leader,
             Some(_) => Role::Follower,
-            None if seen.is_some_and(|seen| seen.data.state == "member" && !runs(seen)) => Role::Down,
+            None if seen.is_some_and(|seen| seen.data.state == "member" && !has_process(seen)) => Role::Down,
             None => Role::Unknown,
         };
         let newest = self.live.iter().flat_map(|live| &live.members).filter_map(|member| member.status.as_ref());
@@ -234,6 +257,7 @@ impl<'a> Case<'a> {
             quota: member.map(|member| member.quota),
             fragmented: status.is_some_and(|status| self.is_fragmented(member, status.db_size, status.db_size_in_use)),
             certificate_days: certificate.map(|installed| installed.certificate.remaining_days),
+            disk_free: seen.and_then(|seen| seen.space).map(|space| space.data),
         }
     }
 
@@ -256,7 +280,28 @@ impl<'a> Case<'a> {
 
     /// Whether all hosts answer, and etcd runs on none of them.
     pub(crate) fn rests(&self) -> bool {
-        self.seen.len() == self.cluster.members.len() && !self.seen.values().any(runs)
+        self.seen.len() == self.cluster.members.len() && !self.seen.values().any(has_process)
+    }
+
+    /// Whether it is unknown if the cluster serves, because an etcd runs that we cannot query.
+    fn is_hidden(&self) -> bool {
+        self.live.is_none() && (self.unmanaged().is_some() || self.denied().is_some())
+    }
+
+    /// Why members that run are not those that the inventory describes.
+    fn unmanaged(&self) -> Option<String> {
+        let name = &self.cluster.name;
+        let plain = hosts::plain(self.cluster, &self.seen).filter(|_| self.seen.values().any(has_process));
+        plain.or_else(|| {
+            let others = self.seen.iter().filter(|(_, seen)| has_process(seen) && !runs(seen));
+            let hosts: Vec<&str> = others.map(|(host, _)| *host).collect();
+            (!hosts.is_empty() && !self.seen.values().any(runs)).then(|| {
+                format!(
+                    "cannot query cluster {name}, because etcd runs outside of etcd.service on {}: ./etcd.yml -l {name} --check says how to go on",
+                    hosts.join(", ")
+                )
+            })
+        })
     }
 
     /// Why an etcd rejects a host. Then the state of the cluster is unknown.

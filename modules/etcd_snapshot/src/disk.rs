@@ -4,7 +4,8 @@ use crate::series::{Entry, Series};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_host::files::{parent, sync_dir};
 use etcd_host::snapshot::is_other_file;
-use nix::sys::statvfs::statvfs;
+use etcd_host::space::FileSystem;
+pub(crate) use etcd_host::space::nearest;
 use std::fs::DirBuilder;
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
@@ -76,15 +77,6 @@ pub fn make_dir(dir: &Path, mode: u32) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The directory, or its nearest parent that exists.
-pub(crate) fn nearest(dir: &Path) -> &Path {
-    dir.ancestors().find(|path| path.exists()).unwrap_or(dir)
-}
-
-/// The space to leave free. etcd may use the same file system, and exits if it cannot create its next log file of 64
-/// MB.
-const RESERVE: u64 = 256 << 20;
-
 /// Checks that the file system has enough space for `size` bytes, which `what` takes, and the reserve. The directory
 /// may be missing.
 ///
@@ -92,13 +84,21 @@ const RESERVE: u64 = 256 << 20;
 ///
 /// Kind `io`, with the required and the free bytes.
 pub fn check_room(dir: &Path, size: u64, what: &str, next: &str) -> Result<(), Failure> {
-    let there = nearest(dir);
-    let room = statvfs(there).map_err(|error| Failure::io(format_args!("read {}", there.display()), error))?;
-    let free = room.blocks_available().saturating_mul(room.fragment_size());
-    // On a small file system, the reserve is smaller.
-    let spare = RESERVE.min(room.blocks().saturating_mul(room.fragment_size()) / 20);
-    // Some file systems do not report their size.
-    if room.blocks() == 0 || free >= size.saturating_add(spare) {
+    check_room_with(dir, size, FileSystem::reserve, (what, next))
+}
+
+/// The same with another reserve.
+pub(crate) fn check_room_with(
+    dir: &Path,
+    size: u64,
+    reserve: fn(&FileSystem) -> u64,
+    (what, next): (&str, &str),
+) -> Result<(), Failure> {
+    let found =
+        FileSystem::of(dir).map_err(|error| Failure::io(format_args!("read {}", nearest(dir).display()), error))?;
+    let Some(found) = found else { return Ok(()) };
+    let (free, spare) = (found.free, reserve(&found));
+    if free >= size.saturating_add(spare) {
         return Ok(());
     }
     let dir = dir.display();

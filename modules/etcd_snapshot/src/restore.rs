@@ -72,7 +72,7 @@ pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Fai
     check_token(&wanted, &snapshot, path)?;
     let tool = Tool::of(params)?;
     check_version(&tool, &snapshot, path)?;
-    target.check_room(snapshot.size, comes.then_some(path))?;
+    target.check_room(&wanted.data_dir, snapshot.size, comes.then_some(path))?;
     let time = params.aside_time.clone().unwrap_or_else(|| clock::compact(clock::now()));
     if clock::read_compact(&time).is_none() {
         let msg = format!("aside_time must be a time in UTC such as 20260102T030405Z, got {time}; nothing was changed");

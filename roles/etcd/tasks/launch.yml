@@ -46,6 +46,10 @@
   loop_control:
     loop_var: _etcd_wave
 
+- name: Move the only member, or disarm an alarm whose cause is gone
+  ansible.builtin.include_tasks: settle.yml
+  when: _etcd_this.moves or _etcd_this.disarms
+
 - name: Configure it as a member of an existing cluster
   ansible.builtin.include_tasks: configure.yml
   vars:

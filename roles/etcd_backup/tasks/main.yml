@@ -11,6 +11,10 @@
         _etcd_role: etcd_backup
       tags: [always]
 
+    - name: Check that backups can succeed
+      ansible.builtin.import_tasks: check.yml
+      tags: [etcd_backup_conf]
+
     - name: Install the backup program and its timers
       ansible.builtin.import_tasks: conf.yml
       tags: [etcd_backup_conf]

@@ -6,6 +6,7 @@
     compact: "{{ item.compact }}"
     defragment: "{{ item.defragment }}"
     unused_above: "{{ item.unused_above }}"
+    space: "{{ item.space }}"
     disarm: "{{ item.disarm }}"
     leader: "{{ item.leader }}"
     quota: "{{ item.quota }}"

@@ -11,6 +11,8 @@ _etcd_maintain_arguments:
   client_key: /etc/etcd/server.key
   login_user: root
   defragment: true
+  # Only its own host knows whether a member's disk has room.
+  members: ["{{ _etcd_member.name }}"]
   unused_above: "{{ _etcd_parsed_defrag_percent | int }}"
   unused_bytes: "{{ (_etcd_parsed_defrag_megabytes | int) * 1000000 }}"
   timeout: 3600
@@ -50,7 +52,7 @@ _etcd_maintain_files:
       [Unit]
       Description=Defragmentation of etcd cluster {{ _etcd_parsed_cluster }}
 
-      # On all members, one after the other: the first one does it for all, and the others find nothing to do.
+      # Each host defragments its own member. They take turns if their times overlap.
       [Timer]
       OnCalendar={{ _etcd_parsed_defrag_schedule }}
       RandomizedDelaySec=1h

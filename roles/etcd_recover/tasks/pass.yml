@@ -36,6 +36,7 @@
     login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
     compact: true
     defragment: true
+    space: "{{ _etcd_recover_all.disks[item.cluster] }}"
     disarm: [NOSPACE]
     quota: "{{ _etcd_inventory.hosts[item.host].quota }}"
   loop: "{{ _etcd_recover_all.space }}"

@@ -4,6 +4,7 @@
   quorum.etcd.etcd_info:
     read: {own: _etcd_inventory, options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}}
     cluster: true
+    timers: true
     perf: {heartbeat_interval: "{{ _etcd_parsed_heartbeat_interval }}"}
     ca_cert: /etc/etcd/ca.crt
     client_cert: /etc/etcd/server.crt
@@ -13,12 +14,21 @@
   ignore_errors: true
   register: _etcd_status_observed
 
+- name: Inspect the applications that use the cluster
+  ansible.builtin.include_role:
+    name: quorum.etcd.etcd_consumers
+    tasks_from: status.yml
+    rolespec_validate: false
+  vars:
+    _etcd_consumers_views: ["{{ _etcd_status_observed }}"]
+  when: _etcd_inventory.consumers[_etcd_parsed_cluster] is defined
+
 - name: Find out what the clusters need
   quorum.etcd.etcd_plan:
     state: status
     clusters: "{{ _etcd_inventory.clusters }}"
     page: "{{ _etcd_parsed_status_html | length > 0 }}"
-    read: {observed: _etcd_status_observed}
+    read: {observed: _etcd_status_observed, consumers: _etcd_consumers_seen, local_consumers: _etcd_consumers_local}
   delegate_to: localhost
   connection: local
   become: false

@@ -83,7 +83,7 @@ const CHANGING: &[Refusal] = &[
     ),
     (
         "a member whose address in the inventory is not the one that its cluster has",
-        "the other members would not find it; change it in the cluster first, one member at a time",
+        "the other members would not find it; change it in the cluster first, one member at a time; the only member of a cluster is moved while it is down",
     ),
     (
         "a name that belongs to another member, for example where `etcd_seq` is the position in a list",
@@ -192,6 +192,14 @@ const MAINTAINING: &[Refusal] = &[
         "another member is down or still a learner, an upgrade or a restore is not finished, or there is an alarm",
         "the cluster could lose its quorum while a member does not answer, or needs attention first",
     ),
+    (
+        "a disk without room for a second copy of the data in use",
+        "the member could crash; the message says how much to free, as for a snapshot or a new member that would leave no room for the WAL",
+    ),
+    (
+        "backups on hosts without a member, or of a cluster that is stopped or uses http",
+        "their timers could only fail, and are not installed",
+    ),
     ("a cluster with a single voting member", "it does not answer meanwhile; `-e etcd_force=restart` permits that"),
     (
         "compaction of a cluster of Kubernetes",
@@ -233,6 +241,10 @@ const REMOVING: &[Refusal] = &[
 ];
 
 const RESTORING: &[Refusal] = &[
+    (
+        "a host that is configured for another address than it has, or than the inventory has",
+        "the restored member would not serve; `./etcd.yml -t etcd_config` writes the new address first",
+    ),
     (
         "a snapshot in which a single bit is wrong",
         "it is verified before anything is changed; a copy of a member's `member/snap/db` has no digest, which `-e etcd_force=unhashed` accepts",

@@ -116,6 +116,29 @@ fn no_member_is_defragmented_while_another_one_is_down() {
     assert_eq!(files(), before);
 }
 
+#[test]
+fn a_member_is_defragmented_only_with_room_for_the_copy() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
+        let cluster = small(version);
+        fill(&cluster, false);
+        let members: Value = serde_json::from_str(&cluster.etcdctl(&["member", "list", "--write-out=json"])).unwrap();
+        let member = &members["members"][0];
+        let file = || database(cluster.members().iter().find(|known| member["name"] == known.name()).unwrap());
+        let with = |free: u64| {
+            let id = format!("{:x}", member["ID"].as_u64().unwrap());
+            json!({ "compact": true, "defragment": true, "space": { id: { "data": free, "wal": null } } })
+        };
+        let before = file();
+        let failure = call(&cluster, &with(10_000_000)).unwrap_err();
+        assert!(failure.msg.contains("its disk has 10000000 bytes free"), "{version:?} {failure}");
+        assert_eq!(file(), before);
+        // Enough for what the compaction has left. The other members are not in the option.
+        let done = call(&cluster, &with(129_000_000)).unwrap();
+        assert_eq!(done.values["members"].as_array().unwrap().len(), 1);
+        assert_ne!(file(), before);
+    }
+}
+
 /// The inode of the database file, which a defragmentation replaces.
 fn database(member: &Member) -> u64 {
     std::fs::metadata(member.data_dir().join("member/snap/db")).unwrap().ino()

@@ -30,14 +30,17 @@ pub(super) fn plain(cluster: &Cluster, cases: &[Case<'_>]) -> Option<String> {
     let settings = process.and_then(|process| process.settings.known());
     let url = settings.and_then(|settings| settings.plain_urls().next().map(ToOwned::to_owned));
     let url = url.or_else(|| first.seen.last_peer_urls().first().cloned()).unwrap_or_default();
-    let clients = settings.and_then(|settings| settings.listen_client_urls.first());
+    // The restore reads the file on the host whose endpoint this is.
+    let own = first.plain().and_then(|process| process.settings.known()).or_else(|| first.seen.configured());
+    let clients = own.and_then(endpoint);
     let data_dir = &first.member.data_dir;
     Some(format!(
-        "the members of cluster {} on {} use http ({url}{}), and would lose each other while they move to TLS one by one, so they are left unchanged; to move their data, save a snapshot on one of them while they run (ETCDCTL_API=3 etcdctl --endpoints {} snapshot save /root/http.db), stop all of them ({}), rename their data directories (mv {data_dir} {data_dir}.http), create the new cluster (./etcd.yml), and restore the snapshot: ./etcd-restore.yml -e etcd_snapshot={}:/root/http.db -e etcd_force=other_cluster",
+        "the members of cluster {} on {} use http ({url}{}), and would lose each other while they move to TLS one by one, so they are left unchanged; to move their data, save a snapshot on {} while they run (ETCDCTL_API=3 etcdctl --endpoints {} snapshot save /root/http.db), stop all of them ({}), rename their data directories (mv {data_dir} {data_dir}.http), create the new cluster (./etcd.yml), and restore the snapshot: ./etcd-restore.yml -e etcd_snapshot={}:/root/http.db -e etcd_force=other_cluster",
         cluster.name,
         hosts.join(", "),
         process.map(|process| format!(", {}", shown(process))).unwrap_or_default(),
-        clients.map_or("URL", String::as_str),
+        first.member.host,
+        clients.unwrap_or("URL"),
         process.map_or_else(|| "systemctl disable --now etcd".to_owned(), stopping),
         first.member.host,
     ))
@@ -137,10 +140,10 @@ impl Case<'_> {
         );
         let keeps = match &process.keys {
             Some(Fact::Known(keys)) if *keys > 0 => {
-                let urls = process.settings.known().map(|settings| settings.listen_client_urls.join(","));
+                let url = process.settings.known().and_then(endpoint);
                 format!(
                     "; to keep its keys, save them first: ETCDCTL_API=3 etcdctl --endpoints {} snapshot save FILE",
-                    urls.unwrap_or_default()
+                    url.unwrap_or("URL")
                 )
             }
             _ => String::new(),
@@ -162,8 +165,8 @@ impl Case<'_> {
     fn beneath(&self, process: &EtcdProcess) -> String {
         let mount = self.facts.data_mount.known().map(|mount| mount.display().to_string()).unwrap_or_default();
         format!(
-            "etcd on {} (process {}) uses files that are no longer in {}, because {mount} was mounted over them, or the directory was moved: its data is lost when the process ends; if you need it, save a snapshot (etcdctl snapshot save FILE); then stop etcd (systemctl stop etcd), and run the same command again",
-            self.member.host, process.pid, self.member.data_dir
+            "etcd on {} (process {}) uses files that are no longer in {}, because {mount} was mounted over them, or the directory was moved: its data is lost when the process ends; if you need it, save a snapshot (ETCDCTL_ENDPOINTS={} etcdctl snapshot save FILE); then stop etcd (systemctl stop etcd), and run the same command again",
+            self.member.host, process.pid, self.member.data_dir, self.member.client_url
         )
     }
 
@@ -194,6 +197,12 @@ impl Case<'_> {
             )
         })
     }
+}
+
+/// The URL for `etcdctl snapshot save`, which accepts only one. One with http needs no certificate.
+fn endpoint(settings: &Settings) -> Option<&str> {
+    let urls = &settings.listen_client_urls;
+    urls.iter().find(|url| url.starts_with("http://")).or(urls.first()).map(String::as_str)
 }
 
 fn is_in_unit(process: &EtcdProcess) -> bool {

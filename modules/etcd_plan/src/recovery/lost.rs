@@ -5,6 +5,7 @@ use super::Recovery;
 use super::case::Case;
 use super::remains::{Found, Remains, with_logs};
 use crate::force_new_cluster;
+use crate::moved::Moved;
 use crate::observed::{Observed, Trouble};
 use crate::restoring;
 use etcd_cluster::guard::quorum;
@@ -17,6 +18,10 @@ impl Case<'_> {
     /// Returns the problems that prevent any action.
     pub(super) fn lost(&self, recovery: &mut Recovery) -> Vec<String> {
         let name = &self.cluster.name;
+        // Starting members would only fail, with errors that look like damage.
+        if let Some(problem) = Moved::of(self.cluster, &self.seen).all().filter(|_| self.request.snapshot.is_empty()) {
+            return vec![problem];
+        }
         // Without access, nothing shows whether there is a quorum.
         if let Some(problem) = self.access_denied() {
             return vec![problem];

@@ -152,7 +152,7 @@ impl Observed {
     }
 
     /// A sort key: the greater, the newer. `None` if it is unknown.
-    pub(super) fn newness(&self) -> Option<(Option<u64>, u64, u64)> {
+    pub(crate) fn newness(&self) -> Option<(Option<u64>, u64, u64)> {
         self.data.log.map(|log| log.newness())
     }
 

@@ -6,7 +6,7 @@ use super::need::Need;
 use super::{At, Recovery};
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
-use crate::releases;
+use crate::{releases, room};
 use etcd_facts::Member;
 
 /// The repairs that the members need.
@@ -90,11 +90,18 @@ impl Case<'_> {
         needs
     }
 
-    /// Refuses to remove a member that could not join again, because its host has or gets another series of etcd.
+    /// Refuses to remove a member that could not join again, because its host has or gets another series of etcd, or has
+    /// no room for a new database beside the old one.
     fn could_not_join(&self, live: &Live, member: &Member, need: &Need<'_>) -> Option<String> {
         let joins = matches!(need, Need::Replace(..) | Need::Join(_) | Need::ClearAndJoin(_));
         let seen = self.seen(member).filter(|_| joins)?;
-        releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen))
+        releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen)).or_else(
+            || {
+                // A learner has its database already.
+                let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
+                Some(format!("{problem}, and run ./etcd-recover.yml again"))
+            },
+        )
     }
 
     fn start(&self, start: &[(&Member, String)], recovery: &mut Recovery) {
@@ -184,6 +191,7 @@ impl Case<'_> {
         recovery.intends.push(format!(
             "cluster {name}: compact to the newest revision, which deletes earlier values of keys; defragment the members one by one, the leader last; then disarm the alarm if there is enough space"
         ));
+        recovery.disks.insert(name.clone(), room::spaces(self.cluster, &self.seen, live));
         recovery.space.push(At { cluster: name.clone(), host: speaker.to_owned() });
     }
 }

@@ -4,7 +4,7 @@ use super::begun::Way;
 use super::note::Phase;
 use super::{Case, Note, Plan, Snapshot};
 use crate::observed::Observed;
-use crate::own;
+use crate::{moved, own};
 use ansible_protocol::Findings;
 use etcd_cluster::hex;
 use etcd_facts::Member;
@@ -32,6 +32,9 @@ impl Case<'_> {
             ));
         }
         findings.problems.extend(self.too_old(snapshot));
+        let unconfigured =
+            |member: &Member| moved::unconfigured(self.cluster, member, self.seen.get(member.host.as_str())?);
+        findings.problems.extend(self.cluster.members.iter().filter_map(unconfigured));
         if !matches!(way, Way::Continue(_)) {
             findings.problems.extend(self.strangers());
             findings.problems.extend(self.foreign(snapshot));

@@ -2,8 +2,8 @@
 
 use super::Case;
 use crate::live::{Listing, is_at};
+use crate::moved::Moved;
 use crate::observed::{Live, LiveMember, Observed};
-use etcd_cluster::membership::address;
 use etcd_facts::Member;
 
 impl Case<'_> {
@@ -46,11 +46,16 @@ impl Case<'_> {
     }
 
     /// Refuses members whose address in the inventory differs from the one in the cluster.
-    pub(super) fn moved(&self) -> Vec<String> {
+    pub(super) fn moved(&self, starts: bool) -> Vec<String> {
+        if self.cluster.members.iter().any(|member| self.moves(member)) {
+            return Vec::new();
+        }
         let Some(live) = self.running() else {
             // Without a query, the other members may already know the new address.
             let all = self.outside().next().is_none() || self.seen.values().any(Observed::looked);
-            return self.moved_while_down().filter(|_| all).into_iter().collect();
+            // A restore needs the new addresses in the files.
+            let moved = Moved::of(self.cluster, &self.seen);
+            return moved.while_down().filter(|_| all && (starts || !moved.is_final())).into_iter().collect();
         };
         let moved = self.with_data().filter_map(|(member, seen)| {
             let known = Self::listed(live, seen).filter(|known| !known.peer_urls.is_empty())?;
@@ -72,26 +77,11 @@ impl Case<'_> {
         moved.collect()
     }
 
-    /// Like [`Self::moved`], while the cluster is down.
-    fn moved_while_down(&self) -> Option<String> {
-        let moved: Vec<&Member> = self
-            .with_data()
-            .filter(|(member, seen)| {
-                let urls = seen.listed_itself().map(|listed| listed.peer_urls.as_slice()).unwrap_or_default();
-                !urls.is_empty() && !urls.iter().any(|url| address::same_url(url, &member.peer_url))
-            })
-            .map(|(member, _)| member)
-            .collect();
-        let first = moved.first()?;
-        let places: Vec<String> =
-            moved.iter().map(|member| format!("{} to {}", member.host, member.peer_url)).collect();
-        Some(format!(
-            "the inventory moves members of cluster {}, {}, while the cluster is down, so they would not find each other: use the old addresses, and move one member at a time while the others serve; if the old addresses are gone for good, restore the newest data: ./etcd-restore.yml -e etcd_snapshot={}:{}/member/snap/db -e etcd_force=unhashed",
-            self.cluster.name,
-            places.join(", "),
-            first.host,
-            first.data_dir
-        ))
+    /// Whether the run moves the only member: it is down, or an interrupted run has started it at the new address.
+    pub(super) fn moves(&self, member: &Member) -> bool {
+        Moved::of(self.cluster, &self.seen).only_member().is_some_and(|(only, seen)| {
+            only.host == member.host && (self.running().is_none() || seen.is_at(&member.peer_url))
+        })
     }
 
     /// Reports members of the running cluster that are not in the inventory.

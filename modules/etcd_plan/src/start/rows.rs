@@ -49,6 +49,9 @@ impl Case<'_> {
             rows.extend(plan.schedules.as_ref().map(|schedules| {
                 Row::new(&member.host, format!("install {}", schedules.units.join(", ")), "the other members have them")
             }));
+            let host = &member.host;
+            rows.extend(plan.moves.then(|| Row::new(host, "move its member", format!("to {}", member.peer_url))));
+            rows.extend(plan.disarms.then(|| Row::new(host, "disarm NOSPACE", "the quota leaves room for writes")));
         }
         rows
     }

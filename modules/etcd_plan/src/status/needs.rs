@@ -1,16 +1,18 @@
 //! What a cluster needs, each with the cause and the next step.
 
-use super::{CLOCKS, Case, FULL, OLD, runs};
+use super::{CLOCKS, Case, FULL, OLD, SOON, has_process, runs};
 use crate::authorities::Strays;
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
 use crate::live::{Listing, is_at};
+use crate::moved::Moved;
 use crate::observed::{LiveMember, Observed};
 use crate::perf;
 use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
 use ansible_protocol::clock;
+use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
 use etcd_facts::Member;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,13 +21,19 @@ impl Case<'_> {
     /// All needs, in no particular order.
     pub(super) fn needs(&self) -> Vec<Finding> {
         let mut needs = self.slow();
+        needs.extend(self.disks());
         let mut add = |urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));
         };
         add(Urgency::Critical, self.outage());
         add(Urgency::Critical, self.alarms());
-        add(Urgency::Warning, hosts::problems(self.cluster, &self.seen, Purpose::Repair));
-        if self.live.is_some() || self.denied().is_none() {
+        add(Urgency::Critical, self.without_spare().into_iter().collect());
+        let mut of_hosts = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
+        of_hosts.retain(|problem| !self.outage().contains(problem));
+        add(Urgency::Warning, of_hosts);
+        add(Urgency::Warning, self.units());
+        add(Urgency::Warning, self.expiring());
+        if !self.is_hidden() {
             add(Urgency::Warning, self.cluster.members.iter().filter_map(|member| self.absent(member)).collect());
         }
         add(Urgency::Warning, self.strangers().map(|listed| self.unknown(listed)).collect());
@@ -62,6 +70,9 @@ impl Case<'_> {
 
     /// Why it is not known whether the cluster serves.
     pub(crate) fn unclear(&self) -> Vec<String> {
+        if let Some(unmanaged) = self.unmanaged().filter(|_| self.live.is_none()) {
+            return self.two.clone().into_iter().chain([unmanaged]).collect();
+        }
         // Members with expired certificates reject each other, and us.
         let expired = self.expired();
         let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
@@ -84,12 +95,15 @@ impl Case<'_> {
                 "nothing is known of cluster {name}, because none of its hosts answers: bring them back"
             ));
         }
+        if let Some(moved) = Moved::of(self.cluster, &self.seen).all() {
+            return Some(moved);
+        }
         let all =
             |is: fn(&Observed) -> bool| self.seen.len() == self.cluster.members.len() && self.seen.values().all(is);
         if all(|seen| seen.data.state == "absent" && seen.note.is_none() && seen.data.unmounted.is_none()) {
             return Some(format!("cluster {name} does not exist yet: create it with ./etcd.yml"));
         }
-        if all(|seen| seen.data.state == "member" && !runs(seen)) {
+        if all(|seen| seen.data.state == "member" && !has_process(seen)) {
             return Some(format!("cluster {name} is stopped on all its hosts: start it with ./etcd.yml"));
         }
         let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
@@ -98,6 +112,40 @@ impl Case<'_> {
         Some(format!(
             "cluster {name} has no leader that its hosts know{because}: ./etcd-recover.yml repairs it, or says what it needs"
         ))
+    }
+
+    /// A cluster that was built to survive the loss of a voter, and no longer does.
+    fn without_spare(&self) -> Option<String> {
+        let live = self.live.as_ref()?;
+        let voters = || live.members.iter().filter(|listed| !listed.is_learner);
+        let (all, serving) = (voters().count(), voters().filter(|listed| listed.healthy).count());
+        // Removed from the cluster, and not from the inventory.
+        let removed = self.cluster.members.iter().filter(|member| {
+            let seen = self.seen.get(member.host.as_str());
+            let was_member = seen.is_some_and(|seen| seen.data.cluster_id.as_ref() == Some(&live.id));
+            was_member && !member.learns && self.listed(member).is_none()
+        });
+        let built = all + removed.count();
+        (serving <= quorum(all) && built > quorum(built)).then(|| {
+            let name = &self.cluster.name;
+            format!(
+                "cluster {name} has no spare voter: {serving} of {built} serve, and it stops if one more fails: bring the others back; ./etcd-recover.yml -l {name} repairs them, or says what they need"
+            )
+        })
+    }
+
+    /// Certificates of members that expire soon, although the inventory does not renew them yet.
+    fn expiring(&self) -> Vec<String> {
+        let expiring = |(host, seen): (&&str, &Observed)| {
+            let days = seen.installed()?.certificate.remaining_days;
+            let is_due = seen.certificate_request.as_ref().is_none_or(|request| request.needed);
+            ((0..SOON).contains(&days) && !is_due).then(|| {
+                format!(
+                    "the certificate of {host} expires in {days} days: raise etcd_cert_validity and etcd_cert_renew_before, and run ./etcd.yml -t etcd_cert"
+                )
+            })
+        };
+        self.seen.iter().filter_map(expiring).collect()
     }
 
     pub(crate) fn alarms(&self) -> Vec<String> {
@@ -258,7 +306,7 @@ impl Case<'_> {
             seats.iter().filter_map(|seat| Some((seat.share()?, seat))).max_by_key(|(share, _)| *share)?;
         let name = &self.cluster.name;
         let next = if seat.fragmented {
-            format!("defragment it with ./etcd-maintain.yml -l {name}")
+            self.defragmentation()
         } else {
             "delete keys that are not needed, or raise etcd_quota_backend_bytes and run ./etcd.yml".to_owned()
         };
@@ -326,12 +374,7 @@ impl Case<'_> {
     fn fragmented(&self) -> Option<String> {
         let seats = self.seats();
         let names: Vec<&str> = seats.iter().filter(|seat| seat.fragmented).map(|seat| seat.name.as_str()).collect();
-        let name = &self.cluster.name;
-        (!names.is_empty()).then(|| {
-            format!(
-                "much of the database of {} is unused: defragment it with ./etcd-maintain.yml -l {name}",
-                names.join(", ")
-            )
-        })
+        (!names.is_empty())
+            .then(|| format!("much of the database of {} is unused: {}", names.join(", "), self.defragmentation()))
     }
 }

@@ -23,7 +23,7 @@ section { background: var(--card); border: 1px solid var(--line); border-radius:
 ul { list-style: none; margin: 1rem 0 0; padding: 0 }
 li { border-left: .25rem solid var(--soft); margin: .5rem 0; overflow-wrap: anywhere; padding: .125rem .75rem }
 li b { font-size: .75rem; letter-spacing: .05em } .critical { border-color: var(--bad) } .warning { border-color: var(--warn) }
-.good { color: var(--good) } .critical b, .bad { color: var(--bad) } .warning b { color: var(--warn) }
+.good { color: var(--good) } .critical b, .bad { color: var(--bad) } .warning b, .warn { color: var(--warn) }
 table { border-collapse: collapse; font-variant-numeric: tabular-nums; margin: 1rem 0 .5rem; width: 100% }
 th, td { border-bottom: 1px solid var(--line); padding: .375rem .75rem .375rem 0; text-align: left }
 th { color: var(--soft); font-size: .75rem; letter-spacing: .05em }
@@ -41,7 +41,7 @@ pub(crate) fn page(clusters: &BTreeMap<String, Status>) -> String {
     element(&mut page, "time", "", &clock::now().to_string());
     for (name, status) in clusters {
         page.push_str("\n<section>\n");
-        element(&mut page, "h2", if status.serves == Some(true) { "good" } else { "bad" }, &status.summary(name));
+        element(&mut page, "h2", colour(status), &status.summary(name));
         page.push_str("\n<ul>");
         for finding in &status.findings {
             let class = match finding.urgency {
@@ -76,6 +76,16 @@ pub(crate) fn page(clusters: &BTreeMap<String, Status>) -> String {
     }
     page.push('\n');
     page
+}
+
+/// The class of a cluster's headline, by its most urgent finding.
+fn colour(status: &Status) -> &'static str {
+    match status.findings.iter().map(|finding| finding.urgency).min() {
+        _ if status.serves != Some(true) => "bad",
+        Some(Urgency::Critical) => "bad",
+        Some(Urgency::Warning) => "warn",
+        Some(Urgency::Note) | None => "good",
+    }
 }
 
 fn element(page: &mut String, tag: &str, class: &str, text: &str) {

@@ -19,6 +19,8 @@ mod recover;
 mod remove;
 /// `state=restore`, and what follows it.
 mod restore;
+/// Free space.
+mod space;
 /// `state=start` and `state=restart`.
 mod start;
 /// How clusters are.

@@ -40,7 +40,55 @@ fn each_finding_has_the_next_step(scene: Scene, urgency: &str, what: &str, next:
     let found = findings(&plan);
     let wanted = |(of, message): &(&str, &str)| *of == urgency && message.contains(what) && message.contains(next);
     assert!(found.iter().any(wanted), "{found:#?}");
-    assert_eq!(plan["critical"], urgency == "critical");
+    let lacks_a_voter = scene.members.iter().any(|member| !member.serves);
+    assert_eq!(plan["critical"], urgency == "critical" || lacks_a_voter);
+}
+
+#[test_case(3, 1, true)]
+#[test_case(4, 1, true)]
+#[test_case(5, 1, false)]
+#[test_case(5, 2, true)]
+#[test_case(2, 0, false)]
+#[test_case(1, 0, false)]
+fn a_cluster_that_has_lost_its_last_spare_voter_is_critical(voters: usize, lost: usize, critical: bool) {
+    let scene = Scene::new(&vec!["3.6.17"; voters], "3.6").ask("state", "status").ask("page", true);
+    let plan = (0..lost).fold(scene, |scene, index| scene.with(index, |member| *member = down(member.version))).plan();
+    assert_eq!(plan["critical"], critical, "{plan:#}");
+    let page = plan["page"].as_str().unwrap();
+    assert_eq!((page.contains("<h2 class=\"bad\">"), page.contains("<h2 class=\"good\">")), (critical, lost == 0));
+}
+
+#[test_case("/timer/active_state", "inactive", "etcd-defrag.timer is inactive: ./etcd-maintain.yml -l etcd")]
+#[test_case("/timer/unit_file_state", "disabled", "etcd-defrag.timer does not start at boot")]
+#[test_case("/timer/sub_state", "elapsed", "etcd-defrag.timer has no next time")]
+#[test_case("/service/load_state", "masked", "systemctl unmask etcd-defrag.service")]
+#[test_case("/service/active_state", "failed", "the last defragmentation on 10.0.0.2 failed")]
+fn timers_that_stop_or_fail_are_named(pointer: &str, value: &str, part: &str) {
+    let unit = |name: &str, state: &str| {
+        json!({ "name": name, "load_state": "loaded", "active_state": state, "sub_state": "", "unit_file_state": "enabled",
+                "fragment_path": "", "need_daemon_reload": false, "main_pid": 0, "result": "", "error": null })
+    };
+    let mut timer = json!({ "job": "defrag", "timer": unit("etcd-defrag.timer", "active"),
+                            "service": unit("etcd-defrag.service", "inactive"), "missing": [] });
+    assert_eq!(with_fact(1, "timers", json!([timer])), [""; 0]);
+    *timer.pointer_mut(pointer).unwrap() = value.into();
+    let found = with_fact(1, "timers", json!([timer]));
+    assert!(matches!(&found[..], [one] if one.contains(part)), "{found:?}");
+}
+
+#[test_case(json!({ "certificate_days": 300 }), None)]
+#[test_case(json!({ "certificate_days": 2, "certify": true }), Some(("warning", "expires in 2 days: ./etcd-consumers.yml -l etcd")))]
+#[test_case(json!({ "certificate_days": 2 }), Some(("warning", "raise etcd_cert_validity")))]
+#[test_case(json!({ "certificate_days": -1, "certify": true }), Some(("critical", "application pg on db has expired")))]
+#[test_case(json!({ "actions": ["write /etc/p.yml"] }), Some(("warning", "is not up to date (write /etc/p.yml)")))]
+#[test_case(json!({ "unreachable": true, "msg": "timed out" }), Some(("warning", "cannot be checked (timed out)")))]
+fn applications_are_checked(mut result: Value, wanted: Option<(&str, &str)>) {
+    result["item"] = json!({ "name": "pg", "host": "db" });
+    let registered = json!({ "10.0.0.1": { "results": [result] }, "10.0.0.2": { "skipped": true } });
+    let plan = healthy().ask("consumers", registered).plan();
+    let found = findings(&plan);
+    assert_eq!(found.len(), usize::from(wanted.is_some()), "{found:?}");
+    assert!(wanted.is_none_or(|(urgency, part)| found[0].0 == urgency && found[0].1.contains(part)), "{found:?}");
 }
 
 #[test]

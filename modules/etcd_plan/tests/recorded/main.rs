@@ -17,9 +17,11 @@ mod inventory;
 mod maintain;
 /// The data, names and versions of existing members.
 mod members;
+/// Hosts with other addresses.
+mod moved;
+/// The calls that each playbook makes.
 /// Inventories as people type them.
 mod notations;
-/// The calls that each playbook makes.
 mod playbooks;
 /// Reads recordings.
 mod recording;

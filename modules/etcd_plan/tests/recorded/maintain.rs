@@ -34,6 +34,38 @@ fn the_status_is_critical_without_a_cluster(situation: &str, critical: bool, lin
     says(&status["report"], &[line]);
 }
 
+#[test]
+fn a_cluster_that_uses_http_is_not_reported_as_stopped() {
+    let report = &Run::on("http").status_from("host").accepted()["report"];
+    says(report, &["cluster etcd cannot be queried", "use http"]);
+    assert!(!report.to_string().contains("is stopped") && !report.to_string().contains("down"), "{report:#}");
+}
+
+#[test]
+fn no_timers_where_no_backup_can_succeed() {
+    Run::on("http").backup().refused(&["backups need TLS", "use http"]);
+    Run::on("fresh").backup().refused(&["it has no member on", "run ./etcd.yml first"]);
+    Run::on("healthy").backup().accepted();
+}
+
+#[test_case(1_000_000, true; "a raised quota")]
+#[test_case(21_000, false; "a quota that is still too small")]
+fn nospace_is_disarmed_or_named(quota: u64, disarms: bool) {
+    let run = Run::on("healthy").edit(|_, facts| {
+        match facts["cluster"].get_mut("alarms") {
+            Some(alarms) => *alarms = json!([{ "kind": "NOSPACE", "member_id": null }]),
+            None => facts["serving"] = json!(false),
+        }
+        let members = facts["cluster"].get_mut("members").and_then(Value::as_array_mut);
+        for size in members.into_iter().flatten().filter_map(|member| member.pointer_mut("/status/db_size")) {
+            *size = json!(20_480_000);
+        }
+    });
+    let plan = run.set(json!({ "etcd_quota_backend_bytes": quota * 1000 })).converge().accepted();
+    assert_eq!(plan["hosts"][FIRST]["disarms"], disarms);
+    assert_eq!(plan["warnings"].to_string().contains("NOSPACE, and accepts no writes"), !disarms);
+}
+
 /// The situation with a gigabyte of unused space in each database. Sizes are not recorded.
 fn fragmented(situation: &str) -> Run {
     Run::on(situation).edit(|_, facts| {

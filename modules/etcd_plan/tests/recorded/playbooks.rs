@@ -114,7 +114,18 @@ impl Run {
 
     /// `etcd-status.yml`, without the members' metrics.
     pub(crate) fn status(&self) -> Result<Outcome, Failure> {
-        plan(&self.inventory()?.values, self.registered(&self.play_hosts(), "cluster"), &json!({ "state": "status" }))
+        self.status_from("cluster")
+    }
+
+    /// The same from the results of another task.
+    pub(crate) fn status_from(&self, task: &str) -> Result<Outcome, Failure> {
+        plan(&self.inventory()?.values, self.registered(&self.play_hosts(), task), &json!({ "state": "status" }))
+    }
+
+    /// `etcd-backup.yml`
+    pub(crate) fn backup(&self) -> Result<Outcome, Failure> {
+        let options = json!({ "state": "backup", "starts": true });
+        plan(&self.inventory()?.values, self.registered(&self.play_hosts(), "host"), &options)
     }
 
     /// A variable as a task with `run_once` sees it.

@@ -8,6 +8,7 @@ use ansible_protocol::Failure;
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::files::{parent, repair, sync_dir};
 use etcd_host::snapshot::read_revision;
+use etcd_host::space::{self, FileSystem};
 use etcd_host::storage::{Place, Seen};
 use std::fs::File;
 use std::io;
@@ -76,7 +77,7 @@ impl<'a> Target<'a> {
 
     /// Checks the free space for a database of this size and its log, and for the snapshot file if that is yet to be
     /// copied.
-    pub(crate) fn check_room(&self, database: u64, file: Option<&Path>) -> Result<(), Failure> {
+    pub(crate) fn check_room(&self, data_dir: &Path, database: u64, file: Option<&Path>) -> Result<(), Failure> {
         let (data, _) = self.data.home("member");
         let log = self.home_of_log().map_or_else(|| data.clone(), |(log, _)| log);
         let (what, file) = match file {
@@ -84,11 +85,15 @@ impl<'a> Target<'a> {
             None => ("the member's data", None),
         };
         let all: Vec<(PathBuf, u64)> = [(data, database + MORE), (log, LOG)].into_iter().chain(file).collect();
+        // The member that is replaced stops, and the log of the new one is counted above. A drill runs beside it.
+        let configured = space::configured(Path::new(space::CONFIG_FILE));
+        let replaces = configured.is_some_and(|settings| settings.data_dir == data_dir);
+        let reserve = if replaces { FileSystem::spare } else { FileSystem::reserve };
         let device = |dir: &Path| disk::nearest(dir).metadata().map(|metadata| metadata.dev()).ok();
         for (dir, _) in &all {
             let same_device = all.iter().filter(|(other, _)| device(other) == device(dir));
             let size = same_device.map(|(_, size)| size).sum();
-            disk::check_room(dir, size, what, ", or restore elsewhere; nothing was changed")?;
+            disk::check_room_with(dir, size, reserve, (what, ", or restore elsewhere; nothing was changed"))?;
         }
         Ok(())
     }

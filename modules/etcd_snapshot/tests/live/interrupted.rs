@@ -88,6 +88,21 @@ impl Drop for Tmpfs {
 }
 
 #[test]
+fn a_snapshot_leaves_room_for_the_next_wal_files() {
+    let cluster = large(1);
+    let dir = tempfile::tempdir().unwrap();
+    let _tmpfs = Tmpfs::mount(dir.path(), "240m");
+    let member = cluster.member(0);
+    member.stop();
+    let wal = dir.path().join("wal");
+    assert!(Command::new("mv").arg(member.data_dir().join("member/wal")).arg(&wal).status().unwrap().success());
+    member.configure("wal-dir", wal.to_str().unwrap());
+    member.start();
+    let failure = call(&cluster, &json!({ "dir": dir.path().join("backups") })).unwrap_err();
+    assert!(failure.msg.contains("128000000 must stay free for etcd"), "{failure}");
+}
+
+#[test]
 fn no_file_is_left_if_the_disk_is_full() {
     let cluster = large(60);
     let dir = tempfile::tempdir().unwrap();

@@ -1,0 +1,52 @@
+//! Plans `state=backup`: refuses to install timers on hosts where no backup can succeed.
+
+use crate::answers::Answers;
+use crate::hosts::{self, Purpose};
+use crate::observed::{Observed, read, runs};
+use ansible_protocol::{Findings, listed};
+use etcd_facts::Cluster;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The request, with the facts.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_info`.
+    observed: Answers,
+    /// Whether the run takes a backup. If not, it may prepare hosts that get their cluster later.
+    starts: bool,
+}
+
+/// Checks the hosts that have no backups yet. On the others, a failed backup is reported by its timer too.
+pub(crate) fn check(request: &Request, findings: &mut Findings) {
+    for cluster in request.clusters.values() {
+        let name = &cluster.name;
+        let seen = read(cluster, &request.observed.found, findings);
+        let new = || seen.iter().filter(|(_, seen)| seen.backups.is_none());
+        if new().next().is_none() {
+            continue;
+        }
+        if let Some(plain) = hosts::plain(cluster, &seen) {
+            findings.problems.push(format!("backups need TLS, and {plain}"));
+            continue;
+        }
+        let is_bare = |seen: &Observed| seen.certificate.is_none();
+        let bare: BTreeMap<&str, Observed> =
+            new().filter(|(_, seen)| is_bare(seen)).map(|(host, seen)| (*host, seen.clone())).collect();
+        let foreign = hosts::problems(cluster, &bare, Purpose::Repair);
+        let problem = if !foreign.is_empty() {
+            foreign.join("; ")
+        } else if !request.starts {
+            continue;
+        } else if !bare.is_empty() {
+            let hosts: Vec<&str> = bare.into_keys().collect();
+            format!("it has no member on {}: run ./etcd.yml first", listed(&hosts))
+        } else if seen.len() == cluster.members.len() && !seen.values().any(runs) {
+            "etcd.service runs on none of its hosts: start it with ./etcd.yml".to_owned()
+        } else {
+            continue;
+        };
+        findings.problems.push(format!("cannot set up backups of cluster {name}, because {problem}"));
+    }
+}

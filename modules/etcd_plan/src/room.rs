@@ -1,0 +1,64 @@
+//! Whether the disks of members have room for a step. etcd exits when its disk is full.
+
+use crate::live::Listing;
+use crate::observed::{Live, LiveMember, Observed};
+use crate::status::size;
+use etcd_facts::{Cluster, Member, Space};
+use etcd_host::space::{self, WAL_RESERVE};
+use std::collections::BTreeMap;
+
+/// The free space by member ID, for `etcd_maintenance`. It lacks members whose host was not inspected.
+pub(crate) type Spaces = BTreeMap<String, Option<Space>>;
+
+/// A number of bytes for people, rounded up, because it is what someone has to free.
+pub(crate) fn at_least(bytes: u64) -> String {
+    format!("{} MB", bytes.div_ceil(1_000_000))
+}
+
+/// A number of free bytes for people.
+pub(crate) fn free(bytes: u64) -> String {
+    size(i64::try_from(bytes).unwrap_or(i64::MAX))
+}
+
+/// The free space of the cluster's members.
+pub(crate) fn spaces(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, live: &Live) -> Spaces {
+    let of = |member: &Member| {
+        let seen = seen.get(member.host.as_str())?;
+        let listed = live.by_url(&member.peer_url).map(|listed| &listed.id);
+        Some((listed.or(seen.data.member_id.as_ref())?.clone(), seen.space))
+    };
+    cluster.members.iter().filter_map(of).collect()
+}
+
+/// Why a member cannot be defragmented.
+pub(crate) fn for_defragmentation(member: &Member, seen: &Observed, listed: &LiveMember) -> Option<String> {
+    let (space, in_use) = (seen.space?, listed.status.as_ref()?.db_size_in_use);
+    let lacking = space::lacking(space, space::defragmented(in_use))?;
+    Some(format!(
+        "{} on {} has {} free, too little to defragment {}, which writes a second copy of the {} in use: free at least {} there",
+        member.data_dir,
+        member.host,
+        free(space.data),
+        member.name,
+        size(in_use),
+        at_least(lacking)
+    ))
+}
+
+/// Why a host cannot become a member, which gets the largest database of the cluster and creates two WAL files.
+pub(crate) fn for_joining(member: &Member, seen: &Observed, live: &Live) -> Option<String> {
+    let space = seen.space?;
+    let database = live.members.iter().filter_map(|listed| Some(listed.status.as_ref()?.db_size)).max()?;
+    let of_data = space::lacking(space, u64::try_from(database).ok()?).map(|lacking| (&member.data_dir, lacking));
+    let of_wal = || {
+        let lacking = WAL_RESERVE.checked_sub(space.wal?).filter(|lacking| *lacking > 0)?;
+        Some((member.wal_dir.as_ref()?, lacking))
+    };
+    let (directory, lacking) = of_data.or_else(of_wal)?;
+    Some(format!(
+        "{directory} on {} has too little space for a new member, with a database of {} and its WAL: free at least {} there",
+        member.host,
+        size(database),
+        at_least(lacking)
+    ))
+}

@@ -1,0 +1,71 @@
+//! The applications of `etcd_consumers`: their certificates and their files.
+
+use super::SOON;
+use crate::report::{Finding, Urgency};
+use etcd_facts::Cluster;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// What a loop over applications has registered, by the member's host that ran it.
+pub(crate) type Inspections = BTreeMap<String, Loop>;
+
+/// The result of a loop, which may have been skipped.
+#[derive(Debug, Deserialize)]
+pub(crate) struct Loop {
+    #[serde(default)]
+    results: Vec<Inspected>,
+}
+
+/// The result of `etcd_consumer` in check mode. Failures have only a message.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Inspected {
+    item: Place,
+    failed: bool,
+    unreachable: bool,
+    msg: String,
+    certify: bool,
+    certificate_days: Option<i64>,
+    actions: Vec<String>,
+    outdated: bool,
+}
+
+/// An application on a host.
+#[derive(Debug, Default, Deserialize)]
+struct Place {
+    name: String,
+    host: String,
+}
+
+/// The findings about the applications of a cluster.
+pub(super) fn findings(cluster: &Cluster, inspections: &Inspections) -> Vec<Finding> {
+    let loops = cluster.hosts.iter().filter_map(|host| inspections.get(host));
+    loops.flat_map(|of_host| &of_host.results).filter_map(|inspected| inspected.finding(&cluster.name)).collect()
+}
+
+impl Inspected {
+    /// The most urgent one, because one run corrects them all.
+    fn finding(&self, cluster: &str) -> Option<Finding> {
+        let application = format!("application {} on {}", self.item.name, self.item.host);
+        let run = format!("./etcd-consumers.yml -l {cluster}");
+        let expired = self.certificate_days.is_some_and(|days| days < 0);
+        let message = match self.certificate_days {
+            _ if self.failed || self.unreachable => {
+                format!("{application} cannot be checked ({}): correct that, and run {run}", self.msg.trim())
+            }
+            _ if expired => format!("the certificate of {application} has expired: renew it with {run}"),
+            Some(days) if self.certify => {
+                format!("a new certificate is due for {application}; its current one expires in {days} days: {run}")
+            }
+            Some(days) if days < SOON => format!(
+                "the certificate of {application} expires in {days} days: raise etcd_cert_validity and etcd_cert_renew_before, and run {run}"
+            ),
+            _ if !self.actions.is_empty() => {
+                format!("{application} is not up to date ({}): {run}", self.actions.join(", "))
+            }
+            _ if self.outdated => format!("{application} runs with older settings than those in its file: restart it"),
+            _ => return None,
+        };
+        Some(Finding { urgency: if expired { Urgency::Critical } else { Urgency::Warning }, message })
+    }
+}

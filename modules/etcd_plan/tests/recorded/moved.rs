@@ -1,0 +1,40 @@
+//! Clusters whose hosts have got other addresses.
+
+use crate::run::Run;
+use crate::verdict::{Verdict, says};
+use crate::{FIRST, HOSTS};
+use serde_json::{Value, json};
+
+fn new_address(host: &str) -> String {
+    host.replace("192.0.2.", "198.51.100.")
+}
+
+/// A cluster of these hosts that is down, because they have other addresses. The inventory has the new ones.
+fn renumbered(hosts: &[&str]) -> Run {
+    let mut run = Run::on("healthy").edit(|host, facts| {
+        (facts["serving"], facts["cluster"]) = (json!(false), Value::Null);
+        facts["cluster_error"] = json!({ "kind": "unreachable", "reason": "connection refused" });
+        facts["unit"]["active_state"] = json!("failed");
+        facts["host"]["processes"]["known"] = json!([]);
+        facts["host"]["addresses"]["known"] = json!([new_address(host)]);
+        let is_kept = |listed: &Value| hosts.iter().any(|host| listed["peer_urls"].to_string().contains(host));
+        facts["host"]["members"]["known"].as_array_mut().unwrap().retain(is_kept);
+    });
+    run.hosts.retain(|host, _| hosts.contains(&host.as_str()));
+    hosts.iter().fold(run, |run, host| run.set_on(host, json!({ "etcd_address": new_address(host) })))
+}
+
+#[test]
+fn the_only_member_moves_with_its_data() {
+    let run = renumbered(&[FIRST]);
+    assert_eq!(run.converge().accepted()["hosts"][FIRST]["moves"], true);
+    says(&run.status().accepted()["report"], &["was at https://192.0.2.11:2380", "./etcd.yml -l etcd moves it there"]);
+}
+
+#[test]
+fn several_members_get_their_addresses_before_a_restore() {
+    let run = renumbered(&HOSTS);
+    run.converge().refused(&["the inventory moves members", "./etcd.yml -l etcd -t etcd_config && ./etcd-restore.yml"]);
+    run.tags(&["etcd_config"]).converge().accepted();
+    run.restore("good").refused(&["192.0.2.11 is configured for https://192.0.2.11:2380", "-t etcd_config"]);
+}

@@ -1,0 +1,25 @@
+---
+- name: Inspect the host
+  quorum.etcd.etcd_info:
+    binary: "{{ _etcd_member.binary }}"
+    endpoints: "{{ _etcd_member.endpoints }}"
+    data_dir: "{{ _etcd_member.data_dir }}"
+    wal_dir: "{{ _etcd_member.wal_dir }}"
+    cluster: false
+    ca_cert: /etc/etcd/ca.crt
+    client_cert: /etc/etcd/server.crt
+    client_key: /etc/etcd/server.key
+  register: _etcd_backup_observed
+
+- name: Refuse timers that could only fail
+  quorum.etcd.etcd_plan:
+    state: backup
+    clusters: "{{ _etcd_inventory.clusters }}"
+    starts: >-
+      {{ ['all', 'etcd_backup_run'] | intersect(ansible_run_tags) | length > 0 and 'etcd_backup_run' not in ansible_skip_tags
+      and not ansible_check_mode }}
+    read: {observed: _etcd_backup_observed}
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true

@@ -1,0 +1,20 @@
+---
+# For role etcd_status. It changes nothing.
+- name: Inspect the consumers on hosts
+  ansible.builtin.import_tasks: inspect.yml
+
+- name: Inspect the consumers whose files are on the controller
+  quorum.etcd.etcd_consumer:
+    consumer: "{{ _etcd_parsed_consumers[item.index] }}"
+    endpoints: "{{ _etcd_consumers_endpoints }}"
+    certificate: "{{ _etcd_consumers_own.certificates[item.number] | default(omit, true) }}"
+  check_mode: true
+  changed_when: false
+  loop: "{{ _etcd_consumers_own.controller if inventory_hostname == _etcd_first else [] }}"
+  loop_control:
+    label: "{{ item.name }}"
+  delegate_to: localhost
+  connection: local
+  become: false
+  ignore_errors: true
+  register: _etcd_consumers_local
