@@ -3,7 +3,7 @@ minor_changes:
   - etcd_status - reports disks that are nearly full, timers that are stopped or have failed, members that do not start at boot, and the
     certificates and files of applications.
   - etcd_info - returns ``space``, and with the option ``timers`` the scheduled jobs.
-  - etcd_maintenance - has the options ``members``, ``space`` and ``config_file``.
+  - etcd_maintenance - has the options ``only_local``, ``space`` and ``config_file``.
   - etcd - moves the only member of a cluster to its host's new address, with its data.
 bugfixes:
   - etcd_status - a cluster that has lost its last spare voter is critical, so ``etcd_status_strict`` fails with one of three members down.

@@ -43,12 +43,11 @@ options:
       - "The same in bytes: this many must be unused too."
     type: int
     default: 0
-  members:
+  only_local:
     description:
-      - The names of the members to defragment. By default all.
-    type: list
-    elements: str
-    default: []
+      - Defragment only the member on this host, which O(config_file) describes.
+    type: bool
+    default: false
   space:
     description:
       - >
@@ -176,10 +175,9 @@ def main():
                 "type": "int",
                 "default": 0,
             },
-            "members": {
-                "type": "list",
-                "elements": "str",
-                "default": [],
+            "only_local": {
+                "type": "bool",
+                "default": False,
             },
             "space": {
                 "type": "dict",

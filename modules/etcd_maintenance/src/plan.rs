@@ -19,8 +19,8 @@ pub(crate) struct Wanted {
     /// The percentage of a database that must be unused, and the bytes.
     pub(crate) unused_above: u64,
     pub(crate) unused_bytes: u64,
-    /// The names of the members to defragment; empty for all.
-    pub(crate) members: Vec<String>,
+    /// Whether only the member on this host is defragmented.
+    pub(crate) only_local: bool,
     /// The free space by member ID. If it has any, other members are not defragmented.
     pub(crate) space: BTreeMap<String, Option<Space>>,
     /// The configuration of this host's member, which names its directories.

@@ -20,27 +20,28 @@ impl<'a> Disks<'a> {
     ///
     /// # Errors
     ///
-    /// Kind `conflict` if the option `members` has a name that the cluster lacks.
+    /// Kind `conflict` if only that one is to be defragmented, and there is none.
     pub(crate) fn of(wanted: &'a Wanted, view: &ClusterView) -> Result<Self, Failure> {
-        let names: Vec<&str> = view.members.iter().map(|member| member.name.as_str()).collect();
-        if let Some(unknown) = wanted.members.iter().find(|name| !names.contains(&name.as_str())) {
-            let msg = format!("the cluster has no member {unknown}, only {}: correct members", names.join(", "));
-            return Err(Failure::new(ErrorKind::Conflict, msg));
-        }
         let local = space::configured(&wanted.config_file).and_then(|settings| {
             match datadir::observe(&settings.data_dir, settings.wal_dir.as_deref()) {
                 DataDir::Member(identity) => Some((identity.member_id, settings)),
                 DataDir::Absent | DataDir::Unreadable { .. } => None,
             }
         });
+        if wanted.only_local && local.as_ref().is_none_or(|(id, _)| view.member(*id).is_none()) {
+            let msg = format!(
+                "{} names no data directory of a member of this cluster: correct config_file, or run it on the host of a member",
+                wanted.config_file.display()
+            );
+            return Err(Failure::new(ErrorKind::Conflict, msg));
+        }
         Ok(Self { wanted, local })
     }
 
     /// Whether the options permit the member's defragmentation.
     pub(crate) fn selects(&self, member: &MemberView) -> bool {
-        let Wanted { members, space, .. } = self.wanted;
-        (members.is_empty() || members.contains(&member.name))
-            && (space.is_empty() || space.contains_key(&hex(member.id)))
+        let Wanted { only_local, space, .. } = self.wanted;
+        (!only_local || self.settings(member.id).is_some()) && (space.is_empty() || space.contains_key(&hex(member.id)))
     }
 
     /// Whether nothing has looked at the disk of this member.

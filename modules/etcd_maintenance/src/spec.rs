@@ -29,8 +29,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         .default(Default::Int(10)),
         Opt::new("unused_bytes", Kind::Int, &["The same in bytes: this many must be unused too."])
             .default(Default::Int(0)),
-        Opt::new("members", Kind::List(&Kind::Str), &["The names of the members to defragment. By default all."])
-            .default(Default::Strs(&[])),
+        Opt::new("only_local", Kind::Bool, &["Defragment only the member on this host, which O(config_file) describes."])
+            .default(Default::Bool(false)),
         Opt::new(
             "space",
             Kind::Dict,

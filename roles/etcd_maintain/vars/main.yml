@@ -12,7 +12,7 @@ _etcd_maintain_arguments:
   login_user: root
   defragment: true
   # Only its own host knows whether a member's disk has room.
-  members: ["{{ _etcd_member.name }}"]
+  only_local: true
   unused_above: "{{ _etcd_parsed_defrag_percent | int }}"
   unused_bytes: "{{ (_etcd_parsed_defrag_megabytes | int) * 1000000 }}"
   timeout: 3600
