@@ -288,6 +288,10 @@ application:
     API answers; null otherwise.
   type: dict
   returned: success
+certificate_days:
+  description: The days until the application's certificate expires; null if it has none.
+  type: int
+  returned: success
 certify:
   description: Whether the application needs another certificate.
   type: bool

@@ -131,6 +131,7 @@ impl Params {
         actions.extend(change.as_ref().map(|change| format!("write {}", change.path.display())));
         actions.extend(application.describe(reaction));
         let mut outcome = Outcome::new(!actions.is_empty()).with("certify", certify).with("actions", &actions);
+        outcome = outcome.with("certificate_days", certificate_days(consumer));
         outcome = outcome.with("application", application.release());
         outcome = outcome.with("outdated", application.is_outdated(change.is_some(), reaction));
         outcome.warnings = warnings;
@@ -177,6 +178,12 @@ impl Params {
         let outcome = outcome.with("actions", actions);
         Ok(Outcome { warnings, ..outcome })
     }
+}
+
+/// The days until the application's certificate expires; none if it has none that can be read.
+fn certificate_days(consumer: &Consumer) -> Option<i64> {
+    let [trusted, certificate, _] = consumer.certificate_files()?;
+    Some(etcd_cert::ca::installed(&certificate, &trusted)?.known()?.certificate.remaining_days)
 }
 
 /// The time of the last change of a file; none if it does not exist.

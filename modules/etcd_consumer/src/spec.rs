@@ -44,6 +44,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("actions", "list", "What was done: written files, and the reload or restart."),
         Ret::new("outdated", "bool", "Whether the application runs with an older file, and was not told to read it."),
         Ret::new("application", "dict", "The C(name) and the C(version) of the running application, if the preset is V(patroni) and its REST API answers; null otherwise."),
+        Ret::new("certificate_days", "int", "The days until the application's certificate expires; null if it has none."),
         Ret::new("certify", "bool", "Whether the application needs another certificate."),
     ],
 };

@@ -7,6 +7,7 @@
   quorum.etcd.etcd_consumer:
     consumer: "{{ _etcd_parsed_consumers[item.index] }}"
     endpoints: "{{ _etcd_consumers_endpoints }}"
+    username: "{{ _etcd_consumers_users[item.name] | default('') }}"
     certificate: "{{ _etcd_consumers_own.certificates[item.number] | default(omit, true) }}"
   check_mode: true
   changed_when: false
