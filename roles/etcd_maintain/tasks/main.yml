@@ -38,7 +38,7 @@
     # Before anything else changes, because a schedule that is not valid is refused. The next run writes it to hosts that cannot be reached.
     - name: Schedule defragmentation
       quorum.etcd.etcd_conf:
-        files: "{{ _etcd_maintain_files + _etcd_maintain_metrics }}"
+        files: "{{ _etcd_maintain_program + _etcd_maintain_files + _etcd_maintain_metrics }}"
         units: [etcd-defrag.timer]
         schedules:
           etcd_defrag_schedule: "{{ _etcd_parsed_defrag_schedule }}"
