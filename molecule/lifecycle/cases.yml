@@ -68,6 +68,12 @@ steps:
     alters: [etcd-1 file /etc/etcd/server.crt, etcd-2 file /etc/etcd/server.crt, etcd-3 file /etc/etcd/server.crt]
     omits: [Next.Root, app.secret]
 
+  - name: A lost root password is reset
+    playbook: etcd-recover.yml
+    prepare: echo Lost.Root | etcdctl etcd-1 user passwd root --interactive=false
+    args: [-e, etcd_force=root_password, --skip-tags, etcd_pause]
+    says: [no member of cluster etcd accepts etcd_root_password, no problems found]
+
   - name: New hosts do not join without etcd_init=existing
     prepare: members 1 2 3 4
     fails: true

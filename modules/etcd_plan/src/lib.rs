@@ -23,6 +23,8 @@ mod joining;
 mod leaving;
 /// Queries on the view of a live cluster.
 mod live;
+/// Problems with the logins on members.
+mod logins;
 /// Maintenance.
 mod maintenance;
 /// Members with a new address.

@@ -8,6 +8,8 @@ mod case;
 mod compared;
 /// force-new-cluster with the data of one member.
 mod going_on;
+/// Logins that do not work, or let anybody in.
+mod logins;
 /// Clusters without a quorum.
 mod lost;
 /// What each host of a running cluster needs.
@@ -43,6 +45,8 @@ struct Request {
     snapshot: String,
     /// Members that could not be started, by host.
     tried: BTreeMap<String, Tried>,
+    /// The clusters whose logins an earlier pass has tried to repair.
+    logins_tried: BTreeSet<String>,
     /// Why hosts that were reached could not be inspected.
     failed: BTreeMap<String, String>,
     /// The hashes of the members' data, for each cluster that was queried.
@@ -57,7 +61,7 @@ struct Request {
 const PASSES: u32 = 5;
 
 /// Values of `etcd_force` that may apply to only one cluster or member.
-const FOR_ONE: &[&str] = &["replace", "unreachable", "remove", "damaged"];
+const FOR_ONE: &[&str] = &["replace", "unreachable", "remove", "damaged", "root_password"];
 
 /// The hashes of all keys at one revision, by member ID.
 #[derive(Clone, Debug, Deserialize)]
@@ -78,6 +82,8 @@ pub(crate) struct Recovery {
     /// The number of earlier passes, and the members that could not be started.
     passes: u32,
     tried: BTreeMap<String, Tried>,
+    /// The clusters whose logins this pass or an earlier one tries to repair.
+    logins_tried: BTreeSet<String>,
     /// Messages: the problems, the planned repairs, and the problems that only the user can solve.
     found: Vec<String>,
     intends: Vec<String>,
@@ -86,6 +92,10 @@ pub(crate) struct Recovery {
     acts: bool,
     /// Clusters whose members' data has to be compared before anything else is planned.
     compare: Vec<At>,
+    /// Hosts that repair the logins of their cluster.
+    logins: Vec<String>,
+    /// Hosts through whose member root's password is reset.
+    reset: Vec<String>,
     /// Hosts whose member is started, which may be enough.
     start: Vec<String>,
     /// Hosts whose member is stopped and disabled.
@@ -141,6 +151,7 @@ fn diagnose(
 ) -> Recovery {
     let mut recovery = Recovery {
         complete: clusters.values().flat_map(|cluster| &cluster.hosts).all(|host| observed.contains_key(host)),
+        logins_tried: request.logins_tried.clone(),
         ..Recovery::default()
     };
     let known = clusters.values().any(|cluster| cluster.hosts.contains(&request.from));
@@ -182,6 +193,15 @@ fn diagnose(
             blocked.extend(foreign.into_iter().map(|problem| (&cluster.name, problem)));
             continue;
         }
+        // These options are checked against the state of the cluster first.
+        let replaces_data = request.passes == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
+        if !replaces_data
+            && under_way(cluster, &case.seen).is_none()
+            && let Some(problems) = case.logins(&mut recovery, findings)
+        {
+            blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
+            continue;
+        }
         let problems = match (&case.live, under_way(cluster, &case.seen)) {
             (None, Some(_)) if !request.snapshot.is_empty() => case.finish_restore(&mut recovery),
             (_, Some(problem)) => vec![problem],
@@ -206,6 +226,8 @@ fn diagnose(
 impl Recovery {
     fn does_something(&self) -> bool {
         !(self.start.is_empty()
+            && self.logins.is_empty()
+            && self.reset.is_empty()
             && self.stop.is_empty()
             && self.disarm.is_empty()
             && self.leaving.is_empty()

@@ -3,6 +3,7 @@
   quorum.etcd.etcd_info:
     binary: "{{ _etcd_parsed_binary }}"
     log: true
+    logins: true
   # Hosts that are down, or where nothing can be started, are part of the diagnosis.
   ignore_unreachable: true
   ignore_errors: true

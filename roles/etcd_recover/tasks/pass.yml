@@ -5,6 +5,10 @@
   when: _etcd_recover_all.passes == 0 and not ansible_check_mode
   tags: [etcd_pause]
 
+- name: Repair logins
+  ansible.builtin.include_tasks: logins.yml
+  when: _etcd_recover_this.repairs_logins or _etcd_recover_this.resets_password
+
 - name: Start members that do not serve
   quorum.etcd.etcd_service:
     state: started

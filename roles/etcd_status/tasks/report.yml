@@ -4,6 +4,7 @@
   quorum.etcd.etcd_info:
     read: {own: _etcd_inventory, options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}}
     cluster: true
+    logins: true
     timers: true
     perf: {heartbeat_interval: "{{ _etcd_parsed_heartbeat_interval }}"}
     ca_cert: /etc/etcd/ca.crt

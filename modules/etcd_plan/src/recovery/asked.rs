@@ -53,6 +53,8 @@ struct Last {
     /// If this is not empty, the previous pass changed nothing.
     compare: Vec<At>,
     join: BTreeSet<String>,
+    #[serde(default)]
+    logins_tried: BTreeSet<String>,
 }
 
 impl Last {
@@ -71,11 +73,12 @@ impl Last {
 impl From<Options> for Asked {
     fn from(options: Options) -> Self {
         let Options { clusters, observed, hosts, from, snapshot, started, compared, recovery } = options;
+        let logins_tried = recovery.as_ref().map(|last| last.logins_tried.clone()).unwrap_or_default();
         // In the first pass, registered results come from an earlier play.
         let (passes, tried) = recovery.map(|last| last.so_far(started)).unwrap_or_default();
         let results = compared.into_values().next().into_iter().flat_map(|compared| compared.results);
         let hashes = results.map(|of| (of.item.cluster, Hashes::read(&of.etcd["cluster"]["hashes"]))).collect();
-        let request = Request { from, snapshot, tried, failed: observed.failed, hashes, hosts, passes };
+        let request = Request { from, snapshot, tried, logins_tried, failed: observed.failed, hashes, hosts, passes };
         Self { clusters, observed: observed.found, request }
     }
 }

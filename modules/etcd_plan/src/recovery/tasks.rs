@@ -9,6 +9,10 @@ use std::collections::BTreeMap;
 pub(crate) struct Host<'a> {
     /// Whether the member is started, which may be enough.
     starts: bool,
+    /// Whether the host repairs the logins of its cluster.
+    repairs_logins: bool,
+    /// Whether root's password is reset through the member.
+    resets_password: bool,
     /// Whether the member is stopped and disabled.
     stops: bool,
     /// Whether the member is started with force-new-cluster.
@@ -25,6 +29,8 @@ impl Recovery {
     pub(crate) fn tasks<'a>(&'a self, asked: &'a Asked) -> BTreeMap<&'a str, Host<'a>> {
         let task = |host: &String| Host {
             starts: self.start.contains(host),
+            repairs_logins: self.logins.contains(host),
+            resets_password: self.reset.contains(host),
             stops: self.stop.contains(host),
             survives: self.alone.contains(host),
             moves: self.aside.contains_key(host),

@@ -131,7 +131,8 @@ impl Case<'_> {
         if wrong && hashes.is_none() {
             self.warnings.push(format!(
                 "cluster {name} serves, but its root password is that of the snapshot, not that of the inventory, so its data could not be compared. \
-                 To set the inventory's password: ./etcd.yml -e etcd_root_password_previous=OLD_PASSWORD"
+                 To set the inventory's password: ./etcd.yml -e etcd_root_password_previous=OLD_PASSWORD; \
+                 if that is unknown: ./etcd-recover.yml -e etcd_force=root_password"
             ));
         }
         let Some(live) = live else {

@@ -21,6 +21,7 @@ impl Case<'_> {
     /// All needs, in no particular order.
     pub(super) fn needs(&self) -> Vec<Finding> {
         let mut needs = self.slow();
+        needs.extend(crate::logins::findings(&self.cluster.name, &self.seen));
         needs.extend(self.disks());
         let mut add = |urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));

@@ -2,6 +2,8 @@
 
 /// Interrupted runs of force-new-cluster.
 mod force_new_cluster;
+/// Logins.
+mod logins;
 /// Clusters without a quorum.
 mod lost;
 /// From one call to the next.

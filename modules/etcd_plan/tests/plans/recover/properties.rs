@@ -45,6 +45,7 @@ fn member(run: f64) -> impl Strategy<Value = Member> {
             let reachable = reachable && !failed;
             let (left_wal, unmounted, restoring, shut_out, cut_off, of, alone) = rare;
             Member {
+                logins: None,
                 // Running members are listed and have their data.
                 runs: runs && listed && of == "c1" && !unmounted,
                 version: Some("3.6.14"),

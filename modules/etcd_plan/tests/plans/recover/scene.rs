@@ -53,6 +53,7 @@ pub(crate) struct Member {
     pub(crate) shut_out: Option<&'static str>,
     /// Whether the others cannot be seen from this host.
     pub(crate) cut_off: bool,
+    pub(crate) logins: Option<super::logins::Logins>,
 }
 
 pub(crate) const MEMBER: Member = Member {
@@ -79,6 +80,7 @@ pub(crate) const MEMBER: Member = Member {
     revision: None,
     shut_out: None,
     cut_off: false,
+    logins: None,
 };
 pub(crate) const DOWN: Member = Member { runs: false, ..MEMBER };
 /// A member with data that could not be started.
@@ -226,6 +228,7 @@ impl Scene {
         let sees = self.sees(index);
         let kind = member.shut_out.unwrap_or("unreachable");
         json!({ "version": member.version, "data": data, "restore": restore, "host": host,
+                "logins": member.logins.map(super::logins::fact),
                 "serving": self.takes_part(index) && self.has_quorum(),
                 "pending": if member.pending { vec!["log-level"] } else { vec![] },
                 "certificate": if member.certificate { json!({"subject": "x"}) } else { Value::Null },

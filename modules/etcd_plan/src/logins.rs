@@ -1,0 +1,127 @@
+//! Problems with the logins on the members of a cluster, for the status and for recoveries.
+
+use crate::observed::Observed;
+use crate::report::{Finding, Urgency};
+use etcd_facts::{Fact, Logins};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A problem, with the hosts whose members have it.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) enum Problem {
+    /// Authentication is disabled on all members, and there is no user root.
+    NotSetUp,
+    /// Authentication was disabled on all members.
+    Disabled,
+    /// Authentication is disabled on some members only.
+    PartlyDisabled(String),
+    /// These users can log in with an empty password.
+    Empty { hosts: String, users: String },
+    /// Some members reject root's password, and others accept it.
+    PartlyRejected(String),
+    /// All members reject root's password.
+    Rejected,
+    /// The check failed, for this reason.
+    Unchecked { host: String, reason: String },
+}
+
+/// The problems of the members that serve.
+pub(crate) fn problems(seen: &BTreeMap<&str, Observed>) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    let mut checked: Vec<(&str, &Logins)> = Vec::new();
+    for (host, seen) in seen {
+        match &seen.logins {
+            Some(Fact::Known(logins)) => checked.push((host, logins)),
+            Some(Fact::Unknown(reason)) => {
+                problems.push(Problem::Unchecked { host: (*host).to_owned(), reason: reason.clone() });
+            }
+            None => {}
+        }
+    }
+    let all = || checked.iter().map(|(_, logins)| *logins);
+    if let Some(hosts) = hosts(&checked, |logins| !logins.enabled) {
+        problems.push(if all().any(|logins| logins.enabled) {
+            Problem::PartlyDisabled(hosts)
+        } else if all().any(|logins| logins.has_root) {
+            Problem::Disabled
+        } else {
+            Problem::NotSetUp
+        });
+    }
+    let open: BTreeSet<&str> = all().flat_map(|logins| &logins.empty_password).map(String::as_str).collect();
+    if let Some(hosts) = hosts(&checked, |logins| !logins.empty_password.is_empty()) {
+        problems.push(Problem::Empty { hosts, users: Vec::from_iter(open.iter().copied()).join(", ") });
+    }
+    let rejecting = hosts(&checked, |logins| logins.enabled && !logins.accepted);
+    if let Some(hosts) = rejecting.filter(|_| !open.contains("root")) {
+        let partly = all().any(|logins| logins.accepted);
+        problems.push(if partly { Problem::PartlyRejected(hosts) } else { Problem::Rejected });
+    }
+    problems
+}
+
+fn hosts(checked: &[(&str, &Logins)], has_problem: fn(&Logins) -> bool) -> Option<String> {
+    let hosts: Vec<&str> = checked.iter().filter(|(_, logins)| has_problem(logins)).map(|(host, _)| *host).collect();
+    (!hosts.is_empty()).then(|| hosts.join(", "))
+}
+
+/// The problems for the status.
+pub(crate) fn findings(cluster: &str, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
+    let finding = |problem: Problem| Finding { urgency: problem.urgency(), message: problem.message(cluster) };
+    problems(seen).into_iter().map(finding).collect()
+}
+
+impl Problem {
+    fn urgency(&self) -> Urgency {
+        match self {
+            Self::Disabled | Self::PartlyDisabled(_) | Self::Empty { .. } | Self::PartlyRejected(_) => {
+                Urgency::Critical
+            }
+            // The user may have skipped the step, or changed the inventory without a run so far.
+            Self::NotSetUp | Self::Rejected | Self::Unchecked { .. } => Urgency::Warning,
+        }
+    }
+
+    /// What is wrong.
+    pub(crate) fn cause(&self, cluster: &str) -> String {
+        match self {
+            Self::NotSetUp => {
+                format!("cluster {cluster} has no authentication, so its clients can read and write all keys")
+            }
+            Self::Disabled => {
+                format!("authentication of cluster {cluster} is disabled, so its clients can read and write all keys")
+            }
+            Self::PartlyDisabled(hosts) => {
+                format!("authentication is disabled on {hosts}, and enabled on the other members of cluster {cluster}")
+            }
+            Self::Empty { hosts, users } => {
+                format!("on {hosts} of cluster {cluster}, {users} can log in with an empty password")
+            }
+            Self::PartlyRejected(hosts) => {
+                format!(
+                    "root cannot log in on {hosts}, although the other members of cluster {cluster} accept its password"
+                )
+            }
+            Self::Rejected => format!("no member of cluster {cluster} accepts etcd_root_password"),
+            Self::Unchecked { host, reason } => format!("the logins on {host} were not checked ({reason})"),
+        }
+    }
+
+    /// What is wrong, and the next step.
+    pub(crate) fn message(&self, cluster: &str) -> String {
+        let next = match self {
+            Self::NotSetUp => format!("enable it with ./etcd.yml -l {cluster} -t etcd_auth"),
+            Self::Disabled => format!("enable it with ./etcd-recover.yml -l {cluster}"),
+            Self::PartlyDisabled(_) => format!(
+                "on one of these hosts at a time, stop etcd and move its data directory; ./etcd-recover.yml -l {cluster} then recreates the member"
+            ),
+            Self::Empty { .. } | Self::PartlyRejected(_) => {
+                format!("set the passwords again with ./etcd-recover.yml -l {cluster}")
+            }
+            Self::Rejected => format!(
+                "correct it, or set etcd_root_password_previous to the current password and run ./etcd.yml -l {cluster}; if that is lost: ./etcd-recover.yml -l {cluster} -e etcd_force=root_password"
+            ),
+            Self::Unchecked { .. } => "run it again; with many users, raise etcd_timeout".to_owned(),
+        };
+        format!("{}: {next}", self.cause(cluster))
+    }
+}
