@@ -199,7 +199,7 @@ pub(crate) fn plan(
             let mut wrong_versions = case.other_versions().chain(case.not_installed());
             plan.refuses |= scope.steps.install && wrong_versions.next().is_some();
             // So is a unit that starts another one.
-            plan.refuses |= (scope.steps.install || scope.steps.conf) && case.not_found().next().is_some();
+            plan.refuses |= (scope.steps.install || scope.steps.conf) && case.other_releases().next().is_some();
             findings.problems.extend(case.problems(scope));
             let unsafe_passwords = case.passwords_while_mixed().filter(|_| scope.steps.auth);
             plan.refuses |= unsafe_passwords.is_some();
@@ -405,7 +405,7 @@ impl<'a> Case<'a> {
         let starts = scope.starts;
         let mut problems: Vec<String> = self.without_systemd().chain(self.unreadable()).chain(self.too_old()).collect();
         problems.extend(self.other_versions());
-        problems.extend(self.not_found());
+        problems.extend(self.other_releases());
         if scope.steps.install {
             problems.extend(self.not_installed());
         }

@@ -73,7 +73,7 @@ impl Case<'_> {
     }
 
     /// Refuses hosts whose unit would start another release than before.
-    pub(super) fn not_found(&self) -> impl Iterator<Item = String> {
+    pub(super) fn other_releases(&self) -> impl Iterator<Item = String> {
         let kept = self.with_data().filter(|(member, seen)| self.stays(member, seen) && !is_not_found(seen));
         let problems = kept.filter_map(|(member, seen)| {
             hosts::other_release(&member.host, seen).or_else(|| self.other_series_for_data(member, seen))
