@@ -2,6 +2,8 @@
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The hosts of the collection's plays. Only a plugin can tell a run from a check of the syntax, which has no inventory."""
+# ansible-core has no type information.
+# mypy: disable-error-code="import-not-found, import-untyped", allow-subclassing-any
 from __future__ import annotations
 
 DOCUMENTATION = r"""
