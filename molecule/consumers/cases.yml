@@ -81,6 +81,13 @@ cases:
     args: []
     recap: 0
 
+  - name: All members do not change their port at once
+    members: [1, 2, 3]
+    args: [-e, etcd_port=2479]
+    fails: true
+    leaves: [" revision "]
+    says: [pg-main is running, "./etcd.yml -l {{ addresses[0] }}"]
+
   - name: New members are added to their configuration
     members: [1, 2, 3, 4, 5]
     args: [-l, "{{ addresses[3] }},{{ addresses[4] }}", -e, etcd_init=existing]

@@ -182,6 +182,18 @@ const CHANGING: &[Refusal] = &[
         "it could not connect; the message names each of them",
     ),
     (
+        "an application's file with settings of others that its format would replace, or that Patroni would prefer",
+        "they would be lost, or the members ignored; the other applications are updated",
+    ),
+    (
+        "kube-apiserver with a password, or as a static pod",
+        "it cannot send a password, and a static pod has no unit to restart",
+    ),
+    (
+        "another `etcd_port` on all members at once, while an application runs",
+        "it would know no endpoint; change one member first, or `-e etcd_force=in_use`",
+    ),
+    (
         "a release archive that is damaged, for another architecture, or of another version than `etcd_version`",
         "it is checked in a temporary directory, and nothing is installed",
     ),
@@ -203,7 +215,7 @@ const MAINTAINING: &[Refusal] = &[
     ("a cluster with a single voting member", "it does not answer meanwhile; `-e etcd_force=restart` permits that"),
     (
         "compaction of a cluster of Kubernetes",
-        "its API server does that every five minutes; `-e etcd_force=compact` overrides it",
+        "its API server does that every five minutes, if its user has the role root; `-e etcd_force=compact` overrides it",
     ),
     ("ending the alarm CORRUPT", "members have different data, which `./etcd-recover.yml` repairs"),
     ("a preferred leader that does not serve or vote", "the cluster would have no leader for a while"),
@@ -226,6 +238,10 @@ const REMOVING: &[Refusal] = &[
     (
         "an application of `etcd_consumers` on a host that is down",
         "it may know only the members that leave; `-e etcd_force=unreachable` overrides it",
+    ),
+    (
+        "a Patroni with `use_proxies` that has started with none of the remaining members",
+        "it never learns of others; restart it, or `-e etcd_force=in_use`",
     ),
     ("a cluster of which no member serves", "no last snapshot can be taken; `-e etcd_rm_snapshot=false` skips it"),
     (
