@@ -251,52 +251,50 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Write the configuration of a member, and its password file
+- name: Write the configuration of a second instance, for tests
   quorum.etcd.etcd_conf:
     directories:
-      - {path: /etc/etcd, group: etcd, mode: '0750'}
-      - {path: /data/etcd, owner: etcd, group: etcd, mode: '0700'}
+      - {path: /etc/etcd-test, group: etcd, mode: '0750'}
+    config_file: /etc/etcd-test/etcd.conf
     config:
-      name: etcd-1
-      data-dir: /data/etcd
-      listen-client-urls: [https://10.10.10.10:2379, https://127.0.0.1:2379]
-      advertise-client-urls: https://10.10.10.10:2379
-      quota-backend-bytes: 8589934592
+      name: test
+      data-dir: /tmp/etcd-test
+      listen-client-urls: http://127.0.0.1:12379
+      advertise-client-urls: http://127.0.0.1:12379
+      listen-peer-urls: http://127.0.0.1:12380
+      initial-advertise-peer-urls: http://127.0.0.1:12380
+      initial-cluster: test=http://127.0.0.1:12380
       auto-compaction-mode: periodic
       auto-compaction-retention: 24h
-      client-transport-security:
-        cert-file: /etc/etcd/server.crt
-        key-file: /etc/etcd/server.key
-        trusted-ca-file: /etc/etcd/ca.crt
     files:
-      - path: /etc/etcd/etcd.pass
+      - path: /etc/etcd-test/etcd.pass
         content: "{{ etcd_root_password }}"
         group: etcd
         mode: '0640'
         sensitive: true
 
-- name: Convert a configuration for a newer etcd
+- name: Add a key under the name that the installed etcd has for it, and keep all other keys
   quorum.etcd.etcd_conf:
-    version: 3.7.1
+    config_file: /etc/etcd-test/etcd.conf
+    merge: true
     translate: true
     config:
-      name: etcd-1
       experimental-initial-corrupt-check: true
 
-- name: Change only the list of members
+- name: Remove the files of the second instance
+  quorum.etcd.etcd_conf:
+    config_file: /etc/etcd-test/etcd.conf
+    config_state: absent
+    files:
+      - {path: /etc/etcd-test/etcd.pass, state: absent}
+    directories:
+      - {path: /etc/etcd-test, state: absent}
+
+- name: Change only the list of members in the member's own configuration; it must have this member
   quorum.etcd.etcd_conf:
     merge: true
     config:
-      initial-cluster: etcd-1=https://10.10.10.10:2380,etcd-2=https://10.10.10.11:2380
-
-- name: Remove all files of the member
-  quorum.etcd.etcd_conf:
-    config_state: absent
-    files:
-      - {path: /etc/etcd/etcd.pass, state: absent}
-      - {path: /etc/systemd/system/etcd.service, state: absent}
-    directories:
-      - {path: /etc/etcd, state: absent}
+      initial-cluster: etcd-1=https://10.10.10.10:2380,etcd-2=https://10.10.10.11:2380,etcd-3=https://10.10.10.12:2380
 """
 
 RETURN = r"""

@@ -103,16 +103,17 @@ author:
 """
 
 EXAMPLES = r"""
-- name: Delete the data of a member that has left its cluster
+- name: Rename the data of a stopped member that has left its cluster, to keep it
   quorum.etcd.etcd_data:
     data_dir: /data/etcd
-    member_id: 8e9e05c52164694d
-    state: absent
-
-- name: Rename the data of a removed cluster to keep it
-  quorum.etcd.etcd_data:
-    cluster_id: cdf818194e3a8c32
+    cluster_id: "{{ cluster_id }}"
     state: aside
+
+- name: Delete the data of a stopped member that has left its cluster
+  quorum.etcd.etcd_data:
+    data_dir: /data/etcd
+    member_id: "{{ member_id }}"
+    state: absent
 """
 
 RETURN = r"""

@@ -238,7 +238,7 @@ author:
 EXAMPLES = r"""
 - name: Save a snapshot, and keep those of the last two weeks
   quorum.etcd.etcd_snapshot:
-    endpoints: [https://10.10.10.10:2379, https://10.10.10.11:2379]
+    endpoints: [https://127.0.0.1:2379]
     ca_cert: /etc/etcd/ca.crt
     client_cert: /etc/etcd/server.crt
     client_key: /etc/etcd/server.key
@@ -250,22 +250,25 @@ EXAMPLES = r"""
     keep_days: 14
     timeout: 600
   run_once: true
+  register: saved
 
-- name: Verify a snapshot
+- name: Verify the snapshot
   quorum.etcd.etcd_snapshot:
     state: verified
-    path: /var/backups/etcd/etcd-main-20260102T030405Z-4711.db
+    path: "{{ saved.snapshot.path }}"
+  run_once: true
 
-- name: Restore a member; use the same file for all members, then start them
+- name: Restore it as the data of one member of a new cluster; all its members need the same file
   quorum.etcd.etcd_snapshot:
     state: restored
-    path: /var/backups/etcd/etcd-main-20260102T030405Z-4711.db
-    data_dir: /data/etcd
+    path: "{{ saved.snapshot.path }}"
+    data_dir: /data/etcd-restored
     name: etcd-1
     initial_cluster: etcd-1=https://10.10.10.10:2380,etcd-2=https://10.10.10.11:2380,etcd-3=https://10.10.10.12:2380
     initial_cluster_token: main-restored-20260103
     owner: etcd
     group: etcd
+  run_once: true
 """
 
 RETURN = r"""

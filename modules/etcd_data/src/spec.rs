@@ -41,18 +41,19 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "In check mode, a running unit only causes a warning, because an earlier task may stop it.",
         "This module does not check whether the member has left its cluster. Use M(quorum.etcd.etcd_info) for that.",
     ],
-    examples: "
-- name: Delete the data of a member that has left its cluster
+    examples: r#"
+- name: Rename the data of a stopped member that has left its cluster, to keep it
   quorum.etcd.etcd_data:
     data_dir: /data/etcd
-    member_id: 8e9e05c52164694d
-    state: absent
-
-- name: Rename the data of a removed cluster to keep it
-  quorum.etcd.etcd_data:
-    cluster_id: cdf818194e3a8c32
+    cluster_id: "{{ cluster_id }}"
     state: aside
-",
+
+- name: Delete the data of a stopped member that has left its cluster
+  quorum.etcd.etcd_data:
+    data_dir: /data/etcd
+    member_id: "{{ member_id }}"
+    state: absent
+"#,
     returns: &[Ret::new("data", "dict", "The data after the task.").contains(&[
         Ret::new("state", "str", "V(absent) if there was none, V(removed) if it was deleted, V(aside) if it was renamed, V(back) if it has its name back or never lost it."),
         Ret::new("member_id", "str", "The ID of its member; null if it is unknown, or there was no data."),

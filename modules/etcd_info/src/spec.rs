@@ -48,19 +48,21 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
-    examples: "
-- name: How is the cluster?
+    examples: r#"
+- name: Inspect the member and its cluster
   quorum.etcd.etcd_info:
-    endpoints: [https://10.10.10.10:2379]
+    endpoints: [https://127.0.0.1:2379]
     ca_cert: /etc/etcd/ca.crt
     client_cert: /etc/etcd/server.crt
     client_key: /etc/etcd/server.key
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
   register: info
 
 - name: Every member serves
   ansible.builtin.assert:
-    that: info.etcd.cluster.members | rejectattr('healthy') | length == 0
-",
+    that: info.etcd.cluster.members | rejectattr('healthy') | list | length == 0
+"#,
     returns: &[Ret::new("etcd", "dict", "What was found.").contains(&[
         Ret::new("version", "str", "The installed version, such as V(3.6.14); null when etcd is not installed."),
         Ret::new("advisories", "list", "The known security problems of this version, such as V(CVE-2026-33343: users can read and write keys without permission in nested transactions)."),

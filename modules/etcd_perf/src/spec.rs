@@ -35,14 +35,16 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "The keys have a lease and the prefix C(/quorum.etcd/perf). They are deleted at the end, or expire after an interruption. The cluster is not compacted.",
         "In check mode, nothing is written, neither to the cluster nor to O(state_file).",
     ],
-    examples: "
+    examples: r#"
 - name: Measure the member
   quorum.etcd.etcd_perf:
-    endpoints: [https://10.10.10.10:2379]
+    endpoints: [https://127.0.0.1:2379]
     ca_cert: /etc/etcd/ca.crt
     client_cert: /etc/etcd/server.crt
     client_key: /etc/etcd/server.key
-",
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
+"#,
     returns: &[
         Ret::new("perf", "dict", "How fast the member is: under C(known) the ID of the C(member), C(heartbeat), the C(seconds) since the previous counters, and C(timings): each C(operation) (V(fsync), V(commit), V(apply), or V(round_trip) with the ID of the C(peer)), with C(count), C(p50) and C(p99) in C(total), since the member's start; in C(recent), since the previous counters; and in C(before), until then. Under C(unknown) why it could not be measured. All times are in microseconds."),
         Ret::new("load", "dict", "With O(mode=active), on the host that wrote: the number of C(writes), how many C(per_second), C(p50), C(p99) and the C(longest) in microseconds, and why it C(stopped) early or did not begin; null otherwise."),

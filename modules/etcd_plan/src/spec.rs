@@ -94,15 +94,41 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,
     notes: &[],
-    examples: "
+    examples: r#"
+- name: Read the clusters of the inventory
+  quorum.etcd.etcd_inventory:
+    groups: {etcd: [10.10.10.10, 10.10.10.11, 10.10.10.12]}
+    hosts:
+      10.10.10.10: {etcd_seq: 1}
+      10.10.10.11: {etcd_seq: 2}
+      10.10.10.12: {etcd_seq: 3}
+    play_hosts: "{{ ansible_play_hosts_all }}"
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+  register: inventory
+
+- name: Find the members that run with an older configuration
+  quorum.etcd.etcd_service:
+    endpoints: [https://127.0.0.1:2379]
+    ca_cert: /etc/etcd/ca.crt
+    client_cert: /etc/etcd/server.crt
+    client_key: /etc/etcd/server.key
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
+  register: service
+
 - name: Order the restarts, followers first and the leader last
   quorum.etcd.etcd_plan:
     state: restart
-    clusters: \"{{ inventory.clusters }}\"
-    restarts: \"{{ services }}\"
+    clusters: "{{ inventory.clusters }}"
+    read: {restarts: service}
   delegate_to: localhost
+  connection: local
+  become: false
   run_once: true
-",
+"#,
     returns: &[
         Ret::new("hosts", "dict", "The steps on each host, as booleans and with their data, such as files for M(quorum.etcd.etcd_conf). With O(state=start): C(founds), whether the host helps to create a new cluster; C(starts_first), whether it starts before the others do; C(initial_cluster_state), C(initial_cluster) and C(token); C(installs); C(certifies), whether its certificate or the files beside it change; C(decrypts), whether that needs the encrypted key of the authority; C(settled), whether its member serves as configured; C(serves), whether it serves at all; C(peers_serve), whether all members of its cluster in this run do; C(has_place), whether the directories of its data can be created; C(replaces), the units of other etcd instances that are stopped and disabled first; C(forgets), whether the record of its old member is deleted; C(starts_late), whether it starts only after it was added to the cluster; and C(joins), if it joins a running cluster: C(wave), C(starts), C(stale). With O(state=upgrade): C(upgrades), whether its member is upgraded in this step; C(installs), whether the version has to be unpacked there before; C(outage), whether that happens while all members of its cluster are stopped; C(unguarded), whether it restarts without a check of the other members; C(from) and C(to), its version before and after the step; C(checks_v2_store), whether its data has to be checked for content of the v2 store once the member is stopped; C(translated), how keys of its configuration change. With O(state=maintain): C(saves), whether it saves a snapshot of its cluster first; C(stops); C(starts)."),
         Ret::new("table", "list", "The plan for people: a heading, then host, step and reason in columns. Empty if there is nothing to do.").when("O(state=start), O(state=restart), O(state=remove), O(state=upgrade) or O(state=maintain)"),

@@ -62,23 +62,39 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &["The first of O(endpoints) must be the member's own. The others are used if it does not answer."],
-    examples: "
+    examples: r#"
 - name: Start the member and wait until it serves
   quorum.etcd.etcd_service:
-    endpoints: [https://10.10.10.10:2379, https://10.10.10.11:2379]
+    endpoints: [https://127.0.0.1:2379]
     ca_cert: /etc/etcd/ca.crt
     client_cert: /etc/etcd/server.crt
     client_key: /etc/etcd/server.key
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
 
 - name: Restart the member if its configuration has changed
   quorum.etcd.etcd_service:
+    endpoints: [https://127.0.0.1:2379]
+    ca_cert: /etc/etcd/ca.crt
+    client_cert: /etc/etcd/server.crt
+    client_key: /etc/etcd/server.key
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
     state: restarted
+  throttle: 1
 
 - name: Restart the member with a release that is already unpacked
   quorum.etcd.etcd_service:
+    endpoints: [https://127.0.0.1:2379]
+    ca_cert: /etc/etcd/ca.crt
+    client_cert: /etc/etcd/server.crt
+    client_key: /etc/etcd/server.key
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
     state: upgraded
-    version: 3.6.14
-",
+    version: "{{ new_version }}"
+  throttle: 1
+"#,
     returns: &[
         Ret::new("actions", "list", "What was done to the unit: V(enable), V(disable), V(start), V(restart), V(stop), V(reset), V(alone), V(unmark), V(note), V(upgrade)."),
         Ret::new("restart_needed", "list", "What a restart would pick up that has not been picked up."),

@@ -8,6 +8,8 @@ mod ansible;
 mod by_hand;
 /// Panics.
 mod defect;
+/// The examples in the documentation.
+mod examples;
 /// What depends on the host: systemd, and the files a member was started with.
 mod host;
 /// What must not be seen.
