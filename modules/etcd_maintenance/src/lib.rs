@@ -40,7 +40,10 @@ impl Module for EtcdMaintenance {
     type Params = Params;
     const SPEC: ModuleSpec = spec::SPEC;
 
-    fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+        if params.wanted.only_local {
+            etcd_host::running::prefer_running(&params.metrics.member, &mut params.connection.endpoints);
+        }
         let mut result = maintain(&params, context);
         if !context.check_mode
             && let Err(unwritten) = params.metrics.write(&result)

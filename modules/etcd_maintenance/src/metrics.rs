@@ -14,7 +14,7 @@ const FILE: &str = "etcd_defrag.prom";
 pub(crate) struct Metrics {
     metrics_dir: Option<PathBuf>,
     cluster: String,
-    member: String,
+    pub(crate) member: String,
 }
 
 impl Metrics {

@@ -33,7 +33,9 @@ argument_specs:
         type: str
       etcd_port:
         description:
-          - The port for clients. When it changes, members switch to the new port one at a time.
+          - >
+            The port for clients. When it changes, members switch to the new port one at a time. While a
+            Patroni of C(etcd_consumers) runs, change it for one host first.
         type: int
         default: 2379
       etcd_peer_port:
@@ -118,13 +120,17 @@ argument_specs:
         default: ""
       etcd_users:
         description:
-          - Further users, in the format of M(quorum.etcd.etcd_auth).
+          - >
+            Further users, in the format of M(quorum.etcd.etcd_auth). Roles that a user no longer lists are
+            revoked.
         type: list
         elements: dict
         default: []
       etcd_roles:
         description:
-          - Further roles with their permissions, in the format of M(quorum.etcd.etcd_auth).
+          - >
+            Further roles with their permissions, in the format of M(quorum.etcd.etcd_auth). Permissions that a
+            role no longer lists are revoked.
         type: list
         elements: dict
         default: []

@@ -23,7 +23,11 @@ pub(super) const OVERRIDES: &[[&str; 3]] = &[
         "its key stays in use; members restart, and clients need the new `ca.crt`",
     ],
     ["remove", "removing or replacing a member while another voter is down", "one more failure may cost the quorum"],
-    ["in_use", "stopping, removing or restoring a cluster that clients use", "they fail, or lose what they wrote"],
+    [
+        "in_use",
+        "stopping, removing or restoring a cluster that clients use; taking away the last endpoint that a running Patroni knows",
+        "they fail, or lose what they wrote",
+    ],
     [
         "unreachable",
         "stopping or removing a cluster, or `etcd_recover_from`, without an unreachable host; removing members while a host of an application is down",

@@ -142,6 +142,8 @@ const CHANGING: &[Refusal] = &[
         "an authority that may not issue what members need: name constraints, usages, path length, critical extensions",
         "members would reject each other; names for convenience, such as `localhost`, are left out instead",
     ),
+    ("an authority that has expired", "its certificates would be rejected; `-e etcd_force=renew_ca,restart` renews it"),
+    ("a name in `etcd_cert_names` that contains `quorum-peer-`", "such names identify the members of a cluster"),
     (
         "a password of more than 72 bytes, with control characters, or with white space at either end (root's and those of `etcd_users`)",
         "etcd does not accept it, or etcdctl and backups read a different one",
@@ -155,7 +157,14 @@ const CHANGING: &[Refusal] = &[
         "a variable that cannot be rendered, such as one that needs facts",
         "one message lists all hosts, variables and causes",
     ),
-    ("a wrong root password", "no password is guessed or reset"),
+    (
+        "a wrong root password",
+        "no password is guessed; `./etcd-recover.yml -e etcd_force=root_password` resets a lost one",
+    ),
+    (
+        "setting a password while members with 3.4 and with a newer etcd run together",
+        "those with 3.4 would accept an empty one",
+    ),
     (
         "a root password that is part of names or paths, such as `etcd`",
         "secrets are masked in results, and the names and paths would be masked too",
@@ -232,7 +241,7 @@ const REMOVING: &[Refusal] = &[
     ("another voter is down", "the cluster could not lose one more; `-e etcd_force=remove` overrides it"),
     ("the last member, without the other hosts of its cluster", "it is the cluster; `./etcd-rm.yml` removes that"),
     (
-        "a cluster in use: live leases, keys of Patroni or Kubernetes",
+        "a cluster in use: live leases, watchers, writes, keys of Patroni or Kubernetes",
         "its clients would fail; `-e etcd_force=in_use` overrides it",
     ),
     (
@@ -304,7 +313,10 @@ const RECOVERING: &[Refusal] = &[
         "`etcd_recover_from` or `etcd_snapshot` while there is a quorum",
         "the data of the quorum would be lost; nothing overrides it",
     ),
-    ("a cluster that rejects our password or certificates", "it may have a quorum; nothing overrides it"),
+    (
+        "a cluster that rejects our password or certificates",
+        "it may have a quorum; `-e etcd_force=root_password` resets a lost password",
+    ),
     (
         "a cluster without quorum, and neither of the two parameters",
         "you decide what is lost; the message names the survivor with the newest data",

@@ -17,7 +17,7 @@ fn harmless() -> Value {
 
 /// What was found, without the time, and the machine's processes and addresses: those change meanwhile.
 fn lasting(mut found: Value) -> Value {
-    for changing in ["host", "clock"] {
+    for changing in ["host", "clock", "space"] {
         assert!(found["etcd"].as_object_mut().unwrap().remove(changing).is_some());
     }
     found

@@ -164,8 +164,17 @@ impl Case<'_> {
         kinds.into_iter().map(alarm).collect()
     }
 
-    /// Hosts whose certificate has expired.
+    /// The CA if it has expired, because no certificate can be renewed then. Otherwise, hosts whose certificate has expired.
     fn expired(&self) -> Option<String> {
+        let has_expired = |member: &&Member| {
+            member.authority.as_ref().is_some_and(|ca| ca.remaining_days.is_some_and(|days| days < 0))
+        };
+        if let Some(member) = self.cluster.members.iter().find(has_expired) {
+            return Some(format!(
+                "the CA in {} has expired, so members accept no new connections: renew it and all certificates with ./etcd.yml -e etcd_force=renew_ca,restart",
+                member.ca_dir
+            ));
+        }
         let days = |seen: &Observed| Some(seen.certificate.as_ref()?.known()?.certificate.remaining_days);
         let expired = self.seen.iter().filter(|(_, seen)| days(seen).is_some_and(|days| days < 0));
         let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();

@@ -22,6 +22,16 @@ fn an_authority_that_may_not_certify_the_addresses() {
 }
 
 #[test]
+fn an_expired_authority_is_named_with_the_command_that_renews_it() {
+    let (run, command) = (Run::on("healthy"), "./etcd.yml -e etcd_force=renew_ca,restart");
+    write_authority(&run.path("ca"), |params| params.not_after = rcgen::date_time_ymd(2001, 1, 1));
+    run.converge().refused(&["ca.crt expired at 2001-01-01", command]);
+    let status = run.status().accepted();
+    says(&status["report"], &[&format!("the CA in {} has expired", run.path("ca").display()), command]);
+    assert_eq!(status["critical"], true);
+}
+
+#[test]
 fn an_authority_for_servers_only() {
     let run = Run::on("fresh");
     write_authority(&run.path("ca"), |params| params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth]);
