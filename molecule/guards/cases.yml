@@ -174,11 +174,12 @@ steps:
   # etcd cannot listen on port 22, which only a restart shows, because a trial start uses other ports. The leader restarts last.
   - name: After a forced restart has failed, the next one is not forced
     prepare: lead etcd-1 etcd-3
-    args: [-t, "etcd_config,etcd_launch", -e, etcd_force=restart, -e, etcd_timeout=15,
+    args: [-t, "etcd_config,etcd_launch", -e, etcd_force=restart, -e, etcd_timeout=40,
            -e, '{"etcd_config_extra": {"listen-metrics-urls": "http://0.0.0.0:22"}}']
     fails: true
     unasked: true
-    leaves: [^etcd-3, /etc/etcd/etcd.conf]
+    # The unit gets the capability for ports below 1024.
+    leaves: [^etcd-3, /etc/etcd/etcd.conf, /etc/systemd/system/etcd.service]
     says: [does not stay up, is not restarted]
 
   - name: A cluster that does not run, and serial

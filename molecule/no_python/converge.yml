@@ -4,8 +4,9 @@
   gather_facts: false
   vars:
     password: Molecule.Root.7
-    # All places where a run could leave files. sudo itself records its first use.
-    find: find /tmp /var/tmp /home/admin ! -name .sudo_as_admin_successful
+    # All places where a run could leave files. sudo itself records its first use, and systemd makes etcd's private /tmp.
+    find: >-
+      find /tmp /var/tmp /home/admin ! -name .sudo_as_admin_successful ! -regex ".*/systemd-private-[^/]*-etcd.service-[^/]*\(/tmp\)?"
   tasks:
     - name: There is no Python
       ansible.builtin.shell:
