@@ -114,7 +114,7 @@ async fn ask<A: Message + Default + 'static>(channel: Channel, path: &'static st
 #[cfg(test)]
 mod tests {
     use super::*;
-    use http_body_util::Full;
+    use http_body_util::{BodyExt, Full};
     use prost::bytes::Bytes;
 
     /// A real member takes minutes to grant so many.
@@ -124,7 +124,10 @@ mod tests {
         assert!(message.len() > 4 << 20);
         let frame = Bytes::from([&[0][..], &u32::try_from(message.len()).unwrap().to_be_bytes(), &message].concat());
         let member = tower::service_fn(move |_: Request<Body>| {
-            std::future::ready(Ok::<_, BoxError>(http::Response::new(Body::new(Full::new(frame.clone())))))
+            let mut trailers = http::HeaderMap::new();
+            trailers.insert("grpc-status", 0.into());
+            let body = Full::new(frame.clone()).with_trailers(std::future::ready(Some(Ok(trailers))));
+            std::future::ready(Ok::<_, BoxError>(http::Response::new(Body::new(body))))
         });
         let channel = Channel::Custom(BoxCloneSyncService::new(member));
         assert_eq!(crate::block_on(async { Ok(leases(channel).await) }).unwrap().unwrap().len(), 400_000);

@@ -77,12 +77,12 @@ pub(super) const OVERRIDES: &[[&str; 3]] = &[
         "deleting the [keys of the v2 store](../guides/upgrades.md#content-of-the-v2-store) for etcd 3.6",
         "only a copy beside the data directory remains",
     ],
+    ["compact", "compacting a cluster of Kubernetes", "watches of its API server may have to start again"],
     [
         "root_password",
         "a recovery while no member accepts `etcd_root_password`",
         "it becomes root's password, and clients with the old one fail",
     ],
-    ["compact", "compacting a cluster of Kubernetes", "watches of its API server may have to start again"],
 ];
 
 #[cfg(test)]

@@ -143,7 +143,10 @@ const CHANGING: &[Refusal] = &[
         "members would reject each other; names for convenience, such as `localhost`, are left out instead",
     ),
     ("an authority that has expired", "its certificates would be rejected; `-e etcd_force=renew_ca,restart` renews it"),
-    ("a name in `etcd_cert_names` with a label that starts with `quorum-peer`", "such names identify the members of a cluster"),
+    (
+        "a name in `etcd_cert_names` with a label that starts with `quorum-peer`",
+        "such names identify the members of a cluster",
+    ),
     (
         "a password of more than 72 bytes, with control characters, or with white space at either end (root's and those of `etcd_users`)",
         "etcd does not accept it, or etcdctl and backups read a different one",

@@ -15,7 +15,7 @@ fn harmless() -> Value {
     json!({ "endpoints": "http://127.0.0.1:1", "data_dir": "/nonexistent", "binary": "/nonexistent" })
 }
 
-/// What was found, without the time, and the machine's processes and addresses: those change meanwhile.
+/// What was found, without the time, and the machine's processes, addresses and free space: those change meanwhile.
 fn lasting(mut found: Value) -> Value {
     for changing in ["host", "clock", "space"] {
         assert!(found["etcd"].as_object_mut().unwrap().remove(changing).is_some());
@@ -171,12 +171,7 @@ fn control_arguments_of_any_core_are_no_options() {
     for name in ["_ansible_no_log", "_ansible_target_log_info", "_ansible_of_a_later_core"] {
         options[name] = json!({ "any": "thing" });
     }
-    // Other tests start and stop etcd meanwhile.
-    let facts = |options: &Value| {
-        let mut value = call("etcd_info", options);
-        value["etcd"]["host"]["processes"] = Value::Null;
-        value
-    };
+    let facts = |options: &Value| lasting(call("etcd_info", options));
     assert_eq!(facts(&options), facts(&harmless()));
 }
 
