@@ -77,7 +77,7 @@ fn a_learner_that_does_not_start_is_removed_and_the_next_run_can_continue() {
         let cluster = start(version, 1);
         let member = cluster.spare("etcd-2");
         let before = fixed(&cluster);
-        let hurried = json!({ "state": "present", "name": "etcd-2", "peer_urls": [member.peer_url()], "timeout": 4 });
+        let hurried = json!({ "state": "present", "name": "etcd-2", "peer_urls": [member.peer_url()], "timeout": 12 });
         for announced_before in [false, true] {
             if announced_before {
                 ok(&cluster, &member_options("announced", &member));
