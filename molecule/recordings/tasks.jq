@@ -29,7 +29,7 @@ def tasks($password; $first):
       dial_timeout: (env.DIAL_TIMEOUT // 20 | tonumber)
     } as $connection
   | ($connection + {binary, data_dir, wal_dir}) as $member
-  | {root_password: $password, record: "/etc/etcd/users.json"} as $authentication
+  | {root_password: $password, exact: true, numbered_users: true, record: "/etc/etcd/users.json"} as $authentication
   | ($connection + (.inspection | map({(.): $host[.]}) | add) + if $first then {$authentication} else {} end) as $look
   | def verify($file): {state: "verified", path: "/var/backups/\($file).db"};
     {

@@ -365,9 +365,9 @@ etcd:
       returned: success
       elements: str
     schedules:
-      description: The content of the settings and units of scheduled jobs, by path.
+      description: "With O(cluster): the content of the settings and units of scheduled jobs, by path."
       type: dict
-      returned: O(cluster), if there are any
+      returned: success
     clock:
       description: The time on the host, in seconds since 1970.
       type: int

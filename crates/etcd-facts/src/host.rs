@@ -146,7 +146,7 @@ pub struct Settings {
     /// `initial-advertise-peer-urls`.
     pub advertise_peer_urls: Vec<String>,
     /// The name that its configuration file requires in the certificates of peers.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "Option::deserialize")]
     pub peer_name: Option<String>,
 }
 

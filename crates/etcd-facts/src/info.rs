@@ -83,8 +83,7 @@ pub struct Facts {
     /// The scheduled jobs. `None` if they were not requested.
     #[serde(deserialize_with = "Option::deserialize")]
     pub timers: Option<Vec<Timer>>,
-    /// The settings and units of the scheduled jobs, by path, if the cluster was queried.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    /// The settings and units of the scheduled jobs, by path. Empty if the cluster was not queried.
     pub schedules: BTreeMap<PathBuf, String>,
     /// The time on the host, in seconds since 1970.
     pub clock: i64,

@@ -53,6 +53,8 @@ fn parsed_name(name: &str) -> String {
 fn expression(variable: &Variable) -> String {
     let name = variable.option.name;
     let default = Some(variable.default_value()).filter(|value| !value.is_null()).unwrap_or_else(|| Value::from(""));
+    // As ansible-lint wants lists.
+    let default = default.to_string().replace("\",\"", "\", \"");
     match (variable.read, variable.option.kind) {
         (Read::Secret, Kind::List(_)) => {
             format!("({name} | from_yaml if {name} | default([]) is string else {name} | default([])) or []")

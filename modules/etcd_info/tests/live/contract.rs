@@ -57,12 +57,13 @@ fn a_member_is_told_and_read_whole() {
     let more = json!({ "config_file": member.config_file(), "restore_file": restore, "backup_status_dir": cluster.directory(), "certificate": {},
                        "configuration": { "files": [{ "path": file, "content": "s3cret" }] },
                        "authentication": { "root_password": "S3cret!" }, "perf": {},
-                       "hash": true, "contents_at": 1, "usage": true, "log": true });
+                       "hash": true, "contents_at": 1, "usage": true, "log": true, "timers": true, "logins": true });
     all.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
     let found = facts(&all);
     let unknown: Vec<&String> =
         found.as_object().unwrap().iter().filter(|(_, value)| value.is_null()).map(|(name, _)| name).collect();
-    assert_eq!(unknown, ["cluster_error"], "{found:#}");
+    // The member has no unit.
+    assert_eq!(unknown, ["unit_etcd", "cluster_error"], "{found:#}");
     for name in ["local_member", "hashes", "contents", "usage"] {
         assert!(found["cluster"][name].is_object(), "{name}: {found:#}");
     }

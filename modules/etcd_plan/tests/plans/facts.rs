@@ -51,8 +51,9 @@ fn unsaid(path: &str) -> Value {
         "" => {
             json!({ "version": null, "advisories": [], "security_floor": null, "binary": null, "unit_etcd": null, "architecture": "amd64", "unit": {}, "data": {}, "pending": [], "client_urls": [], "serving": false,
                       "learner": false, "upgrading": false, "certificate": null, "certificate_request": null, "configuration_changes": null, "authentication_changes": null, "logins": null, "perf": null, "restore": null, "note": null,
-                      "configured": null, "cluster": null, "cluster_error": null, "answering": [], "space": null, "timers": null, "clock": 1_767_323_045, "backups": {} })
+                      "configured": null, "cluster": null, "cluster_error": null, "answering": [], "space": null, "timers": null, "schedules": {}, "clock": 1_767_323_045, "backups": {} })
         }
+        "host.configured.known" | "host.processes.known.settings.known" => json!({ "peer_name": null }),
         "unit" => {
             json!({ "name": "etcd.service", "load_state": "", "active_state": "", "sub_state": "", "unit_file_state": "",
                           "fragment_path": "", "need_daemon_reload": false, "main_pid": 0, "result": "", "error": null })

@@ -196,7 +196,7 @@ _etcd_parsed_leader_prefer: >-
 _etcd_parsed_learner: >-
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_learner | default(etcd_learner) | default(false) }}
 _etcd_parsed_packages: >-
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_packages | default(etcd_packages) | default(["etcd-server","etcd-client"]) }}
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_packages | default(etcd_packages) | default(["etcd-server", "etcd-client"]) }}
 _etcd_parsed_peer_port: >-
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_port | default(etcd_peer_port) | default(2380) }}
 _etcd_parsed_perf: >-
