@@ -17,5 +17,6 @@
   delegate_to: localhost
   connection: local
   become: false
+  # The status reports what cannot be inspected.
   ignore_errors: true
   register: _etcd_consumers_local
