@@ -22,11 +22,13 @@
             on etcd-3 sh -c 'cd /etc/systemd/system
               printf "[Service]\nType=oneshot\nExecStart=false\n" >etcd-broken.service
               printf "[Timer]\nOnCalendar=2199-01-01\n[Install]\nWantedBy=timers.target\n" >etcd-broken.timer
+              sed -Ei "/^(Protect|Restrict|Private|Capability|SystemCall)/d" etcd.service
               systemctl enable --now etcd-broken.timer'
           findings:
             - and its unit would start 3.4.1
             - 'logins of etcd-2: open with the password "": is let in'
             - 'timers of etcd-3: etcd-broken.service fails'
+            - 'sandbox of etcd-3: its exposure is'
             - 'writes: etcd-1 has lost'
             - 'permissions: the roles are {"stray"'
             - 'application app: on the controller'

@@ -27,7 +27,10 @@ pub(crate) struct Member {
     etcd_seq: u32,
     etcd_cluster: Option<String>,
     etcd_port: Option<u16>,
+    etcd_peer_port: Option<u16>,
     etcd_root_password: Option<String>,
+    #[serde(rename = "etcd_sandbox")]
+    pub(crate) sandbox: Option<bool>,
     #[serde(rename = "etcd_version")]
     pub(crate) version: Option<String>,
     #[serde(rename = "etcd_users", default)]
@@ -49,6 +52,10 @@ impl Member {
 
     pub(crate) fn url(&self) -> String {
         format!("https://{}:{}", self.host, self.etcd_port.unwrap_or(2379))
+    }
+
+    pub(crate) fn peer_url(&self) -> String {
+        format!("https://{}:{}", self.host, self.etcd_peer_port.unwrap_or(2380))
     }
 
     pub(crate) fn root_password(&self) -> &str {
@@ -102,7 +109,13 @@ pub(crate) struct Consumer {
     pub(crate) addresses: Vec<String>,
     pub(crate) preset: Option<String>,
     pub(crate) user: Option<Prefixes>,
+    pub(crate) certificate: Option<Certificate>,
     pub(crate) endpoints: Option<Endpoints>,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Certificate {
+    pub(crate) directory: String,
 }
 
 #[derive(Default, Deserialize)]

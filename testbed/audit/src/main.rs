@@ -12,6 +12,8 @@ use inventory::{Cluster, Member};
 mod applications;
 /// Commands on the hosts, and Ansible.
 mod bed;
+/// The sandbox and the peer port.
+mod confinement;
 /// What the inventory asks for.
 mod inventory;
 /// Who can log in.
@@ -35,19 +37,29 @@ fn main() -> Result<()> {
                 .action(ArgAction::SetTrue)
                 .help("The run has left changes to the next one, so check mode has to predict some"),
         )
+        .arg(
+            Arg::new("unfinished")
+                .long("unfinished")
+                .action(ArgAction::SetTrue)
+                .conflicts_with("pending")
+                .help("The run is one of several that make a change, so check mode may predict anything"),
+        )
         .arg(Arg::new("options").last(true).num_args(0..).help("Options for Ansible, such as -e"))
         .get_matches();
     let options = matches.get_many::<String>("options").into_iter().flatten().cloned().collect();
     let bed = Bed::open(matches.get_one::<String>("bed").context("which bed?")?, options)?;
 
-    let mut results: Vec<_> = inventory::read(&bed)?.iter().flat_map(|cluster| audit(&bed, cluster)).collect();
-    results.push(check_mode(&bed, matches.get_flag("pending")).context("check mode"));
+    let pending = matches.get_flag("pending");
+    let mut results: Vec<_> = inventory::read(&bed)?.iter().flat_map(|cluster| audit(&bed, cluster, pending)).collect();
+    if !matches.get_flag("unfinished") {
+        results.push(check_mode(&bed, pending).context("check mode"));
+    }
     let findings: Vec<_> = results.into_iter().filter_map(Result::err).map(|error| format!("{error:#}")).collect();
     ensure!(findings.is_empty(), "the audit has found:\n* {}", findings.join("\n* "));
     Ok(())
 }
 
-fn audit(bed: &Bed, cluster: &Cluster) -> Vec<Result<()>> {
+fn audit(bed: &Bed, cluster: &Cluster, pending: bool) -> Vec<Result<()>> {
     let mut results = on_each(cluster, "membership", |member| members::serves(bed, cluster, member));
     // All else would only time out.
     if results.iter().any(Result::is_err) {
@@ -56,6 +68,11 @@ fn audit(bed: &Bed, cluster: &Cluster) -> Vec<Result<()>> {
     results.extend(on_each(cluster, "release", |member| members::release(bed, member)));
     results.extend(on_each(cluster, "logins", |member| logins::check(bed, member)));
     results.extend(on_each(cluster, "timers", |member| timers::check(bed, cluster.first(), member)));
+    // Both come with a restart.
+    if !pending {
+        results.extend(on_each(cluster, "sandbox", |member| confinement::sandbox(bed, member)));
+        results.extend(on_each(cluster, "peer port", |member| confinement::peer_port(bed, member)));
+    }
     results.push(writes::check(bed, cluster).context("writes"));
     results.push(permissions::check(bed, cluster).context("permissions"));
     for consumer in &cluster.first().consumers {
