@@ -22,6 +22,12 @@ impl Chance {
         word ^ (word >> 31)
     }
 
+    /// One of these, if there are any.
+    pub fn pick<T: Clone>(&mut self, choices: &[T]) -> Option<T> {
+        let index = self.number().checked_rem(choices.len() as u64)?;
+        choices.get(usize::try_from(index).ok()?).cloned()
+    }
+
     /// A random moment in this one of several equal parts of the time.
     pub fn moment(&mut self, whole: Duration, part: u32, parts: u32) -> Duration {
         let width = whole / parts.max(1);

@@ -5,6 +5,8 @@
 
 /// Reproducible random numbers.
 pub mod chance;
+/// Sequences of ordinary changes of a cluster.
+pub mod change;
 /// Whether files outlast a power cut.
 pub mod durability;
 /// One member from a client's point of view.

@@ -7,6 +7,8 @@ pub enum Way {
     Mount,
     /// A command of systemctl, and the unit.
     Systemctl(String, String),
+    /// The arguments of `etcdctl member update`.
+    MemberUpdate(String, String),
     /// A playbook with its arguments.
     Play(String, Vec<String>),
     /// The same run again, with this value in `etcd_force`.
@@ -23,9 +25,16 @@ const WORDS: [&str; 6] = ["unmask", "restart", "start", "stop", "thaw", "enable"
 /// playbooks, then overrides.
 #[must_use]
 pub fn ways(output: &str) -> Vec<Way> {
+    ways_with(output, &HARMLESS)
+}
+
+/// The same for a user who accepts these values of `etcd_force`.
+#[must_use]
+pub fn ways_with(output: &str, accepted: &[&str]) -> Vec<Way> {
     // Ansible does not break lines inside a message, but escapes quotes as in JSON.
     let plain = output.replace("\\n", "\n").replace(['"', '`', '\\'], " ");
     let mut found: Vec<Way> = plain.lines().filter(|line| is_message(line)).flat_map(of_line).collect();
+    found.retain(|way| !matches!(way, Way::Force(word) if !accepted.contains(&word.as_str())));
     found.sort();
     found.dedup();
     found
@@ -45,11 +54,13 @@ fn of_line(line: &str) -> Vec<Way> {
             "mount" if rest.first().is_some_and(|path| path.starts_with('/')) => found.push(Way::Mount),
             "unmounted" => found.push(Way::Mount),
             "systemctl" => found.extend(systemctl(rest)),
-            name if name.starts_with("./etcd") => found.extend(playbook(name, rest)),
-            force => {
-                let forced = force.strip_prefix("etcd_force=").filter(|word| HARMLESS.contains(word));
-                found.extend(forced.map(|word| Way::Force(word.to_owned())));
+            "etcdctl" => {
+                if let ["member", "update", id, urls, ..] = rest {
+                    found.push(Way::MemberUpdate((*id).to_owned(), bare(urls).to_owned()));
+                }
             }
+            name if name.starts_with("./etcd") => found.extend(playbook(name, rest)),
+            force => found.extend(force.strip_prefix("etcd_force=").map(|word| Way::Force(word.to_owned()))),
         }
     }
     found
@@ -113,6 +124,14 @@ mod tests {
         found.sort_by_key(|way| !matches!(way, Way::Play(name, _) if name == "etcd-rm.yml"));
         assert_eq!(found, wanted);
         assert_eq!(ways("msg: run `systemctl unmask etcd.service`"), [Way::Systemctl("unmask".into(), "etcd".into())]);
+    }
+
+    #[test]
+    fn a_change_of_the_member_list_and_accepted_overrides_are_found() {
+        let text =
+            "first: etcdctl member update 8e9e --peer-urls=https://10.0.0.9:2380, then; or -e etcd_force=downgrade";
+        let update = Way::MemberUpdate("8e9e".into(), "--peer-urls=https://10.0.0.9:2380".into());
+        assert_eq!(ways_with(text, &["downgrade"]), [update, Way::Force("downgrade".into())]);
     }
 
     #[test]

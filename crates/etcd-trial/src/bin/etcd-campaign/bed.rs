@@ -155,9 +155,14 @@ impl Campaign {
 
     /// The audit of testbed/audit, with these variables of the last run.
     pub(crate) fn audit(&self, inventory: Option<&Path>, words: &[&str]) -> Result<()> {
+        self.audit_with(&[], inventory, words)
+    }
+
+    /// The same with options of the audit.
+    pub(crate) fn audit_with(&self, options: &[&str], inventory: Option<&Path>, words: &[&str]) -> Result<()> {
         let mut command = Command::new(self.root.join("target/debug/etcd-audit"));
         command.envs(inventory.map(|inventory| ("INVENTORY", inventory)));
-        output(command.args([&self.bed, "--"]).args(words)).map(drop)
+        output(command.args(options).args([&self.bed, "--"]).args(words)).map(drop)
     }
 
     /// The file with the writes that the audit expects.
@@ -282,7 +287,7 @@ fn wait(child: &mut Child, time: Duration) -> Result<()> {
 }
 
 /// The output of a command; if it fails, an error with the output.
-fn output(command: &mut Command) -> Result<String> {
+pub(crate) fn output(command: &mut Command) -> Result<String> {
     let output = command.stdin(Stdio::null()).output()?;
     if !output.status.success() {
         bail!("{command:?}: {}\n{}", output.status, said(&output));

@@ -11,6 +11,8 @@ use situations::Tally;
 
 /// The hosts, and playbook runs on them.
 mod bed;
+/// Ordinary changes of a cluster with timers and applications.
+mod changes;
 /// Changes the password of an application, with kills.
 mod consuming;
 /// Damaged snapshots.
@@ -64,6 +66,7 @@ fn main() -> Result<()> {
                     "create",
                     "restart",
                     "consumers",
+                    "changes",
                     "members",
                     "hosts",
                     "restore",
@@ -75,8 +78,8 @@ fn main() -> Result<()> {
                 .help("Only this one; all without"),
         )
         .arg(number("points").help(
-            "How many of each: moments (20), sequences of members (60), situations of hosts (150), times 60 damages to \
-             snapshots, kills of each kind on each version of etcd",
+            "How many of each: moments (20), sequences of members (60), situations of hosts (150), changes (200), times 60 \
+             damages to snapshots, kills of each kind on each version of etcd",
         ))
         .arg(number("seed").help("Repeats the campaign that printed it, or the sequence"))
         .arg(
@@ -157,6 +160,9 @@ fn main() -> Result<()> {
     if wanted("members") {
         let from: Hosts = matches.get_many::<u8>("from").into_iter().flatten().copied().collect();
         members::run(&campaign(usual)?, &from, sequences, seed)?;
+    }
+    if wanted("changes") {
+        changes::run(&campaign(usual)?, points(200)?, seed)?;
     }
     let mut tally = Tally::default();
     if wanted("hosts") {

@@ -112,6 +112,9 @@ impl Ground<'_> {
             Way::Systemctl(word, unit) => {
                 return self.on(&all(), &format!("systemctl {word} {unit} || true")).map(|_| None);
             }
+            Way::MemberUpdate(id, urls) => {
+                return self.campaign.etcdctl(&self.hosts[0].name, &["member", "update", id, urls]).map(|_| None);
+            }
             Way::Play(playbook, words) => {
                 let mut words: Vec<&str> = words.iter().map(String::as_str).collect();
                 words.extend(["--skip-tags", "etcd_pause"]);

@@ -1,0 +1,56 @@
+//! The newest Patroni at its default timing, which must keep PostgreSQL's leadership.
+
+use super::site::{APPLICATIONS, Site};
+use anyhow::{Result, ensure};
+
+const INSTALL: &str = r#"set -e
+cat >/etc/patroni/config.yml <<CONFIG
+scope: pg-main
+namespace: /pg
+name: $(hostname)
+restapi: {listen: '0.0.0.0:8008', connect_address: '$(hostname -I | cut -d' ' -f1):8008'}
+bootstrap:
+  dcs: {}
+  initdb: [no-sync]
+postgresql:
+  listen: 0.0.0.0:5432
+  connect_address: $(hostname -I | cut -d' ' -f1):5432
+  data_dir: /var/lib/postgresql/15/main
+  bin_dir: /usr/lib/postgresql/15/bin
+  authentication: {superuser: {username: postgres}, replication: {username: replicator}}
+CONFIG
+chown postgres: /etc/patroni/config.yml
+mkdir -p /etc/systemd/system/patroni.service.d
+printf '[Service]\nEnvironment=PYTHONPATH=/opt/patroni\n' >/etc/systemd/system/patroni.service.d/newest.conf
+systemctl daemon-reload"#;
+
+/// The journal of the running process.
+const JOURNAL: &str = "journalctl --output=short-precise _SYSTEMD_INVOCATION_ID=$(systemctl show patroni --property=InvocationID --value)";
+
+const LEADS: &str = "the leader with the lock";
+
+impl Site<'_> {
+    /// Everything but its settings for etcd.
+    pub(super) fn install_patroni(&self) -> Result<()> {
+        self.on(APPLICATIONS, INSTALL).map(drop)
+    }
+
+    /// Starts a new process, and waits until it leads.
+    pub(super) fn restart_patroni(&self) -> Result<()> {
+        let script = format!(
+            "systemctl restart patroni
+            for try in $(seq 120); do {JOURNAL} | grep --quiet '{LEADS}' && exit; sleep 1; done; {JOURNAL}; exit 1"
+        );
+        self.on(APPLICATIONS, &script).map(drop)
+    }
+
+    /// It has not given up the leadership since it took it.
+    pub(super) fn patroni_leads(&self) -> Result<()> {
+        let journal = self.on(APPLICATIONS, JOURNAL)?;
+        let since = journal.split_once(LEADS).map(|(_, since)| since);
+        let kept = since.is_some_and(|since| !since.to_lowercase().contains("demot"));
+        let lines: Vec<&str> = journal.lines().filter(|line| line.contains("INFO") || line.contains("ERROR")).collect();
+        ensure!(kept, "PostgreSQL has lost its leadership:\n{}", lines[lines.len().saturating_sub(40)..].join("\n"));
+        Ok(())
+    }
+}
