@@ -1,0 +1,63 @@
+# shellcheck shell=bash
+# What the benchmarks share: hosts, times and rows. It is sourced in the checkout, and `bed` names the hosts.
+
+: "${bed:?}"
+# With these variables, Ansible starts more slowly: no caches of bytecode, and no buffered output.
+unset PYTHONDONTWRITEBYTECODE PYTHONUNBUFFERED
+
+scratch=$(mktemp -d)
+runs=${RUNS:-5}
+etcd=${ETCD:-3.6}
+log=target/$bed.log
+: >"$log"
+
+cleanup() {
+    testbed/hosts down "$bed" >>"$log" 2>&1 || true
+    testbed/hosts down "$bed-many" >>"$log" 2>&1 || true
+    rm -rf "$scratch"
+}
+trap cleanup EXIT
+
+fresh() {
+    testbed/hosts down "$bed" >>"$log" 2>&1 || true
+    testbed/hosts up "$bed" --count 3 --flavour debian-12 --etcd "$etcd" >>"$log" 2>&1
+    inventory=$(testbed/hosts inventory "$bed")
+    # A playbook's first connection is slower, so all of them get a warm one.
+    ansible-playbook -i "$inventory" bench/floor.yml >>"$log" 2>&1
+}
+
+# The seconds that a command takes. Its output goes to the log, and its failure ends the run.
+seconds() {
+    local start=$EPOCHREALTIME
+    if ! "$@" >>"$log" 2>&1; then
+        echo "failed: $*; see $log" >&2
+        exit 1
+    fi
+    awk -v a="$start" -v b="$EPOCHREALTIME" 'BEGIN { printf "%.2f\n", b - a }'
+}
+
+# The median of several runs.
+median() {
+    local i
+    for ((i = 0; i < runs; i++)); do seconds "$@"; done | middle
+}
+middle() { sort -n "$@" | awk '{ v[NR] = $1 } END { print v[int((NR + 1) / 2)] }'; }
+largest() { sort -n "$1" | tail -n 1; }
+
+# The same, each time after a run of the floor, because a shared machine is not always equally fast: "SECONDS FLOOR".
+beside() {
+    local i
+    for ((i = 0; i < runs; i++)); do
+        seconds play bench/floor.yml >>"$scratch/floor"
+        seconds "$@"
+    done | middle
+    middle "$scratch/floor"
+    rm "$scratch/floor"
+}
+
+play() { ansible-playbook -i "$inventory" -e '{"plain_packages": []}' "$@"; }
+
+# Each row is printed as soon as it is measured: what it is, our seconds and those of the floor, and those of the plain playbook.
+ratio() { awk -v a="$1" -v b="$2" 'BEGIN { printf "%.1f", a / b }'; }
+row() { printf '| %s | %s s | %s | %s s | %s |\n' "$1" "$2" "$(ratio "$2" "$3")" "$4" "$(ratio "$4" "$2")"; }
+ours() { printf '| %s | %s s | %s | | |\n' "$1" "$2" "$(ratio "$2" "$3")"; }
