@@ -34,12 +34,12 @@
     root_password: "{{ _etcd_authentication.root_password }}"
     users: "{{ _etcd_authentication.users }}"
     roles: "{{ _etcd_authentication.roles }}"
-    consumers: "{{ _etcd_authentication.consumers }}"
+    consumers: "{{ _etcd_authentication.consumers | rejectattr('name', 'in', _etcd_consumers_behind) | list }}"
     numbered_users: true
     retire: true
   when: >-
-    inventory_hostname == _etcd_first and _etcd_consumers_cluster is not skipped and not ansible_check_mode
-    and (_etcd_consumers_missed + _etcd_consumers_outdated) | length == 0
+    inventory_hostname == _etcd_first and _etcd_consumers_cluster is not skipped
+    and (not ansible_check_mode or (_etcd_consumers_cluster.etcd.cluster | default({}, true)).auth | default('') == 'on')
   tags: [etcd_auth, etcd_consumers]
 
 # Later plays on these hosts can use them.

@@ -26,6 +26,10 @@ _etcd_consumers_outdated: "{{ _etcd_consumers_seen.results | selectattr('outdate
 _etcd_consumers_failed: "{{ _etcd_consumers_seen.results | selectattr('failed', 'defined') | selectattr('failed') | map(attribute='item.host') }}"
 _etcd_consumers_away: "{{ _etcd_consumers_seen.results | selectattr('unreachable', 'defined') | selectattr('unreachable') | map(attribute='item.host') }}"
 _etcd_consumers_missed: "{{ _etcd_consumers_failed + _etcd_consumers_away }}"
+# The applications that may still use an old password on one of their hosts.
+_etcd_consumers_behind: >-
+  {{ (_etcd_consumers_outdated + _etcd_consumers_seen.results | selectattr('item.host', 'in', _etcd_consumers_missed) | list)
+  | map(attribute='item.name') | list }}
 
 # A member that remains when others leave.
 _etcd_consumers_speaker: "{{ _etcd_remove_plan.leaving | map(attribute='speaker') | select('in', _etcd_peers.hosts) | first | default('') }}"
