@@ -19,9 +19,10 @@ steps:
     recap: 0
     omits: [Enable authentication, Write directories]
 
-  - name: A run for one host
+  - name: A run for one host, which writes no password that etcd does not have
     set: {etcd_heartbeat_interval: 150}
-    args: [-t, etcd_conf, -l, "{{ addresses[1] }}"]
+    args: [-t, etcd_conf, -l, "{{ addresses[1] }}", -e, etcd_root_password=Not.Yet]
+    says: ["/etc/etcd/etcd.pass stays as it is on {{ addresses[1] }}"]
     leaves: [etcd-2 file /etc/etcd/etcd.conf]
     alters: [etcd-2 file /etc/etcd/etcd.conf]
     recap: 1

@@ -21,3 +21,7 @@ bugfixes:
     ``etcd3.url``, ``proxy``, ``srv`` or another store is refused.
   - etcd_consumer - ``check`` requests ``https`` URLs, and HAProxy gets valid server names for IPv6 addresses.
   - etcd_upgrade role - Patroni 4.0.8 and 3.3.9 are accepted.
+  - etcd_consumers role - Patroni is refused with ``listen-client-http-urls``, with which it cannot connect.
+  - >-
+    etcd_consumers role - an old password no longer stays valid because another application is behind. Check mode predicts the deletion of
+    users that an earlier run has left.

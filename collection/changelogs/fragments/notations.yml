@@ -12,3 +12,4 @@ minor_changes:
     and paths that YAML or INI may have read differently than they were typed.
 bugfixes:
   - A quota without its unit, such as ``8``, is refused instead of making every write fail.
+  - An invalid ``etcd_backup_copy_to`` is refused before timers are installed.

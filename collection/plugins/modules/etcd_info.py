@@ -100,6 +100,12 @@ options:
         each user. Each takes the member about 0.1 s, and it logs a warning for each that it rejects.
     type: bool
     default: false
+  password_file:
+    description:
+      - >
+        If this file has another password than O(login_password), O(logins) is implied. If the member
+        rejects the password, O(configuration) leaves the file out.
+    type: path
   metrics:
     description:
       - Return the metrics of the host's own member, and the hash of its keys, as text.
@@ -449,6 +455,10 @@ def main():
             "logins": {
                 "type": "bool",
                 "default": False,
+            },
+            "password_file": {
+                "type": "path",
+                "no_log": False,
             },
             "metrics": {
                 "type": "bool",

@@ -45,7 +45,9 @@ options:
     default: 0
   only_local:
     description:
-      - Defragment only the member on this host, which O(config_file) describes.
+      - >
+        For timers: defragment only the member on this host, which O(config_file) describes, and not if it
+        is the only voter.
     type: bool
     default: false
   space:

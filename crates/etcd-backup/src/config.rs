@@ -6,9 +6,10 @@ use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Su
 use etcd_cluster::connection::Connection;
 use etcd_host::running;
 use etcd_snapshot::series::{Retention, Series};
+use etcd_variables::Destination;
 use secrecy::SecretString;
 use serde_json::Value;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 const OPTIONS: &[Opt] = &[
@@ -90,15 +91,6 @@ pub struct Config {
     pub(crate) grace: Duration,
 }
 
-/// Where a copy goes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Destination {
-    /// A directory; one that is not `anywhere` must be a mount point.
-    Directory { path: PathBuf, anywhere: bool },
-    /// A directory on another host, as ssh calls it.
-    Host { host: String, path: PathBuf },
-}
-
 impl Config {
     /// Reads and checks the file.
     ///
@@ -145,9 +137,7 @@ impl Config {
             for value in values {
                 match Destination::read(&value) {
                     Some(destination) => copy_to.push(destination),
-                    None => problems.push(format!(
-                        "copy_to must contain absolute directories, {{path, anywhere: true}} or [USER@]HOST:/DIR, got {value}"
-                    )),
+                    None => problems.push(format!("copy_to must contain {}, got {value}", Destination::NOTATIONS)),
                 }
             }
         }
@@ -231,33 +221,6 @@ fn count(given: &Object, name: &str) -> Option<u32> {
     given.get(name).and_then(Value::as_u64).and_then(|number| u32::try_from(number).ok())
 }
 
-impl Destination {
-    fn read(value: &Value) -> Option<Self> {
-        let (text, anywhere) = match value {
-            Value::String(text) => (text.as_str(), false),
-            Value::Object(object) if object.keys().all(|key| key == "path" || key == "anywhere") => {
-                (object.get("path")?.as_str()?, object.get("anywhere").is_some_and(|anywhere| *anywhere == true))
-            }
-            _ => return None,
-        };
-        if text.starts_with('/') {
-            let path = PathBuf::from(text);
-            return is_plain(&path).then_some(Self::Directory { path, anywhere });
-        }
-        let (host, path) = text.split_once(":/")?;
-        let path = Path::new("/").join(path);
-        let is_host = |letter: char| letter.is_ascii_alphanumeric() || "@._-:%".contains(letter);
-        // ssh looks up an IPv6 address in brackets as a name.
-        let host = host.replace(['[', ']'], "");
-        let is_named = !host.is_empty() && !host.starts_with('-') && host.chars().all(is_host);
-        (is_named && is_plain(&path) && !anywhere).then_some(Self::Host { host, path })
-    }
-}
-
-fn is_plain(path: &Path) -> bool {
-    path.is_absolute() && !path.components().any(|part| part == Component::ParentDir)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -289,26 +252,5 @@ mod tests {
     fn problems_are_reported(more: Value, wanted: &str) {
         let problem = check(more).unwrap_err();
         assert!(problem.starts_with("invalid options of etcd-backup: ") && problem.contains(wanted), "{problem}");
-    }
-
-    #[test_case(json!("/mnt/x"), Some(("", "/mnt/x", false)))]
-    #[test_case(json!({ "path": "/mnt/x", "anywhere": true }), Some(("", "/mnt/x", true)))]
-    #[test_case(json!("nas:/srv/etcd"), Some(("nas", "/srv/etcd", false)))]
-    #[test_case(json!("backup@10.0.0.9:/srv/etcd"), Some(("backup@10.0.0.9", "/srv/etcd", false)))]
-    #[test_case(json!("[::1]:/srv"), Some(("::1", "/srv", false)); "an IPv6 address")]
-    #[test_case(json!("backup@[fe80::1%eth0]:/srv"), Some(("backup@fe80::1%eth0", "/srv", false)); "a link's address")]
-    #[test_case(json!("[-oProxyCommand=x]:/srv"), None; "an option in brackets")]
-    #[test_case(json!("-oProxyCommand=x:/srv"), None; "an option")]
-    #[test_case(json!("nas:srv"), None; "relative there")]
-    #[test_case(json!("nas:/srv/../etc"), None; "a parent directory")]
-    #[test_case(json!("a b:/srv"), None; "two words")]
-    #[test_case(json!({ "path": "/mnt/x", "where": 1 }), None; "unknown")]
-    #[test_case(json!(3), None; "a number")]
-    fn reads_destinations(value: Value, wanted: Option<(&str, &str, bool)>) {
-        let wanted = wanted.map(|(host, path, anywhere)| match host {
-            "" => Destination::Directory { path: path.into(), anywhere },
-            host => Destination::Host { host: host.into(), path: path.into() },
-        });
-        assert_eq!(Destination::read(&value), wanted);
     }
 }

@@ -1,7 +1,7 @@
 //! Saves, verifies and copies a snapshot.
 
 use crate::cluster::Mine;
-use crate::config::{Config, Destination};
+use crate::config::Config;
 use crate::taken::{DAMAGED, Taken};
 use crate::{copy, object, remote, stored};
 use ansible_protocol::clock;
@@ -10,6 +10,7 @@ use etcd_cluster::hex;
 use etcd_facts::backup::Backup;
 use etcd_host::snapshot::Snapshot;
 use etcd_snapshot::EtcdSnapshot;
+use etcd_variables::Destination;
 use jiff::Timestamp;
 use secrecy::ExposeSecret;
 use serde_json::Value;

@@ -53,7 +53,13 @@ impl FileSystem {
     #[must_use]
     pub fn reserve(&self) -> u64 {
         let spare = self.spare();
-        if spare < WAL_RESERVE && devices_of_etcd().contains(&self.device) { WAL_RESERVE } else { spare }
+        if spare < WAL_RESERVE { spare.max(self.reserve_of_etcd()) } else { spare }
+    }
+
+    /// What any file must leave free.
+    #[must_use]
+    pub fn reserve_of_etcd(&self) -> u64 {
+        if devices_of_etcd().contains(&self.device) { WAL_RESERVE } else { 0 }
     }
 }
 

@@ -5,7 +5,7 @@
 
 use crate::address;
 use ansible_protocol::Object;
-use etcd_variables::default_of;
+use etcd_variables::{default_of, named};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -195,8 +195,13 @@ fn cluster_of(variables: &Object, host: &str) -> Result<String, String> {
     Ok(named)
 }
 
+/// The variables of a host, parsed as the playbooks do. Templates and invalid values stay as they are.
 fn object(variables: &Object, host: &str) -> Object {
-    variables.get(host).and_then(Value::as_object).cloned().unwrap_or_default()
+    let parsed = |(name, value): (&String, &Value)| {
+        let plain = named(name).and_then(|variable| variable.parse(value).ok());
+        (name.clone(), plain.unwrap_or_else(|| value.clone()))
+    };
+    variables.get(host).and_then(Value::as_object).into_iter().flatten().map(parsed).collect()
 }
 
 /// A variable's value as a string; none if it is not set or empty.

@@ -56,6 +56,14 @@ fn lines(json: &Value, request: &Request) -> Vec<String> {
     plan.runs.iter().map(|run| format!("{} {}", name(run.playbook), run.words.join(" "))).collect()
 }
 
+#[test]
+fn variables_have_the_notations_of_the_playbooks() {
+    let mut json = one();
+    json["_meta"]["hostvars"]["10.10.10.10"] = json!({ "etcd_seq": 1, "etcd_rm_data": "true  # always", "etcd_port": "2479 ; old", "etcd_consumers": "[{name: a}]" });
+    let member = inventory::read(&json).clusters["etcd"].members[0].clone();
+    assert_eq!((member.deletes_data, member.port, member.tells_consumers), (true, 2479, true));
+}
+
 #[track_caller]
 fn refused(json: &Value, request: &Request, parts: &[&str]) {
     let problems = plan(request, &inventory::read(json)).unwrap_err();

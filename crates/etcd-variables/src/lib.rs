@@ -3,6 +3,8 @@
 
 mod backup;
 mod consumers;
+/// Where copies of snapshots go.
+mod destination;
 mod etcd;
 mod maintain;
 /// Parsing values into their types.
@@ -18,6 +20,7 @@ mod upgrade;
 mod value;
 
 use ansible_protocol::{Default, Kind, Object, Opt};
+pub use destination::Destination;
 use serde_json::Value;
 pub use unit::Unit;
 pub use value::{flag, full_path, text, words};
@@ -74,6 +77,8 @@ pub enum Values {
     Port,
     /// A version of etcd, or a series.
     Version,
+    /// A list of [`Destination`].
+    Destinations,
     /// What their reader accepts, whose message has more to say.
     Reader,
 }

@@ -216,7 +216,9 @@ impl Consumer {
         self.unit.as_deref().or(self.preset.map(Preset::unit))
     }
 
-    pub(crate) fn is_patroni(&self) -> bool {
+    /// Whether it is Patroni, by its preset or its format.
+    #[must_use]
+    pub fn is_patroni(&self) -> bool {
         self.preset == Some(Preset::Patroni) || self.has_format(Format::Patroni)
     }
 

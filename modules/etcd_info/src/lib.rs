@@ -69,6 +69,7 @@ pub struct Params {
     timers: bool,
     usage: bool,
     logins: bool,
+    password_file: Option<PathBuf>,
     metrics: bool,
     certificate: Option<Object>,
     configuration: Option<Object>,
@@ -107,7 +108,9 @@ impl Module for EtcdInfo {
         })?;
         let mut facts = host.facts(&params, said);
         let serving = facts.serving;
-        if params.logins && serving && !facts.learner {
+        let password = params.connection.login_password.as_ref();
+        let differs = params.password_file.as_ref().is_some_and(|file| logins::has_another(file, password));
+        if (params.logins || differs) && serving && !facts.learner {
             let own = params.own_connection(&facts.client_urls);
             facts.logins = Some(block_on(logins::logins(&own, &params.connection)).into());
         }

@@ -4,7 +4,8 @@ use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Login, Session};
 use etcd_facts::Logins;
-use secrecy::SecretString;
+use secrecy::{ExposeSecret, SecretString};
+use std::path::Path;
 use tokio::task::JoinSet;
 
 const ROOT: &str = "root";
@@ -42,6 +43,12 @@ pub(crate) async fn logins(own: &Connection, all: &Connection) -> Result<Logins,
     }
     empty_password.sort();
     Ok(Logins { enabled: true, has_root: true, accepted, empty_password })
+}
+
+/// Whether the file exists, and has another password.
+pub(crate) fn has_another(file: &Path, password: Option<&SecretString>) -> bool {
+    let found = std::fs::read_to_string(file).ok();
+    found.zip(password).is_some_and(|(found, password)| found.trim_end() != password.expose_secret())
 }
 
 async fn users(client: &MemberClient) -> Result<Vec<String>, Failure> {

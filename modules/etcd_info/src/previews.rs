@@ -6,8 +6,9 @@ use etcd_auth::EtcdAuth;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::membership::parse_id;
 use etcd_conf::EtcdConf;
-use etcd_facts::{CertificateRequest, Facts};
+use etcd_facts::{CertificateRequest, Fact, Facts};
 use secrecy::ExposeSecret;
+use serde_json::Value;
 
 /// Adds the requested previews to the facts. Returns the warnings of those modules that have nothing to do, and are
 /// therefore not called.
@@ -27,6 +28,13 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
         }
         if let Some(password) = &params.connection.login_password {
             options.entry("root_password").or_insert_with(|| password.expose_secret().into());
+        }
+        let rejects =
+            facts.logins.as_ref().and_then(Fact::known).is_some_and(|logins| logins.enabled && !logins.accepted);
+        if let Some(kept) = params.password_file.as_ref().filter(|_| rejects)
+            && let Some(files) = options.get_mut("files").and_then(Value::as_array_mut)
+        {
+            files.retain(|file| file["path"].as_str() != kept.to_str());
         }
         facts.configuration_changes = changes(preview::<EtcdConf>(options, etcd_conf::changes));
     }

@@ -99,6 +99,12 @@ pub(crate) fn of(
                     "its user has no password, and etcd reads names in certificates only with client-cert-auth: set {COMMON_NAMES} in etcd_config_extra"
                 ));
             }
+            let is_patroni = one.consumer.state == State::Present && one.consumer.is_patroni();
+            if is_patroni && cluster.hosts.iter().filter_map(|host| hosts.get(host.as_str())).any(Host::lacks_gateway) {
+                problems.push(
+                    "Patroni needs etcd's HTTP gateway, which listen-client-http-urls takes off the client port: remove that key from etcd_config_extra".into(),
+                );
+            }
             let of = format!("{VARIABLE}[{index}] ({}) of cluster {name}", one.consumer.name);
             findings.problems.extend(problems.into_iter().map(|problem| format!("{of}: {problem}")));
             for (host, certificate) in &one.certificates {
@@ -250,6 +256,18 @@ mod tests {
     fn kubernetes_gets_no_password() {
         let list = json!([app("one", &json!(["x"]), &json!({ "preset": "kube_apiserver" }))]);
         assert!(read(&list, &json!([])).unwrap_err().contains("kube-apiserver cannot send a password"));
+    }
+
+    #[test]
+    fn patroni_needs_the_gateway_on_the_client_port() {
+        let extra = json!({ "listen-client-http-urls": "https://10.0.0.1:2378" });
+        let more = json!({ "hosts": {
+            "10.0.0.1": { "etcd_seq": 1, "etcd_cluster": "a", "etcd_config_extra": extra },
+            "10.0.0.2": { "etcd_seq": 1, "etcd_cluster": "b" },
+        }});
+        let list = json!([app("one", &json!(["x"]), &json!({ "preset": "patroni" }))]);
+        assert!(read_with(&list, &json!([]), &more).unwrap_err().contains("Patroni needs etcd's HTTP gateway"));
+        assert!(read_with(&json!([]), &list, &more).is_ok());
     }
 
     #[test]

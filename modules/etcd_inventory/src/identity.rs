@@ -102,6 +102,7 @@ pub(crate) struct Host<'a> {
     configuration: Value,
     /// The options of `etcd_cert`.
     pub(crate) certificate: Certificate<'a>,
+    password_file: &'static str,
     data_dir: &'a str,
     wal_dir: String,
     /// Whether that is a separate `wal-dir`.
@@ -141,6 +142,12 @@ impl Host<'_> {
         names["dependents"].take();
         names["parsed"].take();
         names
+    }
+
+    /// Whether the client port serves only gRPC.
+    pub(crate) fn lacks_gateway(&self) -> bool {
+        let urls = &self.configuration["config"]["listen-client-http-urls"];
+        urls.as_str().is_some_and(|urls| !urls.is_empty()) || urls.as_array().is_some_and(|urls| !urls.is_empty())
     }
 
     /// Whether etcd logs users in by the common name of their certificate.
@@ -226,6 +233,8 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
     let mut inspection = vec!["binary", "endpoints", "data_dir", "wal_dir", "probe", "cluster_without_data"];
     inspection.extend(steps.certify.then_some("certificate"));
     inspection.extend(steps.conf.then_some("configuration"));
+    // With the step for authentication, the password is set before the file is written.
+    inspection.extend((steps.conf && !steps.auth).then_some("password_file"));
     let jobs = jobs::files(variables, cluster, member);
     let mut configuration = configuration::configuration(variables, cluster, member, steps);
     if let Some(files) = configuration["files"].as_array_mut().filter(|_| steps.conf) {
@@ -238,6 +247,7 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
         peer_url: &member.peer_url,
         configuration,
         certificate: Certificate::of(variables, cluster, member, authority),
+        password_file: configuration::PASSWORD_FILE,
         data_dir: &member.data_dir,
         wal_dir: member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir)),
         has_wal_dir: member.wal_dir.is_some(),

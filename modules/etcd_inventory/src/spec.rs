@@ -81,7 +81,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("releases", "list", "The versions of which the controller has an archive, if C(etcd_archive) is a path with C({version})."),
         Ret::new("file", "dict", "The location of the snapshot file: C(host), empty for this machine, and C(path).").when("O(file) is set"),
         Ret::new("files", "dict", "The controller's directories for this inventory, C(pki), C(backups), C(diagnoses) and C(releases). They are outside of directories that Ansible reads as an inventory."),
-        Ret::new("targets", "list", "A file with the scrape target of each member, in the format of M(quorum.etcd.etcd_conf). It has the port and the scheme of C(listen-metrics-urls), if other hosts can reach one of these."),
+        Ret::new("targets", "list", "A file with the scrape target of each member, in the format of M(quorum.etcd.etcd_conf). It has the port and the scheme of C(listen-metrics-urls), or else of C(listen-client-http-urls), if other hosts can reach one of these."),
         Ret::new("environments", "dict", "For each cluster, the file with the environment of C(etcdctl), in the format of M(quorum.etcd.etcd_conf)."),
         Ret::new("proxies", "str", "The variables of the environment that name a proxy, separated by spaces. etcd must not use any."),
         Ret::new("consumers", "dict", "For each cluster with applications in C(etcd_consumers) their C(endpoints), and C(hosts): each application on each of its hosts, with C(index), C(name), C(host) and the C(number) of the options of M(quorum.etcd.etcd_cert) in C(certificates). C(certified) tells whether it has one. C(controller) has those without hosts."),

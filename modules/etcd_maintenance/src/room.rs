@@ -13,6 +13,8 @@ pub(crate) struct Disks<'a> {
     wanted: &'a Wanted,
     /// The ID and the settings of the member on this host.
     local: Option<(u64, Settings)>,
+    /// The only voter, if there is no other to answer in its place.
+    only_voter: Option<u64>,
 }
 
 impl<'a> Disks<'a> {
@@ -35,13 +37,15 @@ impl<'a> Disks<'a> {
             );
             return Err(Failure::new(ErrorKind::Conflict, msg));
         }
-        Ok(Self { wanted, local })
+        let only_voter = view.voters().map(|member| member.id).next().filter(|_| view.voters().count() == 1);
+        Ok(Self { wanted, local, only_voter })
     }
 
     /// Whether the options permit the member's defragmentation.
     pub(crate) fn selects(&self, member: &MemberView) -> bool {
         let Wanted { only_local, space, .. } = self.wanted;
-        (!only_local || self.settings(member.id).is_some()) && (space.is_empty() || space.contains_key(&hex(member.id)))
+        let is_local = self.settings(member.id).is_some() && self.only_voter != Some(member.id);
+        (!only_local || is_local) && (space.is_empty() || space.contains_key(&hex(member.id)))
     }
 
     /// Whether nothing has looked at the disk of this member.

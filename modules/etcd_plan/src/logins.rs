@@ -1,4 +1,4 @@
-//! Problems with the logins on the members of a cluster, for the status and for recoveries.
+//! Problems with the logins on the members of a cluster, for the status, for recoveries and for refusals.
 
 use crate::observed::Observed;
 use crate::report::{Finding, Urgency};
@@ -62,6 +62,15 @@ pub(crate) fn problems(seen: &BTreeMap<&str, Observed>) -> Vec<Problem> {
 fn hosts(checked: &[(&str, &Logins)], has_problem: fn(&Logins) -> bool) -> Option<String> {
     let hosts: Vec<&str> = checked.iter().filter(|(_, logins)| has_problem(logins)).map(|(host, _)| *host).collect();
     (!hosts.is_empty()).then(|| hosts.join(", "))
+}
+
+/// The refusal of a change for which the cluster has to be queried, if it has rejected the login on one of these hosts.
+pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Observed>) -> Option<String> {
+    let error = seen.find_map(|seen| seen.cluster_error.as_ref().filter(|error| error.kind == "auth"))?;
+    Some(format!(
+        "cluster {cluster} runs, but rejects the login ({}); if that password is meant to be a new one, set the old one as etcd_root_password_previous, change it with ./etcd.yml -l {cluster} -t etcd_auth, and run the same command again",
+        error.reason
+    ))
 }
 
 /// The problems for the status.

@@ -13,7 +13,7 @@ mod data;
 mod fresh;
 /// Names and addresses of members.
 mod names;
-/// Passwords in clusters with several releases.
+/// Passwords that may not be set or written.
 mod passwords;
 /// The name that members require of each other.
 mod peers;
@@ -80,6 +80,8 @@ pub(crate) struct HostPlan {
     has_place: bool,
     /// Whether its record is deleted, because it becomes another member.
     forgets: bool,
+    /// Whether its password file stays as it is, because its member rejects the inventory's password.
+    keeps_password: bool,
     /// Whether etcd is installed first.
     pub(crate) installs: bool,
     /// Whether its certificate or the files next to it change, and whether the CA key has to be decrypted for that.
@@ -206,6 +208,7 @@ pub(crate) fn plan(
             findings.problems.extend(unsafe_passwords);
             plan.certificates.extend(case.certificates());
             findings.warnings.extend(case.alarm(scope));
+            findings.warnings.extend(case.kept_passwords(scope));
             findings.warnings.extend(case.version_warnings());
             findings.warnings.extend(case.not_in_the_inventory());
             findings.warnings.extend(case.unrestricted(scope));
@@ -319,6 +322,7 @@ impl<'a> Case<'a> {
             token: self.token.clone(),
             has_place: seen.data.unmounted.is_none() && !(founds && lost),
             forgets: seen.note.is_some() && (new || entry.is_some_and(|entry| entry.starts)),
+            keeps_password: passwords::is_kept(seen, scope),
             installs: self.installs(member, seen),
             restriction: self.restriction(member, seen, scope),
             settled: seen.is_settled(member) && !moves && self.disarms(scope).is_none(),

@@ -288,6 +288,9 @@ impl<'a> Case<'a> {
     /// The message about a cluster of which no host knows the leader.
     fn unknown(&self) -> String {
         let name = &self.cluster.name;
+        if let Some(rejection) = crate::logins::rejection(name, self.seen.values()) {
+            return rejection;
+        }
         let mut reasons: Vec<String> = Vec::new();
         for host in &self.cluster.hosts {
             reasons.push(match self.seen.get(host.as_str()) {

@@ -8,6 +8,7 @@ use etcd_config::version::Version;
 use etcd_host::files::sync_dir;
 use etcd_host::programs;
 use etcd_host::release::{MODE, PROGRAMS};
+use etcd_host::space::FileSystem;
 use flate2::read::GzDecoder;
 use sha2::{Digest, Sha256};
 use std::ffi::OsStr;
@@ -108,6 +109,7 @@ fn extract(file: File, into: &Path) -> io::Result<Executables> {
         let mut entry = entry?;
         let name = if entry.header().entry_type().is_file() { executable(&entry.path()?) } else { None };
         if let Some(name) = name {
+            check_room(into, name, entry.size())?;
             write(&mut entry, &into.join(name))?;
             found.push(name);
         }
@@ -133,6 +135,18 @@ fn parts(path: &Path) -> impl Iterator<Item = &OsStr> {
         Component::Normal(name) => Some(name),
         _ => None,
     })
+}
+
+/// An etcd on the same file system must keep room for its next WAL files.
+fn check_room(directory: &Path, name: &str, size: u64) -> io::Result<()> {
+    let Some(disk) = FileSystem::of(directory)? else { return Ok(()) };
+    let (free, reserve) = (disk.free, disk.reserve_of_etcd());
+    if free >= size.saturating_add(reserve) {
+        return Ok(());
+    }
+    let kept = if reserve > 0 { format!(", and etcd needs {reserve} for its next WAL files") } else { String::new() };
+    let cause = format!("{} has {free} bytes free, {name} has {size}{kept}", directory.display());
+    Err(io::Error::new(io::ErrorKind::StorageFull, cause))
 }
 
 fn write(content: &mut impl Read, path: &Path) -> io::Result<()> {
@@ -175,5 +189,21 @@ mod tests {
     #[test_case("/bin/etcd", None; "an absolute path")]
     fn only_executables_in_the_top_directory_are_taken(path: &str, wanted: Option<&str>) {
         assert_eq!(executable(Path::new(path)), wanted);
+    }
+
+    #[test]
+    fn an_executable_without_room_is_not_written() {
+        let directory = tempfile::tempdir().unwrap();
+        let mut header = tar::Header::new_gnu();
+        header.set_path("etcd-v3.6.14-linux-amd64/etcd").unwrap();
+        header.set_size(1 << 60);
+        header.set_cksum();
+        let (archive, into) = (directory.path().join("etcd.tar.gz"), directory.path().join("new"));
+        let mut packed = flate2::write::GzEncoder::new(File::create(&archive).unwrap(), flate2::Compression::fast());
+        io::Write::write_all(&mut packed, header.as_bytes()).unwrap();
+        packed.finish().unwrap();
+        let msg = unpack(&archive, None, &into).unwrap_err().msg;
+        assert!(msg.contains("bytes free, etcd has 1152921504606846976") && msg.contains("free space"), "{msg}");
+        assert!(!into.join("etcd").exists());
     }
 }

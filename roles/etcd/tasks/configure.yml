@@ -4,7 +4,7 @@
     directories: "{{ _etcd_directories }}"
     config: "{{ _etcd_member.configuration.config | combine(_etcd_initial, _etcd_this.restriction.config if _etcd_restricts else {}, recursive=true) }}"
     group: "{{ _etcd_member.configuration.group }}"
-    files: "{{ _etcd_member.configuration.files + _etcd_forgotten }}"
+    files: "{{ _etcd_files + _etcd_forgotten }}"
     root_password: "{{ _etcd_parsed_root_password }}"
     etcd_binary: "{{ _etcd_member.configuration.etcd_binary }}"
     translate: "{{ _etcd_member.configuration.translate }}"

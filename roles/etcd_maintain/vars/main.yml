@@ -1,8 +1,7 @@
 ---
 # Derived variables, not to be set.
 
-# A single member would not answer meanwhile, so its defragmentation is not left to a timer.
-_etcd_maintain_scheduled: "{{ 'present' if _etcd_parsed_defrag_schedule and _etcd_peers.hosts | length > 1 else 'absent' }}"
+_etcd_maintain_scheduled: "{{ 'present' if _etcd_parsed_defrag_schedule else 'absent' }}"
 
 _etcd_maintain_arguments:
   endpoints: "{{ _etcd_member.endpoints }}"

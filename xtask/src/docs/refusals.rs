@@ -198,15 +198,15 @@ const CHANGING: &[Refusal] = &[
         "they would be lost, or the members ignored; the other applications are updated",
     ),
     (
-        "kube-apiserver with a password, or as a static pod",
-        "it cannot send a password, and a static pod has no unit to restart",
+        "kube-apiserver with a password, or as a static pod; Patroni with `listen-client-http-urls`",
+        "the first cannot send a password, and a static pod has no unit to restart; the second needs the HTTP gateway on the client port",
     ),
     (
         "another `etcd_port` on all members at once, while an application runs",
         "it would know no endpoint; change one member first, or `-e etcd_force=in_use`",
     ),
     (
-        "a release archive that is damaged, for another architecture, or of another version than `etcd_version`",
+        "a release archive that is damaged, too large for the disk, for another architecture, or of another version than `etcd_version`",
         "it is checked in a temporary directory, and nothing is installed",
     ),
 ];

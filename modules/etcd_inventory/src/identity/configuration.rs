@@ -13,6 +13,9 @@ use std::net::{IpAddr, Ipv4Addr};
 /// The variables that name a proxy. Go sends requests between members, and those of some clients, through any of them.
 pub(crate) const PROXIES: &str = "http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY";
 
+/// The password of root, with which timers and etcdctl log in.
+pub(super) const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
+
 /// The options of `etcd_conf` for the selected steps.
 pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Member, steps: Steps) -> Value {
     let mut directories = vec![json!({ "path": "/etc/etcd", "owner": "root", "group": "root", "mode": "0755" })];
@@ -39,7 +42,7 @@ fn unit(variables: &Object, member: &Member) -> Vec<Value> {
         // Before each start, it checks that the data belongs to the member.
         json!({ "path": "/usr/local/bin/quorum-etcd", "mode": "0755", "executable": true }),
         json!({ "path": "/etc/systemd/system/etcd.service", "mode": "0644", "content": unit }),
-        json!({ "path": "/etc/etcd/etcd.pass", "mode": "0640", "group": "etcd", "sensitive": true, "content": "@root_password@" }),
+        json!({ "path": PASSWORD_FILE, "mode": "0640", "group": "etcd", "sensitive": true, "content": "@root_password@" }),
     ]
 }
 

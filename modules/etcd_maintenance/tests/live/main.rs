@@ -139,6 +139,25 @@ fn a_member_is_defragmented_only_with_room_for_the_copy() {
     }
 }
 
+#[test]
+fn a_timer_leaves_the_only_voter_alone() {
+    for (size, defragments) in [(1, false), (2, true)] {
+        let cluster = Cluster::start(Version::V3_6, size, Options::auth("Secret.1"));
+        let (member, directory) = (&cluster.members()[0], tempfile::tempdir().unwrap());
+        let config = directory.path().join("etcd.conf");
+        std::fs::write(&config, format!("name: {}\ndata-dir: {}\n", member.name(), member.data_dir().display()))
+            .unwrap();
+        cluster.etcdctl(&["put", "large", &"x".repeat(100_000)]);
+        cluster.etcdctl(&["del", "large"]);
+        let before = database(member);
+        let options = json!({
+            "compact": true, "defragment": true, "unused_above": 0, "unused_bytes": 0, "only_local": true, "config_file": config,
+        });
+        call(&cluster, &options).unwrap();
+        assert_eq!(database(member) != before, defragments, "{size} members");
+    }
+}
+
 /// The inode of the database file, which a defragmentation replaces.
 fn database(member: &Member) -> u64 {
     std::fs::metadata(member.data_dir().join("member/snap/db")).unwrap().ino()

@@ -174,6 +174,11 @@ impl<'a> Case<'a> {
     }
 
     fn unseen(&self) -> String {
+        if let Some(rejection) =
+            crate::logins::rejection(&self.cluster.name, self.outside.values().chain(self.seen.values()))
+        {
+            return rejection;
+        }
         let mut reasons: Vec<String> = Vec::new();
         for (host, seen) in self.outside.iter().chain(&self.seen) {
             reasons.extend(seen.cluster_trouble().map(|reason| format!("{host}: {reason}")));

@@ -45,6 +45,10 @@ impl Case<'_> {
         if fresh.is_empty() {
             return Vec::new();
         }
+        let members = self.with_data().map(|(_, seen)| seen).chain(self.others.values());
+        if let Some(rejection) = crate::logins::rejection(&self.cluster.name, members) {
+            return vec![rejection];
+        }
         let names = fresh.iter().map(|member| member.host.as_str()).collect::<Vec<_>>().join(", ");
         if fresh.iter().any(|member| member.joins) {
             let reasons =

@@ -1,13 +1,35 @@
-//! Refuses to set passwords while members with etcd 3.4 and with a newer release run together.
+//! Passwords that may not be set, because members with etcd 3.4 and with a newer release run together, or not be written to a file,
+//! because etcd does not have them.
 
-use super::Case;
+use super::{Case, Scope};
+use crate::observed::Observed;
 use etcd_cluster::series;
 use etcd_config::version::Version;
+use etcd_facts::Fact;
 
 /// The changes of `etcd_auth` that send a password, by their first words.
 const WITH_PASSWORD: [&str; 3] = ["add user ", "recreate user ", "set the password of "];
 
+/// Whether the host keeps its password file, without which its timers could not log in.
+pub(super) fn is_kept(seen: &Observed, scope: Scope<'_>) -> bool {
+    let rejects = seen.logins.as_ref().and_then(Fact::known).is_some_and(|logins| logins.enabled && !logins.accepted);
+    rejects && scope.steps.conf && !scope.steps.auth
+}
+
 impl Case<'_> {
+    /// Names the hosts that keep their password file.
+    pub(super) fn kept_passwords(&self, scope: Scope<'_>) -> Option<String> {
+        let hosts: Vec<&str> =
+            self.seen.iter().filter(|(_, seen)| is_kept(seen, scope)).map(|(host, _)| *host).collect();
+        let name = &self.cluster.name;
+        (!hosts.is_empty()).then(|| {
+            format!(
+                "cluster {name} does not accept etcd_root_password, so /etc/etcd/etcd.pass stays as it is on {}: to change the password, set the old one as etcd_root_password_previous, and run ./etcd.yml -l {name} -t etcd_auth",
+                hosts.join(", ")
+            )
+        })
+    }
+
     /// Refuses before any file has the new password. `etcd_auth` checks the members again, also those that are not in the run.
     pub(super) fn passwords_while_mixed(&self) -> Option<String> {
         let mut changes = self.seen.values().flat_map(|seen| seen.authentication_changes.iter().flatten());

@@ -25,6 +25,8 @@ mod space;
 mod start;
 /// How clusters are.
 mod status;
+/// What the status finds on single members.
+mod status_members;
 /// `state=upgrade`.
 mod upgrade;
 

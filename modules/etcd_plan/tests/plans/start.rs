@@ -16,6 +16,8 @@ mod members;
 mod naming;
 /// Which member a host is, or was, and the token of its cluster.
 mod own;
+/// A root password that etcd does not have yet.
+mod passwords;
 /// The name that members require of each other.
 mod peers;
 /// Which release of etcd hosts have and get.

@@ -4,6 +4,8 @@
 # The first one is etcd's own. The others are for its data, and are not created where a disk is missing.
 _etcd_directories: "{{ _etcd_member.configuration.directories if _etcd_this.has_place else _etcd_member.configuration.directories[:1] }}"
 
+_etcd_files: "{{ _etcd_member.configuration.files | rejectattr('path', 'eq', _etcd_member.password_file if _etcd_this.keeps_password else '') | list }}"
+
 # Keys from the plan. Once the member serves, only the cluster's token.
 _etcd_initial: "{{ {'initial-cluster-token': _etcd_this.token} | combine({} if _etcd_made | default(false) else _etcd_first_start) }}"
 _etcd_first_start:

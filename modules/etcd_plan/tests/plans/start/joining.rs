@@ -51,6 +51,19 @@ fn joined(inventory: Value, observed: &[(&str, Value)], live: Option<Value>) -> 
 }
 
 #[test]
+fn a_host_joins_only_with_room_for_the_database_and_the_wal() {
+    let with = |space: Value| {
+        let (mut host, mut cluster) = (fresh(), live([true; 3]));
+        host["space"] = space;
+        cluster["members"][1]["status"] = json!({ "db_size": 500_000_000 });
+        joined(five(json!({ "etcd_init": "existing" })), &[("10.0.0.4", host), ("10.0.0.5", fresh())], Some(cluster))
+    };
+    let small = with(json!({ "data": 600_000_000, "wal": null }));
+    refused(small, &["/data/etcd on 10.0.0.4 has too little space for a new member", "free at least 28 MB"]);
+    assert_eq!(with(json!({ "data": 628_000_000, "wal": null })).unwrap().values["join_waves"][0][0], "10.0.0.4");
+}
+
+#[test]
 fn new_hosts_join_one_by_one() {
     let observed = [("10.0.0.4", fresh()), ("10.0.0.5", fresh())];
     let outcome = joined(five(json!({ "etcd_init": "existing" })), &observed, Some(live([true; 3]))).unwrap();
