@@ -9,6 +9,7 @@ security_fixes:
 minor_changes:
   - etcd_auth - new options ``exact`` and ``numbered_users``, and the result ``auth.consumers``.
   - etcd_consumer - new options ``username``, ``remaining`` and ``consumer.user.roles``.
+  - Restarts warn if a cluster with fewer than three voters does not serve meanwhile.
 bugfixes:
   - >-
     etcd_consumers role - members leave only once each running Patroni knows a remaining one, which can take 330 seconds. A change of
@@ -25,3 +26,4 @@ bugfixes:
   - >-
     etcd_consumers role - an old password no longer stays valid because another application is behind. Check mode predicts the deletion of
     users that an earlier run has left.
+  - etcd_consumers role - the user of an old password is deleted only after Patroni has applied its reload, and no longer up to 10 s before.

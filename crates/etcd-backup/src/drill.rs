@@ -13,6 +13,7 @@ mod scratch;
 mod server;
 
 use crate::config::Config;
+use crate::status::{backup_status, seconds as seconds_of};
 use crate::stored::{self, Whole};
 use crate::taken::DAMAGED;
 use crate::{object, path_value};
@@ -69,12 +70,30 @@ fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
             format!("{} contains no snapshot of cluster {}: nothing to restore", config.dir.display(), config.cluster);
         return Ok((said, None));
     };
-    let drilled = restore_and_compare(config, &whole)?;
+    let drilled = match restore_and_compare(config, &whole) {
+        // After a downgrade, it may be long before this member takes another one.
+        Err(failure)
+            if failure.kind == ErrorKind::VersionGate && damaged.is_empty() && is_superseded(config, &whole) =>
+        {
+            let path = whole.path.display();
+            return Ok((
+                format!("{path} is from a newer etcd, and another member has a later backup: nothing to restore"),
+                None,
+            ));
+        }
+        drilled => drilled?,
+    };
     let said = summary(&drilled);
     if damaged.is_empty() {
         return Ok((said, Some(drilled)));
     }
     Err(failed(format!("{damaged}. The newest undamaged one passed: {said}")))
+}
+
+/// Whether the cluster's last backup is a later one on another member.
+fn is_superseded(config: &Config, whole: &Whole) -> bool {
+    let last = backup_status(config).and_then(|status| status.last);
+    last.is_some_and(|last| last.member != config.member && seconds_of(&last.taken_at) > whole.taken_at.as_second())
 }
 
 /// Restores, serves, compares and cleans up. Returns the record.

@@ -83,6 +83,15 @@ impl Step {
         let setup = self.change.applied(before);
         self.beside.map_or_else(|| setup.clone(), |change| change.applied(&setup))
     }
+
+    /// Whether members restart in a cluster that has no quorum without any of them.
+    #[must_use]
+    pub fn interrupts(self, before: &Setup) -> bool {
+        let restarts = |change: Change| {
+            matches!(change, Change::Port { .. } | Change::Quota(_) | Change::Authority | Change::Release(_))
+        };
+        self.applied(before).members.len() < 3 && (restarts(self.change) || self.beside.is_some_and(restarts))
+    }
 }
 
 impl fmt::Display for Step {

@@ -30,6 +30,11 @@ pub(crate) struct Change {
 }
 
 impl Change {
+    /// Whether the file gets this word.
+    pub(crate) fn adds(&self, word: &str) -> bool {
+        self.after.contains(word) && !self.before.contains(word)
+    }
+
     /// Compares the file with its desired content and attributes. `owner` is the user and the group of a new file without its own.
     pub(crate) fn of(file: &Endpoints, content: Content, owner: &(String, String)) -> Result<Option<Self>, Failure> {
         // A link stays.

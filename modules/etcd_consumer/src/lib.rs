@@ -113,7 +113,8 @@ impl Params {
         let consumer = &self.consumer;
         let application = Application::observe(consumer, &self.state_dir)?;
         let file = consumer.endpoints.as_ref();
-        let content = file.map(|file| Values::of(consumer, &self.endpoints, self.username()).render(file));
+        let username = self.username();
+        let content = file.map(|file| Values::of(consumer, &self.endpoints, username.clone()).render(file));
         let change = match file.zip(content) {
             Some((file, content)) => Change::of(file, content, &consumer.owner())?,
             None => None,
@@ -142,6 +143,7 @@ impl Params {
         if context.check_mode {
             return Ok(outcome);
         }
+        let new_user = change.as_ref().is_some_and(|change| change.adds(&username));
         if let Some(change) = &change {
             if consumer.is_patroni() && !consumer.hosts.is_empty() {
                 history::write(consumer, &unit::stamp(&self.state_dir, &consumer.name), &self.endpoints)?;
@@ -149,7 +151,7 @@ impl Params {
             change.write()?;
         }
         if reaction != Reaction::Nothing {
-            application.react(reaction, self.timeout)?;
+            application.react(reaction, new_user, self.timeout)?;
         }
         Ok(outcome)
     }

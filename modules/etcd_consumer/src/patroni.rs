@@ -8,7 +8,7 @@ use crate::probe;
 use ansible_protocol::Object;
 use etcd_config::file::parse;
 use serde_json::Value;
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 /// The usual address of its REST API.
 const API: &str = "http://127.0.0.1:8008";
@@ -43,6 +43,39 @@ pub(crate) fn query(consumer: &Consumer, path: &str) -> Option<Value> {
     serde_json::from_str(&probe::get(&url(consumer, path), consumer.certificate_files().as_ref()).ok()?).ok()
 }
 
+/// Its dynamic configuration, or else that in this content of its file.
+fn dynamic(consumer: &Consumer, file: &Value) -> Value {
+    query(consumer, "/config").unwrap_or_else(|| file["bootstrap"]["dcs"].clone())
+}
+
+fn file(consumer: &Consumer) -> Value {
+    let text = consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());
+    Value::Object(text.and_then(|text| parse(&text).ok()).unwrap_or_default())
+}
+
+fn seconds(value: &Value) -> Option<u64> {
+    value.as_u64().or_else(|| value.as_str()?.parse().ok())
+}
+
+/// Waits until it has applied a reload. It does so only at the start of its next loop (`patroni/daemon.py`), in which it then reads the
+/// cluster. If its REST API does not show that, this takes as long as a loop may.
+pub(crate) fn await_reload(consumer: &Consumer, signalled: SystemTime) {
+    let dynamic = dynamic(consumer, &file(consumer));
+    let longest = ["loop_wait", "retry_timeout"].map(|key| seconds(&dynamic[key]).unwrap_or(10));
+    // After that request, which may have read the cluster too.
+    let since = SystemTime::now();
+    let deadline = signalled + Duration::from_secs(longest.iter().sum::<u64>().min(3600));
+    let has_looped = || query(consumer, "/patroni").is_some_and(|status| has_read_after(&status, since));
+    while SystemTime::now() < deadline && !has_looped() {
+        std::thread::sleep(Duration::from_millis(250));
+    }
+}
+
+/// Whether this status shows a read of the cluster after that time. It has whole seconds.
+fn has_read_after(status: &Value, since: SystemTime) -> bool {
+    status["dcs_last_seen"].as_u64().is_some_and(|seen| UNIX_EPOCH + Duration::from_secs(seen) > since)
+}
+
 /// How a running Patroni learns of members.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Discovery {
@@ -53,10 +86,8 @@ pub(crate) struct Discovery {
 
 impl Discovery {
     pub(crate) fn observe(consumer: &Consumer, started: Option<SystemTime>) -> Self {
-        let text = consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());
-        let file = Value::Object(text.and_then(|text| parse(&text).ok()).unwrap_or_default());
-        let dynamic = query(consumer, "/config").unwrap_or_else(|| file["bootstrap"]["dcs"].clone());
-        let ttl = dynamic["ttl"].as_u64().or_else(|| dynamic["ttl"].as_str()?.parse().ok());
+        let file = file(consumer);
+        let ttl = seconds(&dynamic(consumer, &file)["ttl"]);
         // It asks every five minutes until it has applied another ttl.
         let ttl = ttl.map_or(DEFAULT_TTL, |ttl| ttl.max(DEFAULT_TTL));
         Self { started, ttl: (file["etcd3"]["use_proxies"] != true).then_some(ttl) }
@@ -73,7 +104,6 @@ impl Discovery {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::time::UNIX_EPOCH;
     use test_case::test_case;
 
     #[test_case("etcd3: {hosts: [a], use_proxies: true}", None; "hosts")]
@@ -86,6 +116,14 @@ mod tests {
     fn settings_that_compete_with_the_members_are_refused(config: &str, wanted: Option<&str>) {
         let found = conflict(&parse(config).unwrap());
         assert_eq!(found.as_ref().map(|found| wanted.is_some_and(|part| found.contains(part))), wanted.map(|_| true));
+    }
+
+    #[test_case(Some(1000), false; "in the same second")]
+    #[test_case(Some(1001), true; "later")]
+    #[test_case(None, false; "a release that does not say")]
+    fn a_reload_is_applied_once_it_has_read_the_cluster_again(seen: Option<u64>, applied: bool) {
+        let signalled = UNIX_EPOCH + Duration::from_millis(1_000_300);
+        assert_eq!(has_read_after(&serde_json::json!({ "dcs_last_seen": seen }), signalled), applied);
     }
 
     #[test_case(Some(1001), Some(30), Some(1001); "it has started since")]

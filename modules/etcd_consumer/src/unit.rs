@@ -136,8 +136,8 @@ impl<'a> Application<'a> {
         Some(format!("{} {}", verb(reaction)?, self.consumer.unit()?))
     }
 
-    /// Lets it read its files, and waits until it works again.
-    pub(crate) fn react(&self, reaction: Reaction, timeout: u64) -> Result<(), Failure> {
+    /// Lets it read its files, and waits until it works again, and no longer needs the user from before a `new_user`.
+    pub(crate) fn react(&self, reaction: Reaction, new_user: bool, timeout: u64) -> Result<(), Failure> {
         let Some((verb, unit)) = verb(reaction).zip(self.consumer.unit()) else { return Ok(()) };
         let failed = |error| Failure::io(format!("write {}", self.stamp.display()), error);
         std::fs::create_dir_all(parent(&self.stamp)).map_err(failed)?;
@@ -164,6 +164,11 @@ impl<'a> Application<'a> {
                 return Err(failure(msg));
             }
             std::thread::sleep(POLL);
+        }
+        // An earlier run may have written the new user.
+        let may_change_user = new_user || !self.has_read[0] || self.pending != Reaction::Nothing;
+        if reaction == Reaction::Reload && self.consumer.is_patroni() && may_change_user {
+            patroni::await_reload(self.consumer, began);
         }
         write_atomic(&self.stamp, b"", None, 0o644).map_err(failed)?;
         // A file that was written meanwhile was not read.

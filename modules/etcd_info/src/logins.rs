@@ -3,6 +3,8 @@
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Login, Session};
+use etcd_cluster::series;
+use etcd_cluster::view::ClusterView;
 use etcd_facts::Logins;
 use secrecy::{ExposeSecret, SecretString};
 use std::path::Path;
@@ -43,6 +45,42 @@ pub(crate) async fn logins(own: &Connection, all: &Connection) -> Result<Logins,
     }
     empty_password.sort();
     Ok(Logins { enabled: true, has_root: true, accepted, empty_password })
+}
+
+/// Fails if all members have etcd 3.4, and reject the login. Unlike newer ones, they show their cluster without it.
+pub(crate) async fn check_on_old_members(
+    connection: &Connection,
+    session: &Session,
+    view: &ClusterView,
+) -> Result<(), Failure> {
+    let Some((user, password)) = connection.login_user.clone().zip(connection.login_password.clone()) else {
+        return Ok(());
+    };
+    let is_old = |version: &str| version.parse().is_ok_and(series::loses_passwords);
+    if !view.members.iter().filter_map(|member| member.status.as_ref()).all(|status| is_old(&status.version)) {
+        return Ok(());
+    }
+    let serving = view.members.iter().filter(|member| member.health.is_healthy() && member.is_voter());
+    let mut rejecting = Vec::new();
+    for url in serving.filter_map(|member| member.client_urls.first()) {
+        let Ok(client) = session.connect(url).await else { continue };
+        match client
+            .with_deadline(session.soon())
+            .log_in_as(Login { user: user.clone(), password: password.clone() })
+            .await
+        {
+            Ok(PasswordCheck::Wrong) => rejecting.push(url.as_str()),
+            Ok(PasswordCheck::Right | PasswordCheck::NoPassword) | Err(_) => return Ok(()),
+        }
+    }
+    if rejecting.is_empty() {
+        return Ok(());
+    }
+    let urls = rejecting.join(", ");
+    let msg = format!(
+        "cannot log in as {user} on {urls}; the password differs from the cluster's: correct etcd_root_password"
+    );
+    Err(Failure::new(ErrorKind::Auth, msg))
 }
 
 /// Whether the file exists, and has another password.

@@ -81,6 +81,7 @@ impl Module for EtcdPlan {
             Params::Start(start) => plan_start(&start, context, &mut findings)?,
             Params::Restart(restart) => {
                 let waves = waves::order(&restart.clusters, &restart.restarts);
+                findings.warnings.extend(waves::interruptions(&restart.clusters, &waves));
                 let count = waves.values().max().map_or(0, |last| last + 1);
                 let row = |(host, wave): (&String, &usize)| {
                     let reasons = restart.restarts.get(host).map(|restart| restart.restart_needed.join(", "));

@@ -23,3 +23,18 @@ pub(crate) fn order(
     }
     waves
 }
+
+/// Warnings about clusters that have no quorum while one of these hosts restarts.
+pub(crate) fn interruptions(clusters: &BTreeMap<String, Cluster>, waves: &BTreeMap<String, usize>) -> Vec<String> {
+    let is_interrupted = |cluster: &&Cluster| {
+        let voters: Vec<_> = cluster.members.iter().filter(|member| !member.learns).collect();
+        voters.len() < 3 && voters.iter().any(|member| waves.contains_key(&member.host))
+    };
+    let warning = |cluster: &Cluster| {
+        format!(
+            "cluster {} has fewer than three voters, so it does not serve while one restarts: Patroni may demote PostgreSQL for some seconds, unless it is paused (patronictl pause) or has failsafe_mode",
+            cluster.name
+        )
+    };
+    clusters.values().filter(is_interrupted).map(warning).collect()
+}

@@ -286,3 +286,16 @@ fn the_reason_is_reported_if_etcd_does_not_start() {
     site.configure_drill(&json!({ "etcd": "no-such-etcd" }));
     assert!(site.run(0, &["--drill"]).failed().contains("this host has no no-such-etcd"));
 }
+
+#[test]
+fn a_snapshot_from_before_a_downgrade_fails_only_until_there_is_a_later_one() {
+    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let older = Version::V3_5;
+    site.configure_drill(&json!({ "etcd": older.executable("etcd"), "tool": older.executable("etcdutl") }));
+    site.run(0, &[]).ok();
+    assert!(site.run(0, &["--drill"]).failed().contains("is from a cluster with etcd 3.6"));
+    let mut status = site.status(0);
+    (status["last"]["member"], status["last"]["taken_at"]) = (json!("other"), json!("2199-01-01T00:00:00Z"));
+    fs::write(site.disk(0).join("status.json"), status.to_string()).unwrap();
+    assert!(site.run(0, &["--drill"]).ok().ends_with("another member has a later backup: nothing to restore"));
+}

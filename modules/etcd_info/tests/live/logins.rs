@@ -34,3 +34,15 @@ fn passwords_are_tried_on_the_member() {
         assert_eq!(logins(&cluster, "wrong"), found(true, true, false, &[]), "{version:?}");
     }
 }
+
+#[test]
+fn every_version_reports_a_wrong_password() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        let cluster = Cluster::start(version, 1, Options::auth("secret"));
+        let with = |password: &str| observe(&cluster, 0, &json!({ "login_user": "root", "login_password": password }));
+        assert_eq!(with("secret")["cluster"]["auth"], "on", "{version:?}");
+        let facts = with("wrong");
+        assert_eq!((&facts["cluster_error"]["kind"], &facts["cluster"]), (&json!("auth"), &Value::Null), "{version:?}");
+        assert_eq!(facts["serving"], true, "{version:?}");
+    }
+}

@@ -244,3 +244,18 @@ fn a_host_without_systemd_is_refused_before_anything_is_installed() {
     let observed = [(HOSTS[0], fresh()), (HOSTS[1], odd), (HOSTS[2], fresh())];
     refused(planned(three(), &observed), &["10.0.0.2 cannot run a member", "cannot run systemctl"]);
 }
+
+#[test]
+fn a_restart_that_interrupts_the_cluster_is_named() {
+    let warns = |count: usize, needed: &[&str]| {
+        let hosts: Vec<_> = (0..count).map(|index| (HOSTS[index], json!({ "etcd_seq": index + 1 }))).collect();
+        let clusters = named(super::inventory(&hosts)).unwrap();
+        let restarts = json!({ HOSTS[0]: { "restart_needed": needed, "is_leader": false } });
+        let outcome = run(json!({ "state": "restart", "clusters": clusters, "restarts": restarts })).unwrap();
+        outcome.warnings.iter().any(|warning| warning.contains("does not serve while one restarts"))
+    };
+    assert_eq!(
+        [warns(1, &["unit"]), warns(2, &["unit"]), warns(3, &["unit"]), warns(1, &[])],
+        [true, true, false, false]
+    );
+}

@@ -42,12 +42,19 @@ impl<'a> Operator<'a> {
     pub(super) fn change(&mut self, step: Step) -> Result<String> {
         self.told.clear();
         let runs = step.runs(&self.present, self.site.place());
+        let pauses = step.interrupts(&self.present);
+        if pauses {
+            self.site.pause_patroni(true)?;
+        }
         for (number, run) in runs.iter().enumerate() {
             let done = self.complete(step, run).and_then(|played| {
                 self.present = run.leaves(step, &self.present);
                 self.audit(number + 1 == runs.len()).with_context(|| format!("after:\n{}", played.text))
             });
             done.with_context(|| self.told.join("; "))?;
+        }
+        if pauses {
+            self.site.pause_patroni(false)?;
         }
         Ok(self.told.join("; "))
     }

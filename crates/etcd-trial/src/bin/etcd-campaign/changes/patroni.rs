@@ -27,6 +27,17 @@ systemctl daemon-reload"#;
 /// The journal of the running process.
 const JOURNAL: &str = "journalctl --output=short-precise _SYSTEMD_INVOCATION_ID=$(systemctl show patroni --property=InvocationID --value)";
 
+const PAUSE: &str = "
+import json, sys, time, urllib.request as request
+paused, api = json.loads(sys.argv[1]), 'http://127.0.0.1:8008'
+request.urlopen(request.Request(api + '/config', json.dumps({'pause': paused}).encode(), method='PATCH'), timeout=60)
+for _ in range(120):
+    if json.load(request.urlopen(api + '/patroni')).get('pause', False) == paused:
+        sys.exit()
+    time.sleep(0.5)
+sys.exit('Patroni has not applied it')
+";
+
 const LEADS: &str = "the leader with the lock";
 
 impl Site<'_> {
@@ -42,6 +53,12 @@ impl Site<'_> {
             for try in $(seq 120); do {JOURNAL} | grep --quiet '{LEADS}' && exit; sleep 1; done; {JOURNAL}; exit 1"
         );
         self.on(APPLICATIONS, &script).map(drop)
+    }
+
+    /// Like `patronictl pause --wait`, or `resume`.
+    pub(super) fn pause_patroni(&self, paused: bool) -> Result<()> {
+        let command = ["exec", &self.campaign.bed, APPLICATIONS, "python3", "-c", PAUSE, &paused.to_string()];
+        self.campaign.hosts(&command).map(drop)
     }
 
     /// It has not given up the leadership since it took it.
