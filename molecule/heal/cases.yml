@@ -9,6 +9,14 @@ cases:
   - name: The cluster is created
     args: []
 
+  - name: Check mode asks no cluster that the run would have to start
+    prepare: all systemctl stop etcd
+    restore: all systemctl start --no-block etcd; await etcdctl etcd-1 endpoint health
+    args: [--check]
+    unasked: true
+    leaves: []
+    says: [start its member]
+
   - name: All hosts get a setting with which members reject each other
     args: [-t, etcd_conf, -e, '{"etcd_config_extra": {"peer-transport-security": {"allowed-cn": "nobody"}}}']
 

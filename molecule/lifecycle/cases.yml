@@ -71,7 +71,9 @@ steps:
 
   - name: A lost root password is reset
     playbook: etcd-recover.yml
-    prepare: echo Lost.Root | etcdctl etcd-1 user passwd root --interactive=false
+    prepare: |
+      echo Lost.Root | etcdctl etcd-1 user passwd root --interactive=false
+      all sh -c 'printf Stale.Root >/etc/etcd/etcd.pass'
     args: [-e, etcd_force=root_password, --skip-tags, etcd_pause]
     says: [no member of cluster etcd accepts etcd_root_password, no problems found]
 

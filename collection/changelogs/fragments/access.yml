@@ -14,6 +14,7 @@ minor_changes:
   - etcd_info has the option ``logins``, etcd_auth has ``repair``, etcd_diagnose has ``passwords``, and etcd_service has the state
     ``password_reset``.
 bugfixes:
+  - Check mode no longer fails for a cluster that the run would start.
   - With a root password that etcd does not have yet, joins, removals and upgrades name the run that sets it, instead of reporting a cluster that is down.
   - etcd_remove, etcd_restore, etcd_maintain - an idle cluster with many keys is no longer taken to be in use, and the check takes no longer
     with more keys. Watchers and writes now count as use. Of more than 10,000 keys, only the usual prefixes of Patroni and Kubernetes are read.

@@ -27,3 +27,4 @@ bugfixes:
     etcd_consumers role - an old password no longer stays valid because another application is behind. Check mode predicts the deletion of
     users that an earlier run has left.
   - etcd_consumers role - the user of an old password is deleted only after Patroni has applied its reload, and no longer up to 10 s before.
+  - etcd_consumers role - a Patroni that has lost all its endpoints is restarted, because a reload does not read the new ones.

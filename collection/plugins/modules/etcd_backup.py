@@ -20,8 +20,8 @@ options:
   state:
     description:
       - >
-        V(taken): the members agree on who takes a backup, unless the last one is recent enough. To be
-        called on all members of a cluster at once.
+        V(taken): the members agree on who takes a backup, unless the last one is recent enough. The others
+        check that they could copy one. To be called on all members of a cluster at once.
       - >
         V(drilled): the newest snapshot on the host is restored on a scratch server, and compared. Nothing
         is done to the cluster.

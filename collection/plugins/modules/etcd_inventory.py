@@ -283,7 +283,8 @@ files:
 targets:
   description: >
     A file with the scrape target of each member, in the format of M(quorum.etcd.etcd_conf). It has the
-    port and the scheme of C(listen-metrics-urls), if other hosts can reach one of these.
+    port and the scheme of C(listen-metrics-urls), or else of C(listen-client-http-urls), if other hosts
+    can reach one of these.
   type: list
   returned: success
   elements: str

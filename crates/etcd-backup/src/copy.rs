@@ -31,14 +31,7 @@ pub(crate) fn copy(
     if anywhere {
         disk::make_dir(dir, 0o700)?;
     } else {
-        let mounted = is_mount_point(dir).map_err(|error| Failure::io(format_args!("copy to {name}"), error))?;
-        if !mounted {
-            let msg = format!(
-                "nothing is mounted on {name}: mount it, or use {{path: {name}, anywhere: true}} if copies belong on \
-                 this disk"
-            );
-            return Err(Failure::new(ErrorKind::Io, msg));
-        }
+        check_mounted(dir)?;
     }
     sweep(dir);
     disk::check_room(dir, taken.size, "the copy", ", or copy elsewhere; the snapshot itself is kept")?;
@@ -54,6 +47,20 @@ pub(crate) fn copy(
     part.replace(&path).map_err(failed)?;
     stored::rotate(config, dir, taken, warnings);
     Ok(path.display().to_string())
+}
+
+/// Fails unless something is mounted on the directory.
+pub(crate) fn check_mounted(dir: &Path) -> Result<(), Failure> {
+    let name = dir.display();
+    let mounted = is_mount_point(dir).map_err(|error| Failure::io(format_args!("copy to {name}"), error))?;
+    if !mounted {
+        let msg = format!(
+            "nothing is mounted on {name}: mount it, or use {{path: {name}, anywhere: true}} if copies belong on \
+                 this disk"
+        );
+        return Err(Failure::new(ErrorKind::Io, msg));
+    }
+    Ok(())
 }
 
 fn transfer(from: &Path, mut to: &File) -> io::Result<()> {

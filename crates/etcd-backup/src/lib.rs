@@ -43,6 +43,8 @@ mod take;
 mod taken;
 /// Decides which member takes the backup.
 mod turn;
+/// The destinations of copies on a member that has not taken the backup.
+mod untried;
 
 use ansible_protocol::{Failure, Object};
 use command::What;
@@ -57,6 +59,7 @@ use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
 pub use stored::list;
+pub use untried::check_destinations;
 
 /// The program's name, on which the multi-call executable dispatches.
 pub const NAME: &str = "etcd-backup";

@@ -8,7 +8,7 @@ use etcd_host::programs::quoted;
 use std::fs::File;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::Instant;
+use std::time::{Duration, Instant};
 
 /// The suffix of an incomplete copy.
 const PART: &str = ".quorum.part";
@@ -39,17 +39,27 @@ pub(crate) fn copy(
     );
     let failed = |error: &dyn std::fmt::Display| Failure::io(format_args!("copy to {host}:{}", dir.display()), error);
     let file = File::open(taken.path).map_err(|error| failed(&error))?;
-    let listing = call(taken, host, &receive, file.into()).map_err(|error| failed(&error))?;
+    let listing = call(taken.until, host, &receive, file.into()).map_err(|error| failed(&error))?;
     let entries: Vec<_> = listing.lines().filter_map(|name| taken.series.entry(name)).collect();
     let expired = config.retention.expired(&entries, name, clock::now());
     if !expired.is_empty() {
         // Names of a series need no quotes in a shell.
         let remove = format!("cd {place} && rm -f {}", expired.join(" "));
-        if let Err(error) = call(taken, host, &remove, Stdio::null()) {
+        if let Err(error) = call(taken.until, host, &remove, Stdio::null()) {
             warnings.push(format!("cannot delete old copies on {host}: {error}"));
         }
     }
     Ok(format!("{host}:{}", dir.join(name).display()))
+}
+
+/// Fails unless ssh reaches the host, and may write to the directory or create it.
+pub(crate) fn check(host: &str, dir: &Path) -> Result<(), Failure> {
+    let script = format!(
+        "d={}; until [ -e \"$d\" ]; do d=$(dirname \"$d\"); done; [ -w \"$d\" ] || {{ echo \"$d is not writable\" >&2; exit 1; }}",
+        quoted(&dir.to_string_lossy())
+    );
+    let called = call(Instant::now() + Duration::from_secs(30), host, &script, Stdio::null());
+    called.map(drop).map_err(|error| Failure::io(format_args!("copy to {host}:{}", dir.display()), error))
 }
 
 /// The part of a series' file names before time and revision.
@@ -58,8 +68,8 @@ fn stem(name: &str) -> Option<&str> {
 }
 
 /// Runs a script in the host's shell, and returns its output.
-fn call(taken: &Taken<'_>, host: &str, script: &str, input: Stdio) -> Result<String, Failure> {
-    let left = taken.until.saturating_duration_since(Instant::now()).as_secs().max(1);
+fn call(until: Instant, host: &str, script: &str, input: Stdio) -> Result<String, Failure> {
+    let left = until.saturating_duration_since(Instant::now()).as_secs().max(1);
     let seconds = left.to_string();
     let mut command = Command::new("timeout");
     command.args([&seconds, "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"]);

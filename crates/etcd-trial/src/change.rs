@@ -88,7 +88,10 @@ impl Step {
     #[must_use]
     pub fn interrupts(self, before: &Setup) -> bool {
         let restarts = |change: Change| {
-            matches!(change, Change::Port { .. } | Change::Quota(_) | Change::Authority | Change::Release(_))
+            matches!(
+                change,
+                Change::Port { .. } | Change::Address(_) | Change::Quota(_) | Change::Authority | Change::Release(_)
+            )
         };
         self.applied(before).members.len() < 3 && (restarts(self.change) || self.beside.is_some_and(restarts))
     }

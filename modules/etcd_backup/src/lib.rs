@@ -7,7 +7,7 @@
 mod spec;
 
 use ansible_protocol::{Context, ErrorKind, Failure, Module, ModuleSpec, Outcome};
-use etcd_backup_program::{Config, backup_status, drill_status, list};
+use etcd_backup_program::{Config, backup_status, check_destinations, drill_status, list};
 use etcd_facts::backup::{Backup, Status};
 use etcd_host::systemd;
 use serde::Deserialize;
@@ -58,7 +58,10 @@ fn run(
             // Others may have taken it, or this member an earlier one.
             let took = |last: &Backup| last.member == status.member && last.begun_at == status.last_attempt;
             let changed = status.last.as_ref().is_some_and(took);
-            Ok(Outcome::new(changed).with("message", status.message).with("backup", status.last))
+            let warnings = if changed { Vec::new() } else { check_destinations(&config, status.last.as_ref())? };
+            Ok(Outcome { warnings, ..Outcome::new(changed) }
+                .with("message", status.message)
+                .with("backup", status.last))
         }
         State::Drilled => {
             let config = read(&params.config)?;
@@ -181,6 +184,26 @@ mod tests {
         let outcome = outcome.unwrap();
         assert_eq!((outcome.changed, &outcome.values["backup"]["member"]), (changed, &json!(taker)));
         assert_eq!(outcome.values["message"], format!("{taker} took it"));
+    }
+
+    #[test_case(false; "a new destination")]
+    #[test_case(true; "one that another member reaches")]
+    fn a_member_that_takes_no_backup_checks_its_destinations(copied: bool) {
+        let host = host();
+        let edit = |name: &str, change: &dyn Fn(&mut Value)| {
+            let mut value = serde_json::from_slice(&fs::read(host.path().join(name)).unwrap()).unwrap();
+            change(&mut value);
+            fs::write(host.path().join(name), value.to_string()).unwrap();
+        };
+        edit("backup.json", &|config| config["copy_to"] = json!([host.path()]));
+        write(&host, NOW, None, "etcd-2");
+        edit("status.json", &|status| {
+            status["last"]["copies"] = json!(Vec::from_iter(copied.then(|| host.path().join("a.db"))))
+        });
+        let result = call(&host, State::Taken, || Ok(String::new()));
+        assert_eq!(result.is_ok(), copied);
+        let told = result.map_or_else(|failure| failure.msg, |outcome| outcome.warnings.join(""));
+        assert!(told.starts_with("the backups of etcd-1 will fail: nothing is mounted on "), "{told}");
     }
 
     #[test]

@@ -14,7 +14,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             "state",
             Kind::Str,
             &[
-                "V(taken): the members agree on who takes a backup, unless the last one is recent enough. To be called on all members of a cluster at once.",
+                "V(taken): the members agree on who takes a backup, unless the last one is recent enough. The others check that they could copy one. To be called on all members of a cluster at once.",
                 "V(drilled): the newest snapshot on the host is restored on a scratch server, and compared. Nothing is done to the cluster.",
                 "V(listed): the snapshots on the host are looked at, and the newest ones verified, until one is whole.",
             ],

@@ -37,7 +37,7 @@ use format::Values;
 use serde::Deserialize;
 use std::path::PathBuf;
 use std::time::{Duration, SystemTime};
-use unit::Application;
+use unit::{Application, News};
 
 /// The module.
 #[derive(Debug)]
@@ -143,7 +143,11 @@ impl Params {
         if context.check_mode {
             return Ok(outcome);
         }
-        let new_user = change.as_ref().is_some_and(|change| change.adds(&username));
+        let adds = |word: &str| change.as_ref().is_some_and(|change| change.adds(word));
+        let news = News {
+            user: adds(&username),
+            endpoints: self.endpoints.iter().all(|url| adds(format::without_scheme(url))),
+        };
         if let Some(change) = &change {
             if consumer.is_patroni() && !consumer.hosts.is_empty() {
                 history::write(consumer, &unit::stamp(&self.state_dir, &consumer.name), &self.endpoints)?;
@@ -151,7 +155,7 @@ impl Params {
             change.write()?;
         }
         if reaction != Reaction::Nothing {
-            application.react(reaction, new_user, self.timeout)?;
+            application.react(reaction, news, self.timeout)?;
         }
         Ok(outcome)
     }

@@ -57,23 +57,41 @@ fn seconds(value: &Value) -> Option<u64> {
     value.as_u64().or_else(|| value.as_str()?.parse().ok())
 }
 
-/// Waits until it has applied a reload. It does so only at the start of its next loop (`patroni/daemon.py`), in which it then reads the
-/// cluster. If its REST API does not show that, this takes as long as a loop may.
-pub(crate) fn await_reload(consumer: &Consumer, signalled: SystemTime) {
-    let dynamic = dynamic(consumer, &file(consumer));
-    let longest = ["loop_wait", "retry_timeout"].map(|key| seconds(&dynamic[key]).unwrap_or(10));
-    // After that request, which may have read the cluster too.
-    let since = SystemTime::now();
-    let deadline = signalled + Duration::from_secs(longest.iter().sum::<u64>().min(3600));
-    let has_looped = || query(consumer, "/patroni").is_some_and(|status| has_read_after(&status, since));
-    while SystemTime::now() < deadline && !has_looped() {
-        std::thread::sleep(Duration::from_millis(250));
+/// Whether it has read the cluster since a reload.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Reloaded {
+    Connected,
+    CutOff,
+    /// Its REST API does not say.
+    Unknown,
+}
+
+impl Reloaded {
+    /// By its status, whose time has whole seconds.
+    fn since(time: SystemTime, status: Option<&Value>) -> Self {
+        match status.and_then(|status| status["dcs_last_seen"].as_u64()) {
+            Some(seen) if UNIX_EPOCH + Duration::from_secs(seen) > time => Self::Connected,
+            Some(_) => Self::CutOff,
+            None => Self::Unknown,
+        }
     }
 }
 
-/// Whether this status shows a read of the cluster after that time. It has whole seconds.
-fn has_read_after(status: &Value, since: SystemTime) -> bool {
-    status["dcs_last_seen"].as_u64().is_some_and(|seen| UNIX_EPOCH + Duration::from_secs(seen) > since)
+/// Waits until it has applied a reload. It does so only at the start of its next loop (`patroni/daemon.py`), in which it then reads the
+/// cluster. Otherwise this takes as long as a loop may, or the seconds of `patience` if it is cut off.
+pub(crate) fn await_reload(consumer: &Consumer, signalled: SystemTime, patience: u64) -> Reloaded {
+    let dynamic = dynamic(consumer, &file(consumer));
+    let longest: u64 = ["loop_wait", "retry_timeout"].map(|key| seconds(&dynamic[key]).unwrap_or(10)).iter().sum();
+    // After that request, which may have read the cluster too.
+    let since = SystemTime::now();
+    loop {
+        let found = Reloaded::since(since, query(consumer, "/patroni").as_ref());
+        let limit = if found == Reloaded::CutOff { longest.max(patience) } else { longest };
+        if found == Reloaded::Connected || signalled.elapsed().unwrap_or_default().as_secs() >= limit {
+            return found;
+        }
+        std::thread::sleep(Duration::from_millis(250));
+    }
 }
 
 /// How a running Patroni learns of members.
@@ -118,12 +136,12 @@ mod tests {
         assert_eq!(found.as_ref().map(|found| wanted.is_some_and(|part| found.contains(part))), wanted.map(|_| true));
     }
 
-    #[test_case(Some(1000), false; "in the same second")]
-    #[test_case(Some(1001), true; "later")]
-    #[test_case(None, false; "a release that does not say")]
-    fn a_reload_is_applied_once_it_has_read_the_cluster_again(seen: Option<u64>, applied: bool) {
+    #[test_case(Some(1000), Reloaded::CutOff; "in the same second")]
+    #[test_case(Some(1001), Reloaded::Connected; "later")]
+    #[test_case(None, Reloaded::Unknown; "a release that does not say")]
+    fn a_reload_is_applied_once_it_has_read_the_cluster_again(seen: Option<u64>, wanted: Reloaded) {
         let signalled = UNIX_EPOCH + Duration::from_millis(1_000_300);
-        assert_eq!(has_read_after(&serde_json::json!({ "dcs_last_seen": seen }), signalled), applied);
+        assert_eq!(Reloaded::since(signalled, Some(&serde_json::json!({ "dcs_last_seen": seen }))), wanted);
     }
 
     #[test_case(Some(1001), Some(30), Some(1001); "it has started since")]

@@ -1,7 +1,7 @@
 //! The application's unit: whether it has read its files, and how it gets to read them again.
 
 use crate::consumer::{Consumer, Reaction};
-use crate::patroni::{self, Discovery};
+use crate::patroni::{self, Discovery, Reloaded};
 use crate::{changed_at, failure, history, probe};
 use ansible_protocol::Failure;
 use etcd_host::files::{parent, write_atomic};
@@ -30,6 +30,14 @@ pub(crate) struct Application<'a> {
     stamp: PathBuf,
     /// What an earlier run has begun, after which the application did not work, or which was interrupted.
     pending: Reaction,
+}
+
+/// What is new in the application's file.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct News {
+    pub(crate) user: bool,
+    /// Whether all its endpoints are.
+    pub(crate) endpoints: bool,
 }
 
 /// The file whose time is that of the last reload.
@@ -136,8 +144,8 @@ impl<'a> Application<'a> {
         Some(format!("{} {}", verb(reaction)?, self.consumer.unit()?))
     }
 
-    /// Lets it read its files, and waits until it works again, and no longer needs the user from before a `new_user`.
-    pub(crate) fn react(&self, reaction: Reaction, new_user: bool, timeout: u64) -> Result<(), Failure> {
+    /// Lets it read its files, and waits until it works again, and no longer needs its former user.
+    pub(crate) fn react(&self, reaction: Reaction, news: News, timeout: u64) -> Result<(), Failure> {
         let Some((verb, unit)) = verb(reaction).zip(self.consumer.unit()) else { return Ok(()) };
         let failed = |error| Failure::io(format!("write {}", self.stamp.display()), error);
         std::fs::create_dir_all(parent(&self.stamp)).map_err(failed)?;
@@ -166,9 +174,20 @@ impl<'a> Application<'a> {
             std::thread::sleep(POLL);
         }
         // An earlier run may have written the new user.
-        let may_change_user = new_user || !self.has_read[0] || self.pending != Reaction::Nothing;
-        if reaction == Reaction::Reload && self.consumer.is_patroni() && may_change_user {
-            patroni::await_reload(self.consumer, began);
+        let matters = news.user || news.endpoints || !self.has_read[0] || self.pending != Reaction::Nothing;
+        if reaction == Reaction::Reload && self.consumer.is_patroni() && matters {
+            let patience = if news.endpoints { 0 } else { timeout };
+            match patroni::await_reload(self.consumer, began, patience) {
+                // All that it knew are gone, and only a start reads the new ones.
+                Reloaded::CutOff if news.endpoints => return self.react(Reaction::Restart, news, timeout),
+                Reloaded::CutOff => {
+                    return Err(failure(format!(
+                        "Patroni of {} has not read the cluster since its reload: journalctl -u {unit} has the reason; if it knows none of the members, systemctl restart {unit}; then run ./etcd-consumers.yml",
+                        self.consumer.name
+                    )));
+                }
+                Reloaded::Connected | Reloaded::Unknown => {}
+            }
         }
         write_atomic(&self.stamp, b"", None, 0o644).map_err(failed)?;
         // A file that was written meanwhile was not read.

@@ -18,6 +18,8 @@
 - name: Start the member and wait until it serves
   quorum.etcd.etcd_service:
     state: started
+    # The only member may still run at an address that its host has lost.
+    force: "{{ _etcd_this.moves or 'restart' in _etcd_member.forced }}"
     predicted: "{{ [_etcd_conf | default({}), _etcd_request | default({})] if ansible_check_mode else [] }}"
   register: _etcd_service
   # A start above has reported this change already.
@@ -56,7 +58,10 @@
     _etcd_made: true
   when: _etcd_this.founds
 
+# Check mode has started no member that it could ask.
 - name: Authenticate
   ansible.builtin.import_tasks: auth.yml
   vars:
-    _etcd_speaker: "{{ '' if _etcd_parsed_cluster in _etcd_plan.speakers or not _etcd_inventory.steps.auth else _etcd_first }}"
+    _etcd_speaker: >-
+      {{ '' if _etcd_parsed_cluster in _etcd_plan.speakers or not _etcd_inventory.steps.auth or ansible_check_mode and not _etcd_this.founds
+      else _etcd_first }}

@@ -8,7 +8,7 @@
     msg: >-
       the members of cluster {{ _etcd_parsed_cluster }} would stop listening on {{ _etcd_ending_urls | join(', ') }}, and it cannot be queried for
       the endpoints that remain ({{ error.reason }}); no member was changed.
-      {{ 'If that password is meant to be a new one, set the old one as etcd_root_password_previous, change it with ./etcd.yml -l '
+      {{ 'If that password is meant to be a new one, change it first with ./etcd.yml -l '
       ~ _etcd_parsed_cluster ~ ' -t etcd_auth,' if error.kind == 'auth' else 'Correct that,' }} and run the same command again; to continue
       anyway: -e etcd_force=in_use
   vars:

@@ -39,3 +39,11 @@
     - name: Start the member again
       quorum.etcd.etcd_service:
         state: started
+
+# Timers and etcdctl log in with it.
+- name: Write the new root password to all members
+  quorum.etcd.etcd_conf:
+    root_password: "{{ _etcd_authentication.root_password }}"
+    files: [{path: "{{ _etcd_member.password_file }}", content: '@root_password@', group: etcd, mode: '0640', sensitive: true, create: false}]
+  loop: "{{ _etcd_peers.hosts if _etcd_recover_this.resets_password else [] }}"
+  delegate_to: "{{ item }}"

@@ -37,14 +37,14 @@ fn edits(setup: &Setup, chance: &mut Chance) -> Vec<Change> {
     kinds.into_iter().flatten().collect()
 }
 
-/// One of each other kind that is possible without an outage.
+/// One of each other kind that is possible without a restore.
 fn procedures(setup: &Setup, chance: &mut Chance) -> Vec<Change> {
     let (members, spare): (Vec<u8>, Vec<u8>) = (1..=HOSTS).partition(|seq| setup.members.contains(seq));
     let series = (5..=7).filter(|minor| setup.series.0.abs_diff(*minor) == 1).map(Series).collect::<Vec<_>>();
     let kinds = [
         (members.len() > 1).then(|| Change::Port { waits: chance.number().is_multiple_of(5) }),
         chance.pick(&members).filter(|_| members.len() > 2).map(Change::PeerPort),
-        chance.pick(&members).filter(|_| members.len() > 2).map(Change::Address),
+        chance.pick(&members).filter(|_| members.len() != 2).map(Change::Address),
         chance.pick(&spare).map(Change::Join),
         // Small clusters grow rather than stay.
         chance.pick(&spare).filter(|_| members.len() < 3).map(Change::Join),

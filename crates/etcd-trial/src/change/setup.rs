@@ -75,6 +75,8 @@ pub struct Place<'a> {
     pub bed: &'a Path,
     /// The directory of the release archives.
     pub archives: &'a Path,
+    /// Their versions.
+    pub releases: &'a [String],
 }
 
 impl Place<'_> {
@@ -139,7 +141,8 @@ impl Setup {
         if self.archive {
             variables["etcd_install_method"] = "archive".into();
             variables["etcd_archive"] = format!("{}/etcd-v{{version}}-linux.tar.gz", place.archives.display()).into();
-            variables["etcd_version"] = self.series.to_string().into();
+            let series = format!("{}.", self.series);
+            variables["etcd_version"] = json!(place.releases.iter().find(|release| release.starts_with(&series)));
         }
         json!({
             "all": { "vars": {

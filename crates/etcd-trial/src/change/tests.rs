@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use std::path::Path;
 
 fn place() -> Place<'static> {
-    Place { network: "10.10.9", bed: Path::new("/bed"), archives: Path::new("/archives") }
+    Place { network: "10.10.9", bed: Path::new("/bed"), archives: Path::new("/archives"), releases: &[] }
 }
 
 #[test]

@@ -75,7 +75,7 @@ impl Case<'_> {
         };
         recovery.found.push(Problem::Rejected.cause(name));
         recovery.intends.push(format!(
-            "{}: stop its member, set root's password to etcd_root_password with a temporary certificate, and start the member again; afterwards, run ./etcd.yml -l {name} to update the files with the password",
+            "{}: stop its member, set root's password to etcd_root_password with a temporary certificate, start the member again, and write the password to the files of all members",
             member.host
         ));
         recovery.reset.push(member.host.clone());

@@ -48,9 +48,13 @@ impl Site<'_> {
 
     /// Starts a new process, and waits until it leads.
     pub(super) fn restart_patroni(&self) -> Result<()> {
+        self.on(APPLICATIONS, "systemctl restart patroni")?;
+        self.await_patroni()
+    }
+
+    fn await_patroni(&self) -> Result<()> {
         let script = format!(
-            "systemctl restart patroni
-            for try in $(seq 120); do {JOURNAL} | grep --quiet '{LEADS}' && exit; sleep 1; done; {JOURNAL}; exit 1"
+            "for try in $(seq 120); do {JOURNAL} | grep --quiet '{LEADS}' && exit; sleep 1; done; {JOURNAL}; exit 1"
         );
         self.on(APPLICATIONS, &script).map(drop)
     }
@@ -63,6 +67,8 @@ impl Site<'_> {
 
     /// It has not given up the leadership since it took it.
     pub(super) fn patroni_leads(&self) -> Result<()> {
+        // A run may have restarted it.
+        self.await_patroni()?;
         let journal = self.on(APPLICATIONS, JOURNAL)?;
         let since = journal.split_once(LEADS).map(|(_, since)| since);
         let kept = since.is_some_and(|since| !since.to_lowercase().contains("demot"));

@@ -33,6 +33,7 @@ pub(super) struct Site<'a> {
     network: String,
     bed: PathBuf,
     archives: PathBuf,
+    releases: Vec<String>,
 }
 
 impl<'a> Site<'a> {
@@ -48,7 +49,10 @@ impl<'a> Site<'a> {
             output(Command::new(campaign.root.join("testbed/etcd/archives")).arg(&archives))?;
         }
         let network = format!("10.10.{}", fs::read_to_string(bed.join("subnet"))?.trim());
-        let site = Self { campaign, network, bed, archives };
+        let release = |name: &str| Some(name.strip_prefix("etcd-v")?.split('-').next()?.to_owned());
+        let releases =
+            fs::read_dir(&archives)?.flatten().filter_map(|file| release(file.file_name().to_str()?)).collect();
+        let site = Self { campaign, network, bed, archives, releases };
         members().try_for_each(|host| site.on(&host, SECURE_PATH).map(drop))?;
         site.on(APPLICATIONS, TOOL)?;
         let copy = r#"testbed/hosts exec "$0" "$1" sh -c 'cat >/usr/bin/etcdctl; chmod +x /usr/bin/etcdctl' \
@@ -58,7 +62,7 @@ impl<'a> Site<'a> {
     }
 
     pub(super) fn place(&self) -> Place<'_> {
-        Place { network: &self.network, bed: &self.bed, archives: &self.archives }
+        Place { network: &self.network, bed: &self.bed, archives: &self.archives, releases: &self.releases }
     }
 
     pub(super) fn on(&self, host: &str, script: &str) -> Result<String> {
