@@ -198,7 +198,7 @@ mod tests {
         edit("backup.json", &|config| config["copy_to"] = json!([host.path()]));
         write(&host, NOW, None, "etcd-2");
         edit("status.json", &|status| {
-            status["last"]["copies"] = json!(Vec::from_iter(copied.then(|| host.path().join("a.db"))))
+            status["last"]["copies"] = json!(Vec::from_iter(copied.then(|| host.path().join("a.db"))));
         });
         let result = call(&host, State::Taken, || Ok(String::new()));
         assert_eq!(result.is_ok(), copied);

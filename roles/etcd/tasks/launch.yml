@@ -48,10 +48,6 @@
   loop_control:
     loop_var: _etcd_wave
 
-- name: Move the only member, or disarm an alarm whose cause is gone
-  ansible.builtin.include_tasks: settle.yml
-  when: _etcd_this.moves or _etcd_this.disarms
-
 - name: Configure it as a member of an existing cluster
   ansible.builtin.include_tasks: configure.yml
   vars:
@@ -65,3 +61,8 @@
     _etcd_speaker: >-
       {{ '' if _etcd_parsed_cluster in _etcd_plan.speakers or not _etcd_inventory.steps.auth or ansible_check_mode and not _etcd_this.founds
       else _etcd_first }}
+
+# Last, because both log in with the new password.
+- name: Move the only member, or disarm an alarm whose cause is gone
+  ansible.builtin.include_tasks: settle.yml
+  when: _etcd_this.moves or _etcd_this.disarms

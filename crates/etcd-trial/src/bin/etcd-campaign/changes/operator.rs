@@ -81,9 +81,9 @@ impl<'a> Operator<'a> {
                 return Ok(played);
             }
             unchanged(&before, &self.site.facts()?).with_context(|| played.text.clone())?;
-            // Warnings follow the recap, and their suggestions are about something else.
-            let refusal = played.text.split("PLAY RECAP").next().unwrap_or_default();
-            let way = ways_with(refusal, &ACCEPTED).into_iter().find(|way| followed.insert(way.clone()));
+            // Warnings suggest other things, and the result repeats the message with line breaks inside its commands.
+            let errors: Vec<&str> = played.text.lines().filter(|line| line.starts_with("[ERROR]")).collect();
+            let way = ways_with(&errors.join("\n"), &ACCEPTED).into_iter().find(|way| followed.insert(way.clone()));
             match way.with_context(|| format!("no further suggestion in:\n{}", played.text))? {
                 Way::Force(value) => words.extend(["-e".to_owned(), format!("etcd_force={value}")]),
                 way => self.follow(&way, step, run).with_context(|| format!("{way:?}, from:\n{}", played.text))?,
