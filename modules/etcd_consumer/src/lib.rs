@@ -146,7 +146,7 @@ impl Params {
         let adds = |word: &str| change.as_ref().is_some_and(|change| change.adds(word));
         let news = News {
             user: adds(&username),
-            endpoints: self.endpoints.iter().all(|url| adds(format::without_scheme(url))),
+            endpoints: self.endpoints.iter().any(|url| adds(format::without_scheme(url))),
         };
         if let Some(change) = &change {
             if consumer.is_patroni() && !consumer.hosts.is_empty() {

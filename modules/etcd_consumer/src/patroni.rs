@@ -77,20 +77,45 @@ impl Reloaded {
     }
 }
 
-/// Waits until it has applied a reload. It does so only at the start of its next loop (`patroni/daemon.py`), in which it then reads the
-/// cluster. Otherwise this takes as long as a loop may, or the seconds of `patience` if it is cut off.
-pub(crate) fn await_reload(consumer: &Consumer, signalled: SystemTime, patience: u64) -> Reloaded {
-    let dynamic = dynamic(consumer, &file(consumer));
-    let longest: u64 = ["loop_wait", "retry_timeout"].map(|key| seconds(&dynamic[key]).unwrap_or(10)).iter().sum();
-    // After that request, which may have read the cluster too.
-    let since = SystemTime::now();
-    loop {
-        let found = Reloaded::since(since, query(consumer, "/patroni").as_ref());
-        let limit = if found == Reloaded::CutOff { longest.max(patience) } else { longest };
-        if found == Reloaded::Connected || signalled.elapsed().unwrap_or_default().as_secs() >= limit {
-            return found;
+/// How a running Patroni keeps in touch with the cluster.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Timing {
+    /// The longest time between two reads of the cluster.
+    longest: Duration,
+    /// Whether its primary runs on without the cluster. A restart would end that.
+    pub(crate) failsafe: bool,
+}
+
+impl Timing {
+    pub(crate) fn observe(consumer: &Consumer) -> Self {
+        let dynamic = dynamic(consumer, &file(consumer));
+        let longest = ["loop_wait", "retry_timeout"].map(|key| seconds(&dynamic[key]).unwrap_or(10).min(3600));
+        // Without the cluster, it may not return its configuration.
+        let is_active = || query(consumer, "/patroni").is_some_and(|status| status["failsafe_mode_is_active"] == true);
+        Self {
+            longest: Duration::from_secs(longest.iter().sum()),
+            failsafe: dynamic["failsafe_mode"] == true || is_active(),
         }
-        std::thread::sleep(Duration::from_millis(250));
+    }
+
+    /// Whether its last read of the cluster is overdue.
+    pub(crate) fn is_cut_off(self, consumer: &Consumer) -> bool {
+        Reloaded::since(SystemTime::now() - self.longest, query(consumer, "/patroni").as_ref()) == Reloaded::CutOff
+    }
+
+    /// Waits until it has applied a reload. It does so only at the start of its next loop (`patroni/daemon.py`), in which it then reads
+    /// the cluster. Otherwise this takes as long as a loop may, or the seconds of `patience` if it is cut off.
+    pub(crate) fn await_reload(self, consumer: &Consumer, signalled: SystemTime, patience: u64) -> Reloaded {
+        // Not the time of the signal: a request to its REST API may have read the cluster since.
+        let since = SystemTime::now();
+        loop {
+            let found = Reloaded::since(since, query(consumer, "/patroni").as_ref());
+            let limit = self.longest.max(Duration::from_secs(if found == Reloaded::CutOff { patience } else { 0 }));
+            if found == Reloaded::Connected || signalled.elapsed().unwrap_or_default() >= limit {
+                return found;
+            }
+            std::thread::sleep(Duration::from_millis(250));
+        }
     }
 }
 

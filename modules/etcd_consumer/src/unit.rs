@@ -1,7 +1,7 @@
 //! The application's unit: whether it has read its files, and how it gets to read them again.
 
 use crate::consumer::{Consumer, Reaction};
-use crate::patroni::{self, Discovery, Reloaded};
+use crate::patroni::{self, Discovery, Reloaded, Timing};
 use crate::{changed_at, failure, history, probe};
 use ansible_protocol::Failure;
 use etcd_host::files::{parent, write_atomic};
@@ -36,7 +36,7 @@ pub(crate) struct Application<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct News {
     pub(crate) user: bool,
-    /// Whether all its endpoints are.
+    /// Whether any endpoint is.
     pub(crate) endpoints: bool,
 }
 
@@ -173,27 +173,37 @@ impl<'a> Application<'a> {
             }
             std::thread::sleep(POLL);
         }
-        // An earlier run may have written the new user.
-        let matters = news.user || news.endpoints || !self.has_read[0] || self.pending != Reaction::Nothing;
-        if reaction == Reaction::Reload && self.consumer.is_patroni() && matters {
-            let patience = if news.endpoints { 0 } else { timeout };
-            match patroni::await_reload(self.consumer, began, patience) {
-                // All that it knew are gone, and only a start reads the new ones.
-                Reloaded::CutOff if news.endpoints => return self.react(Reaction::Restart, news, timeout),
-                Reloaded::CutOff => {
-                    return Err(failure(format!(
-                        "Patroni of {} has not read the cluster since its reload: journalctl -u {unit} has the reason; if it knows none of the members, systemctl restart {unit}; then run ./etcd-consumers.yml",
-                        self.consumer.name
-                    )));
-                }
-                Reloaded::Connected | Reloaded::Unknown => {}
-            }
+        if reaction == Reaction::Reload && self.consumer.is_patroni() && self.needs_restart(news, began, timeout)? {
+            return self.react(Reaction::Restart, news, timeout);
         }
         write_atomic(&self.stamp, b"", None, 0o644).map_err(failed)?;
         // A file that was written meanwhile was not read.
         let stamp = std::fs::File::options().write(true).open(&self.stamp).map_err(failed)?;
         stamp.set_modified(began).map_err(failed)?;
         std::fs::remove_file(&pending).map_err(failed)
+    }
+
+    /// Waits for the reload of Patroni where that matters. Returns whether it has lost all members that it knows, because only a start
+    /// reads the endpoints.
+    fn needs_restart(&self, news: News, signalled: SystemTime, timeout: u64) -> Result<bool, Failure> {
+        let (consumer, timing) = (self.consumer, Timing::observe(self.consumer));
+        // An earlier run may have written the new user.
+        let changes_user = news.user || !self.has_read[0] || self.pending != Reaction::Nothing;
+        let matters = changes_user || news.endpoints && timing.is_cut_off(consumer);
+        if !matters {
+            return Ok(false);
+        }
+        let restarts = news.endpoints && !timing.failsafe;
+        if timing.await_reload(consumer, signalled, if restarts { 0 } else { timeout }) != Reloaded::CutOff {
+            return Ok(false);
+        }
+        if restarts {
+            return Ok(true);
+        }
+        let (name, unit) = (&consumer.name, consumer.unit().unwrap_or_default());
+        Err(failure(format!(
+            "Patroni of {name} has not read the cluster since its reload: journalctl -u {unit} has the reason; if it knows none of the members, systemctl restart {unit}; then run ./etcd-consumers.yml"
+        )))
     }
 }
 

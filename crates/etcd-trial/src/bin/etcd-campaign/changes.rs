@@ -27,7 +27,9 @@ pub(crate) fn run(campaign: &Campaign, points: u32, seed: u64) -> Result<()> {
         if let Err(failure) = one(campaign, seed, length) {
             let again = crate::bed::again("changes", length, seed);
             let evidence = evidence::of(campaign, &site::members().collect::<Vec<_>>());
-            say(&format!("changes seed {seed}: FAILED\n{failure:#}\n{evidence}again: {again}"));
+            let journal = ["exec", &campaign.bed, site::APPLICATIONS, "journalctl", "--unit=patroni", "--lines=40"];
+            let journal = campaign.hosts(&journal).unwrap_or_default();
+            say(&format!("changes seed {seed}: FAILED\n{failure:#}\n{evidence}--- Patroni\n{journal}again: {again}"));
             failed.push(again);
         }
     }
