@@ -88,6 +88,13 @@ cases:
     leaves: [" revision "]
     says: [pg-main is running, "./etcd.yml -l {{ addresses[0] }}"]
 
+  - name: Nor do they while a new root password hides their endpoints
+    members: [1, 2, 3]
+    args: [-e, etcd_port=2479, -e, etcd_root_password=Not.Yet, -e, etcd_root_password_previous=Etcd.Root]
+    fails: true
+    leaves: [" revision "]
+    says: [./etcd.yml -l etcd -t etcd_auth]
+
   - name: New members are added to their configuration
     members: [1, 2, 3, 4, 5]
     args: [-l, "{{ addresses[3] }},{{ addresses[4] }}", -e, etcd_init=existing]

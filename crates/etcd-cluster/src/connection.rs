@@ -115,6 +115,12 @@ impl Session {
         })
     }
 
+    /// Whether a member has accepted its login. That is only tried when a call needs it.
+    #[must_use]
+    pub fn has_logged_in(&self) -> bool {
+        self.token.get().is_some()
+    }
+
     /// The endpoints, in the order in which they are tried.
     #[must_use]
     pub fn endpoints(&self) -> &[String] {

@@ -249,8 +249,8 @@ async fn describe(
     if let DataDir::Member(identity) = &host.data {
         live.local_member = view.member_facts(identity.member_id);
     }
-    if live.auth.as_deref() == Some("on") {
-        logins::check_on_old_members(&params.connection, session, view).await?;
+    if live.auth.as_deref() == Some("on") && !session.has_logged_in() {
+        logins::check_password(&params.connection, session, view).await?;
     }
     if params.hash {
         live.hashes = Some(hashes(session, view).await?);

@@ -3,7 +3,6 @@
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Login, Session};
-use etcd_cluster::series;
 use etcd_cluster::view::ClusterView;
 use etcd_facts::Logins;
 use secrecy::{ExposeSecret, SecretString};
@@ -47,8 +46,9 @@ pub(crate) async fn logins(own: &Connection, all: &Connection) -> Result<Logins,
     Ok(Logins { enabled: true, has_root: true, accepted, empty_password })
 }
 
-/// Fails if all members have etcd 3.4, and reject the login. Unlike newer ones, they show their cluster without it.
-pub(crate) async fn check_on_old_members(
+/// Fails if all voters reject a password that nothing has needed so far. etcd 3.4 shows its cluster without a login, and so does one with
+/// `client-cert-auth`.
+pub(crate) async fn check_password(
     connection: &Connection,
     session: &Session,
     view: &ClusterView,
@@ -56,10 +56,6 @@ pub(crate) async fn check_on_old_members(
     let Some((user, password)) = connection.login_user.clone().zip(connection.login_password.clone()) else {
         return Ok(());
     };
-    let is_old = |version: &str| version.parse().is_ok_and(series::loses_passwords);
-    if !view.members.iter().filter_map(|member| member.status.as_ref()).all(|status| is_old(&status.version)) {
-        return Ok(());
-    }
     let serving = view.members.iter().filter(|member| member.health.is_healthy() && member.is_voter());
     let mut rejecting = Vec::new();
     for url in serving.filter_map(|member| member.client_urls.first()) {
