@@ -144,9 +144,11 @@ impl Params {
             return Ok(outcome);
         }
         let adds = |word: &str| change.as_ref().is_some_and(|change| change.adds(word));
+        let is_new = |url: &String| adds(format::without_scheme(url));
         let news = News {
             user: adds(&username),
-            endpoints: self.endpoints.iter().any(|url| adds(format::without_scheme(url))),
+            any_endpoint: self.endpoints.iter().any(is_new),
+            all_endpoints: self.endpoints.iter().all(is_new),
         };
         if let Some(change) = &change {
             if consumer.is_patroni() && !consumer.hosts.is_empty() {
@@ -154,8 +156,9 @@ impl Params {
             }
             change.write()?;
         }
-        if reaction != Reaction::Nothing {
-            application.react(reaction, news, self.timeout)?;
+        if application.react(reaction, news, self.timeout)? != reaction {
+            outcome
+                .warn(format!("Patroni of {} was restarted, because it no longer reached the cluster", consumer.name));
         }
         Ok(outcome)
     }

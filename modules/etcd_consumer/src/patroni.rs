@@ -105,13 +105,13 @@ impl Timing {
 
     /// Waits until it has applied a reload. It does so only at the start of its next loop (`patroni/daemon.py`), in which it then reads
     /// the cluster. Otherwise this takes as long as a loop may, or the seconds of `patience` if it is cut off.
-    pub(crate) fn await_reload(self, consumer: &Consumer, signalled: SystemTime, patience: u64) -> Reloaded {
+    pub(crate) fn await_reload(self, consumer: &Consumer, patience: u64) -> Reloaded {
         // Not the time of the signal: a request to its REST API may have read the cluster since.
         let since = SystemTime::now();
         loop {
             let found = Reloaded::since(since, query(consumer, "/patroni").as_ref());
             let limit = self.longest.max(Duration::from_secs(if found == Reloaded::CutOff { patience } else { 0 }));
-            if found == Reloaded::Connected || signalled.elapsed().unwrap_or_default() >= limit {
+            if found == Reloaded::Connected || since.elapsed().unwrap_or_default() >= limit {
                 return found;
             }
             std::thread::sleep(Duration::from_millis(250));

@@ -36,8 +36,8 @@ pub(crate) struct Application<'a> {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct News {
     pub(crate) user: bool,
-    /// Whether any endpoint is.
-    pub(crate) endpoints: bool,
+    pub(crate) any_endpoint: bool,
+    pub(crate) all_endpoints: bool,
 }
 
 /// The file whose time is that of the last reload.
@@ -144,9 +144,9 @@ impl<'a> Application<'a> {
         Some(format!("{} {}", verb(reaction)?, self.consumer.unit()?))
     }
 
-    /// Lets it read its files, and waits until it works again, and no longer needs its former user.
-    pub(crate) fn react(&self, reaction: Reaction, news: News, timeout: u64) -> Result<(), Failure> {
-        let Some((verb, unit)) = verb(reaction).zip(self.consumer.unit()) else { return Ok(()) };
+    /// Lets it read its files, and waits until it works again, and no longer needs its former user. Returns what that took.
+    pub(crate) fn react(&self, reaction: Reaction, news: News, timeout: u64) -> Result<Reaction, Failure> {
+        let Some((verb, unit)) = verb(reaction).zip(self.consumer.unit()) else { return Ok(reaction) };
         let failed = |error| Failure::io(format!("write {}", self.stamp.display()), error);
         std::fs::create_dir_all(parent(&self.stamp)).map_err(failed)?;
         let pending = pending(&self.stamp);
@@ -173,28 +173,29 @@ impl<'a> Application<'a> {
             }
             std::thread::sleep(POLL);
         }
-        if reaction == Reaction::Reload && self.consumer.is_patroni() && self.needs_restart(news, began, timeout)? {
+        if reaction == Reaction::Reload && self.consumer.is_patroni() && self.needs_restart(news, timeout)? {
             return self.react(Reaction::Restart, news, timeout);
         }
         write_atomic(&self.stamp, b"", None, 0o644).map_err(failed)?;
         // A file that was written meanwhile was not read.
         let stamp = std::fs::File::options().write(true).open(&self.stamp).map_err(failed)?;
         stamp.set_modified(began).map_err(failed)?;
-        std::fs::remove_file(&pending).map_err(failed)
+        std::fs::remove_file(&pending).map_err(failed)?;
+        Ok(reaction)
     }
 
     /// Waits for the reload of Patroni where that matters. Returns whether it has lost all members that it knows, because only a start
     /// reads the endpoints.
-    fn needs_restart(&self, news: News, signalled: SystemTime, timeout: u64) -> Result<bool, Failure> {
+    fn needs_restart(&self, news: News, timeout: u64) -> Result<bool, Failure> {
         let (consumer, timing) = (self.consumer, Timing::observe(self.consumer));
         // An earlier run may have written the new user.
         let changes_user = news.user || !self.has_read[0] || self.pending != Reaction::Nothing;
-        let matters = changes_user || news.endpoints && timing.is_cut_off(consumer);
+        let matters = changes_user || news.all_endpoints || news.any_endpoint && timing.is_cut_off(consumer);
         if !matters {
             return Ok(false);
         }
-        let restarts = news.endpoints && !timing.failsafe;
-        if timing.await_reload(consumer, signalled, if restarts { 0 } else { timeout }) != Reloaded::CutOff {
+        let restarts = news.any_endpoint && !timing.failsafe;
+        if timing.await_reload(consumer, if restarts { 0 } else { timeout }) != Reloaded::CutOff {
             return Ok(false);
         }
         if restarts {
