@@ -8,7 +8,7 @@ use etcd_host::programs::quoted;
 use std::fs::File;
 use std::path::Path;
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 /// The suffix of an incomplete copy.
 const PART: &str = ".quorum.part";
@@ -53,12 +53,12 @@ pub(crate) fn copy(
 }
 
 /// Fails unless ssh reaches the host, and may write to the directory or create it.
-pub(crate) fn check(host: &str, dir: &Path) -> Result<(), Failure> {
+pub(crate) fn check(config: &Config, host: &str, dir: &Path) -> Result<(), Failure> {
     let script = format!(
         "d={}; until [ -e \"$d\" ]; do d=$(dirname \"$d\"); done; [ -w \"$d\" ] || {{ echo \"$d is not writable\" >&2; exit 1; }}",
         quoted(&dir.to_string_lossy())
     );
-    let called = call(Instant::now() + Duration::from_secs(30), host, &script, Stdio::null());
+    let called = call(Instant::now() + config.timeout, host, &script, Stdio::null());
     called.map(drop).map_err(|error| Failure::io(format_args!("copy to {host}:{}", dir.display()), error))
 }
 

@@ -18,7 +18,7 @@ pub fn check_destinations(config: &Config, last: Option<&Backup>) -> Result<Vec<
             Destination::Directory { anywhere: true, .. } => continue,
             Destination::Directory { path, .. } => (copy::check_mounted(path), path.join("").display().to_string()),
             Destination::Host { host, path } => {
-                (remote::check(host, path), format!("{host}:{}", path.join("").display()))
+                (remote::check(config, host, path), format!("{host}:{}", path.join("").display()))
             }
         };
         let Err(failure) = checked else { continue };
