@@ -29,7 +29,6 @@ pub mod username;
 
 use ansible_protocol::clock::read_compact;
 use ansible_protocol::{Context, ErrorKind, Failure, Module, ModuleSpec, Object, Outcome};
-use consumer::Reaction;
 pub use consumer::{CONSUMER, Consumer, State, User, certificate_options, read};
 use file::Change;
 use format::Values;
