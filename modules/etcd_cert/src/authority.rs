@@ -75,11 +75,15 @@ pub(crate) fn ensure(request: &Request<'_>, context: &Context) -> Result<Outcome
             let after = authority.as_ref().map_or_else(|| predicted(request), |made| summary(&made.certificate));
             outcome.diff.push(Diff::of(dir.join(CERTIFICATE).display().to_string(), "", after));
             let (dir, key, certificate) = (dir.display(), dir.join(KEY), dir.join(CERTIFICATE));
-            outcome.warn(format!(
-                "new CA in {dir}: protect and back up {} and {}; without them, no member can be added and no certificate renewed",
-                key.display(),
-                certificate.display()
-            ));
+            outcome.warn(if context.check_mode {
+                format!("a run without check mode creates a new CA in {dir}")
+            } else {
+                format!(
+                    "new CA in {dir}: protect and back up {} and {}; without them, no member can be added and no certificate renewed",
+                    key.display(),
+                    certificate.display()
+                )
+            });
         }
         let facts = authority.as_ref().map(|authority| {
             outcome.warnings.extend(warnings(dir, authority, request.now));

@@ -68,7 +68,7 @@ fn hosts(checked: &[(&str, &Logins)], has_problem: fn(&Logins) -> bool) -> Optio
 pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Observed>) -> Option<String> {
     let error = seen.find_map(|seen| seen.cluster_error.as_ref().filter(|error| error.kind == "auth"))?;
     Some(format!(
-        "cluster {cluster} runs, but rejects the login ({}); if that password is meant to be a new one, set the old one as etcd_root_password_previous, change it with ./etcd.yml -l {cluster} -t etcd_auth, and run the same command again",
+        "cluster {cluster} runs, but rejects the login ({}); if that password is meant to be a new one, run ./etcd.yml -l {cluster} -t etcd_auth with the old one as etcd_root_password_previous, and then the same command again",
         error.reason
     ))
 }
@@ -127,7 +127,7 @@ impl Problem {
                 format!("set the passwords again with ./etcd-recover.yml -l {cluster}")
             }
             Self::Rejected => format!(
-                "correct it, or set etcd_root_password_previous to the current password and run ./etcd.yml -l {cluster}; if that is lost: ./etcd-recover.yml -l {cluster} -e etcd_force=root_password"
+                "correct it, or run ./etcd.yml -l {cluster} with the current password as etcd_root_password_previous; if that is lost: ./etcd-recover.yml -l {cluster} -e etcd_force=root_password"
             ),
             Self::Unchecked { .. } => "run it again; with many users, raise etcd_timeout".to_owned(),
         };

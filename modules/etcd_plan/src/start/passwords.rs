@@ -24,7 +24,7 @@ impl Case<'_> {
         let name = &self.cluster.name;
         (!hosts.is_empty()).then(|| {
             format!(
-                "cluster {name} does not accept etcd_root_password, so /etc/etcd/etcd.pass stays as it is on {}: to change the password, set the old one as etcd_root_password_previous, and run ./etcd.yml -l {name} -t etcd_auth",
+                "cluster {name} does not accept etcd_root_password, so /etc/etcd/etcd.pass stays as it is on {}: to change the password, run ./etcd.yml -l {name} -t etcd_auth with the old one as etcd_root_password_previous",
                 hosts.join(", ")
             )
         })

@@ -14,7 +14,7 @@ use crate::restoring::under_way;
 use ansible_protocol::clock;
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
-use etcd_facts::Member;
+use etcd_facts::{Member, Trust};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Case<'_> {
@@ -38,7 +38,10 @@ impl Case<'_> {
             add(Urgency::Warning, self.cluster.members.iter().filter_map(|member| self.absent(member)).collect());
         }
         add(Urgency::Warning, self.strangers().map(|listed| self.unknown(listed)).collect());
-        add(Urgency::Warning, self.certificates());
+        // An expired CA issues nothing, and its renewal replaces all certificates.
+        if self.with_expired_ca().is_none() {
+            add(Urgency::Warning, self.certificates());
+        }
         add(Urgency::Warning, self.mixed().or_else(|| self.insecure()).into_iter().collect());
         add(Urgency::Warning, self.clocks());
         add(Urgency::Warning, self.backups());
@@ -164,12 +167,15 @@ impl Case<'_> {
         kinds.into_iter().map(alarm).collect()
     }
 
+    /// A member whose CA has expired.
+    fn with_expired_ca(&self) -> Option<&Member> {
+        let has_expired = |ca: &Trust| ca.remaining_days.is_some_and(|days| days < 0);
+        self.cluster.members.iter().find(|member| member.authority.as_ref().is_some_and(has_expired))
+    }
+
     /// The CA if it has expired, because no certificate can be renewed then. Otherwise, hosts whose certificate has expired.
     fn expired(&self) -> Option<String> {
-        let has_expired = |member: &&Member| {
-            member.authority.as_ref().is_some_and(|ca| ca.remaining_days.is_some_and(|days| days < 0))
-        };
-        if let Some(member) = self.cluster.members.iter().find(has_expired) {
+        if let Some(member) = self.with_expired_ca() {
             return Some(format!(
                 "the CA in {} has expired, so members accept no new connections: renew it and all certificates with ./etcd.yml -e etcd_force=renew_ca,restart",
                 member.ca_dir

@@ -29,6 +29,7 @@ fn an_expired_authority_is_named_with_the_command_that_renews_it() {
     let status = run.status().accepted();
     says(&status["report"], &[&format!("the CA in {} has expired", run.path("ca").display()), command]);
     assert_eq!(status["critical"], true);
+    assert!(!status["report"].to_string().contains("-t etcd_cert"), "{:#}", status["report"]);
 }
 
 #[test]
