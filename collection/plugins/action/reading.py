@@ -54,7 +54,7 @@ class ActionModule(Native):
         module_args["hosts"], module_args["secrets"], module_args["play"] = found, secrets, play = {}, {}, {}
         groups, hosts = task_vars["groups"], list(task_vars[read["hosts"]])
         names = set()
-        own, variables, private = set(hosts), task_vars[read["variables"]], task_vars[read["secrets"]]
+        own, variables, private = set(hosts), self._names(task_vars[read["variables"]]), self._names(task_vars[read["secrets"]])
         for host in hosts:  # It grows.
             if host in found:
                 continue
@@ -70,7 +70,7 @@ class ActionModule(Native):
                 hosts.extend(() if isinstance(named, dict) else groups.get(str(named or read["group"]["default"]), ()))
         if "prefix" in read:
             module_args["named"] = sorted(names.union(self._settings(task_vars, read["prefix"])))
-        for name in task_vars[read["play"]]:
+        for name in self._names(task_vars[read["play"]]):
             with contextlib.suppress(Exception):  # What cannot be rendered here cannot be for the host either.
                 play[name] = self._plain(self._templar.template(task_vars[name]))
         seen = {}
@@ -78,6 +78,11 @@ class ActionModule(Native):
             with contextlib.suppress(Exception):
                 seen[name] = json.dumps(self._plain(self._templar.template(task_vars[name]))).encode().hex()
         module_args["play_secrets"] = {task_vars["inventory_hostname"]: seen}
+
+    @staticmethod
+    def _names(listed: str | list[str]) -> list[str]:
+        """The items of a list, or the words of a string."""
+        return str(listed).split() if isinstance(listed, str) else listed
 
     @staticmethod
     def _settings(variables: Mapping[str, object], prefix: str) -> list[str]:
