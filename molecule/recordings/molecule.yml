@@ -1,5 +1,5 @@
 ---
-# Fails if real hosts no longer return the facts in modules/etcd_plan/tests/recorded/recordings. RECORD=yes rewrites them.
+# Fails if real hosts no longer return the facts in testbed/plans/tests/recorded/recordings. RECORD=yes rewrites them.
 ansible:
   env:
     # The recordings belong to one kind of host.

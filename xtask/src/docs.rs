@@ -3,8 +3,6 @@
 
 /// Markdown for the texts of tables.
 mod markup;
-/// The values of `etcd_force`.
-mod overrides;
 /// The generated parts of the manual.
 mod reference;
 /// What is refused, and why.

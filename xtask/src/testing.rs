@@ -82,7 +82,11 @@ fn always_runs(checkout: &Path, test: &str) -> Result<Option<bool>> {
     let (directories, ending, line) = if place.starts_with("molecule/") {
         (vec![checkout.join(place)], "yml", format!("name: {name}"))
     } else {
-        (vec![checkout.join("modules").join(place), checkout.join("crates").join(place)], "rs", format!("fn {name}("))
+        (
+            ["modules", "crates", "testbed"].map(|top| checkout.join(top).join(place)).to_vec(),
+            "rs",
+            format!("fn {name}("),
+        )
     };
     for directory in directories.iter().filter(|directory| directory.is_dir()) {
         for path in files(directory, ending)? {

@@ -41,7 +41,7 @@ pub use cli::{main, misspelt, nearest};
 pub use coerce::boolean;
 pub use findings::{Findings, listed};
 pub use mask::Masker;
-pub use preview::{Preview, parameters, preview};
+pub use preview::{Preview, parameters};
 pub use result::{Diff, ErrorKind, Failure, Outcome};
 pub use table::{Context, Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
 pub use task::Reword;

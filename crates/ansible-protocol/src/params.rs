@@ -1,17 +1,17 @@
 //! Converts checked options to a module's typed parameters.
 
-use crate::{Failure, Module, Object};
+use crate::{Failure, ModuleSpec, Object};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{DeserializeOwned, DeserializeSeed, IntoDeserializer, MapAccess};
 use serde_json::{Error, Value};
 
-/// The parameters of module `M`.
+/// The parameters of a module.
 ///
 /// # Errors
 ///
 /// Kind `invalid_option`, with the problem.
-pub(crate) fn of<M: Module>(options: Object) -> Result<M::Params, Failure> {
-    read(options).map_err(|error| Failure::invalid_option(format!("invalid options of {}: {error}", M::SPEC.name)))
+pub(crate) fn of<P: DeserializeOwned>(spec: &ModuleSpec, options: Object) -> Result<P, Failure> {
+    read(options).map_err(|error| Failure::invalid_option(format!("invalid options of {}: {error}", spec.name)))
 }
 
 /// Reads the parameters.

@@ -1,6 +1,7 @@
 //! What a module would change, for other modules.
 
-use crate::{Failure, Masker, Module, Object, params, read_arguments};
+use crate::{Failure, Masker, Module, ModuleSpec, Object, params, read_arguments};
+use serde::de::DeserializeOwned;
 
 /// What a module would change.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -13,15 +14,26 @@ pub struct Preview {
 
 /// Converts the options of module `M` to its parameters. The masker knows their secrets.
 pub fn parameters<M: Module>(options: Object) -> (Result<M::Params, Failure>, Masker) {
-    let (arguments, masker) = read_arguments(&M::SPEC, options);
-    (arguments.and_then(|arguments| params::of::<M>(arguments.options)), masker)
+    M::SPEC.parameters(options)
 }
 
-/// Calls `look` with the parameters of module `M`. The result has no secrets of the options. `None` if the options are
-/// invalid, or `look` cannot tell: then the module has to be run, and reports why.
-pub fn preview<M: Module>(options: Object, look: impl FnOnce(M::Params) -> Option<Preview>) -> Option<Preview> {
-    let (params, masker) = parameters::<M>(options);
-    let found = look(params.ok()?)?;
-    let masked = |texts: Vec<String>| texts.iter().map(|text| masker.mask(text)).collect();
-    Some(Preview { changes: masked(found.changes), warnings: masked(found.warnings) })
+impl ModuleSpec {
+    /// Checks options against this table, and converts them to parameters. The masker knows their secrets.
+    pub fn parameters<P: DeserializeOwned>(&self, options: Object) -> (Result<P, Failure>, Masker) {
+        let (arguments, masker) = read_arguments(self, options);
+        (arguments.and_then(|arguments| params::of(self, arguments.options)), masker)
+    }
+
+    /// Calls `look` with the parameters. The result has no secrets of the options. `None` if the options are invalid, or `look` cannot
+    /// tell: then the module has to be run, and reports why.
+    pub fn preview<P: DeserializeOwned>(
+        &self,
+        options: Object,
+        look: impl FnOnce(P) -> Option<Preview>,
+    ) -> Option<Preview> {
+        let (params, masker) = self.parameters(options);
+        let found = look(params.ok()?)?;
+        let masked = |texts: Vec<String>| texts.iter().map(|text| masker.mask(text)).collect();
+        Some(Preview { changes: masked(found.changes), warnings: masked(found.warnings) })
+    }
 }

@@ -5,7 +5,7 @@ use crate::reports::Reports;
 use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Support, read_arguments};
 use etcd_cluster::connection::Connection;
 use etcd_host::running;
-use etcd_snapshot::series::{Retention, Series};
+use etcd_snapshots::series::{Retention, Series};
 use etcd_variables::Destination;
 use secrecy::SecretString;
 use serde_json::Value;

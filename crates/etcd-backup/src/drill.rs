@@ -18,11 +18,10 @@ use crate::stored::{self, Whole};
 use crate::taken::DAMAGED;
 use crate::{object, path_value};
 use ansible_protocol::clock;
-use ansible_protocol::{Entry, ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure};
 use compare::differences;
 use etcd_facts::backup::Drill;
 use etcd_host::snapshot::Fingerprint;
-use etcd_snapshot::EtcdSnapshot;
 pub use known::drill_status;
 pub(crate) use known::not_started;
 use nix::unistd::User;
@@ -32,8 +31,6 @@ use std::fs::File;
 use std::path::Path;
 use std::time::Instant;
 
-/// The module that restores snapshots.
-const SNAPSHOT: Entry = Entry::of::<EtcdSnapshot>();
 /// The name of the scratch server's member, and its data directory.
 const MEMBER: &str = "drill";
 const DATA: &str = "data";
@@ -187,7 +184,7 @@ fn restore(config: &Config, path: &Path, scratch: &Path, owner: Option<(u32, u32
         ("tool", config.value("tool")),
         ("binary", config.value("etcd")),
     ]);
-    SNAPSHOT.run(options.as_object().cloned().unwrap_or_default()).map(drop)
+    etcd_snapshots::with_options(options.as_object().cloned().unwrap_or_default()).map(drop)
 }
 
 /// `etcd-1 restored /x/a.db in 1.2 s, and the restored data matches the snapshot: 3 keys at revision 7, 1 user, 1 role`.

@@ -5,20 +5,16 @@ use crate::config::Config;
 use crate::taken::{DAMAGED, Taken};
 use crate::{copy, object, remote, stored};
 use ansible_protocol::clock;
-use ansible_protocol::{Entry, ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::hex;
 use etcd_facts::backup::Backup;
 use etcd_host::snapshot::Snapshot;
-use etcd_snapshot::EtcdSnapshot;
 use etcd_variables::Destination;
 use jiff::Timestamp;
 use secrecy::ExposeSecret;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Instant;
-
-/// The module that takes snapshots.
-const SNAPSHOT: Entry = Entry::of::<EtcdSnapshot>();
 
 /// Options with the same name in the module and in the configuration.
 const SAME: &[&str] = &["endpoints", "ca_cert", "client_cert", "client_key", "login_user", "dir", "prefix"];
@@ -41,7 +37,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     for name in SAME {
         options[*name] = config.value(name);
     }
-    let mut outcome = SNAPSHOT.run(options.as_object().cloned().unwrap_or_default())?;
+    let mut outcome = etcd_snapshots::with_options(options.as_object().cloned().unwrap_or_default())?;
     let snapshot = outcome.values.shift_remove("snapshot").unwrap_or_default();
     let path = PathBuf::from(snapshot["path"].as_str().unwrap_or_default());
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();

@@ -1,6 +1,6 @@
 //! A snapshot that was taken.
 
-use etcd_snapshot::series::Series;
+use etcd_snapshots::series::Series;
 use std::path::Path;
 use std::time::Instant;
 

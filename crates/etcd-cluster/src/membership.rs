@@ -38,7 +38,7 @@ pub enum Standing {
 
 /// A member, as far as membership rules need it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Seat {
+pub struct Peer {
     /// The member ID.
     pub id: u64,
     /// The member name. Empty until the member has started.
@@ -55,7 +55,7 @@ pub struct Seat {
     pub standing: Standing,
 }
 
-impl Seat {
+impl Peer {
     /// Whether the member serves requests.
     #[must_use]
     pub fn serves(&self) -> bool {
@@ -89,7 +89,7 @@ impl Seat {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Roster {
     /// The members.
-    pub seats: Vec<Seat>,
+    pub peers: Vec<Peer>,
     /// The member ID of the leader.
     pub leader: Option<u64>,
     /// The oldest version among the members that answer.
@@ -99,11 +99,11 @@ pub struct Roster {
 impl From<&ClusterView> for Roster {
     fn from(view: &ClusterView) -> Self {
         let versions = view.members.iter().filter_map(|member| member.status.as_ref()?.version.parse().ok());
-        Self { seats: view.members.iter().map(Seat::from).collect(), leader: view.leader, version: versions.min() }
+        Self { peers: view.members.iter().map(Peer::from).collect(), leader: view.leader, version: versions.min() }
     }
 }
 
-impl From<&MemberView> for Seat {
+impl From<&MemberView> for Peer {
     fn from(member: &MemberView) -> Self {
         Self {
             id: member.id,
@@ -137,27 +137,27 @@ impl Roster {
             cluster.members.iter().filter_map(|member| member.status.as_ref()?.version.parse::<Version>().ok());
         let version = versions.min();
         let leader = cluster.leader.as_deref().map(id).transpose()?;
-        let seats = cluster.members.into_iter().map(|member| {
+        let peers = cluster.members.into_iter().map(|member| {
             let id = id(&member.id)?;
-            Ok(Seat::of(member, id))
+            Ok(Peer::of(member, id))
         });
-        Ok(Self { seats: seats.collect::<Result<_, Failure>>()?, leader, version })
+        Ok(Self { peers: peers.collect::<Result<_, Failure>>()?, leader, version })
     }
 
     /// Finds a member by its ID.
     #[must_use]
-    pub fn seat(&self, id: u64) -> Option<&Seat> {
-        self.seats.iter().find(|seat| seat.id == id)
+    pub fn peer(&self, id: u64) -> Option<&Peer> {
+        self.peers.iter().find(|peer| peer.id == id)
     }
 
     /// The voters.
-    pub fn voters(&self) -> impl Iterator<Item = &Seat> {
-        self.seats.iter().filter(|seat| seat.voter)
+    pub fn voters(&self) -> impl Iterator<Item = &Peer> {
+        self.peers.iter().filter(|peer| peer.voter)
     }
 
     /// The healthy voters.
-    pub fn serving(&self) -> impl Iterator<Item = &Seat> {
-        self.voters().filter(|seat| seat.serves())
+    pub fn serving(&self) -> impl Iterator<Item = &Peer> {
+        self.voters().filter(|peer| peer.serves())
     }
 
     /// The quorum.
@@ -171,14 +171,14 @@ impl Roster {
     /// # Errors
     ///
     /// Fails with kind `conflict` if several members match. The message names them.
-    pub fn find(&self, identity: &str) -> Result<Option<&Seat>, Failure> {
+    pub fn find(&self, identity: &str) -> Result<Option<&Peer>, Failure> {
         let identity = identity.trim();
         if identity.is_empty() {
             return Ok(None);
         }
-        let found: Vec<&Seat> = self.seats.iter().filter(|seat| seat.is_called(identity)).collect();
+        let found: Vec<&Peer> = self.peers.iter().filter(|peer| peer.is_called(identity)).collect();
         if found.len() > 1 {
-            let labels: Vec<&str> = found.iter().map(|seat| seat.label.as_str()).collect();
+            let labels: Vec<&str> = found.iter().map(|peer| peer.label.as_str()).collect();
             let msg = format!("\"{identity}\" could be any of {}; use its ID instead", labels.join(", "));
             return Err(Failure::new(ErrorKind::Conflict, msg));
         }
@@ -186,7 +186,7 @@ impl Roster {
     }
 }
 
-impl Seat {
+impl Peer {
     fn of(member: LiveMember, id: u64) -> Self {
         Self {
             id,

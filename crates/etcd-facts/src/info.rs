@@ -151,11 +151,30 @@ pub struct Unit {
     pub error: Option<String>,
 }
 
+/// What a data directory holds.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum DataState {
+    /// No data.
+    Absent,
+    /// The data of a member.
+    Member,
+    /// Something that cannot be read as etcd's data. The default, because it permits the least.
+    #[default]
+    Unreadable,
+}
+
+impl std::fmt::Display for DataState {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.serialize(formatter)
+    }
+}
+
 /// The contents of a member's data directory.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Data {
-    /// `absent`, `member` or `unreadable`.
-    pub state: String,
+    /// What is there.
+    pub state: DataState,
     /// The member ID.
     #[serde(deserialize_with = "Option::deserialize")]
     pub member_id: Option<String>,

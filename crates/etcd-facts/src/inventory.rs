@@ -1,5 +1,6 @@
 //! Clusters and members as described by the inventory. `etcd_inventory` returns them, and `etcd_plan` reads them.
 
+use crate::Force;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -28,6 +29,12 @@ pub struct Cluster {
 }
 
 impl Cluster {
+    /// Whether `etcd_force` has this value for any of its hosts.
+    #[must_use]
+    pub fn is_forced(&self, force: Force) -> bool {
+        self.members.iter().any(|member| member.is_forced(force))
+    }
+
     /// The client URLs, the member's own first.
     #[must_use]
     pub fn endpoints_of<'a>(&'a self, member: &'a Member) -> Vec<&'a str> {
@@ -86,7 +93,7 @@ pub struct Member {
     /// Whether `etcd_archive` names an archive for every release, and not only for one.
     pub any_release: bool,
     /// The values of `etcd_force`, each of which overrides a refusal.
-    pub forced: Vec<String>,
+    pub forced: Vec<Force>,
     /// Whether its data is kept when it is removed.
     pub keeps_data: bool,
     /// Whether a last snapshot is taken before its whole cluster is removed.
@@ -114,8 +121,8 @@ pub struct Member {
 impl Member {
     /// Whether `etcd_force` has this value for the host.
     #[must_use]
-    pub fn is_forced(&self, word: &str) -> bool {
-        self.forced.iter().any(|forced| forced == word)
+    pub fn is_forced(&self, force: Force) -> bool {
+        self.forced.contains(&force)
     }
 }
 

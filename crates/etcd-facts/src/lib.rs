@@ -9,6 +9,8 @@ pub mod backup;
 mod cluster;
 /// A value that was read, or the reason why it could not be.
 mod fact;
+/// The overrides of refusals.
+mod force;
 /// The facts of a host.
 mod host;
 /// The facts that `etcd_info` returns.
@@ -32,9 +34,11 @@ mod timer;
 
 pub use cluster::{Alarm, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage};
 pub use fact::Fact;
+pub use force::Force;
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
 pub use info::{
-    Backups, Certificate, CertificateRequest, Data, Facts, Founding, Installed, Issuer, Log, Note, Unit, UnitEtcd,
+    Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log, Note, Unit,
+    UnitEtcd,
 };
 pub use inventory::{Cluster, Member, Steps, Trust};
 pub use logins::Logins;

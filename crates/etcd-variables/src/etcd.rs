@@ -2,31 +2,7 @@
 
 use crate::{Read, Role, Unit, Values, Variable};
 use ansible_protocol::{Default, Kind};
-
-/// The values of `etcd_force`, each of which overrides one refusal.
-const FORCES: &[&str] = &[
-    "restart",
-    "foreign_ca",
-    "new_ca",
-    "renew_ca",
-    "remove",
-    "in_use",
-    "unreachable",
-    "replace",
-    "damaged",
-    "restore",
-    "other_cluster",
-    "unhashed",
-    "found",
-    "foreign",
-    "release",
-    "outage",
-    "learner",
-    "downgrade",
-    "v2_store",
-    "compact",
-    "root_password",
-];
+use etcd_facts::Force;
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd",
@@ -62,7 +38,7 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_cert_validity", Kind::Int, &["How many days a member's certificate is valid."]).default(Default::Int(3650)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Days),
         Variable::new("etcd_cert_renew_before", Kind::Int, &["A certificate that expires in fewer days than this is renewed."]).default(Default::Int(30)).values(Values::AtLeast(0)).read(Read::Play).unit(Unit::Days),
         Variable::new("etcd_timeout", Kind::Int, &["Seconds to wait for a member to serve."]).default(Default::Int(60)).values(Values::AtLeast(1)).read(Read::Host).unit(Unit::Seconds),
-        Variable::new("etcd_force", Kind::Str, &["Overrides refusals. Each message names the value to use; separate several with commas: V(restart), V(foreign_ca), V(new_ca), V(renew_ca), V(remove), V(in_use), V(unreachable), V(replace), V(damaged), V(restore), V(other_cluster), V(unhashed), V(foreign), V(found), V(release), V(outage), V(learner), V(downgrade), V(v2_store), V(compact) or V(root_password)."]).default(Default::Str("")).values(Values::Words(FORCES)).read(Read::Play),
+        Variable::new("etcd_force", Kind::Str, &["Overrides refusals. Each message names the value to use; separate several with commas. The reference page on overrides lists them."]).default(Default::Str("")).values(Values::Words(Force::WORDS)).read(Read::Play),
         Variable::new("etcd_targets_dir", Kind::Path, &["The directory for the members' scrape targets, on the hosts of the group C(infra)."]).default(Default::Str("/infra/targets/etcd")).read(Read::Host),
     ],
 };

@@ -202,16 +202,6 @@ mod tests {
     }
 
     #[test]
-    fn all_words_are_documented() {
-        for variable in ROLES.iter().flat_map(|role| role.variables) {
-            if let Values::Words(words) = variable.values {
-                let documented = |word: &&&str| variable.option.doc[0].contains(&format!("V({word})"));
-                assert!(words.iter().all(|word| documented(&word)), "{}", variable.option.name);
-            }
-        }
-    }
-
-    #[test]
     fn a_variable_of_two_roles_is_the_same_in_both() {
         let mut known = BTreeMap::new();
         for role in ROLES {

@@ -235,7 +235,7 @@ impl Planner<'_> {
         let tags = |name: &str| -> Vec<String> {
             current.get(name).and_then(|tags| serde_json::from_value(tags.clone()).ok()).unwrap_or_default()
         };
-        let steps = etcd_inventory::select(&tags("run_tags"), &tags("skip_tags"));
+        let steps = etcd_desired::select(&tags("run_tags"), &tags("skip_tags"));
         let mut outcome = self.run("start", json!({ "steps": steps, "starts": self.old["starts"] }))?;
         let hosts = outcome.values.shift_remove("hosts");
         Ok(outcome.with("situations", hosts))
@@ -248,7 +248,7 @@ impl Planner<'_> {
 
     fn remove(&self) -> Result<Outcome, Failure> {
         let mut request = self.old["removal"].clone();
-        let mut steps = object(json!(etcd_inventory::select(&["all".into()], &[])));
+        let mut steps = object(json!(etcd_desired::select(&["all".into()], &[])));
         steps.extend(object(request["steps"].take()));
         request["steps"] = steps.into();
         let mut outcome = self.run("remove", request)?;

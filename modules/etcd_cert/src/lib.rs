@@ -1,111 +1,18 @@
 //! Keys, requests and certificates of etcd members, and the CA that signs them.
-//!
-//! One module with four states, run in this order: `authority` on the controller, `requested` on the host, `signed` on
-//! the controller, `present` on the host. A host's private key therefore never leaves the host, and the CA's key never
-//! leaves the controller. Only the request, the certificate and the CA's certificate are transferred.
 
-/// The CA directory on the controller.
-mod authority;
-/// Facts about CAs and certificates, for other modules.
-pub mod ca;
-/// Parsed certificates.
-mod certificate;
-/// Chains of certificates.
-mod chain;
-/// Whether a host needs a certificate, and why.
-mod decide;
-/// The files on the host.
-mod disk;
-/// Creates certificates and requests.
-mod issue;
-/// Private keys.
-mod key;
-/// What a CA's certificate allows it to issue.
-mod limits;
-/// Subject alternative names.
-mod names;
-/// The options, converted to what each state needs.
-mod params;
-/// The name that only the members of a cluster have.
-pub mod peer;
-/// PEM files.
-mod pem;
-/// The state `present`.
-mod present;
-/// Extends the validity of a CA.
-mod renewal;
-/// The state `requested`.
-mod requested;
-/// The state `signed`.
-mod signed;
-/// The option table and documentation.
-mod table;
+/// The documentation.
+mod spec;
 
-pub use params::Params;
+use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
 
-use ansible_protocol::clock;
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Object, Outcome, parameters};
-use params::State;
-
-/// Facts of the first certificate in a PEM string: subject, names, validity, issuer, serial, fingerprint.
-///
-/// # Errors
-///
-/// Returns why the text holds no certificate.
-pub fn facts(pem: &str) -> Result<etcd_facts::Certificate, String> {
-    let certificates = certificate::Certificate::all_from_pem(pem)?;
-    certificates.first().map(|first| first.facts(clock::now())).ok_or_else(|| "it contains no certificate".to_owned())
-}
-
-/// Predicts what `state=requested` would do with these options, and why. Changes nothing.
-///
-/// # Errors
-///
-/// Returns the problems of the options, or why the certificate must not be replaced.
-pub fn preview(mut options: Object) -> Result<Outcome, Failure> {
-    options.insert("state".to_owned(), "requested".into());
-    EtcdCert::run(parameters::<EtcdCert>(options).0?, &Context { check_mode: true, ..Context::default() })
-}
-
-/// The module `etcd_cert`.
-#[derive(Debug)]
+/// The module.
 pub struct EtcdCert;
 
 impl Module for EtcdCert {
-    type Params = Params;
-    const SPEC: ModuleSpec = table::SPEC;
+    type Params = etcd_pki::Params;
+    const SPEC: ModuleSpec = spec::SPEC;
 
-    fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-        let now = clock::now();
-        params.check(context)?;
-        match params.state {
-            State::Authority => authority::ensure(&params.authority_request(now), context),
-            State::Requested => {
-                let (files, warning) = params.files(context)?;
-                let (wanted, subject, unnamed) = params.with_sources()?;
-                let sources = names::strings(subject.names.difference(&params.subject()?.names));
-                let outcome = requested::run(&wanted, &subject, (&files, params.named_ca_dir()), now, context)?;
-                let mut outcome = outcome.with("source_addresses", sources);
-                outcome.warnings.extend(warning);
-                outcome.warnings.extend(unnamed);
-                Ok(outcome)
-            }
-            State::Signed => {
-                let (csr, dir) = (params.csr(), params.ca_dir());
-                let (dir, key) = (dir, params.ca_key());
-                let subject = params.subject_to_sign()?;
-                signed::refuse_peer_addresses(&subject, params.peers()?.as_slice())?;
-                signed::run(csr, (dir, key), &subject, params.validity_days, now, context)
-            }
-            State::Present => {
-                let given = present::Given { certificate: params.certificate(), authorities: params.ca_certificate() };
-                // `requested` has already decided whether to renew.
-                let wanted = decide::Wanted { renew_before_days: 0, ..params.wanted()? };
-                let (files, warning) = params.files(context)?;
-                let mut outcome = present::run(&given, &wanted, &files, now, context)?;
-                outcome.warnings.extend(warning);
-                Ok(outcome)
-            }
-        }
+    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
+        etcd_pki::run(params, context)
     }
 }

@@ -1,141 +1,6 @@
-//! The option table and documentation.
+//! The documentation.
 
-use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
-
-const OWNER: &[&str] = &["The owner, as a name or number."];
-const GROUP: &[&str] = &["The group, as a name or number."];
-const MODE: &[&str] = &["The permissions, as a quoted octal number such as V('0640')."];
-
-const STATES: &[&str] = &["present", "absent"];
-
-const OPTIONS: &[Opt] = &[
-    Opt::new(
-        "directories",
-        Kind::List(&Kind::Dict),
-        &[
-            "Directories to create or to remove. Missing parent directories are created with mode V(0755).",
-            "A symbolic link to a directory is followed if root owns it.",
-        ],
-    )
-    .suboptions(&[
-        Opt::new("path", Kind::Path, &["The directory."]).required(),
-        Opt::new(
-            "state",
-            Kind::Str,
-            &[
-                "With V(absent), the directory is removed if it is empty after O(files) are removed. If it contains other files, or is a mount point or a symbolic link, it is kept, with a warning.",
-            ],
-        )
-        .choices(STATES)
-        .default(Default::Str("present")),
-        Opt::new("owner", Kind::Str, OWNER).default(Default::Str("root")),
-        Opt::new("group", Kind::Str, GROUP).default(Default::Str("root")),
-        Opt::new("mode", Kind::Raw, MODE).default(Default::Str("0755")),
-        Opt::new("preserve", Kind::Bool, &["A directory that exists keeps its owner, group and permissions."])
-            .default(Default::Bool(false)),
-        Opt::new(
-            "recurse",
-            Kind::Bool,
-            &[
-                "Also set O(directories[].owner) and O(directories[].group) on all files below it that another user owns, on the same file system and except F(lost+found). Permissions are kept, and links are not followed.",
-            ],
-        )
-        .default(Default::Bool(false)),
-    ]),
-    Opt::new("config_file", Kind::Path, &["The path of the configuration file."])
-        .default(Default::Str("/etc/etcd/etcd.conf")),
-    Opt::new(
-        "config",
-        Kind::Dict,
-        &[
-            "The keys and values of etcd's configuration file.",
-            "Values are converted to the type that etcd expects: V('1000') to a number, V(5s) to nanoseconds, a list of URLs to a string with commas.",
-            "Keys without a value are omitted. Without this option, the file is not changed.",
-        ],
-    ),
-    Opt::new(
-        "config_state",
-        Kind::Str,
-        &["With V(absent), O(config_file) is removed. V(present) is implied by O(config)."],
-    )
-    .choices(STATES),
-    Opt::new(
-        "merge",
-        Kind::Bool,
-        &[
-            "Merge O(config) into the existing O(config_file). Keys that are not in O(config) are kept, also within sections such as C(client-transport-security), and keys without a value are removed. The merged configuration is checked as a whole.",
-        ],
-    )
-    .default(Default::Bool(false)),
-    Opt::new("owner", Kind::Str, &["The owner of the configuration file."]).default(Default::Str("root")),
-    Opt::new("group", Kind::Str, &["The group of the configuration file."]).default(Default::Str("etcd")),
-    Opt::new("mode", Kind::Raw, &["The permissions of the configuration file, as a quoted octal number."])
-        .default(Default::Str("0640")),
-    Opt::new(
-        "files",
-        Kind::List(&Kind::Dict),
-        &["Other files to write or to remove, such as the unit, the environment and a password file."],
-    )
-    .suboptions(&[
-        Opt::new("path", Kind::Path, &["The file. Symbolic links are refused."]).required(),
-        Opt::new("state", Kind::Str, &["With V(absent), the file is removed, and only O(files[].path) is required."])
-            .choices(STATES)
-            .default(Default::Str("present")),
-        Opt::new("content", Kind::Str, &["The content. Required unless O(files[].executable), O(files[].update) or O(files[].state=absent). V(@etcd_binary@) stands for the full path of O(etcd_binary), V(@root_password@) for O(root_password), and V(@sandbox@) for the directives that sandbox etcd's unit, as far as O(config) and the host allow."])
-            .no_log_if("sensitive"),
-        Opt::new("update", Kind::Dict, &["For a JSON object: new values for those of its keys that it has. They apply to O(files[].content), or without that to the existing file."]),
-        Opt::new("create", Kind::Bool, &["With V(false), a file that does not exist is skipped."]).default(Default::Bool(true)),
-        Opt::new("executable", Kind::Bool, &["Write the executable of this collection instead of O(files[].content)."])
-            .default(Default::Bool(false)),
-        Opt::new("owner", Kind::Str, OWNER).default(Default::Str("root")),
-        Opt::new("group", Kind::Str, GROUP).default(Default::Str("root")),
-        Opt::new("mode", Kind::Raw, MODE).default(Default::Str("0644")),
-        Opt::new("sensitive", Kind::Bool, &["Do not show the content in diffs, and keep no backups of it."])
-            .default(Default::Bool(false)),
-    ]),
-    Opt::new("root_password", Kind::Str, &["The password of etcd's user root, for O(files)."]).no_log(),
-    Opt::new(
-        "units",
-        Kind::List(&Kind::Str),
-        &[
-            "Timers among O(files) to enable and start. They are restarted when their file changes, and disabled and stopped before it is removed. Use M(quorum.etcd.etcd_service) for the member's own unit.",
-        ],
-    )
-    .default(Default::Strs(&[])),
-    Opt::new(
-        "schedules",
-        Kind::Dict,
-        &["The OnCalendar expressions of O(units), by the name of the variable that sets them. If systemd rejects one, nothing is written. Empty ones are skipped."],
-    )
-    .default(Default::EmptyDict),
-    Opt::new(
-        "version",
-        Kind::Str,
-        &["The version of etcd that will read the configuration, such as V(3.6.14). By default, that of O(etcd_binary)."],
-    ),
-    Opt::new(
-        "etcd_binary",
-        Kind::Str,
-        &["The etcd executable. It reports its version, and tests a changed configuration on loopback, without data, before the configuration of a member with data is replaced. If it does not exist, the keys of all known versions are accepted."],
-    )
-    .default(Default::Str("etcd")),
-    Opt::new(
-        "translate",
-        Kind::Bool,
-        &[
-            "Convert renamed keys to those of the version, such as C(experimental-initial-corrupt-check) to a feature gate, and omit removed keys without an effect, such as C(enable-v2=false).",
-        ],
-    )
-    .default(Default::Bool(false)),
-    Opt::new("backup", Kind::Bool, &["Keep a copy of files that are changed or removed as C(NAME.TIME~), except of private keys."])
-        .default(Default::Bool(false)),
-    Opt::new(
-        "restarts_follow",
-        Kind::Bool,
-        &["Whether later tasks restart the member if necessary. If not, a warning names the keys that need a restart."],
-    )
-    .default(Default::Bool(true)),
-];
+use ansible_protocol::{ModuleSpec, Ret, Support};
 
 const FILE_RETURNS: &[Ret] = &[
     Ret::new("path", "str", "The file."),
@@ -144,20 +9,12 @@ const FILE_RETURNS: &[Ret] = &[
 ];
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
-    name: "etcd_conf",
     summary: "Configuration, unit and other files of etcd on a host, written in one step",
     description: &[
         "Writes directories, etcd's configuration file, and related files.",
         "etcd ignores unknown keys. This module knows the keys of etcd 3.4 to 3.7. It refuses unknown keys and suggests the right name, keys that the version does not have, values of the wrong type, and contradictions between keys. One message reports all problems, before anything is written.",
         "Files are replaced atomically, and only after all new ones are written to disk.",
         "It restarts no member, and reports which changes need a restart.",
-    ],
-    options: OPTIONS,
-    fragments: &[],
-    rules: &[
-        Rule::RequiredOneOf(&["config", "config_state", "files", "directories"]),
-        Rule::RequiredIf("config_state", "present", &["config"]),
-        Rule::RequiredIf("merge", "true", &["config"]),
     ],
     check_mode: Support::Full,
     diff_mode: Support::Full,
@@ -233,4 +90,5 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("actions", "list", "The actions on O(units), such as V(enable etcd-backup.timer).")
             .when("O(units) is set"),
     ],
+    ..etcd_files::TABLE
 };

@@ -1,165 +1,19 @@
 //! The Ansible module `etcd_data`: removes or renames a member's data directory, after it has verified that this is
 //! safe.
-//!
-//! [`etcd_host::storage`] plans and applies the steps.
 
 /// The option table and documentation.
 mod spec;
 
-use ansible_protocol::clock;
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Module, ModuleSpec, Outcome};
-use etcd_cluster::hex;
-use etcd_cluster::membership::parse_id;
-use etcd_host::datadir::DataDir;
-use etcd_host::storage::{self, Asked, Former, Guard, Plan, Seen, State};
-use etcd_host::systemd;
-use serde::Deserialize;
-use serde_json::{Value, json};
-use std::path::PathBuf;
+use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
 
 /// The module.
 pub struct EtcdData;
 
-/// The options.
-#[derive(Debug, Deserialize)]
-pub struct Params {
-    data_dir: PathBuf,
-    wal_dir: Option<PathBuf>,
-    state: Become,
-    aside_time: Option<String>,
-    member_id: Option<String>,
-    cluster_id: Option<String>,
-    unit: String,
-    force: bool,
-    /// Predicted results of earlier tasks on the unit.
-    predicted: Vec<Value>,
-}
-
-/// The option `state`.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-enum Become {
-    Absent,
-    Aside,
-    Back,
-}
-
 impl Module for EtcdData {
-    type Params = Params;
+    type Params = etcd_operations::data::Params;
     const SPEC: ModuleSpec = spec::SPEC;
 
-    fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-        let member_id = id("member_id", params.member_id.as_deref())?;
-        let cluster_id = id("cluster_id", params.cluster_id.as_deref())?;
-        let seen = Seen::observe(&params.data_dir, params.wal_dir.as_deref())?;
-        let now = clock::compact(clock::now());
-        let planned = |seen: &Seen| {
-            let asked = |state| Asked { state, member_id, cluster_id, force: params.force };
-            match params.state {
-                Become::Absent => storage::plan(&asked(State::Absent), seen, &now),
-                Become::Aside => storage::plan(&asked(State::Aside), seen, &now),
-                Become::Back => {
-                    let time = params.aside_time.clone().unwrap_or_default();
-                    storage::back(&Former { member_id, time }, seen, &now)
-                }
-            }
-        };
-        let plan = planned(&seen)?;
-        let mut outcome = outcome(params.state, &seen, &plan);
-        let warn = |outcome: &mut Outcome, failure: &Failure| {
-            outcome.warn(format!("{}; a real run would fail here", failure.msg));
-        };
-        if plan.steps.is_empty() {
-            // Otherwise a running restore would replace the data later.
-            match storage::refuse_restore_at_work(&seen) {
-                Err(failure) if context.check_mode => warn(&mut outcome, &failure),
-                answer => answer?,
-            }
-            return Ok(outcome);
-        }
-        let stops = |result: &Value| {
-            result["actions"].as_array().is_some_and(|actions| actions.iter().any(|action| action == "stop"))
-        };
-        if context.check_mode && params.predicted.iter().any(stops) {
-            return Ok(outcome);
-        }
-        match unused(&params, &seen) {
-            Ok(_) if context.check_mode => {}
-            // The lock is held until the end, because etcd waits for it before it opens its database.
-            Ok(_guard) => {
-                if planned(&Seen::observe(&params.data_dir, params.wal_dir.as_deref())?)?.steps != plan.steps {
-                    let data_dir = seen.data.path.display();
-                    let msg = format!("{data_dir} has just been changed by another run: run it again");
-                    return Err(Failure::new(ErrorKind::Conflict, msg));
-                }
-                storage::apply(&plan.steps)?;
-            }
-            Err(failure) if context.check_mode => warn(&mut outcome, &failure),
-            Err(failure) => return Err(failure),
-        }
-        Ok(outcome)
+    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
+        etcd_operations::data::run(params, context)
     }
-}
-
-/// Parses an ID in the format of etcdctl.
-fn id(option: &str, text: Option<&str>) -> Result<Option<u64>, Failure> {
-    let Some(text) = text.map(str::trim) else { return Ok(None) };
-    parse_id(text).map(Some).ok_or_else(|| {
-        let msg = format!("{option} must be a hexadecimal ID such as 8e9e05c52164694d, got \"{text}\"");
-        Failure::invalid_option(msg)
-    })
-}
-
-/// Verifies that no process uses the data, and locks it.
-fn unused(params: &Params, seen: &Seen) -> Result<Guard, Failure> {
-    let data_dir = seen.data.path.display();
-    // Without systemd, no unit can run. Processes are checked in any case.
-    if let Ok(unit) = systemd::show(&params.unit)
-        && unit.is_running()
-    {
-        let name = &unit.name;
-        let msg =
-            format!("cannot change {data_dir}: {name} is {}; stop it first: systemctl stop {name}", unit.active_state);
-        return Err(Failure::new(ErrorKind::Conflict, msg));
-    }
-    Guard::take(seen)
-}
-
-fn outcome(state: Become, seen: &Seen, plan: &Plan) -> Outcome {
-    let identity = match &seen.identity {
-        DataDir::Member(identity) => Some(identity),
-        DataDir::Absent | DataDir::Unreadable { .. } => None,
-    };
-    let state = match (plan.has_data, state) {
-        (_, Become::Back) => "back",
-        (false, _) => "absent",
-        (true, Become::Absent) => "removed",
-        (true, Become::Aside) => "aside",
-    };
-    let mut outcome = Outcome::new(!plan.steps.is_empty()).with(
-        "data",
-        json!({
-            "state": state,
-            "member_id": identity.map(|identity| hex(identity.member_id)),
-            "cluster_id": identity.map(|identity| hex(identity.cluster_id)),
-            "moved_to": plan.moved_to,
-            "wal_moved_to": plan.wal_moved_to,
-        }),
-    );
-    if !plan.steps.is_empty() {
-        let before = match &seen.identity {
-            DataDir::Member(identity) => format!("the data of {identity}\n"),
-            unreadable @ DataDir::Unreadable { .. } => format!("{unreadable}\n"),
-            DataDir::Absent if plan.has_data => "an empty member directory\n".into(),
-            DataDir::Absent => "an empty directory, or the rest of an interrupted removal\n".into(),
-        };
-        let after = match state {
-            "aside" => "renamed\n",
-            "back" => "the data that was renamed before\n",
-            _ => "",
-        };
-        outcome.diff.push(Diff::of(seen.data.path.to_string_lossy(), before, after));
-    }
-    outcome.warnings.clone_from(&plan.warnings);
-    outcome
 }

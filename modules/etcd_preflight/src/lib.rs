@@ -1,59 +1,18 @@
 //! The Ansible module `etcd_preflight`: measures whether a host is ready for etcd.
-//!
-//! It runs on all hosts at the same time. Members may not exist yet, so it listens on their ports itself, and the hosts
-//! try each other's ports until they connect. `etcd_plan` compares the results with what etcd needs.
 
-/// The file systems.
-mod disk;
-/// Memory and open files.
-mod limits;
-/// Connections between the hosts.
-mod network;
 /// The option table and documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome, clock};
-use etcd_facts::Preflight;
-use serde::Deserialize;
-use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
 
 /// The module.
 pub struct EtcdPreflight;
 
-/// The options.
-#[derive(Debug, Deserialize)]
-pub struct Params {
-    paths: Vec<PathBuf>,
-    listen: Vec<String>,
-    peers: Vec<String>,
-    timeout: u64,
-}
-
-/// How long other hosts can still connect after this one has connected to them.
-const REMAIN: Duration = Duration::from_millis(500);
-
 impl Module for EtcdPreflight {
-    type Params = Params;
+    type Params = etcd_observed::preflight::Params;
     const SPEC: ModuleSpec = spec::SPEC;
 
-    fn run(params: Params, _context: &Context) -> Result<Outcome, Failure> {
-        network::listen(&params.listen);
-        let connections = network::connect(&params.peers, Duration::from_secs(params.timeout));
-        let connected = Instant::now();
-        let unit = limits::unit();
-        let measured = Preflight {
-            disks: disk::measure(&params.paths),
-            memory: limits::memory(&unit).into(),
-            swap: limits::swap(&unit).into(),
-            open_files: limits::open_files(&unit).into(),
-            mtu: network::mtu(&params.listen).into(),
-            clock: clock::now().as_second(),
-            connections,
-        };
-        if measured.connections.iter().any(|connection| connection.ahead.is_some()) {
-            std::thread::sleep(REMAIN.saturating_sub(connected.elapsed()));
-        }
-        Ok(Outcome::new(false).with("etcd", measured))
+    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
+        etcd_observed::preflight::run(params, context)
     }
 }

@@ -1,79 +1,18 @@
 //! The Ansible module `etcd_release`: installs an etcd release on a host, from an archive or from packages.
-//!
-//! For archives, it observes the releases on the host ([`observe`]), plans the steps ([`plan`]), unpacks the archive
-//! into a temporary directory if it is needed ([`archive`]), and applies the steps ([`apply`]). For packages, it calls
-//! the package manager ([`packages`]).
 
-/// Applies the steps of a plan.
-mod apply;
-/// Unpacks and verifies release archives.
-mod archive;
-/// The failures of package managers.
-mod complaint;
-/// The packages of each distribution.
-mod distribution;
-/// The machine that an executable was built for.
-mod elf;
-/// The directory of all releases.
-mod home;
-/// The releases on the host.
-mod observe;
-/// The distribution's packages.
-mod packages;
-/// The options.
-mod params;
-/// Plans the steps.
-mod plan;
-/// The module's result.
-mod report;
 /// The option table and documentation.
 mod spec;
-/// The steps of a plan.
-mod steps;
-/// The system user that etcd runs as.
-mod user;
-
-pub use params::Params;
 
 use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-use home::Home;
-use std::io;
 
 /// The module.
 pub struct EtcdRelease;
 
 impl Module for EtcdRelease {
-    type Params = Params;
+    type Params = etcd_operations::release::Params;
     const SPEC: ModuleSpec = spec::SPEC;
 
-    fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-        params.check()?;
-        if let Some(names) = &params.packages {
-            return packages::run(names, &params, context);
-        }
-        let plan = plan::plan(&params, &observe::observe(&params), None)?;
-        if !context.check_mode && !plan.steps.is_empty() {
-            return change(&params);
-        }
-        // In check mode, an earlier task may only have predicted that it copies the archive.
-        if let Some(archive) = params.archive.as_deref().filter(|path| plan.unpacks() && path.exists()) {
-            archive::open(archive, params.sha256.as_deref())?;
-        }
-        Ok(report::of_plan(&params, &plan))
+    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
+        etcd_operations::release::run(params, context)
     }
-}
-
-/// Changes the host, while no other run does.
-fn change(params: &Params) -> Result<Outcome, Failure> {
-    let failed = |error: io::Error| Failure::io(format_args!("write to {}", params.directory.display()), error);
-    let home = Home::claim(&params.directory).map_err(failed)?;
-    let stage = home.stage().map_err(failed)?;
-    let observed = observe::observe(params);
-    let mut plan = plan::plan(params, &observed, None)?;
-    if let Some(archive) = params.archive.as_deref().filter(|_| plan.unpacks()) {
-        let release = archive::unpack(archive, params.sha256.as_deref(), &stage.path().join(apply::NEW))?;
-        plan = plan::plan(params, &observed, Some(&release))?;
-    }
-    apply::apply(&plan.steps, params, stage.path())?;
-    Ok(report::of_plan(params, &plan))
 }

@@ -1,86 +1,18 @@
 //! The Ansible module `etcd_snapshot`: saves, verifies, restores and expires snapshots of a cluster.
-//!
-//! A snapshot gets its final name only after it is complete, synced and verified ([`part`], [`save`]). The choice of
-//! the member ([`choose`]) and of expired snapshots ([`series`]) is pure. A restored data directory gets its final name
-//! only after it is complete ([`restore`]).
 
-/// Chooses the member to save from.
-mod choose;
-/// Paths, directories and free space on the host.
-pub mod disk;
-/// The options, checked.
-mod params;
-/// A snapshot file under a temporary name.
-pub mod part;
-/// The state `restored`.
-mod restore;
-/// The state `saved`.
-mod save;
-/// File names, and which snapshots have expired.
-pub mod series;
-/// The member to save from, with a connection.
-mod source;
-/// The option table and documentation.
+/// The documentation.
 mod spec;
 
-pub use params::Params;
-
-use crate::params::State;
 use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-use etcd_cluster::{block_on, hex};
-use etcd_host::snapshot::{self, SavedMember, Snapshot};
-use serde_json::json;
-use std::path::Path;
 
 /// The module.
 pub struct EtcdSnapshot;
 
 impl Module for EtcdSnapshot {
-    type Params = Params;
+    type Params = etcd_snapshots::Params;
     const SPEC: ModuleSpec = spec::SPEC;
 
-    fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-        match params.state {
-            State::Saved => block_on(save::save(&params, context)),
-            State::Verified => verify(&params),
-            State::Restored => restore::restore(&params, context),
-        }
-    }
-}
-
-fn verify(params: &Params) -> Result<Outcome, Failure> {
-    let path = params.file();
-    let found = snapshot::verify(path, params.without_hash)?;
-    let mut outcome = Outcome::new(false);
-    describe(path, &found, &mut outcome);
-    Ok(outcome)
-}
-
-/// A file that was found whole, in the result.
-fn describe(path: &Path, found: &Snapshot, outcome: &mut Outcome) {
-    let contents = &found.contents;
-    let member = |member: &SavedMember| etcd_facts::SavedMember {
-        id: hex(member.id),
-        name: member.name.clone(),
-        peer_urls: member.peer_urls.clone(),
-    };
-    let snapshot = etcd_facts::Snapshot {
-        path: path.display().to_string(),
-        sha256: found.sha256.clone(),
-        size: found.size,
-        revision: contents.revision,
-        total_keys: contents.total_keys,
-        auth: contents.auth,
-        users: contents.users.clone(),
-        roles: contents.roles.clone(),
-        cluster_version: contents.cluster_version.clone(),
-        members: contents.members.iter().map(member).collect(),
-        alarms: contents.alarms.iter().cloned().collect(),
-        sealed: found.sealed,
-    };
-    outcome.values.insert("snapshot".into(), json!(snapshot));
-    if !found.sealed {
-        let name = path.display();
-        outcome.warn(format!("{name} has no SHA-256: its structure is valid, but changed values cannot be detected"));
+    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
+        etcd_snapshots::run(params, context)
     }
 }

@@ -1,12 +1,12 @@
 //! The generated parts of the manual: five pages of docs/reference, and the variables in the README of each role.
 
 use super::markup::{markdown, table, with_playbook_names};
-use super::overrides::OVERRIDES;
 use super::refusals::REFUSALS;
 use super::tags::TAGS;
 use crate::root;
 use ansible_protocol::{Default, Opt};
 use anyhow::{Context, Result};
+use etcd_facts::Force;
 use etcd_variables::{ROLES, Role, Unit};
 use quorum_etcd::MODULES;
 use serde_json::Value;
@@ -22,7 +22,7 @@ pub(super) fn files() -> Result<Vec<(PathBuf, String)>> {
         ("modules", "the option tables in modules/", modules()),
         ("tags", "xtask/src/docs/tags.rs", tags()),
         ("refusals", "xtask/src/docs/refusals.rs", refusals()),
-        ("overrides", "xtask/src/docs/overrides.rs", overrides()),
+        ("overrides", "crates/etcd-facts/src/force.rs", overrides()),
     ];
     let pages = pages.map(|(name, source, part)| (format!("docs/reference/{name}.md"), source, part));
     let readmes = ROLES.map(|role| (format!("roles/{}/README.md", role.name), VARIABLES_SOURCE, variables(&role)));
@@ -87,7 +87,9 @@ fn refusals() -> String {
 }
 
 fn overrides() -> String {
-    let rows =
-        OVERRIDES.iter().map(|&[word, permits, risk]| [format!("`{word}`"), permits.to_owned(), risk.to_owned()]);
+    let rows = Force::ALL.iter().map(|force| {
+        let (permits, risks) = force.effect();
+        [format!("`{}`", force.words().join("` or `")), permits.to_owned(), risks.to_owned()]
+    });
     table(["`etcd_force`", "permits", "what you accept"], rows)
 }

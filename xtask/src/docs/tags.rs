@@ -119,6 +119,6 @@ mod tests {
     fn the_table_has_the_tags_that_the_roles_have() {
         let documented: BTreeSet<&&str> =
             TAGS.iter().flat_map(|(_, tags)| *tags).flat_map(|(names, _)| *names).collect();
-        assert_eq!(documented, etcd_inventory::TAGS.iter().collect());
+        assert_eq!(documented, etcd_desired::TAGS.iter().collect());
     }
 }

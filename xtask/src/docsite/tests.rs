@@ -3,7 +3,7 @@
 use super::markdown::{anchor, parse, plain};
 use super::{pages, sources};
 use crate::{files, root};
-use etcd_inventory::TAGS;
+use etcd_desired::TAGS;
 use etcd_variables::ROLES;
 use pulldown_cmark::{Event, Tag};
 use quorum_etcd::MODULES;

@@ -2,7 +2,7 @@
 //! unlocked belong to a killed drill.
 
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_snapshot::disk;
+use etcd_snapshots::disk;
 use nix::fcntl::OFlag;
 use std::fs::{DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io;

@@ -1,18 +1,18 @@
 //! A model of etcd's own rules for membership changes, taken from its source.
 
-use super::{Roster, Seat, Standing};
+use super::{Peer, Roster, Standing};
 use crate::guard;
 
 /// A cluster in the model: its members, and which of them have started and are connected.
 #[derive(Clone, Debug)]
 pub(super) struct Etcd {
-    members: Vec<Peer>,
+    members: Vec<Node>,
     /// Whether adding a member requires connections to all voters, as before 3.5.30 and 3.6.11.
     wants_all: bool,
 }
 
 #[derive(Clone, Debug)]
-pub(super) struct Peer {
+pub(super) struct Node {
     id: u64,
     voter: bool,
     started: bool,
@@ -21,18 +21,18 @@ pub(super) struct Peer {
 
 impl Etcd {
     pub(super) fn of(roster: &Roster) -> Self {
-        let peer = |seat: &Seat| Peer {
-            id: seat.id,
-            voter: seat.voter,
-            started: seat.standing != Standing::Unstarted,
-            up: seat.serves(),
+        let node = |peer: &Peer| Node {
+            id: peer.id,
+            voter: peer.voter,
+            started: peer.standing != Standing::Unstarted,
+            up: peer.serves(),
         };
         let newer = ["3.5.30", "3.5.31", "3.6.11", "3.7.0"].map(|text| text.parse().unwrap());
         let wants_all = roster.version.is_none_or(|version| !newer.contains(&version));
-        Self { members: roster.seats.iter().map(peer).collect(), wants_all }
+        Self { members: roster.peers.iter().map(node).collect(), wants_all }
     }
 
-    fn voters(&self) -> impl Iterator<Item = &Peer> {
+    fn voters(&self) -> impl Iterator<Item = &Node> {
         self.members.iter().filter(|peer| peer.voter)
     }
 
@@ -62,7 +62,7 @@ impl Etcd {
         if !self.has_quorum() {
             return Err("no leader");
         }
-        self.members.push(Peer { id: 99, voter: !learner, started: false, up: false });
+        self.members.push(Node { id: 99, voter: !learner, started: false, up: false });
         Ok(())
     }
 

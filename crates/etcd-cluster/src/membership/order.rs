@@ -1,6 +1,6 @@
 //! The order in which several members are removed.
 
-use super::{Roster, Seat, Standing};
+use super::{Peer, Roster, Standing};
 use ansible_protocol::Failure;
 
 impl Roster {
@@ -18,24 +18,24 @@ impl Roster {
                 order.push(*id);
             }
         }
-        order.sort_by_key(|id| self.seat(*id).map(|seat| self.turn(seat)));
+        order.sort_by_key(|id| self.peer(*id).map(|peer| self.turn(peer)));
         let mut left = self.clone();
         for id in &order {
             left.remove_forced(*id)?;
             if !forced {
                 left.spare(&order)?;
             }
-            left.seats.retain(|seat| seat.id != *id);
+            left.peers.retain(|peer| peer.id != *id);
         }
         Ok(order)
     }
 
-    fn turn(&self, seat: &Seat) -> u8 {
-        match &seat.standing {
-            _ if !seat.voter => 0,
+    fn turn(&self, peer: &Peer) -> u8 {
+        match &peer.standing {
+            _ if !peer.voter => 0,
             Standing::Unstarted => 1,
             Standing::Down(_) => 2,
-            Standing::Serving if self.leader != Some(seat.id) => 3,
+            Standing::Serving if self.leader != Some(peer.id) => 3,
             Standing::Serving => 4,
         }
     }

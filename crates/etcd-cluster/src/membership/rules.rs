@@ -1,6 +1,6 @@
 //! Rules for adding, promoting, updating and removing a member.
 
-use super::{Roster, Seat, Standing};
+use super::{Peer, Roster, Standing};
 use crate::{guard, hex};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_config::version::Version;
@@ -16,7 +16,7 @@ impl Roster {
         let what = "a member cannot be added";
         self.decides(what)?;
         let voters = self.voters().count();
-        if let (true, Some(other)) = (learner, self.seats.iter().find(|seat| !seat.voter)) {
+        if let (true, Some(other)) = (learner, self.peers.iter().find(|peer| !peer.voter)) {
             let state =
                 if other.standing == Standing::Unstarted { "has not started yet" } else { "is still a learner" };
             return Err(Failure::new(
@@ -55,21 +55,21 @@ impl Roster {
     /// Fails with kind `conflict` if the member is not a learner, or has never started; with kind `quorum_risk` if too
     /// few voters would serve.
     pub fn promote(&self, id: u64) -> Result<(), Failure> {
-        let seat = self.known(id)?;
-        let what = format!("member {} cannot be promoted", seat.label);
-        if seat.voter {
+        let peer = self.known(id)?;
+        let what = format!("member {} cannot be promoted", peer.label);
+        if peer.voter {
             return Err(Failure::new(ErrorKind::Conflict, format!("{what}: it is a voter already")));
         }
-        if seat.standing == Standing::Unstarted {
+        if peer.standing == Standing::Unstarted {
             let msg = format!("{what}: it has never started; start etcd there, then run the same command again");
             return Err(Failure::new(ErrorKind::Conflict, msg));
         }
         self.decides(&what)?;
         let voters = self.voters().count() + 1;
-        let serving = self.serving().count() + usize::from(seat.serves());
+        let serving = self.serving().count() + usize::from(peer.serves());
         if serving < guard::quorum(voters) {
             let why = format!("{what}, because {serving} of {voters} voters would be below the quorum");
-            return Err(self.refusal(&format!("{why} of {}", guard::quorum(voters)), Some(seat)));
+            return Err(self.refusal(&format!("{why} of {}", guard::quorum(voters)), Some(peer)));
         }
         Ok(())
     }
@@ -81,10 +81,10 @@ impl Roster {
     /// Fails with kind `version_gate` for learners before 3.5.31 and 3.6.12, which the change may turn into voters;
     /// with kind `quorum_risk` if too few voters serve.
     pub fn update(&self, id: u64) -> Result<(), Failure> {
-        let seat = self.known(id)?;
-        let what = format!("the peer URLs of member {} cannot be changed", seat.label);
+        let peer = self.known(id)?;
+        let what = format!("the peer URLs of member {} cannot be changed", peer.label);
         self.decides(&what)?;
-        if seat.voter || self.keeps_learners() {
+        if peer.voter || self.keeps_learners() {
             return Ok(());
         }
         let version = self.version.map_or_else(|| "of unknown version".to_owned(), |version| version.to_string());
@@ -113,9 +113,9 @@ impl Roster {
     /// Fails with kind `conflict` if there is no such member; with kind `quorum_risk` if it is the only voter, or too
     /// few voters serve before or after the removal.
     pub fn remove_forced(&self, id: u64) -> Result<(), Failure> {
-        let seat = self.known(id)?;
-        let what = format!("cannot remove member {}", seat.label);
-        if seat.voter && self.voters().count() == 1 {
+        let peer = self.known(id)?;
+        let what = format!("cannot remove member {}", peer.label);
+        if peer.voter && self.voters().count() == 1 {
             let msg = format!(
                 "{what}: it is the only voter, and its removal would delete the cluster with its data; to remove the whole \
                  cluster: ./etcd-rm.yml"
@@ -123,7 +123,7 @@ impl Roster {
             return Err(Failure::new(ErrorKind::QuorumRisk, msg));
         }
         self.decides(&what)?;
-        if !seat.voter {
+        if !peer.voter {
             return Ok(());
         }
         let voters = self.voters().count() - 1;
@@ -138,10 +138,10 @@ impl Roster {
 
     /// Checks whether all voters other than these members serve.
     pub(super) fn spare(&self, going: &[u64]) -> Result<(), Failure> {
-        let Some(target) = going.iter().find_map(|id| self.seat(*id).filter(|seat| seat.voter)) else { return Ok(()) };
-        let down: Vec<&Seat> = self.voters().filter(|seat| !seat.serves() && !going.contains(&seat.id)).collect();
+        let Some(target) = going.iter().find_map(|id| self.peer(*id).filter(|peer| peer.voter)) else { return Ok(()) };
+        let down: Vec<&Peer> = self.voters().filter(|peer| !peer.serves() && !going.contains(&peer.id)).collect();
         let Some(first) = down.first() else { return Ok(()) };
-        let troubles: Vec<String> = down.iter().map(|seat| seat.trouble()).collect();
+        let troubles: Vec<String> = down.iter().map(|peer| peer.trouble()).collect();
         let msg = format!(
             "cannot remove member {}: {}, and the cluster could not lose another member during the removal: {}, or remove that one \
              first: bin/etcd-rm {}; to remove {} anyway: -e etcd_force=remove",
@@ -166,10 +166,10 @@ impl Roster {
     }
 
     /// The error, with all members that cause it and the next step.
-    fn refusal(&self, why: &str, beside: Option<&Seat>) -> Failure {
-        let beside = beside.into_iter().filter(|seat| !seat.serves());
-        let down: Vec<&Seat> = self.voters().filter(|seat| !seat.serves()).chain(beside).collect();
-        let troubles: Vec<String> = down.iter().map(|seat| seat.trouble()).collect();
+    fn refusal(&self, why: &str, beside: Option<&Peer>) -> Failure {
+        let beside = beside.into_iter().filter(|peer| !peer.serves());
+        let down: Vec<&Peer> = self.voters().filter(|peer| !peer.serves()).chain(beside).collect();
+        let troubles: Vec<String> = down.iter().map(|peer| peer.trouble()).collect();
         let way = match down.as_slice() {
             [] => "run the same command again once it has one".to_owned(),
             [one] => format!("{} first, then run the same command again", way_back(one)),
@@ -179,9 +179,9 @@ impl Roster {
         Failure::new(ErrorKind::QuorumRisk, format!("{why}{troubles}; {way}"))
     }
 
-    fn known(&self, id: u64) -> Result<&Seat, Failure> {
-        self.seat(id).ok_or_else(|| {
-            let labels: Vec<&str> = self.seats.iter().map(|seat| seat.label.as_str()).collect();
+    fn known(&self, id: u64) -> Result<&Peer, Failure> {
+        self.peer(id).ok_or_else(|| {
+            let labels: Vec<&str> = self.peers.iter().map(|peer| peer.label.as_str()).collect();
             let msg = format!("there is no member {}; the members are {}", hex(id), labels.join(", "));
             Failure::new(ErrorKind::Conflict, msg)
         })
@@ -208,9 +208,9 @@ impl Roster {
     }
 }
 
-fn way_back(seat: &Seat) -> String {
-    match seat.standing {
-        Standing::Unstarted => format!("start etcd on {}", seat.address()),
-        _ => format!("bring {} back", seat.label),
+fn way_back(peer: &Peer) -> String {
+    match peer.standing {
+        Standing::Unstarted => format!("start etcd on {}", peer.address()),
+        _ => format!("bring {} back", peer.label),
     }
 }

@@ -6,9 +6,9 @@ use proptest::prelude::*;
 use serde_json::json;
 use test_case::test_case;
 
-fn seat(id: u64, voter: bool, standing: Standing) -> Seat {
+fn peer(id: u64, voter: bool, standing: Standing) -> Peer {
     let name = if standing == Standing::Unstarted { String::new() } else { format!("etcd-{id}") };
-    Seat {
+    Peer {
         id,
         label: format!("etcd-{id} ({id:x})"),
         name,
@@ -25,14 +25,14 @@ fn roster(members: &[(bool, u8)], leader: usize, version: Option<&str>) -> Roste
         6 | 7 => Standing::Down("no answer".into()),
         _ => Standing::Unstarted,
     };
-    let seats: Vec<Seat> = members
+    let peers: Vec<Peer> = members
         .iter()
         .enumerate()
         // The first member is always a voter.
-        .map(|(index, (learner, state))| seat(index as u64 + 1, index == 0 || !learner, standing(*state)))
+        .map(|(index, (learner, state))| peer(index as u64 + 1, index == 0 || !learner, standing(*state)))
         .collect();
-    let mut roster = Roster { seats, leader: None, version: version.map(|text| text.parse().unwrap()) };
-    let serving: Vec<u64> = roster.serving().map(|seat| seat.id).collect();
+    let mut roster = Roster { peers, leader: None, version: version.map(|text| text.parse().unwrap()) };
+    let serving: Vec<u64> = roster.serving().map(|peer| peer.id).collect();
     if serving.len() >= roster.quorum() {
         roster.leader = Some(serving[leader % serving.len()]);
     }
@@ -78,7 +78,7 @@ fn possible(mut etcd: Etcd, order: &[u64]) -> bool {
 
 /// Whether a voter that stays is down.
 fn another_is_down(roster: &Roster, going: &[u64]) -> bool {
-    roster.voters().any(|seat| !seat.serves() && !going.contains(&seat.id))
+    roster.voters().any(|peer| !peer.serves() && !going.contains(&peer.id))
 }
 
 proptest! {
@@ -94,7 +94,7 @@ proptest! {
             Ok(()) => prop_assert!(done.is_ok() && etcd.has_quorum(), "{:?}", done),
             Err(failure) => {
                 prop_assert!(done.is_err() || !etcd.has_quorum(), "{}", failure);
-                let second = learner && roster.seats.iter().any(|seat| !seat.voter);
+                let second = learner && roster.peers.iter().any(|peer| !peer.voter);
                 prop_assert_eq!(failure.kind == ErrorKind::Conflict, second && roster.leader.is_some());
             }
         }
@@ -113,7 +113,7 @@ proptest! {
     #[test]
     fn removing(roster in clusters(), id in 1..10u64) {
         let mut etcd = Etcd::of(&roster);
-        let votes = roster.seat(id).is_some_and(|seat| seat.voter);
+        let votes = roster.peer(id).is_some_and(|peer| peer.voter);
         let done = etcd.remove(id);
         // With force, everything is allowed that etcd accepts and that keeps the quorum, and nothing else.
         prop_assert_eq!(roster.remove_forced(id).is_ok(), done.is_ok() && etcd.has_quorum(), "{:?}", done);
@@ -129,10 +129,10 @@ proptest! {
     /// An accepted order keeps the quorum at every step. Removals are rejected only if no order is safe.
     #[test]
     fn members_leave_in_a_safe_order(roster in clusters(), picks in proptest::collection::vec(1..10u64, 0..5)) {
-        let mut going: Vec<u64> = picks.iter().copied().filter(|id| roster.seat(*id).is_some()).collect();
+        let mut going: Vec<u64> = picks.iter().copied().filter(|id| roster.peer(*id).is_some()).collect();
         going.sort_unstable();
         going.dedup();
-        let voters = going.iter().filter_map(|id| roster.seat(*id)).any(|seat| seat.voter);
+        let voters = going.iter().filter_map(|id| roster.peer(*id)).any(|peer| peer.voter);
         match roster.removal_order(&going, false) {
             Ok(order) => {
                 let mut all = order.clone();
@@ -148,7 +148,7 @@ proptest! {
                 prop_assert!(!(spared && another_way), "{}", failure);
             }
         }
-        if picks.iter().any(|id| roster.seat(*id).is_none()) {
+        if picks.iter().any(|id| roster.peer(*id).is_none()) {
             prop_assert!(roster.removal_order(&picks, false).is_err());
         }
     }
@@ -159,7 +159,7 @@ proptest! {
         let view = view(&roster, &versions);
         let direct = Roster::from(&view);
         prop_assert_eq!(&Roster::from_value(&json!(view.facts())).unwrap(), &direct);
-        prop_assert_eq!(direct.seats.len(), roster.seats.len());
+        prop_assert_eq!(direct.peers.len(), roster.peers.len());
         let known = view.members.iter().filter_map(|member| member.status.as_ref());
         prop_assert_eq!(direct.version, known.map(|status| status.version.parse().unwrap()).min());
     }
@@ -167,12 +167,12 @@ proptest! {
     /// Members are found by their own names, addresses and IDs, and by no others.
     #[test]
     fn members_are_found_by_their_own_names(roster in clusters()) {
-        for seat in &roster.seats {
-            for identity in [hex(seat.id), seat.peer_urls[0].clone(), format!("10.0.0.{}", seat.id)] {
-                prop_assert_eq!(roster.find(&identity).unwrap().map(|found| found.id), Some(seat.id), "{}", identity);
+        for peer in &roster.peers {
+            for identity in [hex(peer.id), peer.peer_urls[0].clone(), format!("10.0.0.{}", peer.id)] {
+                prop_assert_eq!(roster.find(&identity).unwrap().map(|found| found.id), Some(peer.id), "{}", identity);
             }
-            let wanted = (!seat.name.is_empty()).then_some(seat.id);
-            prop_assert_eq!(roster.find(&format!("etcd-{}", seat.id)).unwrap().map(|found| found.id), wanted);
+            let wanted = (!peer.name.is_empty()).then_some(peer.id);
+            prop_assert_eq!(roster.find(&format!("etcd-{}", peer.id)).unwrap().map(|found| found.id), wanted);
         }
         for nobody in ["", " ", "etcd-", "10.0.0.10", "10.0.0", "https://10.0.0.1:238", "https://10.0.0.1:2379", "ff", "0x"] {
             prop_assert_eq!(roster.find(nobody).unwrap(), None, "{}", nobody);
@@ -181,18 +181,18 @@ proptest! {
 }
 
 fn view(roster: &Roster, versions: &[usize]) -> ClusterView {
-    let members = roster.seats.iter().zip(versions).map(|(seat, version)| MemberView {
-        id: seat.id,
-        name: seat.name.clone(),
-        peer_urls: seat.peer_urls.clone(),
-        client_urls: seat.client_urls.clone(),
-        is_learner: !seat.voter,
-        health: match &seat.standing {
+    let members = roster.peers.iter().zip(versions).map(|(peer, version)| MemberView {
+        id: peer.id,
+        name: peer.name.clone(),
+        peer_urls: peer.peer_urls.clone(),
+        client_urls: peer.client_urls.clone(),
+        is_learner: !peer.voter,
+        health: match &peer.standing {
             Standing::Serving => Health::Healthy,
             Standing::Down(reason) => Health::Unhealthy(ErrorKind::Unreachable, reason.clone()),
             Standing::Unstarted => Health::Unstarted,
         },
-        status: VERSIONS[*version].filter(|_| seat.serves()).map(|version| crate::view::Status {
+        status: VERSIONS[*version].filter(|_| peer.serves()).map(|version| crate::view::Status {
             version: version.into(),
             db_size: 0,
             db_size_in_use: 0,
@@ -230,14 +230,14 @@ fn refusals_name_the_cause_and_the_next_step(verdict: Result<(), Failure>, wante
 #[test]
 fn similar_names_do_not_match() {
     let mut two = three([0, 0, 0]);
-    two.seats[1].name = "etcd-1".into();
-    two.seats[2].peer_urls = vec!["https://[2001:db8::1]:2380".into(), "https://10.0.0.2:23800".into()];
+    two.peers[1].name = "etcd-1".into();
+    two.peers[2].peer_urls = vec!["https://[2001:db8::1]:2380".into(), "https://10.0.0.2:23800".into()];
     let failure = two.find("etcd-1").unwrap_err();
     assert_eq!(failure.kind, ErrorKind::Conflict);
     assert_eq!(failure.msg, "\"etcd-1\" could be any of etcd-1 (1), etcd-2 (2); use its ID instead");
     assert!(two.find("10.0.0.2").unwrap_err().msg.contains("etcd-2 (2), etcd-3 (3)"));
-    assert_eq!(two.find("2001:0DB8:0::1").unwrap().map(|seat| seat.id), Some(3));
-    assert_eq!(two.find("https://10.0.0.2:2380").unwrap().map(|seat| seat.id), Some(2));
+    assert_eq!(two.find("2001:0DB8:0::1").unwrap().map(|peer| peer.id), Some(3));
+    assert_eq!(two.find("https://10.0.0.2:2380").unwrap().map(|peer| peer.id), Some(2));
 }
 
 #[test_case("3.4.23", false)]

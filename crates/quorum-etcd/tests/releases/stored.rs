@@ -117,7 +117,7 @@ fn every_other_file_loads() {
             }
             "backup.json" | "status.json" | "drill.json" => {}
             name if name.starts_with("etcd-etcd-") => {}
-            // Its reader is private, and so is the test: modules/etcd_plan/src/restoring/note.rs.
+            // Its reader is private, and so is the test: crates/etcd-planner/src/restoring/note.rs.
             "restore.json" => {}
             // Caches, which a run replaces if it cannot read them.
             "users.json" | "perf.prom" => {}

@@ -1,8 +1,8 @@
 //! Enabling authentication while the cluster has no leader.
 
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_auth::apply::enable;
 use etcd_cluster::connection::{Connection, Session};
+use etcd_rbac::apply::enable;
 use etcd_testbed::{Cluster, Options, Version};
 
 fn session(cluster: &Cluster, endpoint: usize, timeout: u64) -> Session {

@@ -10,8 +10,9 @@ mod state;
 mod trouble;
 
 use ansible_protocol::{Context, Failure, Module, Object, read_arguments};
-use etcd_auth::{EtcdAuth, changes};
+use etcd_auth::EtcdAuth;
 use etcd_host::datadir::{self, DataDir};
+use etcd_rbac::changes;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 

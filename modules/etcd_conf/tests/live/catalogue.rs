@@ -1,9 +1,9 @@
 //! Our tables of keys and cipher suites agree with the executables of etcd.
 
-use etcd_conf::ciphers::SUITES;
-use etcd_conf::trial::complaint;
 use etcd_config::catalogue::{KEYS, SECURITY};
 use etcd_config::version::Version as Release;
+use etcd_files::ciphers::SUITES;
+use etcd_files::trial::complaint;
 use etcd_testbed::Version;
 use nix::unistd::{Gid, Uid};
 use serde_json::json;

@@ -2,8 +2,8 @@
 
 use super::*;
 use etcd_cluster::client::MemberClient;
-use etcd_member::calls;
-use etcd_member::refusal::Refusal;
+use etcd_operations::member::calls;
+use etcd_operations::member::refusal::Refusal;
 
 /// The answer of etcd.
 #[track_caller]

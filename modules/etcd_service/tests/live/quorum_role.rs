@@ -4,7 +4,7 @@ use super::{params, unit};
 use ansible_protocol::ErrorKind;
 use etcd_cluster::block_on;
 use etcd_host::systemd::Unit;
-use etcd_service::start;
+use etcd_operations::service::start;
 use etcd_testbed::{Cluster, Options, Pki, Version, wait_for};
 use serde_json::{Value, json};
 

@@ -8,7 +8,7 @@ use etcd_host::files::write_atomic;
 use etcd_host::programs;
 use etcd_host::release::{MODE, PROGRAMS, Releases};
 use etcd_host::systemd::Unit;
-use etcd_service::upgrade::{self, Control};
+use etcd_operations::service::upgrade::{self, Control};
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
 use std::cell::Cell;

@@ -4,7 +4,7 @@ use super::{params, run, unit};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::block_on;
 use etcd_host::systemd::Unit;
-use etcd_service::wait::{self, Run, Trouble};
+use etcd_operations::service::wait::{self, Run, Trouble};
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
 use std::cell::Cell;

@@ -1,0 +1,182 @@
+//! A command that a message suggests, as data. This is the only place that writes one.
+
+use crate::Invocation;
+use etcd_facts::Force;
+use serde::Serialize;
+use serde_json::{Map, Value, json};
+use std::fmt::{self, Display, Formatter};
+
+/// The playbooks, by their names in the collection.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq)]
+#[expect(missing_docs, reason = "the names say it")]
+pub enum Playbook {
+    #[serde(rename = "etcd")]
+    Etcd,
+    #[serde(rename = "etcd_backup")]
+    Backup,
+    #[serde(rename = "etcd_consumers")]
+    Consumers,
+    #[serde(rename = "etcd_maintain")]
+    Maintain,
+    #[serde(rename = "etcd_recover")]
+    Recover,
+    #[serde(rename = "etcd_rm")]
+    Remove,
+    #[serde(rename = "etcd_restore")]
+    Restore,
+    #[serde(rename = "etcd_status")]
+    Status,
+    #[serde(rename = "etcd_upgrade")]
+    Upgrade,
+}
+
+/// A run of a playbook.
+#[derive(Clone, Debug, Default, Serialize, PartialEq, Eq)]
+pub struct Command {
+    /// `None` stands for the user's last command, with the options below added.
+    pub playbook: Option<Playbook>,
+    /// `-l`
+    pub limit: Option<String>,
+    /// `-t`
+    pub tags: Vec<String>,
+    /// `-e`, except for `etcd_force`.
+    pub variables: Map<String, Value>,
+    /// The values of `etcd_force`.
+    pub force: Vec<Force>,
+}
+
+impl Playbook {
+    /// The command without options.
+    #[must_use]
+    pub fn run(self) -> Command {
+        Command { playbook: Some(self), ..Command::default() }
+    }
+}
+
+impl Command {
+    /// The user's last command, to which options are added. Only these are written.
+    #[must_use]
+    pub fn again() -> Self {
+        Self::default()
+    }
+
+    /// Limits it to these hosts or groups, separated by commas.
+    #[must_use]
+    pub fn limit(self, hosts: impl Display) -> Self {
+        Self { limit: Some(hosts.to_string()), ..self }
+    }
+
+    /// Adds a tag.
+    #[must_use]
+    pub fn tag(mut self, tag: &str) -> Self {
+        self.tags.push(tag.to_owned());
+        self
+    }
+
+    /// Adds a variable.
+    #[must_use]
+    pub fn set(mut self, name: &str, value: impl Serialize) -> Self {
+        self.variables.insert(name.to_owned(), json!(value));
+        self
+    }
+
+    /// Adds a value of `etcd_force`.
+    #[must_use]
+    pub fn force(mut self, force: Force) -> Self {
+        self.force.push(force);
+        self
+    }
+
+    /// The command line, which can be pasted into a shell.
+    #[must_use]
+    pub fn render(&self, invocation: &Invocation) -> String {
+        let mut words = Vec::new();
+        if let Some(name) = json!(self.playbook).as_str() {
+            words.push(if invocation.installed {
+                format!("ansible-playbook quorum.etcd.{name}")
+            } else {
+                format!("./{}.yml", name.replace('_', "-"))
+            });
+        }
+        let force: Vec<String> = self.force.iter().map(Force::to_string).collect();
+        let limit = self.limit.iter().map(|hosts| ("-l", hosts.clone()));
+        let tags = (!self.tags.is_empty()).then(|| ("-t", self.tags.join(",")));
+        let variables = self.variables.iter().map(|(name, value)| ("-e", assignment(name, value)));
+        let force = (!force.is_empty()).then(|| ("-e", format!("etcd_force={}", force.join(","))));
+        let inventories = invocation.inventories.iter().filter(|_| self.playbook.is_some());
+        let options =
+            limit.chain(tags).chain(variables).chain(force).chain(inventories.map(|path| ("-i", path.clone())));
+        words.extend(options.map(|(option, value)| format!("{option} {}", quoted(&value))));
+        words.join(" ")
+    }
+}
+
+/// Ansible splits `NAME=VALUE` at white space, removes quotes, and makes a string of any value. JSON has none of that.
+fn assignment(name: &str, value: &Value) -> String {
+    let is_special = |character: char| character.is_whitespace() || "'\"\\".contains(character);
+    match value {
+        Value::String(text) if !text.contains(is_special) => format!("{name}={text}"),
+        Value::Bool(_) | Value::Number(_) => format!("{name}={value}"),
+        _ => format!("{{\"{name}\": {value}}}"),
+    }
+}
+
+/// The word for a shell. It expands braces only around a comma or two dots, so `{version}` needs no quotes.
+fn quoted(word: &str) -> String {
+    let is_plain = |character: char| character.is_alphanumeric() || "_-+=.,:/@%".contains(character);
+    if !word.is_empty() && word.replace("{version}", "").chars().all(is_plain) {
+        return word.to_owned();
+    }
+    format!("'{}'", word.replace('\'', r"'\''"))
+}
+
+impl Display for Command {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.render(Invocation::current()))
+    }
+}
+
+impl Display for Playbook {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        self.run().fmt(formatter)
+    }
+}
+
+impl From<Playbook> for Command {
+    fn from(playbook: Playbook) -> Self {
+        playbook.run()
+    }
+}
+
+impl From<Force> for Command {
+    fn from(force: Force) -> Self {
+        Self::again().force(force)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_command_is_written_as_the_user_runs_playbooks() {
+        let command = Playbook::Remove.run().limit("a,b").tag("etcd_data").force(Force::Bootstrap);
+        let options = "-l a,b -t etcd_data -e etcd_force=bootstrap";
+        assert_eq!(command.render(&Invocation::default()), format!("./etcd-rm.yml {options}"));
+        let installed = Invocation { installed: true, inventories: vec!["my hosts.yml".into(), "prod".into()] };
+        assert_eq!(
+            command.render(&installed),
+            format!("ansible-playbook quorum.etcd.etcd_rm {options} -i 'my hosts.yml' -i prod")
+        );
+        assert_eq!(Command::from(Force::InUse).render(&installed), "-e etcd_force=in_use");
+    }
+
+    #[test]
+    fn values_reach_ansible_as_they_are() {
+        let set = |value: Value| Command::again().set("x", value).to_string();
+        assert_eq!(set(json!("host:/a.db")), "-e x=host:/a.db");
+        assert_eq!(set(json!("$(a)")), "-e 'x=$(a)'");
+        assert_eq!(set(json!("it's here")), r#"-e '{"x": "it'\''s here"}'"#);
+        assert_eq!(set(json!(["1a"])), r#"-e '{"x": ["1a"]}'"#);
+    }
+}

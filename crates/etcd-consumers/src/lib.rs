@@ -1,0 +1,202 @@
+//! Keeps the files of an application that uses a cluster up to date, and lets it read
+//! them again.
+//!
+//! Whether the application has read a file follows from the time of its start, and of the last reload that this module
+//! has done. So a run that is interrupted between the two is finished by the next one.
+
+/// A consumer in the inventory.
+mod consumer;
+/// The file with the endpoints, compared with that on the host.
+mod file;
+/// The formats of that file.
+mod format;
+/// Since when the file has had each endpoint.
+mod history;
+/// Keys in YAML files of others.
+mod keys;
+/// The options.
+mod options;
+/// Whether a file has settings of others.
+mod ownership;
+/// What Patroni reads, and when.
+mod patroni;
+/// Requests to the application.
+mod probe;
+/// The application's unit.
+mod unit;
+/// The names of its users.
+pub mod username;
+
+use ansible_protocol::clock::read_compact;
+use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
+pub use consumer::{CONSUMER, Consumer, State, User, certificate_options, read};
+use file::Change;
+use format::Values;
+pub use options::TABLE;
+
+use serde::Deserialize;
+use std::path::PathBuf;
+use std::time::{Duration, SystemTime};
+use unit::{Application, News};
+
+/// The options.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    consumer: Consumer,
+    /// The client URLs of the members.
+    endpoints: Vec<String>,
+    /// The user with its password. Empty if the cluster was not asked.
+    username: Option<String>,
+    /// The client URLs that remain when others go away.
+    remaining: Option<Vec<String>>,
+    /// Options of `etcd_cert`, to find out whether a certificate is needed.
+    certificate: Option<Object>,
+    /// When the cluster was restored. Empty if it was not.
+    restored_at: String,
+    /// In seconds.
+    timeout: u64,
+    /// The directory for the times of the last reloads.
+    state_dir: PathBuf,
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let problems = params.consumer.problems();
+    if !problems.is_empty() {
+        let msg = format!("consumer {}: {}", params.consumer.name, problems.join("; "));
+        return Err(Failure::invalid_option(msg));
+    }
+    match (&params.remaining, params.consumer.state) {
+        (Some(remaining), _) => params.wait(remaining, context),
+        (None, State::Absent) => params.remove(context),
+        (None, State::Present) => params.refresh(context),
+    }
+}
+
+impl Params {
+    fn username(&self) -> String {
+        let name = &self.consumer.name;
+        let text = self.consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());
+        let present = text.as_deref().and_then(|text| username::find(name, text));
+        let derived = self.consumer.username();
+        match self.username.as_deref() {
+            Some("") if text.as_ref().is_some_and(|text| text.contains(&derived)) => derived,
+            Some("") => present.map_or_else(|| username::next(name, &[]), str::to_owned),
+            Some(given) => given.to_owned(),
+            None => present.map_or(derived, str::to_owned),
+        }
+    }
+
+    /// Waits until the application knows one of these endpoints.
+    fn wait(&self, remaining: &[String], context: &Context) -> Result<Outcome, Failure> {
+        let time = match self.consumer.state {
+            State::Present => Application::observe(&self.consumer, &self.state_dir)?.time_to_learn(remaining)?,
+            State::Absent => Duration::ZERO,
+        };
+        if !context.check_mode {
+            std::thread::sleep(time);
+        }
+        let action =
+            (!time.is_zero()).then(|| format!("wait {} s until Patroni knows a remaining member", time.as_secs()));
+        Ok(Outcome::new(false).with("certify", false).with("outdated", false).with("actions", Vec::from_iter(action)))
+    }
+
+    fn refresh(self, context: &Context) -> Result<Outcome, Failure> {
+        let consumer = &self.consumer;
+        let application = Application::observe(consumer, &self.state_dir)?;
+        let file = consumer.endpoints.as_ref();
+        let username = self.username();
+        let content = file.map(|file| Values::of(consumer, &self.endpoints, username.clone()).render(file));
+        let change = match file.zip(content) {
+            Some((file, content)) => Change::of(file, content, &consumer.owner())?,
+            None => None,
+        };
+        let (certify, warnings) = match self.certificate {
+            Some(options) => {
+                let found = etcd_pki::preview(options)?;
+                let needed = found.values["needed"].as_array().is_some_and(|needed| !needed.is_empty());
+                (found.changed || needed, found.warnings)
+            }
+            None => (false, Vec::new()),
+        };
+        let reaction = application.due(change.is_some(), certify, read_compact(&self.restored_at));
+        let mut actions: Vec<String> = certify.then(|| "issue a certificate".to_owned()).into_iter().collect();
+        actions.extend(change.as_ref().map(|change| format!("write {}", change.path.display())));
+        actions.extend(application.describe(reaction));
+        let mut outcome = Outcome::new(!actions.is_empty()).with("certify", certify).with("actions", &actions);
+        outcome = outcome.with("certificate_days", certificate_days(consumer));
+        outcome = outcome.with("application", application.release());
+        outcome = outcome.with("outdated", application.is_outdated(change.is_some(), reaction));
+        outcome.warnings = warnings;
+        let password = consumer.has_password();
+        outcome.warnings.extend(change.as_ref().filter(|_| password).and_then(Change::exposure));
+        let secret = password || file.is_some_and(ownership::is_shared);
+        outcome.diff.extend(change.as_ref().map(|change| change.diff(secret)));
+        if context.check_mode {
+            return Ok(outcome);
+        }
+        let adds = |word: &str| change.as_ref().is_some_and(|change| change.adds(word));
+        let is_new = |url: &String| adds(format::without_scheme(url));
+        let news = News {
+            user: adds(&username),
+            any_endpoint: self.endpoints.iter().any(is_new),
+            all_endpoints: self.endpoints.iter().all(is_new),
+        };
+        if let Some(change) = &change {
+            if consumer.is_patroni() && !consumer.hosts.is_empty() {
+                history::write(consumer, &unit::stamp(&self.state_dir, &consumer.name), &self.endpoints)?;
+            }
+            change.write()?;
+        }
+        if application.react(reaction, news, self.timeout)? != reaction {
+            outcome
+                .warn(format!("Patroni of {} was restarted, because it no longer reached the cluster", consumer.name));
+        }
+        Ok(outcome)
+    }
+
+    /// Deletes the files. One that others have added keys to stays.
+    fn remove(self, context: &Context) -> Result<Outcome, Failure> {
+        let mut paths: Vec<PathBuf> = self.consumer.certificate_files().into_iter().flatten().collect();
+        let mut warnings = Vec::new();
+        if let Some(file) = &self.consumer.endpoints {
+            if ownership::is_shared(file) {
+                warnings.push(format!("{} stays, because it has other settings too", file.path.display()));
+            } else {
+                paths.extend([file.path.clone(), ownership::marker(&file.path)]);
+            }
+        }
+        let stamp = unit::stamp(&self.state_dir, &self.consumer.name);
+        paths.extend([unit::pending(&stamp), history::path(&stamp), stamp]);
+        paths.retain(|path| path.symlink_metadata().is_ok());
+        let actions: Vec<String> = paths.iter().map(|path| format!("delete {}", path.display())).collect();
+        if !context.check_mode {
+            for path in &paths {
+                std::fs::remove_file(path).map_err(|error| Failure::io(format!("delete {}", path.display()), error))?;
+            }
+        }
+        let outcome = Outcome::new(!actions.is_empty()).with("certify", false).with("outdated", false);
+        let outcome = outcome.with("actions", actions);
+        Ok(Outcome { warnings, ..outcome })
+    }
+}
+
+/// The days until the application's certificate expires; none if it has none that can be read.
+fn certificate_days(consumer: &Consumer) -> Option<i64> {
+    let [trusted, certificate, _] = consumer.certificate_files()?;
+    Some(etcd_pki::ca::installed(&certificate, &trusted)?.known()?.certificate.remaining_days)
+}
+
+/// The time of the last change of a file; none if it does not exist.
+fn changed_at(path: &std::path::Path) -> Option<SystemTime> {
+    std::fs::metadata(path).and_then(|metadata| metadata.modified()).ok()
+}
+
+/// A failure whose cause is on the host.
+fn failure(msg: String) -> Failure {
+    Failure::new(ErrorKind::Io, msg)
+}

@@ -1,0 +1,46 @@
+//! Checks `etcd_users` and `etcd_roles` as `etcd_auth` will, because a new cluster stays open to everyone if that fails.
+
+use crate::consumers;
+use crate::secrets::{Secrets, USERS};
+use ansible_protocol::{Object, listed};
+use etcd_facts::Cluster;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// Returns the problems that every cluster would have, and gives each cluster those that it would have if it were new.
+pub(crate) fn check(
+    clusters: &mut BTreeMap<String, Cluster>,
+    hosts: &BTreeMap<String, Object>,
+    play_roles: Option<&Value>,
+    secrets: &Secrets,
+) -> Vec<String> {
+    let mut found: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    for cluster in clusters.values_mut() {
+        for host in &cluster.hosts {
+            // What is no list is already reported.
+            let list = |value: Option<&Value>| value.and_then(Value::as_array).cloned().unwrap_or_default();
+            let roles = list(play_roles.or_else(|| hosts.get(host)?.get("etcd_roles")));
+            let (users, consumers) = (list(secrets.value(host, USERS)), list(secrets.value(host, consumers::VARIABLE)));
+            if users.is_empty() && roles.is_empty() {
+                continue;
+            }
+            let problems = etcd_rbac::check(users.into(), roles.into(), consumers);
+            problems.always.into_iter().for_each(|problem| found.entry(problem).or_default().push(host));
+            for problem in problems.when_new {
+                let problem = problem.replace("add it to roles", "add it to etcd_roles");
+                if !cluster.bootstrap_problems.contains(&problem) {
+                    cluster.bootstrap_problems.push(problem);
+                }
+            }
+        }
+    }
+    let line = |(problem, hosts): (String, Vec<&str>)| {
+        let problem = if problem.starts_with("users") || problem.starts_with("roles") {
+            format!("etcd_{problem}")
+        } else {
+            problem.replace(" of users[", " of etcd_users[")
+        };
+        format!("{problem} (on {})", listed(&hosts))
+    };
+    found.into_iter().map(line).collect()
+}

@@ -1,0 +1,267 @@
+//! Turns hosts and variables into clusters of named members with URLs.
+
+/// The certificate authorities.
+mod authority;
+/// The configuration and certificate of a member.
+mod configuration;
+/// Checks across the hosts of a cluster.
+mod group;
+/// The settings of scheduled jobs.
+mod jobs;
+/// One member, from its host's variables.
+mod member;
+
+pub(crate) use authority::Authorities;
+pub(crate) use configuration::{PROXIES, environment};
+
+use crate::archive::Archive;
+use crate::parsing::is_set_by_play;
+use crate::variables;
+use ansible_protocol::Findings;
+use ansible_protocol::Object;
+use configuration::Certificate;
+use etcd_facts::{Cluster, Force, Member, Steps};
+use etcd_variables::{Read, default_of, named, text, text_or_default, value_or_default};
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+use std::path::Path;
+
+/// The parts of the inventory that concern the run.
+#[derive(Debug, Default)]
+pub(crate) struct Inventory {
+    /// The hosts of each group.
+    pub(crate) groups: BTreeMap<String, Vec<String>>,
+    /// Each host's variables.
+    pub(crate) hosts: BTreeMap<String, Object>,
+    /// The hosts of this run.
+    pub(crate) play_hosts: Vec<String>,
+    /// The host whose variables `play` has.
+    pub(crate) play_host: Option<String>,
+    /// The same variables as a task of the play sees them on that host.
+    pub(crate) play: Object,
+    /// For each host, the values that tasks use instead of its variables.
+    pub(crate) corrections: BTreeMap<String, Object>,
+    /// The certificate authorities of these hosts.
+    pub(crate) authorities: Authorities,
+    /// Whether the run issues certificates, so that problems of the authorities are errors.
+    pub(crate) certifies: bool,
+    /// The hosts with the default root password.
+    pub(crate) default_passwords: BTreeSet<String>,
+    /// The hosts and variables that could not be rendered.
+    pub(crate) unreadable: BTreeSet<(String, String)>,
+}
+
+impl Inventory {
+    /// The variables from which names, paths and addresses are derived.
+    pub(crate) fn named(&self) -> Vec<&Value> {
+        let lists = ["etcd_packages", "etcd_roles"];
+        let variables = self.hosts.values().flatten();
+        let of_a_role = |name: &str| named(name).is_some_and(|variable| variable.read == Read::Role);
+        let used = variables.filter(|(name, _)| !lists.contains(&name.as_str()) && !of_a_role(name));
+        used.map(|(_, value)| value).collect()
+    }
+
+    /// The value that the play gives a variable, if that is not the inventory's.
+    pub(crate) fn of_play(&self, name: &str) -> Option<&Value> {
+        let own = self.play_host.as_ref().and_then(|host| self.hosts.get(host)?.get(name));
+        self.play.get(name).filter(|value| named(name).is_some_and(|variable| is_set_by_play(variable, value, own)))
+    }
+
+    fn is_unreadable(&self, host: &str, names: &[&str]) -> bool {
+        names.iter().any(|name| self.unreadable.contains(&(host.to_owned(), (*name).to_owned())))
+    }
+}
+
+/// Creates a cluster from its members.
+fn cluster(name: String, token: Option<String>, mut members: Vec<Member>) -> Cluster {
+    members.sort_by_key(|member| member.seq);
+    let list = |of: fn(&Member) -> &String| members.iter().map(|member| of(member).clone()).collect();
+    let entries: Vec<String> = members.iter().map(|member| format!("{}={}", member.name, member.peer_url)).collect();
+    Cluster {
+        name,
+        token,
+        initial_cluster: entries.join(","),
+        hosts: list(|member| &member.host),
+        endpoints: list(|member| &member.client_url),
+        names: BTreeMap::from_iter(members.iter().map(|member| (member.peer_url.clone(), member.name.clone()))),
+        members,
+        bootstrap_problems: Vec::new(),
+    }
+}
+
+/// The result for a host: its member, and the parts of its cluster that the playbook needs.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Host<'a> {
+    name: &'a str,
+    address: IpAddr,
+    client_url: &'a str,
+    peer_url: &'a str,
+    /// The options of `etcd_conf` while it serves.
+    configuration: Value,
+    /// The options of `etcd_cert`.
+    pub(crate) certificate: Certificate<'a>,
+    password_file: &'static str,
+    data_dir: &'a str,
+    wal_dir: String,
+    /// Whether that is a separate `wal-dir`.
+    has_wal_dir: bool,
+    /// The refusals to override.
+    forced: &'a [Force],
+    /// The etcd executable.
+    binary: Value,
+    /// Whether to query the cluster at once if it has no data, because it then creates one. Other hosts need a certificate, or a free
+    /// port, to query it.
+    cluster_without_data: bool,
+    /// The cluster's client URLs, the member's own first.
+    endpoints: Vec<&'a str>,
+    /// The files that list the members, in the format of `etcd_conf`.
+    dependents: Vec<Value>,
+    /// All client and peer URLs of the cluster, the member's own first.
+    probe: Vec<&'a str>,
+    /// Whether the authority's key is encrypted with ansible-vault.
+    ca_vaulted: bool,
+    /// The release archive that `etcd_archive` names.
+    pub(crate) archive: Option<Archive>,
+    /// The names of those fields that are options of `etcd_info` in this run.
+    inspection: Vec<&'static str>,
+    /// The plain form of variables that are written in another one.
+    parsed: Object,
+    /// The maximum size of its database, in bytes.
+    quota: i64,
+    /// `etcd_config_extra`.
+    config_extra: Value,
+}
+
+impl Host<'_> {
+    /// Its values without the content of files, which has many words.
+    pub(crate) fn names(&self) -> Value {
+        let mut names = json!(self);
+        names["configuration"]["files"].take();
+        names["dependents"].take();
+        names["parsed"].take();
+        names
+    }
+
+    /// Whether the client port serves only gRPC.
+    pub(crate) fn lacks_gateway(&self) -> bool {
+        let urls = &self.configuration["config"]["listen-client-http-urls"];
+        urls.as_str().is_some_and(|urls| !urls.is_empty()) || urls.as_array().is_some_and(|urls| !urls.is_empty())
+    }
+
+    /// Whether etcd logs users in by the common name of their certificate.
+    pub(crate) fn reads_common_names(&self) -> bool {
+        self.configuration["config"]["client-transport-security"]["client-cert-auth"] == true
+    }
+}
+
+/// The clusters that the run's hosts belong to, with all their members.
+pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<String, Cluster> {
+    let mut names: Vec<String> = params.play_hosts.iter().map(|host| cluster_of(params, host)).collect();
+    names.sort();
+    names.dedup();
+    let mut clusters = BTreeMap::new();
+    for name in names {
+        let Some(hosts) = params.groups.get(&name) else {
+            findings.problems.push(group::missing_group(params, &name));
+            continue;
+        };
+        findings.problems.extend(group::group_mismatches(params, &name, hosts));
+        let known = || hosts.iter().filter_map(|host| Some((host, params.hosts.get(host)?)));
+        findings.problems.extend(variables::invalid(known()));
+        for (host, variables) in known() {
+            findings.problems.extend(authority::name_problems(host, variables));
+        }
+        findings.problems.extend(group::differing_settings(params, &name, hosts));
+        let members: Vec<Member> =
+            hosts.iter().filter_map(|host| member::read(params, &name, host, findings)).collect();
+        let token = hosts.iter().find_map(|host| member::token(params.hosts.get(host)?));
+        let cluster = cluster(name.clone(), token, members);
+        findings.problems.extend(group::duplicates(&cluster));
+        // Hosts with a problem have no member, and would not be counted.
+        if cluster.members.len() == hosts.len() {
+            findings.warnings.extend(group::advice(params, &cluster));
+        }
+        clusters.insert(name, cluster);
+    }
+    findings.problems.extend(group::shared_addresses(&clusters));
+    if params.certifies {
+        findings.problems.extend(params.authorities.problems());
+    }
+    findings.problems.extend(play_only(params));
+    clusters
+}
+
+/// Variables that have another value in the play.
+fn play_only(params: &Inventory) -> Vec<String> {
+    let Some(host) = &params.play_host else { return Vec::new() };
+    let empty = Object::new();
+    variables::play_only(&params.play, host, params.hosts.get(host).unwrap_or(&empty))
+}
+
+fn cluster_of(params: &Inventory, host: &str) -> String {
+    params
+        .hosts
+        .get(host)
+        .map_or_else(|| default_of("etcd_cluster"), |variables| text_or_default(variables, "etcd_cluster"))
+}
+
+/// The results for all hosts. Fetched release archives are in `releases`.
+pub(crate) fn hosts<'a>(
+    params: &'a Inventory,
+    clusters: &'a BTreeMap<String, Cluster>,
+    releases: &Path,
+    steps: Steps,
+) -> BTreeMap<&'a str, Host<'a>> {
+    let members = clusters.values().flat_map(|cluster| cluster.members.iter().map(move |member| (cluster, member)));
+    BTreeMap::from_iter(members.map(|(cluster, member)| {
+        let named = params.hosts.get(&member.host).and_then(|variables| text(variables, "etcd_archive"));
+        let archive = named.map(|named| Archive::of(&named, releases));
+        (member.host.as_str(), Host { archive, ..host(params, cluster, member, steps) })
+    }))
+}
+
+fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, steps: Steps) -> Host<'a> {
+    let own_first = || {
+        let others = cluster.members.iter().filter(|other| other.host != member.host);
+        std::iter::once(member).chain(others)
+    };
+    let empty = Object::new();
+    let variables = params.hosts.get(&member.host).unwrap_or(&empty);
+    let authority = params.authorities.of(variables);
+    let mut inspection = vec!["binary", "endpoints", "data_dir", "wal_dir", "probe", "cluster_without_data"];
+    inspection.extend(steps.certify.then_some("certificate"));
+    inspection.extend(steps.conf.then_some("configuration"));
+    // With the step for authentication, the password is set before the file is written.
+    inspection.extend((steps.conf && !steps.auth).then_some("password_file"));
+    let jobs = jobs::files(variables, cluster, member);
+    let mut configuration = configuration::configuration(variables, cluster, member, steps);
+    if let Some(files) = configuration["files"].as_array_mut().filter(|_| steps.conf) {
+        files.extend(jobs.clone());
+    }
+    Host {
+        name: &member.name,
+        address: member.address,
+        client_url: &member.client_url,
+        peer_url: &member.peer_url,
+        configuration,
+        certificate: Certificate::of(variables, cluster, member, authority),
+        password_file: configuration::PASSWORD_FILE,
+        data_dir: &member.data_dir,
+        wal_dir: member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir)),
+        has_wal_dir: member.wal_dir.is_some(),
+        forced: &member.forced,
+        binary: value_or_default(variables, "etcd_binary"),
+        cluster_without_data: steps.starts && !member.joins && !member.is_forced(Force::Foreign),
+        endpoints: cluster.endpoints_of(member),
+        dependents: jobs.into_iter().chain([environment(cluster)]).collect(),
+        probe: own_first().flat_map(|member| [member.client_url.as_str(), member.peer_url.as_str()]).collect(),
+        ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
+        archive: None,
+        inspection,
+        parsed: params.corrections.get(&member.host).cloned().unwrap_or_default(),
+        quota: member.quota,
+        config_extra: value_or_default(variables, "etcd_config_extra"),
+    }
+}

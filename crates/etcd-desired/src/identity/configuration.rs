@@ -1,0 +1,165 @@
+//! The options of `etcd_conf` and `etcd_cert` for a member that serves.
+
+use super::authority::renews;
+use super::member::url;
+use ansible_protocol::Object;
+use etcd_facts::{Cluster, Force, Member, Steps};
+use etcd_pki::ca::Authority;
+use etcd_variables::{flag, value_or_default};
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::net::{IpAddr, Ipv4Addr};
+
+/// The variables that name a proxy. Go sends requests between members, and those of some clients, through any of them.
+pub(crate) const PROXIES: &str = "http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY";
+
+/// The password of root, with which timers and etcdctl log in.
+pub(super) const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
+
+/// The options of `etcd_conf` for the selected steps.
+pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Member, steps: Steps) -> Value {
+    let mut directories = vec![json!({ "path": "/etc/etcd", "owner": "root", "group": "root", "mode": "0755" })];
+    directories.extend(data_directories(member));
+    let mut files = if steps.conf { unit(variables, member) } else { Vec::new() };
+    files.extend(steps.env.then(|| environment(cluster)));
+    json!({
+        "directories": if steps.dirs { directories } else { Vec::new() },
+        "config": config(variables, cluster, member),
+        "group": "etcd",
+        "files": files,
+        "etcd_binary": value_or_default(variables, "etcd_binary"),
+        // Some versions have other names for a key. So the inventory can stay as it is when members are upgraded.
+        "translate": true,
+        "restarts_follow": steps.launch,
+    })
+}
+
+/// The unit with the files that it needs.
+fn unit(variables: &Object, member: &Member) -> Vec<Value> {
+    let unit = include_str!("files/etcd.service").replace("{name}", &member.name).replace("{proxies}", PROXIES);
+    let unit = if flag(variables, "etcd_sandbox") == Some(false) { unit.replace("@sandbox@\n", "") } else { unit };
+    vec![
+        // Before each start, it checks that the data belongs to the member.
+        json!({ "path": "/usr/local/bin/quorum-etcd", "mode": "0755", "executable": true }),
+        json!({ "path": "/etc/systemd/system/etcd.service", "mode": "0644", "content": unit }),
+        json!({ "path": PASSWORD_FILE, "mode": "0640", "group": "etcd", "sensitive": true, "content": "@root_password@" }),
+    ]
+}
+
+/// The environment of `etcdctl` in a shell.
+pub(crate) fn environment(cluster: &Cluster) -> Value {
+    let content = include_str!("files/etcdctl.sh").replace("{endpoints}", &cluster.endpoints.join(","));
+    json!({ "path": "/etc/profile.d/etcdctl.sh", "mode": "0755", "content": content })
+}
+
+/// etcd's configuration file. A member that does not serve yet needs other `initial-` keys, which the plan has.
+fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
+    let of = |name| value_or_default(variables, name);
+    let tls = json!({
+        "cert-file": "/etc/etcd/server.crt",
+        "key-file": "/etc/etcd/server.key",
+        "trusted-ca-file": "/etc/etcd/ca.crt",
+    });
+    let mut config = json!({
+        "name": member.name,
+        "data-dir": member.data_dir,
+        "listen-client-urls": format!("{},{}", member.client_url, url(Ipv4Addr::LOCALHOST.into(), member.client_port)),
+        "listen-peer-urls": member.peer_url,
+        "advertise-client-urls": member.client_url,
+        "initial-advertise-peer-urls": member.peer_url,
+        "initial-cluster": cluster.initial_cluster,
+        "initial-cluster-state": "existing",
+        // `etcd_conf` keeps that of the existing file.
+        "initial-cluster-token": null,
+        "heartbeat-interval": of("etcd_heartbeat_interval"),
+        "election-timeout": of("etcd_election_timeout"),
+        "quota-backend-bytes": of("etcd_quota_backend_bytes"),
+        "auto-compaction-mode": "periodic",
+        "auto-compaction-retention": "24h",
+        // With trusted-ca-file, every client needs a certificate already. client-cert-auth would also use the certificate's common name
+        // as the user, and reject gateway requests of clients that have one.
+        "client-transport-security": tls,
+        "peer-transport-security": tls,
+        "log-level": "info",
+        // Patroni needs it. In etcd 3.4 it is on by default only as a flag, and not with a configuration file.
+        "enable-grpc-gateway": true,
+    });
+    config["peer-transport-security"]["client-cert-auth"] = json!(true);
+    overlay(&mut config, &of("etcd_config_extra"));
+    config
+}
+
+/// Sets further keys, also within sections.
+fn overlay(config: &mut Value, extra: &Value) {
+    match (config, extra) {
+        (Value::Object(config), Value::Object(extra)) => {
+            for (key, value) in extra {
+                overlay(config.entry(key).or_insert(Value::Null), value);
+            }
+        }
+        (config, extra) => *config = extra.clone(),
+    }
+}
+
+fn data_directories(member: &Member) -> impl Iterator<Item = Value> {
+    let paths = std::iter::once(&member.data_dir).chain(&member.wal_dir);
+    paths.map(|path| json!({ "path": path, "owner": "etcd", "group": "etcd", "mode": "0700", "recurse": true }))
+}
+
+/// The certificate of a member.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct Certificate<'a> {
+    common_name: &'a str,
+    /// Without the addresses from which it connects.
+    subject_alt_names: &'a [String],
+    /// The addresses of the other members.
+    peers: Vec<IpAddr>,
+    /// In PEM format. Empty while the authority does not exist, or is yet to be renewed.
+    ca_certificate: &'a str,
+    ca_dir: &'a str,
+    renew_before_days: Value,
+    validity_days: Value,
+    replace_foreign: bool,
+    trust_beside: bool,
+}
+
+impl<'a> Certificate<'a> {
+    pub(super) fn of(
+        variables: &Object,
+        cluster: &'a Cluster,
+        member: &'a Member,
+        authority: Option<&'a Authority>,
+    ) -> Self {
+        let renews = authority.is_some_and(|authority| renews(variables, authority));
+        Self {
+            common_name: &member.name,
+            subject_alt_names: &member.cert_names,
+            peers: cluster
+                .members
+                .iter()
+                .filter(|other| other.host != member.host)
+                .map(|other| other.address)
+                .collect(),
+            ca_certificate: authority.filter(|_| !renews).map_or("", |authority| &authority.pem),
+            ca_dir: &member.ca_dir,
+            renew_before_days: value_or_default(variables, "etcd_cert_renew_before"),
+            validity_days: value_or_default(variables, "etcd_cert_validity"),
+            // The planner still refuses certificates of another CA.
+            replace_foreign: renews || member.is_forced(Force::ForeignCa),
+            trust_beside: member.is_forced(Force::NewCa),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn further_keys_extend_sections_and_replace_values() {
+        let mut config = json!({ "log-level": "info", "tls": { "cert-file": "a", "key-file": "b" } });
+        overlay(&mut config, &json!({ "log-level": null, "max-wals": 1, "tls": { "key-file": "c" } }));
+        let wanted = json!({ "log-level": null, "max-wals": 1, "tls": { "cert-file": "a", "key-file": "c" } });
+        assert_eq!(config, wanted);
+    }
+}

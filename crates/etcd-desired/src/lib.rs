@@ -1,0 +1,194 @@
+//! Turns the inventory into clusters of named members.
+//!
+//! It runs on the controller, once for all hosts. There it reads only the certificate authorities, and which release
+//! archives exist. One message reports all problems of all hosts.
+
+/// Users and roles.
+mod accounts;
+/// The release archive of a host.
+mod archive;
+/// The applications that use the clusters.
+mod consumers;
+/// The location of a snapshot.
+mod file;
+/// Turns hosts and variables into clusters of named members with URLs.
+mod identity;
+/// Settings without an effect.
+mod ineffective;
+/// The options.
+mod options;
+/// The values of variables in their plain form.
+mod parsing;
+/// Variables of Pigsty.
+mod pigsty;
+/// The controller's directories for certificate authorities, snapshots and release archives.
+mod places;
+/// The strategy of the play.
+mod play;
+/// The clusters and hosts of a run that removes members.
+mod removal;
+/// The passwords.
+mod secrets;
+/// The parts of the roles that the tags select.
+mod steps;
+/// Scrape targets for Prometheus.
+mod targets;
+/// Variables that could not be rendered.
+mod unreadable;
+/// Checks of a host's variables.
+mod variables;
+
+use ansible_protocol::{Context, ErrorKind, Failure, Findings, Object, Outcome};
+use archive::Archive;
+use etcd_variables::{Read, named};
+use identity::{Authorities, Inventory, PROXIES, environment};
+pub use options::TABLE;
+use secrets::Secrets;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+pub use steps::{TAGS, select};
+use unreadable::Unreadable;
+
+/// The options.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    /// The hosts of each group of the inventory.
+    groups: BTreeMap<String, Vec<String>>,
+    /// Each host's variables.
+    hosts: BTreeMap<String, Object>,
+    /// The hosts of this run.
+    play_hosts: Vec<String>,
+    /// The host that runs the task, the first one if not set.
+    host: Option<String>,
+    /// The variables that locate a member, as a task of the play sees them on that host.
+    play: Object,
+    /// Each host's variables with passwords in them, as JSON in hexadecimal.
+    secrets: BTreeMap<String, BTreeMap<String, String>>,
+    /// The same for one host, as a task of the play sees them.
+    play_secrets: BTreeMap<String, BTreeMap<String, String>>,
+    /// The role that runs.
+    role: String,
+    /// The names of all variables of the run's hosts that begin with `etcd_`.
+    named: Vec<String>,
+    /// Whether the run configures members.
+    configures: bool,
+    /// The directory of the authorities for hosts whose variables set none.
+    pki_dir: Option<PathBuf>,
+    /// The directory of the inventory's file.
+    inventory_dir: Option<PathBuf>,
+    /// The directory in which the playbook was started.
+    current_dir: Option<PathBuf>,
+    playbook_dir: PathBuf,
+    /// The values of `-i`.
+    inventory_sources: Vec<String>,
+    /// The directory of scrape targets on the monitoring hosts.
+    targets_dir: PathBuf,
+    /// The run's `--tags` and `--skip-tags`.
+    run_tags: Vec<String>,
+    skip_tags: Vec<String>,
+    /// Whether the run removes members.
+    removes: bool,
+    /// The members that it removes instead of those of its hosts.
+    removed_members: Option<Value>,
+    /// The snapshot file, as the user specifies it.
+    file: Option<file::Named>,
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let mut findings = Findings::default();
+    findings.problems.extend(play::strategy(&context.strategy));
+    findings.report(ErrorKind::InvalidOption)?;
+    let steps = steps::select(&params.run_tags, &params.skip_tags);
+    let mut secrets = Secrets::read(&params.secrets)?;
+    secrets.override_with(&Secrets::read(&params.play_secrets)?);
+    let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
+    findings.warnings.extend(pigsty::adopt(&mut params.hosts, &mut params.play, play_host.as_ref()));
+    let (given, unreadable) = rendered(params.hosts);
+    let parsing::Parsed { hosts, play, corrections } =
+        parsing::Parsed::of(&given, &params.play, play_host.as_ref(), &params.role, &mut findings);
+    let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());
+    let places = places::Places::new(
+        params.inventory_dir,
+        current.unwrap_or_default(),
+        params.playbook_dir,
+        params.inventory_sources,
+    );
+    let files = places.files();
+    findings.warnings.extend(places.advice());
+    let inventory = Inventory {
+        groups: params.groups,
+        default_passwords: hosts.keys().filter(|host| secrets.is_default(host)).cloned().collect(),
+        authorities: Authorities::read(&hosts, params.pki_dir.as_deref().unwrap_or(&files.pki)),
+        unreadable: unreadable.iter().map(|one| (one.host.clone(), one.name.clone())).collect(),
+        hosts,
+        play_host,
+        play_hosts: params.play_hosts,
+        play,
+        corrections,
+        certifies: params.configures && steps.certify,
+    };
+    findings.problems.extend(steps::mixed(&params.run_tags));
+    findings.problems.extend(unreadable::problems(unreadable.iter().chain(&secrets.unreadable)));
+    findings.warnings.extend(steps::mistyped(&params.run_tags, &params.skip_tags));
+    findings.warnings.extend(ineffective::unknown(&params.named));
+    findings.warnings.extend(secrets.warnings());
+    let mut clusters = identity::clusters(&inventory, &mut findings);
+    let mut logins = secrets.problems();
+    logins.extend(accounts::check(&mut clusters, &inventory.hosts, inventory.of_play("etcd_roles"), &secrets));
+    if params.configures { &mut findings.problems } else { &mut findings.warnings }.extend(logins);
+    let monitored = inventory.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
+    for cluster in clusters.values() {
+        findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
+    }
+    let file =
+        params.file.as_ref().and_then(|file| file.location().map_err(|problem| findings.problems.push(problem)).ok());
+    findings.report(ErrorKind::InvalidOption)?;
+    let hosts = identity::hosts(&inventory, &clusters, &files.releases, steps);
+    let names: Vec<Value> = hosts.values().map(identity::Host::names).collect();
+    findings.problems.extend(
+        secrets.common(&inventory.play_hosts, &json!([clusters, names, inventory.named(), file, files]).to_string()),
+    );
+    if params.removes && !params.run_tags.iter().any(|tag| tag == "etcd_purge") {
+        findings.problems.extend(removal::safeguard(&inventory));
+    }
+    findings.report(ErrorKind::InvalidOption)?;
+    let removes_hosts = params.removes && params.removed_members.is_none();
+    let leaving = |host: &str| removes_hosts && inventory.play_hosts.iter().any(|other| other == host);
+    let consumers = consumers::of(&clusters, &hosts, &inventory.groups, &secrets, leaving, &mut findings);
+    findings.report(ErrorKind::InvalidOption)?;
+    let environments: BTreeMap<&str, Value> =
+        clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();
+    let scope = params.removes.then(|| removal::Scope::of(&inventory, &clusters));
+    let archives = hosts.values().filter_map(|host| host.archive.as_ref());
+    let releases: BTreeSet<String> = archives.flat_map(Archive::releases).map(|version| version.to_string()).collect();
+    let outcome = Outcome::new(false)
+        .with("removal", scope)
+        .with("missing_authorities", inventory.authorities.missing())
+        .with("clusters", &clusters)
+        .with("hosts", hosts)
+        .with("releases", releases)
+        .with("file", file)
+        .with("files", files)
+        .with("targets", targets::files(&clusters, &params.targets_dir))
+        .with("environments", environments)
+        .with("proxies", PROXIES)
+        .with("consumers", consumers)
+        .with("steps", steps);
+    Ok(Outcome { warnings: findings.warnings, ..outcome })
+}
+
+/// Separates the variables that could not be rendered from the others.
+fn rendered(mut hosts: BTreeMap<String, Object>) -> (BTreeMap<String, Object>, Vec<Unreadable>) {
+    let unreadable = hosts.iter_mut().flat_map(|(host, variables)| unreadable::take(host, variables));
+    // Only tasks use these, and they know more variables than the inventory.
+    let is_needed = |one: &Unreadable| named(&one.name).is_none_or(|variable| variable.read != Read::Role);
+    let unreadable = unreadable.filter(is_needed).collect();
+    (hosts, unreadable)
+}

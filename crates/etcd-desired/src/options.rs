@@ -1,0 +1,50 @@
+//! The options. Their table is here because other libraries take them too.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Rule};
+
+/// The options, with their rules.
+pub const TABLE: ModuleSpec = ModuleSpec {
+    name: "etcd_inventory",
+    options: &[
+        Opt::new("groups", Kind::Dict, &["The groups of the inventory, each with its hosts."]).default(Default::EmptyDict),
+        Opt::new(
+            "hosts",
+            Kind::Dict,
+            &["The variables of each host: C(etcd_cluster), C(etcd_seq), C(etcd_address), C(ansible_host), C(etcd_port), C(etcd_peer_port), C(etcd_data), C(etcd_init), C(etcd_config_extra), C(etcd_version), C(etcd_pki_dir), C(etcd_cert_names) and other variables of the role that can be checked early. A variable that cannot be rendered is a dictionary with the reason in C(unreadable), and its C(template)."],
+        ),
+        Opt::new("read", Kind::Dict, &["Fills O(hosts), O(secrets) and O(play) from the inventory: the C(variables) and C(secrets) of these C(hosts) and of all hosts of the groups that the variable C(group) names, and the variables of the C(play) as a task sees them; and O(named) with the variables that begin with this C(prefix). Each of the others names the variable that lists them. C(options) sets other options to variables of the host."]),
+        Opt::new("play_hosts", Kind::List(&Kind::Str), &["The hosts of this run."]).default(Default::Strs(&[])),
+        Opt::new("host", Kind::Str, &["The host that runs the task. By default the first of O(play_hosts)."]),
+        Opt::new("play", Kind::Dict, &["The variables that locate a member and its cluster, as a task sees them on O(host). If one differs from O(hosts), it is set only for the play, and the task fails."])
+            .default(Default::EmptyDict),
+        Opt::new("secrets", Kind::Dict, &["The passwords of each host: C(etcd_root_password), C(etcd_root_password_previous), C(etcd_users) and C(etcd_consumers), each as JSON in hexadecimal. A root password that is part of names or paths is refused, because it would be masked there."])
+            .default(Default::EmptyDict)
+            .no_log(),
+        Opt::new("play_secrets", Kind::Dict, &["The same for O(host) alone, as a task sees them. Passwords and users that the play sets are checked instead of the inventory's."])
+            .default(Default::EmptyDict)
+            .no_log(),
+        Opt::new("role", Kind::Str, &["The role that runs. Invalid values that only other roles would use cause a warning."]).default(Default::Str("etcd")),
+        Opt::new("named", Kind::List(&Kind::Str), &["The variables that the run's hosts have. Those that no role uses cause a warning."]).default(Default::Strs(&[])),
+        Opt::new("configures", Kind::Bool, &["Whether the run configures members. If so, problems of passwords and certificate authorities are errors."])
+            .default(Default::Bool(false)),
+        Opt::new("pki_dir", Kind::Path, &["The directory with the certificate authority, in its subdirectory C(ca), for hosts that do not set C(etcd_pki_dir). Defaults to that in RV(files)."]),
+        Opt::new("inventory_dir", Kind::Path, &["The directory of the inventory's file, which has the directories in RV(files). Without one, as with a list of hosts, they are in O(current_dir)."]),
+        Opt::new("current_dir", Kind::Path, &["The directory in which the playbook was started. By default that of the module's process."]),
+        Opt::new("playbook_dir", Kind::Path, &["The directory of the playbook. Without an inventory file, directories that exist there are used."]).default(Default::Str(".")),
+        Opt::new("inventory_sources", Kind::List(&Kind::Str), &["What was passed as inventory."]).default(Default::Strs(&[])),
+        Opt::new("targets_dir", Kind::Path, &["The directory of scrape targets on the monitoring hosts."])
+            .default(Default::Str("/infra/targets/etcd")),
+        Opt::new("run_tags", Kind::List(&Kind::Str), &["The C(--tags) of the run."]).default(Default::Strs(&["all"])),
+        Opt::new("skip_tags", Kind::List(&Kind::Str), &["The C(--skip-tags) of the run."]).default(Default::Strs(&[])),
+        Opt::new("removed_members", Kind::Raw, &["C(etcd_rm_members). With it, the hosts of a removal stay among the endpoints of applications."]),
+        Opt::new("removes", Kind::Bool, &["Whether the run removes members. The task then fails if C(etcd_safeguard) is true, unless the run has the tag C(etcd_purge)."]).default(Default::Bool(false)),
+        Opt::new("file", Kind::Dict, &["A snapshot file. C(named) is C(HOST:/FILE) with one of the C(hosts) of the inventory, or a path on this machine. A relative path starts at C(directory)."]),
+    ],
+    fragments: &[],
+    rules: &[
+        Rule::RequiredOneOf(&["groups", "read"]),
+        Rule::RequiredOneOf(&["hosts", "read"]),
+        Rule::RequiredOneOf(&["play_hosts", "read"]),
+    ],
+    ..ModuleSpec::EMPTY
+};

@@ -1,0 +1,177 @@
+//! Writes everything that etcd reads on a host.
+//!
+//! It checks all options ([`desired`], [`params`]), compares them with the files on the host ([`disk`], [`plan`]), and
+//! applies the changes together ([`apply`]): all new files are written under temporary names before the first one is
+//! renamed.
+
+/// Applies the steps of a plan.
+mod apply;
+/// Checks the cipher suites.
+#[doc(hidden)] // Public for tests/live.
+pub mod ciphers;
+/// The content of files.
+mod content;
+/// Finds contradictions in a configuration.
+mod contradictions;
+/// The desired configuration, checked and serialized.
+mod desired;
+/// The files and directories on the host.
+mod disk;
+/// Compares `initial-cluster` with the member's own name and URLs.
+mod members;
+/// Merges keys into the existing configuration.
+mod merge;
+/// The options.
+mod options;
+/// The options, converted to the desired state.
+mod params;
+/// Plans the steps from the current state to the desired one.
+mod plan;
+/// Determines the version of etcd that will read the configuration.
+mod release;
+/// Plans the removal of files and directories.
+mod removal;
+/// The module's result and diffs.
+mod report;
+/// The sandbox of etcd's unit.
+mod sandbox;
+/// The steps of a plan.
+mod steps;
+#[cfg(test)]
+mod tests;
+/// Tests a configuration with etcd before it replaces the current one.
+#[doc(hidden)] // Public for tests/live.
+pub mod trial;
+/// The timers among the files.
+mod units;
+/// Sets keys in JSON files.
+mod update;
+/// URLs in the format that etcd accepts.
+mod url;
+/// Values in a configuration.
+mod values;
+
+pub use params::Params;
+
+use crate::desired::Desired;
+use crate::disk::Disk;
+use crate::params::{Findings, Wanted};
+use crate::report::Report;
+use crate::steps::Step;
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome, Preview};
+use etcd_host::systemd::systemctl;
+pub use options::TABLE;
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let Comparison { desired, wanted, disk, steps, mut warnings } = compare(&params, context)?;
+    if let Some((desired, file)) = desired.as_ref().zip(wanted.config.as_ref()) {
+        let changed = report::restart_keys_of(&disk, desired, file);
+        match trial::run(&desired.config, &changed, &params.etcd_binary) {
+            Ok(untried) => warnings.extend(untried),
+            Err(failure) => return Err(Failure { warnings, ..failure }),
+        }
+    }
+    let timers = units::plan(&params.units, &wanted.files, &steps, units::show)?;
+    let backups = if context.check_mode {
+        Default::default()
+    } else {
+        timers.before(systemctl)?;
+        apply::apply(&steps)?
+    };
+    let report = Report { wanted: &wanted, disk: &disk, steps: &steps, backups: &backups };
+    let mut outcome = report.outcome(desired.as_ref());
+    outcome.changed |= !timers.actions.is_empty();
+    if !params.units.is_empty() {
+        outcome = outcome.with("actions", timers.descriptions());
+    }
+    outcome.warnings = warnings;
+    if !context.check_mode {
+        timers.after(systemctl).map_err(|failure| failure.with("changed", true))?;
+    }
+    if !params.restarts_follow {
+        outcome.warnings.extend(report.pending(desired.as_ref()));
+    }
+    Ok(outcome)
+}
+
+/// The changes that the module would make to the configuration and the files. No configuration is tested, and nothing is
+/// planned for `units`. An `initial-cluster-token` without a value stands for the one in the file. The name that the file
+/// requires of peers is kept too, because the planner decides about it. `None` if the module would fail.
+#[must_use]
+pub fn changes(mut params: Params) -> Option<Preview> {
+    params.keep_token();
+    if let (Some(config), Ok(present)) = (&mut params.config, std::fs::read_to_string(&params.config_file)) {
+        etcd_config::peers::keep(config, &etcd_config::file::parse(&present).unwrap_or_default());
+    }
+    let context = Context { check_mode: true, ..Context::default() };
+    let Comparison { desired, wanted, disk, steps, warnings } = compare(&params, &context).ok()?;
+    let keys = desired.as_ref().zip(wanted.config.as_ref()).map(|(desired, file)| {
+        let changed = report::changed_keys_of(&disk, desired, file);
+        (file.path.as_path(), changed.join(", "))
+    });
+    let change = |step: &Step| match (step.path(), &keys) {
+        (path, Some((config, keys))) if path == *config && !keys.is_empty() => format!("{} ({keys})", path.display()),
+        (path, _) => path.display().to_string(),
+    };
+    Some(Preview { changes: steps.iter().map(change).collect(), warnings })
+}
+
+/// The desired files, those on the host, and the steps from one to the other.
+struct Comparison {
+    /// The configuration, if there is to be one.
+    desired: Option<Desired>,
+    wanted: Wanted,
+    disk: Disk,
+    steps: Vec<Step>,
+    warnings: Vec<String>,
+}
+
+/// Checks the options, and compares them with the host.
+fn compare(params: &Params, context: &Context) -> Result<Comparison, Failure> {
+    let mut findings = Findings::default();
+    let desired = match &params.config {
+        Some(given) => {
+            let version = params.version.as_deref();
+            let version = release::determine(version, &params.etcd_binary, context, &mut findings.warnings)?;
+            match params.merge {
+                false => Some(Desired::of(given, version, params.translate, &mut findings)?),
+                true => merge::over(&params.config_file, given, version, params.translate, &mut findings)?,
+            }
+        }
+        None => None,
+    };
+    let text = desired.as_ref().map(|desired| desired.text.clone());
+    let mut wanted = params.wanted(text, context.check_mode, &mut findings);
+    sandbox::fill(&mut wanted.files, desired.as_ref().map(|desired| &desired.config), &params.etcd_binary);
+    findings.problems.extend(units::unreadable(&params.schedules));
+    let disk = Disk::observe(&wanted);
+    let plan = plan::plan(&wanted, &disk);
+    findings.host.extend(plan.problems);
+    let missing = if context.check_mode { &mut findings.warnings } else { &mut findings.host };
+    missing.extend(plan.missing);
+    findings.warnings.extend(plan.kept);
+    Ok(Comparison { desired, wanted, disk, steps: plan.steps, warnings: findings.into_warnings()? })
+}
+
+impl Findings {
+    /// Returns the warnings, or a failure if there are problems.
+    fn into_warnings(self) -> Result<Vec<String>, Failure> {
+        let kind = if self.problems.is_empty() { ErrorKind::Io } else { ErrorKind::InvalidOption };
+        let problems: Vec<String> = self.problems.into_iter().chain(self.host).collect();
+        if problems.is_empty() {
+            return Ok(self.warnings);
+        }
+        let next = match self.extra_keys.join(", ") {
+            keys if keys.is_empty() => keys,
+            keys => format!("; correct {keys} in etcd_config_extra"),
+        };
+        let mut failure = Failure::new(kind, format!("nothing was written: {}{next}", problems.join("; ")));
+        failure.warnings = self.warnings;
+        Err(failure.with("problems", problems))
+    }
+}

@@ -1,0 +1,343 @@
+//! Read-only facts of a host's member and of the cluster it belongs to, in one call.
+
+/// The contents of a cluster.
+mod contents;
+/// The etcd that the unit starts.
+mod executable;
+/// The keys of other etcd processes on the host.
+mod foreign;
+/// The facts of the host.
+mod host;
+/// Whom the host's member lets in.
+mod logins;
+/// The record of the host's member, and its configuration.
+mod own;
+/// What other modules would change on the host.
+mod previews;
+/// The files of scheduled jobs.
+mod schedules;
+/// The scheduled jobs.
+mod timers;
+/// The clients of a cluster.
+mod usage;
+
+use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
+use etcd_client::{HashKvResponse, ResponseHeader};
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::membership::address::parts;
+use etcd_cluster::view::ClusterView;
+use etcd_cluster::{block_on, hex, turn};
+use etcd_facts::{Hashes, Live, Trouble};
+use etcd_host::datadir::{self, DataDir};
+use host::Host;
+use serde::Deserialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// How long to wait for an election.
+const ELECTION: Duration = Duration::from_secs(4);
+
+/// The parameters.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    #[serde(flatten)]
+    connection: Connection,
+    unit: String,
+    binary: String,
+    data_dir: PathBuf,
+    wal_dir: Option<PathBuf>,
+    config_file: PathBuf,
+    ca_file: PathBuf,
+    cert_file: PathBuf,
+    runtime_dir: PathBuf,
+    probe: Vec<String>,
+    cluster: bool,
+    cluster_without_data: bool,
+    hash: bool,
+    contents_at: Option<i64>,
+    restore_file: PathBuf,
+    backup_status_dir: PathBuf,
+    log: bool,
+    timers: bool,
+    usage: bool,
+    logins: bool,
+    password_file: Option<PathBuf>,
+    metrics: bool,
+    certificate: Option<Object>,
+    configuration: Option<Object>,
+    authentication: Option<Object>,
+    perf: Option<Object>,
+    wait: bool,
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+    if params.usage && !params.cluster {
+        return Err(Failure::invalid_option("usage needs cluster: true, for the cluster has to be asked"));
+    }
+    if params.contents_at.is_some() && !params.cluster {
+        return Err(Failure::invalid_option("contents_at needs cluster: true, for the cluster has to be asked"));
+    }
+    if params.wait
+        && let Ok(session) = Session::new(&params.connection)
+    {
+        block_on(async {
+            turn::until_free(&session).await;
+            Ok(())
+        })?;
+    }
+    let mut host = host::observe(&params);
+    let said = block_on(async {
+        foreign::ask(&mut host.facts, &host.unit.name).await;
+        if params.cluster || params.cluster_without_data && host.data == DataDir::Absent {
+            return Ok(ask_cluster(&params, &mut host).await);
+        }
+        let (running, learner) = serving(&params, &host).await.ok().unzip();
+        Ok(Said { running, learner: learner.unwrap_or(false), ..Said::default() })
+    })?;
+    let mut facts = host.facts(&params, said);
+    let serving = facts.serving;
+    let password = params.connection.login_password.as_ref();
+    let differs = params.password_file.as_ref().is_some_and(|file| logins::has_another(file, password));
+    if (params.logins || differs) && serving && !facts.learner {
+        let own = params.own_connection(&facts.client_urls);
+        facts.logins = Some(block_on(logins::logins(&own, &params.connection)).into());
+    }
+    let warnings = previews::add(&mut facts, &mut params, context.check_mode);
+    let mut outcome = Outcome { warnings, ..Outcome::new(false) };
+    if params.metrics {
+        let connection = params.own_connection(&facts.client_urls);
+        let (metrics, hash) = block_on(async { Ok(own_report(&connection, serving).await) })?;
+        outcome = outcome.with("metrics", metrics).with("hash", hash);
+    }
+    Ok(outcome.with("etcd", facts))
+}
+
+/// The metrics of the host's own member, and the hash of its keys, or the reasons why they are unknown.
+async fn own_report(connection: &Connection, serving: bool) -> (String, String) {
+    let connected = async {
+        let session = Session::new(connection)?;
+        Ok((session.connect_any().await?, session))
+    };
+    let (client, session) = match connected.await {
+        Ok(connected) => connected,
+        Err(Failure { msg, .. }) => return (msg.clone(), msg),
+    };
+    let metrics = client.with_deadline(session.soon()).metrics().await;
+    // Without a leader, a member may not answer at all.
+    let hash = if serving {
+        hash_at(&client, 0).await.map_or_else(
+            |failure| failure.msg,
+            |hash| {
+                let revision = hash.header().map_or(0, ResponseHeader::revision);
+                format!("{} at revision {revision}, compacted at {}", hash.hash(), hash.compact_version())
+            },
+        )
+    } else {
+        "unknown, because the member does not serve".to_owned()
+    };
+    (metrics.unwrap_or_else(|failure| failure.msg), hash)
+}
+
+/// The results of querying the member and its cluster.
+#[derive(Default)]
+struct Said {
+    /// The version of the member. `None` if it does not serve.
+    running: Option<String>,
+    learner: bool,
+    cluster: Option<Live>,
+    cluster_error: Option<Trouble>,
+    answering: Vec<String>,
+}
+
+/// Queries the cluster, which includes the host's member.
+async fn ask_cluster(params: &Params, host: &mut Host) -> Said {
+    let seen = observe_cluster(params, host).await;
+    // An initial member may have created its data meanwhile.
+    if host.data == DataDir::Absent {
+        host.data = params.data();
+    }
+    let (cluster, failure) = match seen {
+        Ok((session, view)) => {
+            let mut live = view.facts();
+            let failure = describe(params, host, &session, &view, &mut live).await.err();
+            (Some(live), failure)
+        }
+        Err(failure) => (None, Some(failure)),
+    };
+    // Hosts with data do not need to probe other hosts.
+    let urls = if host.data == DataDir::Absent { params.probe.as_slice() } else { &[] };
+    let answering = answering(urls, Duration::from_secs(params.connection.dial_timeout)).await;
+    let cluster_error = failure.map(|failure| Trouble { kind: failure.kind.to_string(), reason: failure.msg });
+    let own = cluster.as_ref().and_then(|cluster| cluster.local_member.as_ref());
+    let mut running = own.filter(|own| own.healthy).and_then(|own| Some(own.status.as_ref()?.version.clone()));
+    let mut learner = own.is_some_and(|own| own.is_learner);
+    let is_rejected =
+        |trouble: Option<&Trouble>| trouble.is_some_and(|trouble| trouble.kind == ErrorKind::Auth.to_string());
+    let rejected = is_rejected(cluster_error.as_ref());
+    // A member that rejects the login may serve all the same.
+    if running.is_none()
+        && (rejected || is_rejected(own.and_then(|own| own.error.as_ref())))
+        && let Ok((version, is_learner)) = serving(params, host).await
+    {
+        (running, learner) = (Some(version), is_learner);
+    }
+    Said {
+        running,
+        learner,
+        // Nothing may be planned for a cluster that would reject its steps, or whose data could not be compared.
+        cluster: cluster
+            .filter(|_| cluster_error.is_none() || !(rejected || params.hash || params.contents_at.is_some())),
+        cluster_error,
+        answering,
+    }
+}
+
+/// The version of the host's member, and whether it is a learner. Fails if the member is not healthy. Needs no login.
+async fn serving(params: &Params, host: &Host) -> Result<(String, bool), Failure> {
+    // Without systemd, only the connection shows whether it runs.
+    if host.unit.is_known() && !host.unit.is_running() {
+        return Err(Failure::new(ErrorKind::Unreachable, format!("{} does not run", params.unit)));
+    }
+    let session = Session::new(&params.own_connection(&host.client_urls))?;
+    let client = session.connect_any().await?;
+    let client = client.with_deadline(session.soon());
+    let (health, version, learner) = tokio::join!(client.health(), client.version(), client.is_learner());
+    health?;
+    Ok((version?, learner?))
+}
+
+/// Observes the cluster. If the member runs but has no leader, waits for a possible election.
+async fn observe_cluster(params: &Params, host: &Host) -> Result<(Session, ClusterView), Failure> {
+    let session = Session::new(&params.connection)?.beside(&host.client_urls);
+    let patience = if host.unit.is_running() { Instant::now() + ELECTION } else { Instant::now() };
+    let mut poll = tokio::time::interval(Duration::from_millis(200));
+    loop {
+        poll.tick().await;
+        let view = ClusterView::observe(&session).await;
+        // Waiting does not help if the certificate or the login is rejected.
+        let settled = match &view {
+            Ok(view) => view.leader.is_some(),
+            Err(failure) => matches!(failure.kind, ErrorKind::Tls | ErrorKind::Auth),
+        };
+        if settled || Instant::now() >= patience || !host.unit.is_running() {
+            return Ok((session, view?));
+        }
+    }
+}
+
+/// Adds what was requested. If that fails, the members are still as they were observed.
+async fn describe(
+    params: &Params,
+    host: &Host,
+    session: &Session,
+    view: &ClusterView,
+    live: &mut Live,
+) -> Result<(), Failure> {
+    if let DataDir::Member(identity) = &host.data {
+        live.local_member = view.member_facts(identity.member_id);
+    }
+    if live.auth.as_deref() == Some("on") && !session.has_logged_in() {
+        logins::check_password(&params.connection, session, view).await?;
+    }
+    if params.hash {
+        live.hashes = Some(hashes(session, view).await?);
+    }
+    if let Some(revision) = params.contents_at {
+        live.contents = contents::contents(session, view, revision).await?;
+    }
+    if params.usage {
+        live.usage = usage::usage(session, view).await?;
+    }
+    Ok(())
+}
+
+/// The hash of all keys of each healthy member, at the newest revision that all of them have. A member that lost its
+/// last revisions has the same hash at that revision, so the newest revision of each member is returned too. While
+/// clients write, the newest revisions differ anyway.
+async fn hashes(session: &Session, view: &ClusterView) -> Result<Hashes, Failure> {
+    let mut clients = Vec::new();
+    for member in view.members.iter().filter(|member| member.health.is_healthy()) {
+        if let Some(url) = member.client_urls.first() {
+            clients.push((hex(member.id), session.connect(url).await?));
+        }
+    }
+    let mut poll = tokio::time::interval(Duration::from_millis(500));
+    loop {
+        poll.tick().await;
+        match hashes_once(&clients).await {
+            Ok(Some(found)) => return Ok(found),
+            Err(failure) if Instant::now() >= session.deadline() => return Err(failure),
+            Ok(None) if Instant::now() >= session.deadline() => {
+                let msg = "the members' data cannot be compared while they compact it: try again".to_owned();
+                return Err(Failure::new(ErrorKind::Timeout, msg));
+            }
+            Ok(None) => {}
+            // A compaction may have removed the common revision. After a restore, etcd up to 3.5 also reports the first
+            // revision as compacted.
+            Err(failure) if failure.msg.contains("compacted") || failure.msg.contains("future revision") => {}
+            Err(failure) => return Err(failure),
+        }
+    }
+}
+
+/// Returns `None` if the members have compacted up to different revisions, because their hashes are then not
+/// comparable. If there are no writes, all members are at the same revision, and one call for each is enough.
+async fn hashes_once(clients: &[(String, MemberClient)]) -> Result<Option<Hashes>, Failure> {
+    let mut found = Vec::new();
+    for (_, client) in clients {
+        let hash = hash_at(client, 0).await?;
+        found.push((hash.header().map_or(0, ResponseHeader::revision), hash));
+    }
+    let revision = found.iter().map(|(revision, _)| *revision).min().unwrap_or(0);
+    let (mut members, mut revisions) = (BTreeMap::new(), BTreeMap::new());
+    let mut compacted = BTreeSet::new();
+    for ((id, client), (at, hash)) in clients.iter().zip(found) {
+        revisions.insert(id.clone(), at);
+        let hash = if at == revision { hash } else { hash_at(client, revision).await? };
+        compacted.insert(hash.compact_version());
+        members.insert(id.clone(), hash.hash());
+    }
+    Ok((compacted.len() < 2).then_some(Hashes { revision, members, revisions }))
+}
+
+/// The hash of all keys at this revision; 0 means the newest one.
+async fn hash_at(client: &MemberClient, revision: i64) -> Result<HashKvResponse, Failure> {
+    client.call("hash the keys", async |mut etcd| etcd.hash_kv(revision).await).await
+}
+
+/// The URLs on which something answers, in the given order.
+async fn answering(urls: &[String], dial_timeout: Duration) -> Vec<String> {
+    let mut tasks = tokio::task::JoinSet::new();
+    for (index, url) in urls.iter().enumerate() {
+        // Skip invalid URLs.
+        let Ok((_, host, port)) = parts(url) else { continue };
+        let url = url.clone();
+        tasks.spawn(async move {
+            let connected = tokio::time::timeout(dial_timeout, tokio::net::TcpStream::connect((host, port))).await;
+            matches!(connected, Ok(Ok(_))).then_some((index, url))
+        });
+    }
+    let mut found: Vec<(usize, String)> = tasks.join_all().await.into_iter().flatten().collect();
+    found.sort();
+    found.into_iter().map(|(_, url)| url).collect()
+}
+
+impl Params {
+    /// The connection to the host's own member, which may still listen on the URLs that it was started with.
+    fn own_connection(&self, client_urls: &[String]) -> Connection {
+        let endpoints = self.connection.endpoints.iter().take(1).chain(client_urls).cloned().collect();
+        Connection { endpoints, ..self.connection.clone() }
+    }
+
+    fn data(&self) -> DataDir {
+        datadir::observe(&self.data_dir, self.wal_dir.as_deref())
+    }
+}

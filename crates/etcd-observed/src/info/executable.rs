@@ -1,0 +1,28 @@
+//! The etcd that the member's unit starts.
+
+use crate::info::Params;
+use etcd_facts::UnitEtcd;
+use etcd_host::systemd::Unit;
+use etcd_host::{programs, snapshot, unit_file};
+use std::fs::File;
+use std::path::Path;
+
+/// The etcd of the unit, unless that is `binary`. `running` is the version that the member reports.
+pub(crate) fn of_unit(params: &Params, unit: &Unit, binary: Option<&Path>, running: Option<&str>) -> Option<UnitEtcd> {
+    let text = std::fs::read_to_string(&unit.fragment_path).ok()?;
+    let started = unit_file::executable(&text).filter(|started| Some(started.as_path()) != binary)?;
+    // The unit of a package may never have run the member. Another one may start a script, which would start a server
+    // when it is asked for its version.
+    let is_used = running.is_some() || unit.fragment_path == unit_file::PATH;
+    let counts = text.starts_with(unit_file::HEADER) || (is_used && started.ends_with("etcd"));
+    if !counts {
+        return None;
+    }
+    let database = File::open(params.data_dir.join("member/snap/db")).ok();
+    Some(UnitEtcd {
+        version: programs::etcd_version(&started).map(|version| version.to_string()),
+        running: running.map(ToOwned::to_owned),
+        cluster: database.and_then(|database| snapshot::read_cluster_version(&database).ok()?),
+        binary: started,
+    })
+}

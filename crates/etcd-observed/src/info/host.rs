@@ -1,0 +1,174 @@
+//! Observes the host: installed version, unit, data directory and pending changes.
+
+use crate::info::own::Own;
+use crate::info::{Params, Said, executable};
+use ansible_protocol::clock;
+use etcd_cluster::hex;
+use etcd_config::upgrade::{advisories, security_floor};
+use etcd_config::version::Version;
+use etcd_facts::backup::Status;
+use etcd_facts::{Backups, Data, DataState, Fact, Facts, Installed, Log};
+use etcd_host::datadir::{self, DataDir};
+use etcd_host::facts::Wanted;
+use etcd_host::release::{self, Releases};
+use etcd_host::running::{self, Files, Started};
+use etcd_host::systemd::{self, Unit};
+use etcd_host::{mounts, programs};
+use serde_json::{Value, json};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+/// The facts of the host.
+pub(crate) struct Host {
+    binary: Option<PathBuf>,
+    pub(crate) unit: Unit,
+    pub(crate) data: DataDir,
+    pending: Vec<String>,
+    certificate: Option<Fact<Installed>>,
+    restore: Option<Value>,
+    log: Option<Log>,
+    left_wal: bool,
+    alone: bool,
+    unmounted: Option<PathBuf>,
+    own: Own,
+    pub(crate) facts: etcd_facts::Host,
+    /// The client URLs of the running process, which may differ from those in the configuration file.
+    pub(crate) client_urls: Vec<String>,
+}
+
+/// Observes the host. Missing files are no errors, and neither is a missing systemd.
+pub(crate) fn observe(params: &Params) -> Host {
+    let binary = programs::etcd(&params.binary);
+    let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
+    let files = Files {
+        config_file: params.config_file.clone(),
+        ca_file: params.ca_file.clone(),
+        runtime_dir: params.runtime_dir.clone(),
+    };
+    let pending = running::pending(&files, &unit);
+    let certificate = etcd_pki::ca::installed(&params.cert_file, &params.ca_file);
+    let restore = noted(&params.restore_file);
+    let log = params.log.then(|| datadir::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
+    let left_wal = datadir::left_log(&params.data_dir, params.wal_dir.as_deref());
+    let alone = datadir::is_marked_alone(&params.data_dir);
+    let unmounted = [Some(&params.data_dir), params.wal_dir.as_ref()].into_iter().flatten();
+    let unmounted = unmounted.filter_map(|directory| mounts::unmounted(directory)).next();
+    let wanted = Wanted {
+        data_dir: &params.data_dir,
+        wal_dir: params.wal_dir.as_deref(),
+        config_file: &params.config_file,
+        runtime_dir: &params.runtime_dir,
+    };
+    let facts = etcd_host::facts::observe(&wanted, &unit);
+    let (data, own) = (params.data(), Own::observe(params));
+    let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
+    let client_urls = Started::read(&files).client_urls;
+    Host { binary, unit, data, pending, certificate, restore, log, left_wal, alone, unmounted, own, facts, client_urls }
+}
+
+impl Host {
+    /// Converts the facts for the result, and adds those from querying the member and its cluster (`said`).
+    pub(crate) fn facts(self, params: &Params, said: Said) -> Facts {
+        let version = self.version(said.running.as_deref());
+        Facts {
+            version: version.map(|version| version.to_string()),
+            advisories: version
+                .into_iter()
+                .flat_map(advisories)
+                .map(|known| format!("{}: {}", known.id, known.effect))
+                .collect(),
+            security_floor: version.and_then(|version| security_floor(version.series())).map(|floor| floor.to_string()),
+            data: self.data(),
+            note: self.own.note(params, &self.data),
+            configured: self.own.founding(),
+            unit_etcd: executable::of_unit(params, &self.unit, self.binary.as_deref(), said.running.as_deref())
+                .filter(|_| matches!(self.data, DataDir::Member(_))),
+            architecture: release::ARCHITECTURE.to_owned(),
+            binary: self.binary,
+            unit: self.unit.into(),
+            pending: self.pending,
+            client_urls: self.client_urls,
+            serving: said.running.is_some(),
+            learner: said.learner,
+            upgrading: Releases::of_members().previous().is_some(),
+            certificate: self.certificate,
+            certificate_request: None,
+            perf: None,
+            configuration_changes: None,
+            authentication_changes: None,
+            logins: None,
+            restore: self.restore,
+            host: self.facts,
+            cluster: said.cluster,
+            cluster_error: said.cluster_error,
+            answering: said.answering,
+            space: etcd_host::space::observe(&params.data_dir, params.wal_dir.as_deref()),
+            timers: params.timers.then(|| crate::info::timers::observe(&params.config_file)),
+            schedules: if params.cluster {
+                crate::info::schedules::observe(&params.config_file)
+            } else {
+                Default::default()
+            },
+            clock: clock::now().as_second(),
+            backups: backups(&params.backup_status_dir, &params.config_file.with_file_name("backup.json")),
+        }
+    }
+
+    fn data(&self) -> Data {
+        let none = Data { unmounted: self.unmounted.clone(), ..Data::default() };
+        match &self.data {
+            DataDir::Absent => Data { state: DataState::Absent, left_wal: self.left_wal, ..none },
+            DataDir::Member(identity) => Data {
+                state: DataState::Member,
+                member_id: Some(hex(identity.member_id)),
+                cluster_id: Some(hex(identity.cluster_id)),
+                had_leader: identity.had_leader,
+                log: self.log,
+                alone: self.alone,
+                ..none
+            },
+            DataDir::Unreadable { reason } => {
+                Data { state: DataState::Unreadable, reason: Some(reason.clone()), alone: self.alone, ..none }
+            }
+        }
+    }
+
+    /// The installed version. If the running process uses this executable, it has reported its version already.
+    /// Otherwise the executable is run, which takes about 15 ms.
+    fn version(&self, running: Option<&str>) -> Option<Version> {
+        let binary = self.binary.as_deref()?;
+        let same = runs(self.unit.main_pid, binary);
+        running.filter(|_| same).and_then(|version| version.parse().ok()).or_else(|| programs::etcd_version(binary))
+    }
+}
+
+/// Whether the process runs this file, not one that has been replaced since.
+fn runs(pid: u32, binary: &Path) -> bool {
+    let file = |path: &Path| std::fs::metadata(path).map(|metadata| (metadata.dev(), metadata.ino())).ok();
+    pid != 0 && file(Path::new(&format!("/proc/{pid}/exe"))).is_some_and(|running| file(binary) == Some(running))
+}
+
+/// What `etcd-backup` has noted of its last runs. Without any, its configuration tells whether there will be one.
+fn backups(directory: &Path, config: &Path) -> Option<Backups> {
+    let read = |name: &str| serde_json::from_slice(&std::fs::read(directory.join(name)).ok()?).ok();
+    let last = |status: &Status<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
+    let Some(backup) = read("status.json") else { return config.exists().then(Backups::default) };
+    let backup: Status<Value> = backup;
+    let drill: Option<Status<Value>> = read("drill.json");
+    Some(Backups {
+        taken_at: last(&backup, "taken_at"),
+        error: backup.error,
+        drilled_at: drill.as_ref().and_then(|drill| last(drill, "finished_at")),
+        drill_error: drill.and_then(|drill| drill.error),
+    })
+}
+
+/// Reads the record of a restore. An unreadable record is reported, not treated as missing.
+fn noted(path: &Path) -> Option<Value> {
+    let text = match std::fs::read_to_string(path) {
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return None,
+        text => text.map_err(|error| error.to_string()),
+    };
+    let read = text.and_then(|text| serde_json::from_str(&text).map_err(|error| error.to_string()));
+    Some(read.unwrap_or_else(|problem| json!({ "error": format!("{}: {problem}", path.display()) })))
+}

@@ -1,0 +1,80 @@
+//! Reads the record of the host's member and its configuration, which are stored outside of the data directory.
+
+use crate::info::Params;
+use ansible_protocol::Object;
+use etcd_config::file;
+use etcd_facts::{Fact, Founding, Note};
+use etcd_host::datadir::DataDir;
+use etcd_host::own::{self, Contradiction};
+use serde_json::Value;
+use std::path::PathBuf;
+
+/// The record and the configuration. An unreadable file is an error, not a missing one.
+pub(crate) struct Own {
+    note: Result<Option<own::Note>, String>,
+    config: Result<Option<Object>, String>,
+}
+
+impl Own {
+    pub(crate) fn observe(params: &Params) -> Self {
+        let file = &params.config_file;
+        let config = match std::fs::read_to_string(file) {
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
+            Err(error) => Err(format!("{}: {error}", file.display())),
+            Ok(text) => file::parse(&text).map(Some).map_err(|error| format!("{}: {error}", file.display())),
+        };
+        Self { note: own::read(&own::path(file)), config }
+    }
+
+    fn contradiction(&self, params: &Params, data: &DataDir) -> Option<Contradiction> {
+        let note = self.note.as_ref().ok()?.as_ref()?;
+        own::contradiction(note, data, &params.data_dir, params.wal_dir.as_deref())
+    }
+
+    /// The recorded mount point of the data, if nothing is mounted there now.
+    pub(crate) fn unmounted(&self, params: &Params, data: &DataDir) -> Option<PathBuf> {
+        match self.contradiction(params, data)? {
+            Contradiction::Unmounted(point) => Some(point),
+            Contradiction::Absent(_) | Contradiction::Other(..) => None,
+        }
+    }
+
+    /// The record, whether it matches the current data, and how the data contradicts it.
+    pub(crate) fn note(&self, params: &Params, data: &DataDir) -> Option<Fact<Note>> {
+        let note = match &self.note {
+            Ok(None) => return None,
+            Err(problem) => return Some(Fact::Unknown(problem.clone())),
+            Ok(Some(note)) => note,
+        };
+        let contradiction = self.contradiction(params, data).map(|found| match found {
+            Contradiction::Unmounted(_) => "unmounted",
+            Contradiction::Absent(_) => "absent",
+            Contradiction::Other(..) => "other",
+        });
+        let own::Note { cluster_id, member_id, data_dir, wal_dir, data_mount, wal_mount } = note.clone();
+        Some(Fact::Known(Note {
+            cluster_id,
+            member_id,
+            data_dir,
+            wal_dir,
+            data_mount,
+            wal_mount,
+            current: own::of(data, &params.data_dir, params.wal_dir.as_deref()).as_ref() == Some(note),
+            contradiction: contradiction.map(str::to_owned),
+        }))
+    }
+
+    /// The bootstrap settings in the configuration file.
+    pub(crate) fn founding(&self) -> Option<Fact<Founding>> {
+        let config = match &self.config {
+            Ok(None) => return None,
+            Err(problem) => return Some(Fact::Unknown(problem.clone())),
+            Ok(Some(config)) => config,
+        };
+        let text = |key: &str| config.get(key).and_then(Value::as_str).map(str::to_owned);
+        Some(Fact::Known(Founding {
+            initial_cluster_state: text("initial-cluster-state"),
+            initial_cluster_token: text("initial-cluster-token"),
+        }))
+    }
+}

@@ -1,0 +1,70 @@
+//! What other modules would change on the host, or report about it, so that a run only calls those with something to do.
+
+use crate::info::Params;
+use ansible_protocol::{Object, Preview};
+use etcd_cluster::connection::Connection;
+use etcd_cluster::membership::parse_id;
+use etcd_facts::{CertificateRequest, Fact, Facts};
+use secrecy::ExposeSecret;
+use serde_json::Value;
+
+/// Adds the requested previews to the facts. Returns the warnings of those modules that have nothing to do, and are
+/// therefore not called.
+pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> Vec<String> {
+    let mut warnings = Vec::new();
+    let mut changes = |found: Option<Preview>| {
+        let found = found?;
+        if found.changes.is_empty() {
+            warnings.extend(found.warnings);
+        }
+        Some(found.changes)
+    };
+    if let Some(mut options) = params.configuration.take() {
+        // Otherwise, the executable would be asked again.
+        if let Some(version) = &facts.version {
+            options.entry("version").or_insert_with(|| version.clone().into());
+        }
+        if let Some(password) = &params.connection.login_password {
+            options.entry("root_password").or_insert_with(|| password.expose_secret().into());
+        }
+        let rejects =
+            facts.logins.as_ref().and_then(Fact::known).is_some_and(|logins| logins.enabled && !logins.accepted);
+        if let Some(kept) = params.password_file.as_ref().filter(|_| rejects)
+            && let Some(files) = options.get_mut("files").and_then(Value::as_array_mut)
+        {
+            files.retain(|file| file["path"].as_str() != kept.to_str());
+        }
+        facts.configuration_changes = changes(etcd_files::TABLE.preview(options, etcd_files::changes));
+    }
+    if let Some(options) = params.authentication.take().filter(|_| facts.serving) {
+        let connection = params.own_connection(&facts.client_urls);
+        let look = |mut params: etcd_rbac::Params| {
+            params.connection = connection;
+            etcd_rbac::changes(&params, facts.data.cluster_id.as_deref().and_then(parse_id))
+        };
+        facts.authentication_changes = changes(etcd_rbac::TABLE.preview(options, look));
+    }
+    // Its metrics need no login.
+    if let Some(options) = params.perf.take().filter(|_| facts.serving) {
+        let connection = Connection { login_user: None, ..params.own_connection(&facts.client_urls) };
+        facts.perf = Some(crate::perf::measured(options, connection, check_mode, &mut warnings).into());
+    }
+    if let Some(options) = params.certificate.take() {
+        let (request, more) = certificate_request(options);
+        facts.certificate_request = Some(request);
+        warnings.extend(more);
+    }
+    warnings
+}
+
+/// Whether the host needs a new certificate according to these options of `etcd_cert`, and the warnings about it.
+fn certificate_request(options: Object) -> (CertificateRequest, Vec<String>) {
+    match etcd_pki::preview(options) {
+        Ok(outcome) => {
+            let needed =
+                outcome.changed || outcome.values["needed"].as_array().is_some_and(|needed| !needed.is_empty());
+            (CertificateRequest { needed, error: None }, outcome.warnings)
+        }
+        Err(failure) => (CertificateRequest { needed: true, error: Some(failure.msg) }, Vec::new()),
+    }
+}

@@ -1,0 +1,100 @@
+//! Measures how fast a member is, and how fast its cluster writes.
+//!
+//! A member's own metrics tell how long it takes since its start. A file on the host has the previous counters, so the values since
+//! then are known too, and whether they have changed.
+
+/// The counters of a member, and what they tell.
+mod counters;
+/// Histograms of metrics.
+mod histogram;
+/// The options.
+mod options;
+
+use ansible_protocol::{Context, Failure, Object, Outcome, clock};
+use counters::Counters;
+use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::load::{self, Size};
+use etcd_facts::Fact;
+use etcd_facts::perf::Perf;
+use etcd_host::files::{parent, write_atomic};
+use nix::sys::statvfs::statvfs;
+pub use options::TABLE;
+use serde::Deserialize;
+use std::path::{Path, PathBuf};
+
+/// The options.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    #[serde(flatten)]
+    connection: Connection,
+    mode: Mode,
+    heartbeat_interval: u64,
+    load: Size,
+    seconds: u64,
+    state_file: PathBuf,
+    data_dir: PathBuf,
+}
+
+/// The option `mode`.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+enum Mode {
+    Passive,
+    Active,
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let session = Session::new(&params.connection)?;
+    let mut warnings = Vec::new();
+    let perf = measure(&session, &params, context.check_mode, &mut warnings);
+    let active = params.mode == Mode::Active && perf.is_ok() && !context.check_mode;
+    let load = if active { load::write(&session, params.load, params.seconds, free(&params.data_dir)) } else { None };
+    let changed = load.as_ref().is_some_and(|load| load.writes > 0);
+    // A member that is down is part of the result.
+    let outcome = Outcome::new(changed).with("perf", Fact::from(perf)).with("load", load);
+    Ok(Outcome { warnings, ..outcome })
+}
+
+/// How fast the member at the connection's first endpoint is, like the module with these options.
+///
+/// # Errors
+///
+/// Fails if the options are not valid, or the member does not answer.
+pub fn measured(
+    options: Object,
+    connection: Connection,
+    check_mode: bool,
+    warnings: &mut Vec<String>,
+) -> Result<Perf, Failure> {
+    let params = Params { connection, ..crate::perf::TABLE.parameters::<crate::perf::Params>(options).0? };
+    measure(&Session::new(&params.connection)?, &params, check_mode, warnings)
+}
+
+/// How fast the member is in comparison with the previous counters. Replaces those if there is enough to compare.
+fn measure(session: &Session, params: &Params, check_mode: bool, warnings: &mut Vec<String>) -> Result<Perf, Failure> {
+    let metrics = counters::excerpt(&load::metrics(session)?, clock::now().as_second());
+    // A file that cannot be read is replaced, like a missing one.
+    let previous = std::fs::read_to_string(&params.state_file).ok();
+    let previous = previous.and_then(|previous| Counters::read(&previous).ok());
+    let (perf, is_newer) = Counters::read(&metrics)?.compare(previous.as_ref(), params.heartbeat_interval);
+    if is_newer && !check_mode {
+        warnings.extend(keep(&params.state_file, &metrics).err().map(|failure| failure.msg));
+    }
+    Ok(perf)
+}
+
+/// How many bytes are free there; 0 if that is unknown.
+fn free(directory: &Path) -> u64 {
+    statvfs(directory).map_or(0, |room| room.blocks_available().saturating_mul(room.fragment_size()))
+}
+
+fn keep(path: &Path, metrics: &str) -> Result<(), Failure> {
+    let written =
+        std::fs::create_dir_all(parent(path)).and_then(|()| write_atomic(path, metrics.as_bytes(), None, 0o644));
+    written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
+}

@@ -1,0 +1,99 @@
+//! Compacts a cluster, defragments its members one by one, and disarms alarms.
+//!
+//! A member does not answer requests while it is defragmented, so each one waits until all others serve, and the leader
+//! is last, after it has transferred its leadership. An alarm is disarmed only after its cause is gone.
+
+/// Runs the operations.
+mod apply;
+/// Metrics of the last run.
+mod metrics;
+/// Decides what is allowed, and in which order.
+mod plan;
+/// Which members are defragmented, and whether their disks have room for it.
+mod room;
+
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::{block_on, hex, leader};
+use metrics::Metrics;
+use plan::Wanted;
+use serde::Deserialize;
+use serde_json::json;
+
+/// The options.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    #[serde(flatten)]
+    connection: Connection,
+    #[serde(flatten)]
+    wanted: Wanted,
+    #[serde(flatten)]
+    metrics: Metrics,
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+    if params.wanted.only_local {
+        etcd_host::running::prefer_running(&params.metrics.member, &mut params.connection.endpoints);
+    }
+    let mut result = maintain(&params, context);
+    if !context.check_mode
+        && let Err(unwritten) = params.metrics.write(&result)
+    {
+        match &mut result {
+            Ok(outcome) => outcome.warnings.push(unwritten.msg),
+            Err(failure) => failure.msg = format!("{}; {}", failure.msg, unwritten.msg),
+        }
+    }
+    result
+}
+
+fn maintain(params: &Params, context: &Context) -> Result<Outcome, Failure> {
+    let session = Session::new(&params.connection)?;
+    block_on(async {
+        let mut work = apply::Work::begin(&session, &params.wanted).await?;
+        if context.check_mode {
+            work.predict().await?;
+        } else {
+            work.run().await?;
+        }
+        let done = work.done;
+        let mut outcome = Outcome::new(!done.is_empty())
+            .with("actions", done.actions())
+            .with("members", done.sizes.iter().map(apply::Sizes::to_value).collect::<Vec<_>>())
+            .with("revision", done.compacted)
+            .with(
+                "disarmed",
+                done.disarmed
+                    .iter()
+                    .map(|(id, alarm)| json!({ "alarm": alarm, "member_id": hex(*id) }))
+                    .collect::<Vec<_>>(),
+            );
+        outcome.warnings.extend(done.warnings);
+        if !done.unchecked.is_empty() {
+            let names = Vec::from_iter(done.unchecked).join(", ");
+            outcome.warn(format!(
+                "the free disk space of {names} was not checked, and a full disk can crash a member: pass it in the option space"
+            ));
+        }
+        Ok(outcome)
+    })
+}
+
+/// The current view of the cluster, and a client for its leader.
+async fn find_leader(
+    session: &Session,
+) -> Result<(etcd_cluster::view::ClusterView, etcd_cluster::client::MemberClient), Failure> {
+    let led = leader::find(session).await?;
+    let client = led.client.ok_or_else(|| {
+        Failure::new(
+            ansible_protocol::ErrorKind::NoLeader,
+            format!("cluster {} has no leader: run ./etcd-recover.yml to find the cause", hex(led.view.id)),
+        )
+    })?;
+    Ok((led.view, client))
+}

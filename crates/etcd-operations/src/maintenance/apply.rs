@@ -1,0 +1,333 @@
+//! Runs the operations. Before each one, it checks the current state of the cluster.
+
+use crate::maintenance::find_leader;
+use crate::maintenance::plan::{self, Alarm, Quotas, Wanted};
+use crate::maintenance::room::Disks;
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions, GetOptions, ResponseHeader};
+use etcd_cluster::claim::BACKUPS;
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::connection::Session;
+use etcd_cluster::turn::{self, Asked, Purpose};
+use etcd_cluster::view::{self, ClusterView, MemberView};
+use etcd_cluster::{hex, leader};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::time::Duration;
+use tokio::time::{Instant, MissedTickBehavior};
+
+/// A member's database before and after, in bytes.
+pub(crate) struct Sizes {
+    id: u64,
+    name: String,
+    before: i64,
+    /// None in check mode.
+    after: Option<i64>,
+}
+
+impl Sizes {
+    pub(crate) fn to_value(&self) -> Value {
+        json!({ "id": hex(self.id), "name": self.name, "before": self.before, "after": self.after })
+    }
+}
+
+/// What was done.
+#[derive(Default)]
+pub(crate) struct Done {
+    /// The compacted revision.
+    pub(crate) compacted: Option<i64>,
+    pub(crate) sizes: Vec<Sizes>,
+    pub(crate) disarmed: Vec<(u64, Alarm)>,
+    pub(crate) moved_leader: bool,
+    /// The names of members that were defragmented although their free space was unknown.
+    pub(crate) unchecked: BTreeSet<String>,
+    /// Databases that are nearly full, and a missing lock against other runs.
+    pub(crate) warnings: Vec<String>,
+}
+
+impl Done {
+    pub(crate) fn is_empty(&self) -> bool {
+        self.actions().is_empty()
+    }
+
+    pub(crate) fn actions(&self) -> Vec<&'static str> {
+        let all = [
+            (self.compacted.is_some(), "compacted"),
+            (!self.sizes.is_empty(), "defragmented"),
+            (!self.disarmed.is_empty(), "disarmed"),
+            (self.moved_leader, "moved_leader"),
+        ];
+        all.into_iter().filter(|(done, _)| *done).map(|(_, word)| word).collect()
+    }
+}
+
+/// A cluster and the operations on it.
+pub(crate) struct Work<'a> {
+    session: &'a Session,
+    wanted: &'a Wanted,
+    view: ClusterView,
+    client: MemberClient,
+    disks: Disks<'a>,
+    pub(crate) done: Done,
+}
+
+impl<'a> Work<'a> {
+    pub(crate) async fn begin(session: &'a Session, wanted: &'a Wanted) -> Result<Self, Failure> {
+        let (view, client) = find_leader(session).await?;
+        // To end an alarm, a cluster is defragmented in any state.
+        if wanted.defragment && !wanted.compact && wanted.disarm.is_empty() {
+            plan::may_begin(&view, backup(&client).await?.as_deref())?;
+        }
+        let disks = Disks::of(wanted, &view)?;
+        let work = Self { session, wanted, view, client, disks, done: Done::default() };
+        // Before the first member pauses. What a compaction leaves in use is known only afterwards.
+        if wanted.defragment && !wanted.compact {
+            let mut due = work.view.members.iter().filter(|member| work.is_due(member));
+            due.try_for_each(|member| work.disks.check(member))?;
+        }
+        Ok(work)
+    }
+
+    /// Predicts the changes. How much space a compaction frees is unknown before it runs.
+    pub(crate) async fn predict(&mut self) -> Result<(), Failure> {
+        if self.wanted.compact {
+            self.done.compacted = Some(self.revision().await?);
+        }
+        if self.wanted.defragment {
+            for member in &self.view.members {
+                plan::may_pause(&self.view, member.id)?;
+                if self.is_due(member) {
+                    self.done.sizes.push(Sizes { after: None, ..sizes(member) });
+                }
+            }
+        }
+        let raised = self.raised().await?;
+        if raised.iter().any(|(_, alarm)| *alarm == Alarm::Nospace) && !self.wanted.compact && !self.wanted.defragment {
+            plan::has_room(&self.view, &self.quotas().await)?;
+        }
+        self.done.disarmed = raised;
+        self.done.moved_leader = self.next_leader()?.is_some();
+        Ok(())
+    }
+
+    pub(crate) async fn run(&mut self) -> Result<(), Failure> {
+        if self.wanted.compact {
+            self.compact().await?;
+        }
+        if self.wanted.defragment {
+            for id in plan::turns(&self.view) {
+                self.defragment(id, false).await?;
+            }
+        }
+        if self.wanted.defragment && self.wanted.compact {
+            self.defragment_again().await?;
+        }
+        self.disarm().await?;
+        if let Some(next) = self.next_leader()? {
+            self.done.moved_leader = leader::transfer(self.session, &self.view, next).await?;
+        }
+        Ok(())
+    }
+
+    /// The member to which the leadership is transferred.
+    fn next_leader(&self) -> Result<Option<u64>, Failure> {
+        if self.wanted.leader.is_empty() {
+            return Ok(None);
+        }
+        let member = self.view.members.iter().find(|member| hex(member.id) == self.wanted.leader);
+        let Some(member) = member.filter(|member| !member.is_learner && member.health.is_healthy()) else {
+            let msg = format!("{} cannot lead, because it is no voting member that serves", self.wanted.leader);
+            return Err(Failure::new(ErrorKind::Conflict, msg));
+        };
+        Ok(Some(member.id).filter(|id| self.view.leader != Some(*id)))
+    }
+
+    fn is_due(&self, member: &MemberView) -> bool {
+        let wasteful = plan::needs_defragmentation(member, self.wanted.unused_above, self.wanted.unused_bytes);
+        self.disks.selects(member) && (self.wanted.compact || wasteful)
+    }
+
+    async fn revision(&self) -> Result<i64, Failure> {
+        let count =
+            async |mut etcd: Client| etcd.get("", Some(GetOptions::new().with_all_keys().with_count_only())).await;
+        let answer = self.client.call("read the newest revision", count).await?;
+        Ok(answer.header().map_or(0, ResponseHeader::revision))
+    }
+
+    async fn compact(&mut self) -> Result<(), Failure> {
+        let revision = self.revision().await?;
+        // With this option, etcd answers only after the compaction is completed.
+        let options = CompactionOptions::new().with_physical();
+        let compact = async |mut etcd: Client| etcd.compact(revision, Some(options.clone())).await;
+        match self.client.ask("compact", compact).await? {
+            Ok(_) => self.done.compacted = Some(revision),
+            // Nothing was written since the last compaction.
+            Err(status) if status.message().contains("has been compacted") => {}
+            Err(status) => return Err(self.client.refused("compact", &status)),
+        }
+        Ok(())
+    }
+
+    /// Defragments members again that had not completed the compaction before. Only the member that was asked has
+    /// compacted when it answers; the others follow later. Their reported usage does not show this, because it is
+    /// updated only by the next write. There is a time limit, because the quota is checked at the end anyway.
+    async fn defragment_again(&mut self) -> Result<(), Failure> {
+        let patience = self.session.deadline().min(Instant::now() + Duration::from_secs(300));
+        while let Some(id) = plan::larger(&self.view, |member| self.disks.selects(member))
+            && Instant::now() < patience
+        {
+            self.defragment(id, true).await?;
+        }
+        Ok(())
+    }
+
+    /// Defragments a member, if all members serve, and waits until all serve again.
+    async fn defragment(&mut self, id: u64, again: bool) -> Result<(), Failure> {
+        self.view = self.until_all_serve(id).await?;
+        let Some(member) = self.view.member(id).filter(|member| again || self.is_due(member)) else { return Ok(()) };
+        let before = sizes(member);
+        self.until_room(member).await.map_err(|failure| self.with_completed(failure))?;
+        let turn = self.turn(member).await?;
+        if let (Asked::Untaken { reason, .. }, true) = (&turn, self.done.warnings.is_empty()) {
+            let msg =
+                format!("could not prevent other runs from taking a member down at the same time: {}", reason.msg);
+            self.done.warnings.push(msg);
+        }
+        // Another run may have taken one down while this one waited.
+        self.view = self.until_all_serve(id).await?;
+        let Some(member) = self.view.member(id) else { return Ok(()) };
+        if self.view.leader == Some(id) {
+            leader::hand_over(self.session, &self.view, id).await?;
+        }
+        let urls = &member.client_urls;
+        let url = urls.first().map_or("", String::as_str);
+        let client = self.session.connect(url).await?;
+        if let Asked::Mine(turn) = &turn {
+            turn.proved()?;
+        }
+        client.call("defragment", async |mut etcd| etcd.defragment().await).await?;
+        self.done.unchecked.extend(self.disks.is_unknown(id).then(|| member.name.clone()));
+        self.view = self.until_all_serve(id).await?;
+        drop(turn);
+        let after = self.view.member(id).and_then(|member| member.status.as_ref()).map(|status| status.db_size);
+        match self.done.sizes.iter_mut().find(|sizes| sizes.id == id) {
+            Some(sizes) => sizes.after = after,
+            None => self.done.sizes.push(Sizes { after, ..before }),
+        }
+        Ok(())
+    }
+
+    /// Checks that the member's disk has room for the copy. After a compaction, a member counts the deleted revisions as in
+    /// use until it has compacted too, and has committed twice more. With `NOSPACE`, no write does that, but a hash does.
+    async fn until_room(&self, member: &MemberView) -> Result<(), Failure> {
+        let mut member = member.clone();
+        let in_use = |member: &MemberView| member.status.as_ref().map(|status| status.db_size_in_use);
+        let mut poll = tokio::time::interval(Duration::from_secs(1));
+        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut unchanged = 0;
+        while self.wanted.compact && unchanged < 5 && self.disks.check(&member).is_err() {
+            poll.tick().await;
+            let client = self.session.connect(member.client_urls.first().map_or("", String::as_str)).await?;
+            client.call("commit the database", async |mut etcd| etcd.hash().await).await?;
+            let before = in_use(&member);
+            member.status = Some(view::status(&client).await?.1);
+            unchanged = if in_use(&member) < before { 0 } else { unchanged + 1 };
+        }
+        self.disks.check(&member)
+    }
+
+    /// Claims the turn to take a member down. A cluster without space accepts no claims, and is defragmented anyway.
+    async fn turn(&self, member: &MemberView) -> Result<Asked, Failure> {
+        let label = member.label();
+        let purpose = Purpose { operation: "defragmentation", member: &label, avoid: &member.client_urls };
+        let others = self.view.members.iter().flat_map(|member| &member.client_urls);
+        match turn::take(&self.session.beside(others), purpose).await? {
+            Asked::Untaken { reason, serves: false } => Err(reason),
+            asked => Ok(asked),
+        }
+    }
+
+    /// Waits until all members serve. The one that was just defragmented may need a moment.
+    async fn until_all_serve(&self, id: u64) -> Result<ClusterView, Failure> {
+        let patience = self.session.deadline().min(Instant::now() + Duration::from_secs(30));
+        let mut poll = tokio::time::interval(Duration::from_millis(200));
+        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut previous = None;
+        loop {
+            poll.tick().await;
+            let attempt = find_leader(self.session).await;
+            match attempt.and_then(|(view, _)| plan::may_pause(&view, id).map(|()| view)) {
+                Ok(view) => return Ok(view),
+                Err(failure) if failure.kind == ErrorKind::Auth => return Err(failure),
+                // The last attempt may have been interrupted by the deadline, so the previous error is more useful.
+                Err(failure) if Instant::now() >= patience => return Err(previous.unwrap_or(failure)),
+                Err(failure) => previous = Some(failure),
+            }
+        }
+    }
+
+    /// The active alarms to disarm, with their members.
+    async fn raised(&self) -> Result<Vec<(u64, Alarm)>, Failure> {
+        let all = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
+        let answer = self.client.call("list the alarms", all).await?;
+        let known = answer.alarms().iter().filter_map(|raised| Some((raised.member_id(), Alarm::of(raised.alarm())?)));
+        Ok(known.filter(|(_, alarm)| self.wanted.disarm.contains(alarm)).collect())
+    }
+
+    async fn disarm(&mut self) -> Result<(), Failure> {
+        (self.view, self.client) = find_leader(self.session).await?;
+        for (member, alarm) in self.raised().await? {
+            if alarm == Alarm::Nospace {
+                plan::has_room(&self.view, &self.quotas().await).map_err(|failure| self.with_completed(failure))?;
+            }
+            let mut of = AlarmOptions::new();
+            of.with_member(member);
+            let end =
+                async |mut etcd: Client| etcd.alarm(AlarmAction::Deactivate, alarm.kind(), Some(of.clone())).await;
+            self.client.call("disarm the alarm", end).await?;
+            self.done.disarmed.push((member, alarm));
+            if alarm == Alarm::Nospace {
+                self.done.warnings.extend(plan::nearly_full(&self.view, &self.quotas().await));
+            }
+        }
+        if self.wanted.disarm.is_empty() || self.raised().await?.is_empty() {
+            return Ok(());
+        }
+        let msg = "the alarm was raised again at once: check the members with ./etcd-recover.yml".to_owned();
+        Err(Failure::new(ErrorKind::Conflict, msg))
+    }
+
+    /// The quotas that the members run with. The configured one is used for members without metrics on their client
+    /// URLs.
+    async fn quotas(&self) -> Quotas {
+        let mut quotas = Quotas { configured: self.wanted.quota, ..Quotas::default() };
+        for member in &self.view.members {
+            for url in &member.client_urls {
+                let Ok(client) = self.session.connect(url).await else { continue };
+                if let Ok(quota) = client.with_deadline(self.session.soon()).quota().await {
+                    quotas.running.insert(member.id, quota);
+                    break;
+                }
+            }
+        }
+        quotas
+    }
+
+    /// Adds the completed operations to the failure.
+    fn with_completed(&self, failure: Failure) -> Failure {
+        failure.with("changed", !self.done.is_empty()).with("actions", self.done.actions())
+    }
+}
+
+/// The member that takes a backup.
+async fn backup(client: &MemberClient) -> Result<Option<String>, Failure> {
+    let claim = async |mut etcd: Client| etcd.get(format!("{BACKUPS}claim"), None).await;
+    let found = client.call("read the claim of a backup", claim).await?;
+    let value = found.kvs().first().map(|claim| serde_json::from_slice::<Value>(claim.value()).unwrap_or_default());
+    Ok(value.map(|value| value["member"].as_str().unwrap_or("a member").to_owned()))
+}
+
+fn sizes(member: &MemberView) -> Sizes {
+    let before = member.status.as_ref().map_or(0, |status| status.db_size);
+    Sizes { id: member.id, name: member.name.clone(), before, after: None }
+}

@@ -1,0 +1,130 @@
+//! A member of a cluster as desired state.
+//!
+//! [`next`](plan::next) is pure: from the current state of the cluster, it returns the next step, or why it is refused.
+
+/// Applies the steps.
+mod apply;
+/// The calls that change the member list.
+#[doc(hidden)] // Public for tests/live.
+pub mod calls;
+/// The options, converted to the desired state.
+mod params;
+/// Plans the steps from the current state to the desired one.
+mod plan;
+/// Property tests of the plan.
+#[cfg(test)]
+mod plan_tests;
+/// etcd's refusals to change the member list.
+#[doc(hidden)] // Public for tests/live.
+pub mod refusal;
+/// The result.
+mod report;
+
+pub use params::Params;
+
+use crate::member::apply::{Work, leaderless};
+use crate::member::params::{Desired, State};
+use crate::member::plan::Step;
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_cluster::connection::Session;
+use etcd_cluster::leader::Led;
+use etcd_cluster::turn::{self, Asked, Purpose};
+use etcd_cluster::view::ClusterView;
+use etcd_cluster::{block_on, hex, leader};
+use tokio::time::Instant;
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let desired = params.desired()?;
+    block_on(async { connect_and_converge(&Session::new(&params.connection)?, &desired, context).await })
+}
+
+async fn connect_and_converge(session: &Session, desired: &Desired, context: &Context) -> Result<Outcome, Failure> {
+    let led = Box::pin(leader::find(session)).await.map_err(|failure| unknown(failure, desired))?;
+    check_cluster(&led.view, desired)?;
+    let before = led.view.clone();
+    // Finds refusals of all steps before the first one is applied.
+    let (steps, after) = plan::predict(&before, desired)?;
+    if led.client.is_none() {
+        return Err(leaderless(&before));
+    }
+    if context.check_mode {
+        let actions: Vec<&str> = steps.iter().filter_map(|step| step.action()).collect();
+        return Ok(report::outcome(&before, &after, desired, &actions));
+    }
+    let Some((asked, session)) = Box::pin(claim_turn(session, desired, &before, &steps)).await? else {
+        return converge(session, desired, &before, led).await;
+    };
+    // The cluster may have changed while this run waited, so everything is checked again.
+    let led = Box::pin(leader::find(&session)).await.map_err(|failure| unknown(failure, desired))?;
+    let mut outcome = converge(&session, desired, &before, led).await?;
+    if let Asked::Untaken { reason, .. } = asked {
+        outcome
+            .warn(format!("could not prevent other runs from taking a member down at the same time: {}", reason.msg));
+    }
+    Ok(outcome)
+}
+
+async fn converge(session: &Session, desired: &Desired, before: &ClusterView, led: Led) -> Result<Outcome, Failure> {
+    let mut work = Work::new(session, desired);
+    match Box::pin(work.converge(led)).await {
+        Ok(after) => Ok(report::outcome(before, &after, desired, &work.actions)),
+        Err(failure) => Err(partly_applied(failure, &work.actions)),
+    }
+}
+
+/// If a started member is to be removed, waits until no other run takes a member down. The timeout starts again after
+/// that.
+async fn claim_turn(
+    session: &Session,
+    desired: &Desired,
+    view: &ClusterView,
+    steps: &[Step],
+) -> Result<Option<(Asked, Session)>, Failure> {
+    let leaving = steps.iter().find_map(|step| if let Step::Remove(id) = step { view.member(*id) } else { None });
+    let Some(member) = leaving.filter(|_| desired.state == State::Absent) else { return Ok(None) };
+    let time = session.deadline().saturating_duration_since(Instant::now());
+    // The endpoints may only be those of the member to remove.
+    let others = session.beside(view.members.iter().flat_map(|member| &member.client_urls));
+    let label = member.label();
+    let purpose = Purpose { operation: "removal", member: &label, avoid: &member.client_urls };
+    let asked = turn::take(&others, purpose).await?;
+    match asked {
+        Asked::Untaken { reason, serves: false } if !desired.force => Err(reason),
+        asked => Ok(Some((asked, session.with_deadline(Instant::now() + time)))),
+    }
+}
+
+/// Explains that nothing can be done without the member list.
+fn unknown(failure: Failure, desired: &Desired) -> Failure {
+    let mut failure =
+        failure.context(format!("{} was not changed, because the member list is unknown", desired.label()));
+    if failure.kind == ErrorKind::NoLeader {
+        failure.msg.push_str("; bring its members back first, then run it again");
+    }
+    failure
+}
+
+fn check_cluster(view: &ClusterView, desired: &Desired) -> Result<(), Failure> {
+    match desired.cluster_id {
+        Some(id) if id != view.id => {
+            let msg = format!(
+                "{} belongs to cluster {}, not to {}; nothing was done; correct endpoints or cluster_id",
+                view.endpoint,
+                hex(view.id),
+                hex(id)
+            );
+            Err(Failure::new(ErrorKind::Conflict, msg))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Adds the completed steps to the failure. The next run continues from there.
+fn partly_applied(failure: Failure, actions: &[&str]) -> Failure {
+    if actions.is_empty() { failure } else { failure.with("changed", true).with("actions", actions) }
+}

@@ -1,0 +1,38 @@
+//! The calls that change the member list. Refusals of etcd are distinguished from failures.
+
+use crate::member::refusal::Refusal;
+use ansible_protocol::Failure;
+use etcd_client::{Client, Error, MemberAddOptions};
+use etcd_cluster::client::MemberClient;
+
+/// Success, or a refusal of etcd.
+pub type Answer = Result<Result<(), Refusal>, Failure>;
+
+pub async fn add(client: &MemberClient, what: &str, urls: &[String], is_learner: bool) -> Answer {
+    let voter = MemberAddOptions::new();
+    let options = if is_learner { voter.with_is_learner() } else { voter };
+    ask(client, what, async |mut etcd| etcd.member_add(urls, Some(options.clone())).await).await
+}
+
+pub(crate) async fn update(client: &MemberClient, what: &str, id: u64, urls: &[String]) -> Answer {
+    ask(client, what, async |mut etcd| etcd.member_update(id, urls).await).await
+}
+
+pub async fn promote(client: &MemberClient, what: &str, id: u64) -> Answer {
+    ask(client, what, async |mut etcd| etcd.member_promote(id).await).await
+}
+
+pub async fn remove(client: &MemberClient, what: &str, id: u64) -> Answer {
+    ask(client, what, async |mut etcd| etcd.member_remove(id).await).await
+}
+
+async fn ask<T, A>(client: &MemberClient, what: &str, call: impl Fn(Client) -> A) -> Answer
+where
+    A: Future<Output = Result<T, Error>>,
+{
+    let Err(status) = Box::pin(client.ask(what, call)).await? else { return Ok(Ok(())) };
+    match Refusal::of(status.message()) {
+        Some(refusal) => Ok(Err(refusal)),
+        None => Err(client.refused(what, &status)),
+    }
+}

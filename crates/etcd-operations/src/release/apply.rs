@@ -1,0 +1,66 @@
+//! Applies the steps of a plan.
+
+use crate::release::params::Params;
+use crate::release::steps::Step;
+use crate::release::user;
+use ansible_protocol::Failure;
+use etcd_config::version::Version;
+use etcd_host::files::{parent, sync_dir};
+use etcd_host::release::{CURRENT, create, link};
+use std::fs::rename;
+use std::io;
+use std::path::Path;
+
+/// The subdirectory of the temporary directory with the unpacked release.
+pub(crate) const NEW: &str = "new";
+/// Its subdirectory for what is removed with it.
+const FORMER: &str = "former";
+
+/// Applies the steps one by one. Each is durable before the next one starts, and none leaves members without an etcd.
+///
+/// # Errors
+///
+/// Fails if a step fails. The message also has the completed steps.
+pub(crate) fn apply(steps: &[Step], params: &Params, stage: &Path) -> Result<(), Failure> {
+    let mut done: Vec<String> = Vec::new();
+    for step in steps {
+        carry_out(step, params, stage).map_err(|error| {
+            let before = if done.is_empty() { "nothing was changed".into() } else { done.join(", ") };
+            let next = "correct that and run again, which continues from there";
+            Failure::io(step, format_args!("{error}; before that: {before}; {next}")).with("changed", !done.is_empty())
+        })?;
+        done.push(step.to_string());
+    }
+    Ok(())
+}
+
+fn carry_out(step: &Step, params: &Params, stage: &Path) -> io::Result<()> {
+    let directory = &params.directory;
+    match step {
+        Step::CreateUser(user) => user::create(user),
+        Step::Unpack(version) => {
+            let target = directory.join(known(*version)?.to_string());
+            // An incomplete release.
+            if target.symlink_metadata().is_ok() {
+                rename(&target, stage.join(FORMER))?;
+            }
+            rename(stage.join(NEW), &target)?;
+            sync_dir(directory)
+        }
+        // A relative link is valid wherever the directory is mounted.
+        Step::Switch { to, .. } => link(Path::new(&known(*to)?.to_string()), &directory.join(CURRENT)),
+        Step::Link { path, to, .. } => {
+            create(parent(path))?;
+            link(to, path)
+        }
+        Step::Remove(version) => {
+            rename(directory.join(version.to_string()), stage.join(FORMER))?;
+            sync_dir(directory)
+        }
+    }
+}
+
+/// The version, which is known once the archive is unpacked.
+fn known(version: Option<Version>) -> io::Result<Version> {
+    version.ok_or_else(|| io::Error::other("the version is unknown"))
+}

@@ -1,0 +1,259 @@
+//! Installs the distribution's packages with its package manager.
+
+use crate::release::complaint::{Cause, Complaint};
+use crate::release::params::Params;
+use crate::release::report::{Installed, outcome};
+use crate::release::steps::Step;
+use crate::release::{distribution, user};
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_config::version::Version;
+use etcd_host::programs;
+use etcd_host::release::PROGRAMS;
+use etcd_host::systemd::{self, systemctl};
+use std::ffi::OsStr;
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+/// The unit of the packages.
+const UNIT: &str = "etcd.service";
+/// apt's package lists.
+const LISTS: &str = "/var/lib/apt/lists";
+/// Package lists are updated after this time.
+const LIST_AGE: Duration = Duration::from_secs(3600);
+/// How long to wait for another process that uses the package manager. apt-get also waits by itself, but not for the
+/// lock of the package lists.
+const PATIENCE: Duration = Duration::from_secs(120);
+const POLL: Duration = Duration::from_secs(1);
+/// No questions.
+const ENVIRONMENT: [(&str, &str); 3] =
+    [("DEBIAN_FRONTEND", "noninteractive"), ("APT_LISTCHANGES_FRONTEND", "none"), ("ZYPP_LOCK_TIMEOUT", "120")];
+
+/// Installs those of the packages that are missing.
+pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Result<Outcome, Failure> {
+    let manager = Manager::find().ok_or_else(|| {
+        let msg = "this host has none of apt-get, dnf and zypper: set etcd_install_method to archive, and etcd_archive \
+                   to a release archive";
+        Failure::new(ErrorKind::Io, msg)
+    })?;
+    let mut missing = distribution::packages(names, manager.packages(), |name| manager.has(name));
+    missing.retain(|name| !manager.has(name));
+    if context.check_mode && !missing.is_empty() {
+        manager.refuse_old(&missing)?;
+    }
+    // Packages create their user themselves, so that is no change of its own.
+    let create_user = Step::CreateUser(params.user.clone());
+    let (actions, change) = if !missing.is_empty() {
+        let after: String = missing.iter().map(|name| format!("package {name}\n")).collect();
+        (vec![format!("install {}", missing.join(", "))], (String::new(), after))
+    } else if !user::exists(&params.user) {
+        (vec![create_user.to_string()], create_user.change())
+    } else {
+        Default::default()
+    };
+    if !context.check_mode {
+        if !missing.is_empty() {
+            manager.install(&missing)?;
+        }
+        if !user::exists(&params.user) {
+            user::create(&params.user)
+                .map_err(|error| Failure::io(&create_user, error).with("changed", !missing.is_empty()))?;
+        }
+    }
+    let etcd = programs::etcd(&params.binary);
+    let version = etcd.as_deref().and_then(programs::etcd_version);
+    if missing.is_empty() || !context.check_mode {
+        check(etcd.as_deref(), version, params).map_err(|failure| failure.with("changed", !missing.is_empty()))?;
+    }
+    let executables = PROGRAMS.into_iter().filter_map(|name| Some((name, programs::find(name)?))).collect();
+    let version = version.map(|version| version.to_string());
+    Ok(outcome(actions, change, &Installed { version, executables, ..Installed::default() }))
+}
+
+/// Refuses packages without etcd, with one that is too old, or with another version than the requested one.
+fn check(etcd: Option<&Path>, version: Option<Version>, params: &Params) -> Result<(), Failure> {
+    distribution::refuse_old("the packages have", version)?;
+    let next = "set etcd_packages to packages of that version, or set etcd_install_method to archive";
+    let problem = match (etcd.zip(version), params.version) {
+        (None, _) => format!(
+            "the packages are installed, and there is still no {}: set etcd_packages to packages that have it, or \
+             correct etcd_binary",
+            params.binary
+        ),
+        (Some((path, found)), Some(asked)) if !asked.fits(found) => {
+            format!("{} is etcd {found}, and etcd_version asks for {asked}: {next}", path.display())
+        }
+        _ => return Ok(()),
+    };
+    Err(Failure::new(ErrorKind::Conflict, problem))
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Manager {
+    Apt,
+    Dnf,
+    Zypper,
+}
+
+impl Manager {
+    fn find() -> Option<Self> {
+        let all = [Self::Apt, Self::Dnf, Self::Zypper];
+        all.into_iter().find(|manager| programs::find(manager.program()).is_some())
+    }
+
+    const fn program(self) -> &'static str {
+        match self {
+            Self::Apt => "apt-get",
+            Self::Dnf => "dnf",
+            Self::Zypper => "zypper",
+        }
+    }
+
+    /// The names of etcd's packages in the distributions that use it.
+    const fn packages(self) -> &'static [&'static str] {
+        match self {
+            Self::Apt => distribution::DEBIAN,
+            Self::Dnf => distribution::FEDORA,
+            Self::Zypper => distribution::SUSE,
+        }
+    }
+
+    /// Refuses apt's packages before they are installed, if their etcd is too old, as in Ubuntu 22.04.
+    fn refuse_old(self, packages: &[&str]) -> Result<(), Failure> {
+        if self != Self::Apt {
+            return Ok(());
+        }
+        // If this fails, so does the installation, which reports why.
+        let simulation = self.run(&["--simulate", "install"], packages).unwrap_or_default();
+        distribution::refuse_old("nothing was installed: the packages have", distribution::offered(&simulation))
+    }
+
+    /// The arguments before the names of packages. Configuration files that were changed on the host are kept.
+    const fn arguments(self) -> &'static [&'static str] {
+        match self {
+            Self::Apt => &[
+                "--yes",
+                "--quiet",
+                "--option=DPkg::Lock::Timeout=120",
+                "--option=Dpkg::Options::=--force-confdef",
+                "--option=Dpkg::Options::=--force-confold",
+                "install",
+            ],
+            Self::Dnf => &["--assumeyes", "--quiet", "install"],
+            Self::Zypper => &["--non-interactive", "install"],
+        }
+    }
+
+    /// Whether the package is installed. A version may follow its name, as in `etcd-server=3.5.16*`.
+    fn has(self, package: &str) -> bool {
+        if self != Self::Apt {
+            let output = programs::command("rpm").args(["--query", &package.replacen('=', "-", 1)]).output();
+            return output.is_ok_and(|output| output.status.success());
+        }
+        let (name, version) = package.split_once('=').unwrap_or((package, "*"));
+        let format = "--showformat=${db:Status-Status} ${Version}";
+        let output = programs::command("dpkg-query").args(["--show", format, name]).output();
+        output.is_ok_and(|output| {
+            let status = String::from_utf8_lossy(&output.stdout);
+            status.strip_prefix("installed ").is_some_and(|found| is_version(found, version))
+        })
+    }
+
+    fn install(self, packages: &[&str]) -> Result<(), Failure> {
+        let outdated = self.update();
+        self.refuse_old(packages)?;
+        let masked = mask()?;
+        let Err(complaint) = self.run(self.arguments(), packages) else { return Ok(()) };
+        // Without its lists, apt knows no package.
+        let complaint = outdated.filter(|_| complaint.cause == Cause::Unknown).unwrap_or(complaint);
+        // With another cause, some packages may be there, and must not start a server later.
+        if masked && complaint.cause != Cause::Other {
+            // If this fails, the mask does no harm.
+            let _ = systemctl(&["unmask", "--runtime", UNIT]);
+        }
+        Err(complaint.failure(self.program(), &packages.join(" ")))
+    }
+
+    /// Updates apt's package lists, if they are missing or old. Returns why some could not be updated. The other
+    /// package managers do that by themselves.
+    fn update(self) -> Option<Complaint> {
+        if self != Self::Apt || !is_outdated(Path::new(LISTS)) {
+            return None;
+        }
+        // For unreachable sources, apt-get only prints warnings.
+        let warnings = |output: String| Some(Complaint::of(&output)).filter(|warning| warning.cause == Cause::Network);
+        self.run(&["--quiet", "update"], &[]).map_or_else(Some, warnings)
+    }
+
+    /// Runs the package manager, and waits if another process uses it. Returns its output.
+    fn run(self, arguments: &[&str], packages: &[&str]) -> Result<String, Complaint> {
+        let mut command = programs::command(self.program());
+        command.args(arguments).args(packages).envs(ENVIRONMENT);
+        let until = Instant::now() + PATIENCE;
+        loop {
+            let output = command.output().map_err(|error| Complaint::of(&error.to_string()))?;
+            let text = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text)).join("\n");
+            if output.status.success() {
+                return Ok(text);
+            }
+            let complaint = Complaint::of(&text);
+            if complaint.cause != Cause::Locked || Instant::now() >= until {
+                return Err(complaint);
+            }
+            std::thread::sleep(POLL);
+        }
+    }
+}
+
+/// Prevents the package from starting its own server, as Debian's packages do. The mask is temporary, and the unit that
+/// the role writes later overrides it. Returns whether the unit was masked.
+fn mask() -> Result<bool, Failure> {
+    // Without systemd, the package starts nothing either.
+    let Ok(unit) = systemd::show(UNIT) else { return Ok(false) };
+    if matches!(unit.load_state.as_str(), "loaded" | "masked") {
+        return Ok(false);
+    }
+    systemctl(&["mask", "--runtime", UNIT])?;
+    Ok(true)
+}
+
+/// Whether a package's version is the requested one, of which a `*` may stand for the end.
+fn is_version(found: &str, wanted: &str) -> bool {
+    wanted.strip_suffix('*').map_or(found == wanted, |start| found.starts_with(start))
+}
+
+/// Whether there are no package lists, or only old ones.
+fn is_outdated(lists: &Path) -> bool {
+    let mut entries = std::fs::read_dir(lists).into_iter().flatten().flatten();
+    let is_list = |name: &OsStr| !["lock", "partial", "auxfiles"].iter().any(|other| name == *other);
+    let has_some = entries.any(|entry| is_list(&entry.file_name()));
+    let time = lists.metadata().and_then(|metadata| metadata.modified());
+    let is_recent = time.is_ok_and(|time| time.elapsed().is_ok_and(|age| age < LIST_AGE));
+    !has_some || !is_recent
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("3.5.16-4", "*", true; "any")]
+    #[test_case("3.5.16-4", "3.5.16-4", true; "the same")]
+    #[test_case("3.5.16-4", "3.5.*", true; "a series")]
+    #[test_case("3.5.16-4", "3.5.16", false; "without its revision")]
+    fn versions_of_packages_are_compared(found: &str, wanted: &str, same: bool) {
+        assert_eq!(is_version(found, wanted), same);
+    }
+
+    #[test]
+    fn missing_and_old_lists_are_updated() {
+        let lists = tempfile::tempdir().unwrap();
+        std::fs::write(lists.path().join("lock"), "").unwrap();
+        std::fs::create_dir(lists.path().join("partial")).unwrap();
+        assert!(is_outdated(lists.path()) && is_outdated(&lists.path().join("missing")));
+        std::fs::write(lists.path().join("deb.debian.org_Packages"), "").unwrap();
+        assert!(!is_outdated(lists.path()));
+        let old = std::time::SystemTime::now() - 2 * LIST_AGE;
+        std::fs::File::open(lists.path()).unwrap().set_modified(old).unwrap();
+        assert!(is_outdated(lists.path()));
+    }
+}

@@ -1,0 +1,156 @@
+//! Plans the steps from the releases on the host to the requested one. Pure.
+
+use crate::release::archive::Release;
+use crate::release::observe::{Entry, Executables, Observed};
+use crate::release::params::{Asked, Params, State};
+use crate::release::steps::Step;
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_config::version::Version;
+use etcd_host::release::{CURRENT, PROGRAMS};
+
+/// The first release with etcdutl.
+const WITH_ETCDUTL: (u16, u16) = (3, 5);
+
+/// The steps, and the requested release.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Plan {
+    pub(crate) steps: Vec<Step>,
+    /// None if only the archive can tell.
+    pub(crate) version: Option<Version>,
+    pub(crate) executables: Executables,
+}
+
+impl Plan {
+    /// Whether the archive is needed.
+    pub(crate) fn unpacks(&self) -> bool {
+        self.steps.iter().any(|step| matches!(step, Step::Unpack(_)))
+    }
+}
+
+/// Plans the steps. `unpacked` is the release in the archive, once that is known.
+///
+/// # Errors
+///
+/// Refuses another version than the requested one, a release that members would not use, and removing one in use.
+pub(crate) fn plan(params: &Params, observed: &Observed, unpacked: Option<&Release>) -> Result<Plan, Failure> {
+    if let Some((asked, release)) = params.version.zip(unpacked)
+        && !asked.fits(release.version)
+    {
+        return Err(refusal(format!(
+            "nothing was installed: the archive has etcd {}, and etcd_version asks for {asked}: set etcd_archive to an \
+             archive of that version, or correct etcd_version",
+            release.version
+        )));
+    }
+    if params.state == State::Absent {
+        return remove(params, observed);
+    }
+    let mut plan = Plan::default();
+    if params.state == State::Present && !observed.has_user {
+        plan.steps.push(Step::CreateUser(params.user.clone()));
+    }
+    plan.unpack(params, observed, unpacked)?;
+    if params.state == State::Present {
+        check_places(params, observed)?;
+        plan.switch(params, observed);
+    }
+    Ok(plan)
+}
+
+impl Plan {
+    /// Selects an unpacked release, or else that of the archive.
+    fn unpack(&mut self, params: &Params, observed: &Observed, unpacked: Option<&Release>) -> Result<(), Failure> {
+        let existing = existing(params, observed, unpacked);
+        if let Some((version, executables)) = existing.and_then(|version| observed.releases.get_key_value(&version)) {
+            (self.version, self.executables) = (Some(*version), executables.clone());
+            return Ok(());
+        }
+        if let Some(release) = unpacked {
+            (self.version, self.executables) = (Some(release.version), release.executables.clone());
+        } else if params.archive.is_some() {
+            self.version = params.version.and_then(Asked::version).or(observed.named);
+            self.executables = expected(self.version);
+        } else {
+            let asked = params.version.map(|asked| asked.to_string()).unwrap_or_default();
+            let directory = params.directory.display();
+            return Err(refusal(format!("{directory} has no etcd {asked}: set etcd_archive to its release archive")));
+        }
+        self.steps.push(Step::Unpack(self.version));
+        Ok(())
+    }
+
+    /// Makes the release the current one, and links its executables.
+    fn switch(&mut self, params: &Params, observed: &Observed) {
+        if self.version.is_none() || self.version != observed.current {
+            self.steps.push(Step::Switch { from: observed.current, to: self.version });
+        }
+        for name in &self.executables {
+            let to = params.directory.join(CURRENT).join(name);
+            let former = observed.links.get(name).cloned().unwrap_or_default();
+            if former != Entry::Link(to.clone()) {
+                self.steps.push(Step::Link { path: params.bin_dir.join(name), to, former });
+            }
+        }
+    }
+}
+
+/// The unpacked release that fits: preferably the current one, otherwise the newest.
+fn existing(params: &Params, observed: &Observed, unpacked: Option<&Release>) -> Option<Version> {
+    let fits = |version: &Version| match (unpacked, params.version, observed.named) {
+        (Some(release), ..) => *version == release.version,
+        (None, Some(asked), _) => asked.fits(*version),
+        (None, None, named) => named == Some(*version),
+    };
+    observed.current.filter(fits).or_else(|| observed.releases.keys().copied().rev().find(fits))
+}
+
+/// The executables of a release that is not unpacked yet.
+fn expected(version: Option<Version>) -> Executables {
+    let has_etcdutl = version.is_none_or(|version| version.series() >= WITH_ETCDUTL);
+    PROGRAMS.into_iter().filter(|name| has_etcdutl || *name != "etcdutl").collect()
+}
+
+/// Refuses to install a release that members would not use, and to replace what is no file.
+fn check_places(params: &Params, observed: &Observed) -> Result<(), Failure> {
+    let current = params.directory.join(CURRENT);
+    if matches!(observed.at_current, Entry::File | Entry::Other) {
+        return Err(refusal(format!("{} must be a symbolic link: move what is there away", current.display())));
+    }
+    if let Some((name, _)) = observed.links.iter().find(|(_, entry)| **entry == Entry::Other) {
+        let path = params.bin_dir.join(name);
+        return Err(refusal(format!("{} must be a file or a link: move what is there away", path.display())));
+    }
+    let own = params.bin_dir.join("etcd");
+    if observed.used != own && !observed.used.starts_with(&current) {
+        let (used, own) = (observed.used.display(), own.display());
+        return Err(refusal(format!(
+            "nothing was installed: members would use {used} instead of {own}: set etcd_binary to {own}"
+        )));
+    }
+    Ok(())
+}
+
+fn remove(params: &Params, observed: &Observed) -> Result<Plan, Failure> {
+    let mut plan = Plan { version: params.version.and_then(Asked::version), ..Plan::default() };
+    let Some(version) = plan.version.filter(|version| observed.releases.contains_key(version)) else {
+        return Ok(plan);
+    };
+    if observed.current == Some(version) {
+        let msg = format!("etcd {version} was not removed: it is the current release; install another one first");
+        return Err(refusal(msg));
+    }
+    if !observed.users.is_empty() {
+        let users = observed.users.join(", ");
+        return Err(refusal(format!("etcd {version} was not removed: it is in use by {users}; stop that first")));
+    }
+    plan.steps.push(Step::Remove(version));
+    Ok(plan)
+}
+
+fn refusal(msg: String) -> Failure {
+    Failure::new(ErrorKind::Conflict, msg)
+}
+
+#[cfg(test)]
+#[path = "plan_tests.rs"]
+mod tests;

@@ -1,0 +1,149 @@
+//! The state `alone`: one start with etcd's `force-new-cluster`, which keeps the data and removes all other members.
+//!
+//! The flag is only in a temporary copy of the configuration, so no later start uses it. This module runs etcd with
+//! that copy on loopback, until it is the only member. The IDs of the cluster and the member do not change. If the run
+//! is interrupted, the member list may be the old or the new one, and the next run repeats the start. The data is
+//! marked before the start, until its unit serves, because it does not show which of the two it has.
+
+/// Checks whether `force-new-cluster` would lose data.
+mod checks;
+
+use crate::service::transient::{self, Transient};
+use crate::service::{Params, Step, predicted};
+use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
+use etcd_client::{AlarmAction, AlarmType, Client, Member};
+use etcd_cluster::connection::Session;
+use etcd_cluster::{block_on, hex, view};
+use etcd_facts::Restart;
+use etcd_host::datadir::{self, DataDir, Identity};
+use etcd_host::programs;
+use etcd_host::systemd::Unit;
+use serde_json::json;
+use std::path::Path;
+use std::time::Duration;
+use tokio::time::{Instant, MissedTickBehavior};
+
+/// Makes the stopped member the only one of its cluster. It is stopped again afterwards.
+///
+/// # Errors
+///
+/// Kind `conflict` if it runs, has no data, a restore is in progress, or etcd would lose data; otherwise etcd's own
+/// message if it does not start.
+pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Outcome, Failure> {
+    let DataDir::Member(identity) = datadir::observe(&params.data_dir, params.wal_dir.as_deref()) else {
+        let msg = format!(
+            "{} contains no data of a member: choose another host with -e etcd_recover_from",
+            params.data_dir.display()
+        );
+        return Err(Failure::new(ErrorKind::Conflict, msg));
+    };
+    checks::no_restore(&unit.name)?;
+    let etcd = programs::etcd(&params.binary).ok_or_else(|| {
+        let msg = format!("{} is not installed: install it, then run ./etcd-recover.yml again", params.binary);
+        Failure::new(ErrorKind::Io, msg)
+    })?;
+    // Of a running process, the log on disk is always behind, so the check is possible only after it was stopped.
+    let to_be_stopped = context.check_mode && params.predicted.iter().any(predicted::Written::stops);
+    if !unit.is_running() && !to_be_stopped {
+        checks::no_loss(params)?;
+    }
+    let mut outcome = Outcome::new(true).with("actions", [Step::Alone.verb()]).with_fields(Restart::default());
+    outcome.diff.push(Diff::of(
+        params.data_dir.to_string_lossy(),
+        "one of several members\n".to_owned(),
+        "the only member of its cluster\n".to_owned(),
+    ));
+    if context.check_mode {
+        return Ok(outcome);
+    }
+    if unit.is_running() {
+        let name = &unit.name;
+        let msg = format!("{name} is {}: stop it first: systemctl stop {name}", unit.active_state);
+        return Err(Failure::new(ErrorKind::Conflict, msg));
+    }
+    let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
+    datadir::mark_alone(&params.data_dir).map_err(marking)?;
+    let mut alone = Alone::start(params, &etcd)?;
+    let result = block_on(alone.until_alone(params, &identity));
+    alone.0.etcd.stop();
+    result?;
+    Ok(outcome.with("cluster_id", hex(identity.cluster_id)))
+}
+
+/// etcd with `force-new-cluster`.
+struct Alone(Transient);
+
+impl Alone {
+    fn start(params: &Params, etcd: &Path) -> Result<Self, Failure> {
+        Transient::start(params, etcd, "alone", isolate).map(Self)
+    }
+
+    async fn until_alone(&mut self, params: &Params, identity: &Identity) -> Result<(), Failure> {
+        let session = self.0.session(params)?;
+        let mut poll = tokio::time::interval(Duration::from_millis(100));
+        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        loop {
+            poll.tick().await;
+            let trouble = match self.attempt(&session, identity).await {
+                Ok(true) => return Ok(()),
+                Ok(false) => "it still has other members".to_owned(),
+                // Waiting does not help against a wrong password.
+                Err(failure) if failure.kind == ErrorKind::Auth => {
+                    let msg = format!(
+                        "cannot check the result of force-new-cluster on {}: {}; {}",
+                        params.data_dir.display(),
+                        failure.msg,
+                        next_steps(&params.host)
+                    );
+                    return Err(Failure::new(ErrorKind::Auth, msg));
+                }
+                Err(failure) => failure.msg,
+            };
+            if self.0.etcd.ended().is_some() || Instant::now() >= session.deadline() {
+                let said = self.0.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
+                let msg = format!(
+                    "force-new-cluster failed on {}: {trouble}{said}; {}",
+                    params.data_dir.display(),
+                    next_steps(&params.host)
+                );
+                return Err(Failure::new(ErrorKind::Io, msg));
+            }
+        }
+    }
+
+    /// Whether the member is the leader, is alone in the member list, and commits writes. A request for alarms proves
+    /// the latter, because etcd handles it like a write. Older versions keep lost members in the list, which are
+    /// removed here.
+    async fn attempt(&self, session: &Session, identity: &Identity) -> Result<bool, Failure> {
+        let client = session.connect(&self.0.url).await?;
+        let (id, status) = view::status(&client).await?;
+        if id != identity.member_id || status.leader != id {
+            return Ok(false);
+        }
+        client.read_linearizable().await?;
+        let list = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
+        let others: Vec<u64> = list.members().iter().map(Member::id).filter(|other| *other != id).collect();
+        for id in &others {
+            client.call("remove a lost member", async |mut etcd| etcd.member_remove(*id).await).await?;
+        }
+        if others.is_empty() {
+            let alarms = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
+            client.with_deadline(session.soon()).call("commit a write", alarms).await?;
+        }
+        Ok(others.is_empty())
+    }
+}
+
+/// Makes etcd remove all other members, and listen for them only on loopback.
+fn isolate(config: &mut Object, peer: u16) {
+    let scheme = transient::scheme(config, "listen-peer-urls");
+    config.insert("listen-peer-urls".into(), json!(format!("{scheme}://127.0.0.1:{peer}")));
+    config.insert("force-new-cluster".into(), json!(true));
+}
+
+/// The end of messages after etcd may have removed the other members.
+fn next_steps(host: &str) -> String {
+    format!(
+        "the data may already belong to a separate cluster, so do not start it together with the other members; correct the cause and run ./etcd-recover.yml -e etcd_recover_from={host}, or choose another host there, or restore a snapshot with -e etcd_snapshot"
+    )
+}

@@ -1,0 +1,128 @@
+//! A run of etcd with the member's data and a temporary copy of its configuration, while its unit is stopped.
+
+use crate::service::Params;
+use ansible_protocol::{ErrorKind, Failure, Object};
+use etcd_cluster::connection::{Connection, Session};
+use etcd_config::file;
+use etcd_host::beside::{self, Beside};
+use serde_json::json;
+use std::ffi::OsStr;
+use std::fs::{DirBuilder, OpenOptions};
+use std::io::Write;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, chown};
+use std::path::{Path, PathBuf};
+
+/// etcd, which listens for clients only on loopback. The copy is deleted when this is dropped.
+pub(crate) struct Transient {
+    directory: PathBuf,
+    pub(crate) etcd: Beside,
+    /// Its client URL.
+    pub(crate) url: String,
+}
+
+impl Transient {
+    /// Starts `etcd` as the owner of the data. `purpose` distinguishes the directory of the copy. `change` changes the
+    /// configuration in it, and may use the port, which is free on loopback.
+    pub(crate) fn start(
+        params: &Params,
+        etcd: &Path,
+        purpose: &str,
+        change: impl FnOnce(&mut Object, u16),
+    ) -> Result<Self, Failure> {
+        let directory = params.runtime_dir.with_extension(purpose);
+        let io = |what: String| move |error: std::io::Error| Failure::io(&what, error);
+        // The directory of an interrupted run.
+        if directory.exists() {
+            std::fs::remove_dir_all(&directory).map_err(io(format!("remove {}", directory.display())))?;
+        }
+        let text = std::fs::read_to_string(&params.config_file)
+            .map_err(io(format!("read {}", params.config_file.display())))?;
+        let mut config = file::parse(&text)
+            .map_err(|error| Failure::new(ErrorKind::Conflict, format!("{}: {error}", params.config_file.display())))?;
+        let [client, other] = beside::free_ports().map_err(io("find a free port".into()))?;
+        let url = listen_locally(&mut config, client);
+        change(&mut config, other);
+        let text = file::to_yaml(&config)
+            .map_err(|error| Failure::new(ErrorKind::Io, format!("the configuration cannot be written: {error}")))?;
+        let owner = std::fs::metadata(params.data_dir.join("member"))
+            .map_err(io(format!("read {}", params.data_dir.display())))?;
+        let owner = (owner.uid(), owner.gid());
+        let file = write_config(&directory, &text, owner).map_err(io(format!("write to {}", directory.display())))?;
+        let arguments = [OsStr::new("--config-file"), file.as_os_str()];
+        let etcd = Beside::start(etcd, arguments, Path::new("/"), Some(owner))?;
+        Ok(Self { directory, etcd, url })
+    }
+
+    /// A session with this process as its only endpoint.
+    pub(crate) fn session(&self, params: &Params) -> Result<Session, Failure> {
+        Session::new(&Connection { endpoints: vec![self.url.clone()], ..params.connection.clone() })
+    }
+}
+
+impl Drop for Transient {
+    fn drop(&mut self) {
+        // etcd is stopped, or the run has failed, so the files are no longer needed.
+        let _ = std::fs::remove_dir_all(&self.directory);
+    }
+}
+
+/// The scheme of the URLs under a key.
+pub(crate) fn scheme(config: &Object, key: &str) -> &'static str {
+    let secure = config.get(key).and_then(|urls| urls.as_str()).is_some_and(|urls| urls.contains("https://"));
+    if secure { "https" } else { "http" }
+}
+
+/// Lets etcd listen for clients only on loopback, and returns the URL.
+fn listen_locally(config: &mut Object, port: u16) -> String {
+    let url = format!("{}://127.0.0.1:{port}", scheme(config, "listen-client-urls"));
+    config.insert("listen-client-urls".into(), json!(url));
+    config.remove("listen-metrics-urls");
+    config.remove("listen-client-http-urls");
+    url
+}
+
+/// Creates a directory with the configuration, which may contain secrets, so only etcd and root have access. The owner
+/// is changed last, because etcd's user could then replace the file.
+fn write_config(directory: &Path, text: &str, owner: (u32, u32)) -> std::io::Result<PathBuf> {
+    let file = directory.join("etcd.conf");
+    DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
+    OpenOptions::new().write(true).create_new(true).mode(0o600).open(&file)?.write_all(text.as_bytes())?;
+    for path in [&file, directory] {
+        chown(path, Some(owner.0), Some(owner.1))?;
+    }
+    Ok(file)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_users_cannot_read_the_copy() {
+        let parent = tempfile::tempdir().unwrap();
+        let directory = parent.path().join("etcd.alone");
+        let owner = std::fs::metadata(parent.path()).unwrap();
+        let file = write_config(&directory, "name: x\n", (owner.uid(), owner.gid())).unwrap();
+        assert_eq!(std::fs::read_to_string(&file).unwrap(), "name: x\n");
+        let mode = |path: &Path| std::fs::metadata(path).unwrap().mode() & 0o7777;
+        assert_eq!((mode(&directory), mode(&file)), (0o700, 0o600));
+        // Existing files are not overwritten.
+        assert!(write_config(&directory, "", (owner.uid(), owner.gid())).is_err());
+    }
+
+    #[test]
+    fn clients_reach_it_only_on_loopback() {
+        let mut config = file::parse(
+            "name: etcd-1\nlisten-client-urls: https://10.0.0.1:2379,https://127.0.0.1:2379\nlisten-peer-urls: https://10.0.0.1:2380\n\
+             listen-metrics-urls: http://0.0.0.0:2381\nlisten-client-http-urls: http://10.0.0.1:2378\nadvertise-client-urls: https://10.0.0.1:2379\n",
+        )
+        .unwrap();
+        assert_eq!(listen_locally(&mut config, 1), "https://127.0.0.1:1");
+        let wanted = file::parse(
+            "name: etcd-1\nlisten-client-urls: https://127.0.0.1:1\nlisten-peer-urls: https://10.0.0.1:2380\n\
+             advertise-client-urls: https://10.0.0.1:2379\n",
+        )
+        .unwrap();
+        assert_eq!(config, wanted);
+    }
+}

@@ -1,0 +1,430 @@
+//! The state `upgraded`: starts a member with another release of etcd, and with the old one again if it does not serve.
+//!
+//! A link selects the release that the unit starts ([`Releases`]). So a reboot at any moment starts the old release or
+//! the new one, with a configuration that it knows. All of this happens in one process on the member's host, which does
+//! not need the controller. If it is killed too, the next call continues: a second link records the old release until the
+//! member serves with the new one.
+
+/// Waits until the cluster uses the new version.
+mod agreed;
+/// The old release, if the member does not serve with the new one.
+mod back;
+/// The files that change with the release.
+mod files;
+/// The preparation of a cluster for an older version.
+mod older;
+/// Content of the v2 store.
+mod v2store;
+
+use crate::service::restart::{self, Guarded};
+use crate::service::wait::{self, Run};
+use crate::service::{Params, start};
+use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use etcd_cluster::connection::Session;
+use etcd_cluster::hex;
+use etcd_cluster::view::{ClusterView, MemberView};
+use etcd_config::version::Version;
+use etcd_facts::Restart;
+use etcd_host::files::parent;
+use etcd_host::programs;
+use etcd_host::release::{CURRENT, PROGRAMS, Releases};
+use etcd_host::systemd::{self, Unit, systemctl};
+use files::{Configuration, UnitFile};
+use nix::fcntl::Flock;
+use serde_json::Value;
+use std::fs::File;
+use std::path::PathBuf;
+use std::time::Duration;
+use tokio::time::Instant;
+
+const POLL: Duration = Duration::from_millis(200);
+
+/// The member's unit. Tests run etcd without systemd.
+#[expect(async_fn_in_trait, reason = "modules run on one thread")]
+pub trait Control {
+    fn show(&self) -> Result<Unit, Failure>;
+    /// Makes systemd read the unit file again.
+    fn reload(&self) -> Result<(), Failure>;
+    /// Stops the unit, and waits until its process has exited.
+    async fn stop(&self) -> Result<(), Failure>;
+    /// Starts the unit, without waiting until the member serves.
+    async fn start(&self) -> Result<(), Failure>;
+}
+
+/// The unit of systemd.
+pub(crate) struct Systemd<'a>(pub(crate) &'a Params);
+
+impl Control for Systemd<'_> {
+    fn show(&self) -> Result<Unit, Failure> {
+        systemd::show(&self.0.name)
+    }
+
+    fn reload(&self) -> Result<(), Failure> {
+        systemctl(&["daemon-reload"]).map(drop)
+    }
+
+    async fn stop(&self) -> Result<(), Failure> {
+        let name = self.0.name.clone();
+        // In another thread, because this one closes the connections to the member. For an open one, etcd waits a second.
+        let stopped = tokio::task::spawn_blocking(move || systemctl(&["stop", &name]).map(drop)).await;
+        stopped.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))
+    }
+
+    async fn start(&self) -> Result<(), Failure> {
+        start::start(self.0, &self.show()?).await
+    }
+}
+
+/// The member before the upgrade.
+struct Found {
+    unit: Unit,
+    file: UnitFile,
+    /// The version that the unit would start.
+    installed: Option<Version>,
+    /// The version that serves. `None` if the member does not.
+    serves: Option<Version>,
+}
+
+impl Found {
+    async fn observe(control: &impl Control, session: &Session) -> Result<Self, Failure> {
+        let unit = control.show()?;
+        let file = UnitFile::read(&unit)?;
+        let installed = programs::etcd_version(&file.etcd);
+        Ok(Self { unit, file, installed, serves: own_version(session).await })
+    }
+
+    fn is_at(&self, version: Version) -> bool {
+        self.installed == Some(version) && self.serves == Some(version)
+    }
+
+    /// Refuses a step that was not planned. Another run may have changed the member's release since then.
+    fn refuse_unplanned(&self, params: &Params, to: Version) -> Result<(), Failure> {
+        let host = &params.host;
+        let newest = self.serves.max(self.installed).filter(|_| !params.downgrade);
+        let msg = if let Some(newer) = newest.filter(|found| *found > to) {
+            format!(
+                "{host} has etcd {newer}, which is newer than {to}: set etcd_version to {newer} or a newer version, then run the same command again"
+            )
+        } else if let Some(far) = self.installed.filter(|found| !found.is_beside(to)) {
+            format!(
+                "{host} has etcd {far}, and not the version that was planned for, from which it could get {to}: another run has changed it since; run the same command again"
+            )
+        } else {
+            return Ok(());
+        };
+        Err(Failure::new(ErrorKind::Conflict, msg))
+    }
+
+    /// Whether the new release is already starting, which may take long.
+    fn is_starting(&self, version: Version) -> bool {
+        self.installed == Some(version) && self.serves.is_none() && self.unit.is_running()
+    }
+
+    /// Refuses in check mode what a real run would refuse.
+    async fn preview(&self, params: &Params, session: &Session, to: Version) -> Result<(), Failure> {
+        self.refuse_unplanned(params, to)?;
+        if self.is_at(to) {
+            return Ok(());
+        }
+        if self.installed != Some(to) {
+            params.followed()?;
+        }
+        if params.check_v2_store {
+            v2store::refuse_server(params, to)?;
+        }
+        if params.wait {
+            restart::guard(params, session).await?;
+        } else if params.check_v2_store && !self.unit.is_running() {
+            // Later, some members of the cluster may have started with the new release.
+            let etcdutl = self.etcdutl(&params.releases());
+            v2store::has_tool(params, etcdutl.as_deref(), to)?;
+            etcdutl.map_or(Ok(()), |etcdutl| v2store::check(params, &etcdutl, to))?;
+        }
+        Ok(())
+    }
+
+    /// The program next to the installed etcd, which may be that of a package.
+    fn etcdutl(&self, releases: &Releases) -> Option<PathBuf> {
+        match releases.current().filter(|current| self.installed == Some(*current)) {
+            Some(current) => Some(releases.program(current, "etcdutl")),
+            None => Some(parent(&self.file.etcd.canonicalize().ok()?).join("etcdutl")),
+        }
+    }
+
+    fn outcome(&self, to: Version) -> Outcome {
+        let changes = !self.is_at(to);
+        let mut outcome = Outcome::new(changes)
+            .with("actions", if changes { vec!["upgrade"] } else { vec![] })
+            .with_fields(Restart::default());
+        if changes {
+            let before = self.serves.or(self.installed).map(|version| format!("etcd {version}\n"));
+            outcome.diff.push(Diff::of(&self.unit.name, before.unwrap_or_default(), format!("etcd {to}\n")));
+        }
+        outcome
+    }
+}
+
+/// Upgrades the member, unless it has the version already. With `wait: false`, it neither checks the cluster nor waits,
+/// which is for clusters whose members are all stopped.
+///
+/// # Errors
+///
+/// Returns the refusal of the guard, before anything is changed. If the member does not serve with the new release, the
+/// message has the cause, and which release it has now.
+pub async fn run(params: &Params, control: &impl Control, context: &Context) -> Result<Outcome, Failure> {
+    let to = params.release()?;
+    let mut session = params.member_session()?;
+    let mut found = Found::observe(control, &session).await?;
+    if context.check_mode {
+        found.preview(params, &session, to).await?;
+        return Ok(found.outcome(to));
+    }
+    let _lock = lock(params, &session).await?;
+    // When this is dropped, at the end of the function, other runs can take a member down.
+    let mut guarded = None;
+    if params.wait && !found.is_at(to) {
+        guarded = Some(restart::prepare(params, "upgrade", &mut session).await?);
+        // Another run may have upgraded it while this one waited.
+        found = Found::observe(control, &session).await?;
+    }
+    found.refuse_unplanned(params, to)?;
+    if found.is_at(to) {
+        // An interrupted run may have left the record of the old release.
+        let _ = params.releases().record(None);
+        return finish_downgrade(&session, found.outcome(to), to).await;
+    }
+    // Without a view, the old release is put back if the cluster is too new for this one.
+    if let Some(view) = guarded.as_ref().and_then(|guarded| guarded.view.as_ref()).filter(|_| params.downgrade) {
+        older::prepare(&session, view, to).await?;
+    }
+    let upgrade = Upgrade::prepare(params, control, &found, to)?;
+    let mut outcome = found.outcome(to);
+    let served = upgrade.carry_out(&found, guarded.as_ref(), &session, &mut outcome.warnings).await;
+    let served = served.map_err(|failure| Failure { warnings: outcome.warnings.clone(), ..failure })?;
+    outcome.warnings.extend(guarded.iter().flat_map(|guarded| guarded.warnings.clone()));
+    let Some((view, id)) = served else { return Ok(outcome) };
+    let before = guarded.as_ref().and_then(|guarded| guarded.view.as_ref());
+    // Another leader would need longer to end a downgrade.
+    let led = before.is_some_and(|before| before.leader == Some(id)) && !params.downgrade;
+    agreed::until_agreed(&params.member_session()?, &view, to, led.then_some(id)).await?;
+    Ok(outcome.with("member", view.member_facts(id)).with("cluster_id", hex(view.id)))
+}
+
+/// Waits for another run on this host, which continues if its controller was killed. `None` if there are no releases yet.
+async fn lock(params: &Params, session: &Session) -> Result<Option<Flock<File>>, Failure> {
+    let mut poll = tokio::time::interval(POLL);
+    loop {
+        poll.tick().await;
+        match params.releases().lock() {
+            Ok(None) if Instant::now() >= session.deadline() => {
+                let msg = format!(
+                    "another run still changes the release of {}, and may continue after its controller was killed: run the same command again; to wait longer: -e etcd_timeout=SECONDS",
+                    params.host
+                );
+                return Err(Failure::new(ErrorKind::Conflict, msg));
+            }
+            Ok(None) => {}
+            Ok(lock) => return Ok(lock),
+            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
+            Err(error) => return Err(Failure::io(format_args!("lock {}", params.release_dir.display()), error)),
+        }
+    }
+}
+
+/// Ends a downgrade that was not carried out, or waits until etcd ends one.
+async fn finish_downgrade(session: &Session, outcome: Outcome, to: Version) -> Result<Outcome, Failure> {
+    let view = ClusterView::observe(session).await?;
+    if view.members.iter().all(|member| member.status.as_ref().is_none_or(|status| status.downgrade_to.is_none())) {
+        return Ok(outcome);
+    }
+    agreed::until_agreed(session, &view, to, None).await?;
+    Ok(Outcome { changed: true, ..outcome }.with("actions", ["end the downgrade"]))
+}
+
+/// Removes the record of an unfinished upgrade, if the member serves with the current release. A record that stays does
+/// little harm, because a cluster does not get a release back that it has outgrown.
+pub(crate) fn finish(params: &Params, served: Option<&MemberView>) {
+    let releases = params.releases();
+    if releases.previous().is_some() && releases.current() == served.and_then(reported) {
+        let _ = releases.record(None);
+    }
+}
+
+/// An upgrade whose files are ready.
+struct Upgrade<'a, C> {
+    params: &'a Params,
+    control: &'a C,
+    releases: Releases,
+    /// The release to go back to. `None` if it is unknown.
+    from: Option<Version>,
+    to: Version,
+    /// The etcd that the unit started before, if that was none of the releases.
+    package: Option<PathBuf>,
+}
+
+impl<'a, C: Control> Upgrade<'a, C> {
+    /// Makes the unit follow the link to the current release, which stays the installed one. The member still runs.
+    fn prepare(params: &'a Params, control: &'a C, found: &Found, to: Version) -> Result<Self, Failure> {
+        let releases = params.releases();
+        let directory = params.release_dir.display();
+        let failed = |error| Failure::io(format_args!("write to {directory} or {}", params.bin_dir.display()), error);
+        let mut package = None;
+        let from = if found.installed == Some(to) {
+            // An interrupted upgrade.
+            found.serves.or_else(|| releases.previous()).filter(|from| *from != to && releases.has(*from))
+        } else if releases.has(to) {
+            let (followed, etcd) = (params.followed()?, &found.file.etcd);
+            let from = releases.adopt(etcd);
+            let from = from.map_err(|error| {
+                let what = format!("keep {} in {directory}, to go back to it", etcd.display());
+                Failure::io(what, error)
+            })?;
+            releases.link_programs(to).map_err(failed)?;
+            if found.file.start_with(&followed)? {
+                control.reload()?;
+                package = Some(etcd.clone());
+            }
+            Some(from)
+        } else {
+            let msg = format!("{directory} has no etcd {to}: run ./etcd-upgrade.yml, which installs it there first");
+            return Err(Failure::new(ErrorKind::Conflict, msg));
+        };
+        let upgrade = Self { params, control, releases, from, to, package };
+        if params.check_v2_store {
+            v2store::has_tool(params, upgrade.etcdutl().as_deref(), to)?;
+            v2store::refuse_server(params, to)?;
+        }
+        upgrade.releases.record(from).map_err(failed)?;
+        Ok(upgrade)
+    }
+
+    /// Stops the member, and starts it with the new release. Returns the cluster, unless it does not wait.
+    async fn carry_out(
+        &self,
+        found: &Found,
+        guarded: Option<&Guarded>,
+        session: &Session,
+        warnings: &mut Vec<String>,
+    ) -> Result<Option<(ClusterView, u64)>, Failure> {
+        let starting = found.is_starting(self.to);
+        if let Some(guarded) = guarded.filter(|_| !starting) {
+            restart::hand_over(session, guarded).await?;
+            guarded.proved()?;
+        }
+        let view = guarded.and_then(|guarded| guarded.view.as_ref());
+        let served = match self.attempt(&found.unit, starting, view, warnings).await {
+            Err(cause) if self.params.wait && !is_loading(&cause) => return Err(self.put_back(cause).await),
+            served => served?,
+        };
+        if served.is_some() {
+            let failed = |error| Failure::io("remove the record of the old release", error);
+            self.releases.record(None).map_err(failed)?;
+        }
+        Ok(served)
+    }
+
+    async fn attempt(
+        &self,
+        before: &Unit,
+        starting: bool,
+        view: Option<&ClusterView>,
+        warnings: &mut Vec<String>,
+    ) -> Result<Option<(ClusterView, u64)>, Failure> {
+        if !starting {
+            self.control.stop().await?;
+            if let Some(from) = self.from.filter(|_| self.params.check_v2_store) {
+                let [etcd, etcdctl, etcdutl] = PROGRAMS.map(|name| self.releases.program(from, name));
+                let old = v2store::Programs { etcd, etcdctl, etcdutl };
+                v2store::clear(self.params, &old, self.to, view, warnings).await?;
+            }
+            self.switch(self.to)?;
+            self.control.start().await?;
+        }
+        if !self.params.wait {
+            return Ok(None);
+        }
+        let run = if starting { Run::Any } else { Run::Replaced(&before.invocation_id) };
+        self.until_serving(run, self.to).await.map(Some)
+    }
+
+    /// Switches to a release and its configuration. In between, a reboot starts a release that knows the configuration.
+    fn switch(&self, to: Version) -> Result<(), Failure> {
+        let config = Configuration::of(&self.params.config_file, to)?;
+        let first = self.releases.current().is_some_and(|current| config.suits(current));
+        if first {
+            config.write()?;
+        }
+        // A member that is only started may still have the etcd of a package.
+        if self.releases.has(to) {
+            let failed = |error| Failure::io(format_args!("make etcd {to} the current release"), error);
+            self.releases.switch(to).map_err(failed)?;
+        }
+        if first { Ok(()) } else { config.write() }
+    }
+
+    async fn until_serving(&self, run: Run<'_>, version: Version) -> Result<(ClusterView, u64), Failure> {
+        let state = || self.control.show();
+        let served = wait::until_serving(self.params, &self.params.session()?, run, &state).await;
+        let (view, id) = served.map_err(Failure::from)?;
+        let found = view.member(id).and_then(reported);
+        if found == Some(version) {
+            return Ok((view, id));
+        }
+        let found = found.map_or_else(|| "an unknown version".to_owned(), |found| format!("etcd {found}"));
+        let msg = format!("{} starts {found} instead of etcd {version}", self.params.name);
+        Err(Failure::new(ErrorKind::Conflict, msg))
+    }
+
+    /// The program of the old release that checks the data.
+    fn etcdutl(&self) -> Option<PathBuf> {
+        self.from.map(|from| self.releases.program(from, "etcdutl"))
+    }
+}
+
+impl Params {
+    /// The version to upgrade to.
+    fn release(&self) -> Result<Version, Failure> {
+        let version = self.version.as_deref().unwrap_or_default().parse::<Version>();
+        version.map_err(|error| Failure::invalid_option(format!("version: {error}")))
+    }
+
+    /// A session that also finds the member's listeners for HTTP, on which it reports its versions.
+    fn member_session(&self) -> Result<Session, Failure> {
+        Ok(self.session()?.with_config(&self.config_file, &self.runtime_dir))
+    }
+
+    fn releases(&self) -> Releases {
+        Releases { directory: self.release_dir.clone(), bin_dir: self.bin_dir.clone() }
+    }
+
+    /// The path of etcd in the unit, which follows the link to the current release.
+    fn followed(&self) -> Result<PathBuf, Failure> {
+        let (own, used) = (self.bin_dir.join("etcd"), programs::used(&self.binary, &self.bin_dir));
+        if used == own || used.starts_with(self.release_dir.join(CURRENT)) {
+            return Ok(used);
+        }
+        let msg = format!(
+            "etcd_binary of {} is {}, which an upgrade does not change: set it to {} for the upgrade and after it",
+            self.host,
+            used.display(),
+            own.display()
+        );
+        Err(Failure::new(ErrorKind::Conflict, msg))
+    }
+}
+
+/// The version of the host's own member. `None` if it does not serve.
+async fn own_version(session: &Session) -> Option<Version> {
+    let client = session.connect(session.endpoints().first()?).await.ok()?;
+    client.with_deadline(session.soon()).version().await.ok()?.parse().ok()
+}
+
+/// The version that a member reports.
+fn reported(member: &MemberView) -> Option<Version> {
+    member.status.as_ref()?.version.parse().ok()
+}
+
+/// Whether the member still loads its data, which must not be interrupted.
+fn is_loading(cause: &Failure) -> bool {
+    cause.details.get("loading").and_then(Value::as_bool) == Some(true)
+}

@@ -1,0 +1,100 @@
+//! Puts the old release back if the member does not serve with the new one.
+
+use super::{Control, Upgrade, is_loading, reported};
+use crate::service::wait::Run;
+use ansible_protocol::Failure;
+use etcd_cluster::view::ClusterView;
+use etcd_config::version::Version;
+use etcd_host::snapshot;
+use std::fs::File;
+
+impl<C: Control> Upgrade<'_, C> {
+    /// Starts the old release again. Returns the failure for the user.
+    pub(super) async fn put_back(&self, cause: Failure) -> Failure {
+        let (host, to) = (&self.params.host, self.to);
+        let Some(from) = self.from else { return cause };
+        let msg = match self.outgrown(from).await {
+            Some(cluster) => self.keep(from, cluster, &cause).await,
+            None => match self.start_again(from).await {
+                Ok(view) => {
+                    // It only matters after an interruption.
+                    let _ = self.releases.record(None);
+                    format!(
+                        "{host} was not upgraded to etcd {to}, and serves with etcd {from} again: {}; the members now have {}: correct that, then run the same command again{}",
+                        cause.msg,
+                        versions(&view),
+                        self.copied()
+                    )
+                }
+                Err(failure) if is_loading(&failure) => format!(
+                    "{host} was not upgraded to etcd {to} ({}); etcd {from} is installed again, and still loads the member's data, which continues by itself: run the same command again{}",
+                    cause.msg,
+                    self.copied()
+                ),
+                Err(failure) => format!(
+                    "{host} does not serve with etcd {to} ({}), nor with etcd {from}, which is installed again ({}): correct that, then run ./etcd-recover.yml",
+                    cause.msg, failure.msg
+                ),
+            },
+        };
+        Failure { msg, ..cause }.with("changed", true)
+    }
+
+    async fn start_again(&self, from: Version) -> Result<ClusterView, Failure> {
+        self.control.stop().await?;
+        let before = self.control.show()?;
+        self.switch(from)?;
+        self.control.start().await?;
+        self.until_serving(Run::Replaced(&before.invocation_id), from).await.map(|(view, _)| view)
+    }
+
+    /// Leaves the new release in place. Returns the message.
+    async fn keep(&self, from: Version, cluster: Version, cause: &Failure) -> String {
+        // It is not needed any more.
+        let _ = self.releases.record(None);
+        // The failure may have come before the start.
+        if self.control.show().is_ok_and(|unit| !unit.is_running()) {
+            let _ = self.control.start().await;
+        }
+        let (major, minor) = cluster.series();
+        format!(
+            "{} does not serve with etcd {} ({}); etcd {from} was not put back, because it does not start in a cluster that uses version {major}.{minor} already: correct that, then run ./etcd-recover.yml",
+            self.params.host, self.to, cause.msg
+        )
+    }
+
+    /// The version that the cluster uses, if the old release is too old for that. The record of the old release may be
+    /// from an upgrade that was interrupted long ago. The only member of a cluster can only be asked through its data.
+    async fn outgrown(&self, from: Version) -> Option<Version> {
+        let database = File::open(self.params.data_dir.join("member/snap/db")).ok();
+        let own = database.and_then(|database| snapshot::read_cluster_version(&database).ok()?);
+        let own = own.and_then(|version| version.parse::<Version>().ok());
+        let mut used: Vec<Version> = own.into_iter().collect();
+        if let Ok(session) = self.params.session() {
+            for url in session.endpoints() {
+                let answer =
+                    async { session.connect(url).await?.with_deadline(session.soon()).cluster_version().await };
+                used.extend(answer.await.ok());
+            }
+        }
+        used.into_iter().max().filter(|version| version.series() > from.series())
+    }
+
+    /// What the user has to know if the member had the etcd of a package, as the end of a sentence.
+    fn copied(&self) -> String {
+        let copied = self.package.as_ref().map(|etcd| {
+            format!(
+                "; until then, it runs a copy of {} that package updates do not reach (see the README of role etcd_upgrade)",
+                etcd.display()
+            )
+        });
+        copied.unwrap_or_default()
+    }
+}
+
+/// The members with their versions, for messages.
+fn versions(view: &ClusterView) -> String {
+    let version = |member| reported(member).map_or_else(|| "an unknown version".to_owned(), |found| found.to_string());
+    let members = view.members.iter().map(|member| format!("{} ({})", version(member), member.name));
+    members.collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,305 @@
+//! Content of the v2 store, with which etcd 3.6 does not start. Only `etcdutl` of the release before finds it, and only
+//! while the member is stopped.
+
+use super::reported;
+use crate::service::transient::Transient;
+use crate::service::{Params, own_id};
+use ansible_protocol::{ErrorKind, Failure, clock};
+use etcd_client::{AlarmAction, AlarmType, Client};
+use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::view::{ClusterView, status};
+use etcd_config::file;
+use etcd_config::version::Version;
+use serde_json::json;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::time::Duration;
+use tokio::time::{Instant, MissedTickBehavior};
+
+const POLL: Duration = Duration::from_millis(50);
+
+/// Refuses a release without the program that finds such content.
+pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> Result<(), Failure> {
+    if etcdutl.is_some_and(Path::is_file) {
+        return Ok(());
+    }
+    let msg = format!(
+        "cannot check whether {} has data of the v2 store, with which etcd {to} does not start: its etcd has no etcdutl; install the newest 3.5 first, with ./etcd-upgrade.yml -e etcd_version=3.5",
+        params.host
+    );
+    Err(Failure::new(ErrorKind::Conflict, msg))
+}
+
+/// Refuses a member that still serves the v2 API. What its clients write stops members with etcd 3.6 for good.
+pub(super) fn refuse_server(params: &Params, to: Version) -> Result<(), Failure> {
+    let read = |path: &Path| file::parse(&std::fs::read_to_string(path).ok()?).ok();
+    // The copy is what the process was started with.
+    let copy = params.config_file.file_name().and_then(|name| read(&params.runtime_dir.join(name)));
+    let config = copy.or_else(|| read(&params.config_file)).unwrap_or_default();
+    if config.get("enable-v2") != Some(&json!(true)) {
+        return Ok(());
+    }
+    let msg = format!(
+        "{} still serves the v2 API, and members with etcd {to} would stop at what its clients write: remove enable-v2 from etcd_config_extra, run ./etcd.yml, then upgrade",
+        params.host
+    );
+    Err(Failure::new(ErrorKind::Conflict, msg))
+}
+
+/// Refuses data with such content. The member must be stopped.
+pub(super) fn check(params: &Params, etcdutl: &Path, to: Version) -> Result<(), Failure> {
+    find(params, etcdutl)?.map_or(Ok(()), |content| Err(refusal(&content, Obstacle::of(params, None), to)))
+}
+
+/// Removes such content, as far as that is possible without a loss or allowed, and refuses what remains. The member must
+/// be stopped. `view` is the cluster before that. The warnings name the copy of deleted keys.
+pub(super) async fn clear(
+    params: &Params,
+    programs: &Programs,
+    to: Version,
+    view: Option<&ClusterView>,
+    warnings: &mut Vec<String>,
+) -> Result<(), Failure> {
+    let Some(content) = find(params, &programs.etcdutl)? else { return Ok(()) };
+    let obstacle = Obstacle::of(params, view);
+    match obstacle {
+        None => {}
+        Some(Obstacle::Newer | Obstacle::NotAllowed) if !content.stored => {}
+        _ => return Err(refusal(&content, obstacle, to)),
+    }
+    rewrite(params, programs, obstacle.is_none(), warnings).await?;
+    // What was only in the log may be in the store now.
+    find(params, &programs.etcdutl)?.map_or(Ok(()), |content| Err(refusal(&content, obstacle, to)))
+}
+
+/// Why content is not removed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Obstacle {
+    /// All members of the cluster are stopped.
+    Stopped,
+    /// The member is a learner, which cannot commit anything.
+    Learner,
+    /// Another member has the new version already, and would stop at the deletion of keys.
+    Newer,
+    /// Keys may not be deleted.
+    NotAllowed,
+}
+
+impl Obstacle {
+    fn of(params: &Params, view: Option<&ClusterView>) -> Option<Self> {
+        let members = view.map_or(&[][..], |view| &view.members);
+        let own = own_id(params);
+        if !params.wait {
+            Some(Self::Stopped)
+        } else if members.iter().any(|member| Some(member.id) == own && member.is_learner) {
+            Some(Self::Learner)
+        } else if members.iter().any(|member| reported(member).is_some_and(|version| version >= Version::new(3, 6, 0)))
+        {
+            Some(Self::Newer)
+        } else {
+            (!params.delete_v2_store).then_some(Self::NotAllowed)
+        }
+    }
+}
+
+/// The programs of the old release.
+pub(super) struct Programs {
+    pub(super) etcd: PathBuf,
+    pub(super) etcdctl: PathBuf,
+    pub(super) etcdutl: PathBuf,
+}
+
+/// Content of the v2 store.
+struct Content {
+    /// What etcdutl reports.
+    said: String,
+    /// Whether it is in the store. Otherwise, it is only in the log.
+    stored: bool,
+}
+
+fn find(params: &Params, etcdutl: &Path) -> Result<Option<Content>, Failure> {
+    let mut command = Command::new(etcdutl);
+    command.args(["check", "v2store", "--data-dir"]).arg(&params.data_dir).arg("--wal-dir").arg(wal_dir(params));
+    let output = command.output().map_err(|error| Failure::io("run etcdutl", error))?;
+    if output.status.success() { Ok(None) } else { content(&String::from_utf8_lossy(&output.stderr)).map(Some) }
+}
+
+fn wal_dir(params: &Params) -> PathBuf {
+    params.wal_dir.clone().unwrap_or_else(|| params.data_dir.join("member/wal"))
+}
+
+fn content(said: &str) -> Result<Content, Failure> {
+    let said = said.lines().rfind(|line| !line.trim().is_empty()).unwrap_or("no reason given").to_owned();
+    let stored = said.contains("content in v2store") || said.contains("content in both");
+    if stored || said.contains("content in WAL") {
+        return Ok(Content { said, stored });
+    }
+    let msg = format!("its data could not be checked for content of the v2 store (etcdutl: {said})");
+    Err(Failure::new(ErrorKind::VersionGate, msg))
+}
+
+/// Copies the v2 store and the log to a new directory beside the data. An etcd 3.5 can start with them.
+fn back_up(params: &Params, etcdctl: &Path) -> Result<PathBuf, Failure> {
+    let copy = PathBuf::from(format!("{}.v2store.{}", params.data_dir.display(), clock::compact(clock::now())));
+    let mut command = v2(etcdctl);
+    command.arg("backup").arg("--data-dir").arg(&params.data_dir).arg("--wal-dir").arg(wal_dir(params));
+    run(command.arg("--backup-dir").arg(&copy), "copy the v2 store")?;
+    Ok(copy)
+}
+
+/// Runs the old release until it has saved a raft snapshot, after which etcd does not read the earlier log. Deletes the
+/// keys before, if `deletes`.
+async fn rewrite(
+    params: &Params,
+    programs: &Programs,
+    deletes: bool,
+    warnings: &mut Vec<String>,
+) -> Result<(), Failure> {
+    let mut etcd = Transient::start(params, &programs.etcd, "v2store", |config, _| {
+        config.insert("snapshot-count".into(), json!(1));
+        config.insert("enable-v2".into(), json!(deletes));
+    })?;
+    let (session, url) = (etcd.session(params)?, etcd.url.clone());
+    let mut poll = tokio::time::interval(POLL);
+    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut last = None;
+    let result = loop {
+        poll.tick().await;
+        let trouble = match attempt(params, &session, &mut last, || {
+            if deletes { delete_keys(params, &programs.etcdctl, &url, warnings) } else { Ok(()) }
+        })
+        .await
+        {
+            Ok(true) => break Ok(()),
+            Ok(false) => "etcd has saved no snapshot".to_owned(),
+            Err(failure) => failure.msg,
+        };
+        if etcd.etcd.ended().is_some() || Instant::now() >= session.deadline() {
+            let said = etcd.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
+            let msg = format!(
+                "its data has content of the v2 store, which could not be removed: {trouble}{said}; if the data takes long to load: -e etcd_timeout=SECONDS"
+            );
+            break Err(Failure::new(ErrorKind::VersionGate, msg));
+        }
+    };
+    etcd.etcd.stop();
+    result
+}
+
+/// Whether a snapshot has replaced all entries of the v2 store, the `last` of which may be the deletion of its keys.
+async fn attempt(
+    params: &Params,
+    session: &Session,
+    last: &mut Option<u64>,
+    delete: impl FnOnce() -> Result<(), Failure>,
+) -> Result<bool, Failure> {
+    let client = session.connect_any().await?;
+    client.read_linearizable().await?;
+    let last = match *last {
+        Some(last) => last,
+        None => {
+            delete()?;
+            *last.insert(status(&client).await?.1.raft_applied_index)
+        }
+    };
+    // etcd appends an entry to the log for this request, and saves a snapshot after every second one.
+    let alarms = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
+    client.call("commit a write", alarms).await?;
+    Ok(newest_snapshot(&params.data_dir).is_some_and(|index| index >= last))
+}
+
+/// Copies the v2 store, and deletes all its keys in the whole cluster.
+fn delete_keys(params: &Params, etcdctl: &Path, url: &str, warnings: &mut Vec<String>) -> Result<(), Failure> {
+    let Connection { ca_cert, client_cert, client_key, .. } = &params.connection;
+    let command = |name: &str| {
+        let mut command = v2(etcdctl);
+        // Members that have etcd 3.6 already do not know the v2 API.
+        command.args(["--no-sync", "--endpoints", url]);
+        for (option, file) in [("--ca-file", ca_cert), ("--cert-file", client_cert), ("--key-file", client_key)] {
+            if let Some(file) = file {
+                command.arg(option).arg(file);
+            }
+        }
+        command.arg(name);
+        command
+    };
+    let keys = run(&mut command("ls"), "list the keys of the v2 store")?;
+    if !keys.is_empty() {
+        let copy = back_up(params, etcdctl)?;
+        warnings.push(format!(
+            "{} on {} has a copy of the keys of the v2 store, which are deleted",
+            copy.display(),
+            params.host
+        ));
+    }
+    for key in keys.lines() {
+        run(command("rm").args(["--recursive", "--", key]), "delete keys of the v2 store")?;
+    }
+    Ok(())
+}
+
+fn v2(etcdctl: &Path) -> Command {
+    let mut command = Command::new(etcdctl);
+    command.env_clear().env("ETCDCTL_API", "2");
+    command
+}
+
+fn run(command: &mut Command, what: &str) -> Result<String, Failure> {
+    let output = command.output().map_err(|error| Failure::io("run etcdctl", error))?;
+    if output.status.success() {
+        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
+    }
+    let msg = format!("cannot {what}: etcdctl: {}", String::from_utf8_lossy(&output.stderr).trim());
+    Err(Failure::new(ErrorKind::VersionGate, msg))
+}
+
+/// The index of the last entry in the newest raft snapshot, which is the second number in the name of its file.
+fn newest_snapshot(data_dir: &Path) -> Option<u64> {
+    let files = std::fs::read_dir(data_dir.join("member/snap")).ok()?;
+    let index = |name: &str| u64::from_str_radix(name.strip_suffix(".snap")?.split_once('-')?.1, 16).ok();
+    files.filter_map(|file| index(file.ok()?.file_name().to_str()?)).max()
+}
+
+/// The message about content that remains, and how to remove it.
+fn refusal(content: &Content, obstacle: Option<Obstacle>, to: Version) -> Failure {
+    let Content { said, stored } = content;
+    let remedy = match obstacle {
+        Some(Obstacle::Stopped) => "start the cluster with ./etcd.yml, then upgrade it without etcd_force=outage",
+        Some(Obstacle::Learner) => "promote the member first: set etcd_learner to false, and run ./etcd.yml",
+        Some(Obstacle::Newer) if *stored => {
+            "another member would stop if it was deleted now: go back to the old version first, with ./etcd-upgrade.yml -e etcd_force=downgrade"
+        }
+        Some(Obstacle::NotAllowed) if *stored => "to delete it, in the whole cluster: -e etcd_force=v2_store",
+        None if *stored => {
+            "its keys were deleted, so it has users or roles of the v2 API: remove them with ETCDCTL_API=2 etcdctl user remove, and role remove"
+        }
+        _ => {
+            "to remove it from the log, set snapshot-count to 1 in etcd_config_extra, run ./etcd.yml, unset it again, and run ./etcd.yml"
+        }
+    };
+    let msg = format!(
+        "etcd {to} would not start with its data, which has content of the v2 store (etcdutl: {said}); {remedy}; https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/ has more"
+    );
+    Failure::new(ErrorKind::VersionGate, msg)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("Error: detected custom content in v2store", Some(Obstacle::NotAllowed), "etcd_force=v2_store"; "in the store")]
+    #[test_case("Error: detected custom v2 content in WAL records", None, "set snapshot-count to 1"; "in the log")]
+    #[test_case("Error: detected custom v2 content in both v2store and WAL records", Some(Obstacle::Newer), "another member would stop"; "in both")]
+    #[test_case("Error: detected custom content in v2store", None, "user remove"; "after the deletion of its keys")]
+    fn the_remedy_depends_on_where_the_content_is(said: &str, obstacle: Option<Obstacle>, wanted: &str) {
+        let failure = refusal(&content(said).unwrap(), obstacle, Version::new(3, 6, 17));
+        assert!(failure.msg.contains(wanted) && failure.msg.contains(said), "{failure}");
+    }
+
+    #[test]
+    fn another_problem_is_not_taken_for_content() {
+        let failure = content("Error: wal: crc mismatch\n").err().unwrap();
+        assert!(failure.msg.contains("could not be checked") && failure.msg.contains("crc mismatch"), "{failure}");
+    }
+}

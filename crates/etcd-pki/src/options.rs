@@ -1,0 +1,125 @@
+//! The options. Their table is here because other libraries take them too.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Rule};
+
+const OPTIONS: &[Opt] = &[
+    Opt::new(
+        "state",
+        Kind::Str,
+        &[
+            "V(authority), on the controller: creates a CA in each directory of O(ca_dirs) that has neither file. An existing CA is changed only with O(renew_ca).",
+            "V(requested), on the host: returns what the host needs, why, and the signing request for it. Corrects owners and modes.",
+            "V(signed), on the controller: checks the request and returns the certificate. Changes no files.",
+            "V(present), on the host: verifies that certificate, key and CA match, then installs them.",
+        ],
+    )
+    .choices(&["authority", "requested", "signed", "present"])
+    .default(Default::Str("present")),
+    Opt::new("ca_dirs", Kind::List(&Kind::Path), &["The directories with C(ca.key) and C(ca.crt)."]),
+    Opt::new("ca_dir", Kind::Path, &["The directory with C(ca.key) and C(ca.crt) to sign with. With O(state=requested), the directory in which the CA will be created."]),
+    Opt::new("ca_key", Kind::Str, &["The CA's key in PEM format, if C(ca.key) is encrypted with ansible-vault."]).no_log(),
+    Opt::new(
+        "trusted",
+        Kind::List(&Kind::Dict),
+        &["Certificates to trust in addition to that of a new CA: C(certificates) in PEM format, as returned by O(state=requested), and the C(ca_dir) of the new CA. They are written to C(ca.crt) after its own certificate."],
+    )
+    .default(Default::Strs(&[])),
+    Opt::new("ca_common_name", Kind::Str, &["The common name of a new CA."])
+        .default(Default::Str("quorum.etcd CA")),
+    Opt::new("renew_ca", Kind::Bool, &["With O(state=authority), renew a self-signed CA that has expired, or expires within 90 days. It keeps its key and its name."])
+        .default(Default::Bool(false)),
+    Opt::new("ca_validity_days", Kind::Int, &["For how many days a new or renewed CA is valid."])
+        .default(Default::Int(7300)),
+    Opt::new(
+        "common_name",
+        Kind::Str,
+        &["The common name of the certificate's subject. Empty for none, which etcd's gRPC proxy requires, and its gateway if C(client-cert-auth) is on."],
+    ),
+    Opt::new(
+        "subject_alt_names",
+        Kind::List(&Kind::Str),
+        &["The host names and IP addresses of the certificate, in any order. Members reject a peer that connects from an address that its certificate lacks."],
+    ),
+    Opt::new(
+        "peers",
+        Kind::List(&Kind::Str),
+        &["The IP addresses of the other members. With O(state=requested), the certificate also gets the addresses from which the host connects to them, and additional addresses in it are no reason to renew it. With O(state=signed), a request that contains one of them is refused."],
+    )
+    .default(Default::Strs(&[])),
+    Opt::new(
+        "source_addresses",
+        Kind::List(&Kind::Str),
+        &["With O(state=signed), the addresses that O(state=requested) has added to O(subject_alt_names), and returned. Pass these instead of all names that it returned, so that a host cannot choose its host names."],
+    )
+    .default(Default::Strs(&[])),
+    Opt::new(
+        "usage",
+        Kind::Str,
+        &["V(member) for a certificate that is valid for servers and clients. V(client) for one that is valid only for clients, and cannot have a name with C(quorum-peer), by which members recognize each other. Use the same value in all states."],
+    )
+    .choices(&["member", "client"])
+    .default(Default::Str("member")),
+    Opt::new("csr", Kind::Str, &["The signing request that O(state=requested) returned. Optional in check mode."]),
+    Opt::new(
+        "validity_days",
+        Kind::Int,
+        &["For how many days the certificate is valid. It never outlives its CA."],
+    )
+    .default(Default::Int(3650)),
+    Opt::new(
+        "certificate",
+        Kind::Str,
+        &["The certificate that O(state=signed) returned. If omitted, the installed one is kept, and only the CA file is written."],
+    ),
+    Opt::new(
+        "ca_certificate",
+        Kind::Str,
+        &[
+            "The CA certificates to trust in PEM format, the issuing one first: the content of C(ca.crt). Required for O(state=present), except in check mode. Omit it for O(state=requested) if the CA does not exist yet.",
+            "To rotate a CA, list the old and the new certificate while both are in use.",
+        ],
+    ),
+    Opt::new("key_file", Kind::Path, &["The private key."]).default(Default::Str("/etc/etcd/server.key")),
+    Opt::new("cert_file", Kind::Path, &["The certificate."]).default(Default::Str("/etc/etcd/server.crt")),
+    Opt::new("ca_file", Kind::Path, &["The CA certificates."]).default(Default::Str("/etc/etcd/ca.crt")),
+    Opt::new("owner", Kind::Str, &["The owner of the three files."]).default(Default::Str("root")),
+    Opt::new("group", Kind::Str, &["The group of the three files."]).default(Default::Str("etcd")),
+    Opt::new("key_mode", Kind::Raw, &["The mode of O(key_file), in octal."]).default(Default::Str("0640")),
+    Opt::new("mode", Kind::Raw, &["The mode of O(cert_file) and O(ca_file), in octal."]).default(Default::Str("0644")),
+    Opt::new(
+        "renew_before_days",
+        Kind::Int,
+        &["Renew a certificate that expires in fewer days than this. Must be less than O(validity_days)."],
+    )
+    .default(Default::Int(90)),
+    Opt::new("new_key", Kind::Bool, &["Create a new key, and therefore a new certificate, in each run."])
+        .default(Default::Bool(false)),
+    Opt::new(
+        "replace_foreign",
+        Kind::Bool,
+        &["Replace a valid certificate even if its CA is not in O(ca_certificate). Members with the old and the new CA reject each other until all are changed and restarted."],
+    )
+    .default(Default::Bool(false)),
+    Opt::new(
+        "trust_beside",
+        Kind::Bool,
+        &["Trust a CA that is yet to be created in addition to the one that issued the valid certificate. That certificate is kept, and replaced in the next run."],
+    )
+    .default(Default::Bool(false)),
+    Opt::new("create_directory", Kind::Bool, &["With O(state=requested), create missing directories of the files, with their owner."]).default(Default::Bool(false)),
+];
+
+/// The module's table.
+
+/// The options, with their rules.
+pub const TABLE: ModuleSpec = ModuleSpec {
+    name: "etcd_cert",
+    options: OPTIONS,
+    fragments: &[],
+    rules: &[
+        Rule::RequiredIf("state", "authority", &["ca_dirs"]),
+        Rule::RequiredIf("state", "requested", &["common_name", "subject_alt_names"]),
+        Rule::RequiredIf("state", "signed", &["ca_dir", "common_name", "subject_alt_names"]),
+    ],
+    ..ModuleSpec::EMPTY
+};

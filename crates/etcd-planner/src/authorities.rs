@@ -1,0 +1,112 @@
+//! Compares the certificate authorities of a cluster's members.
+
+use crate::observed::Observed;
+use ansible_protocol::listed;
+use etcd_facts::{Cluster, Fact, Force, Installed, Issuer, Member};
+use std::collections::BTreeMap;
+
+/// `etcd_force=renew_ca` renews a CA that expires in fewer days than this.
+const SOON: i64 = etcd_facts::Trust::SOON_DAYS;
+
+/// Members with a valid certificate of another CA than the one in their directory, and that certificate.
+pub(crate) struct ForeignCertificates<'a>(pub(crate) Vec<(&'a Member, &'a Installed)>);
+
+impl<'a> ForeignCertificates<'a> {
+    pub(crate) fn of(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> Self {
+        let stray = |member: &'a Member| {
+            let seen = seen.get(member.host.as_str())?;
+            let installed = seen.installed().filter(|certificate| certificate.valid)?;
+            let is_stray = match &installed.issued_by {
+                Some(issuer) => !is_trusted(member, issuer)? && !is_renewed(member, seen, issuer),
+                // The host itself does not trust it. Only a comparison with the CA tells whether that or the certificate is wrong.
+                None => seen.certificate_request.as_ref()?.error.is_some(),
+            };
+            is_stray.then_some((member, installed))
+        };
+        Self(cluster.members.iter().filter_map(stray).collect())
+    }
+
+    pub(crate) fn hosts(&self) -> Vec<&'a str> {
+        self.0.iter().map(|(member, _)| member.host.as_str()).collect()
+    }
+
+    /// Those whose host trusts that CA.
+    pub(crate) fn trusted_there(self) -> Self {
+        Self(self.0.into_iter().filter(|(_, installed)| installed.issued_by.is_some()).collect())
+    }
+
+    /// The CAs that issued their certificates.
+    pub(crate) fn issuers(&self) -> String {
+        let name = |installed: &'a Installed| {
+            installed.issued_by.as_ref().map_or(&installed.certificate.issuer, |issuer| &issuer.description)
+        };
+        issuers(self.0.iter().map(|(member, installed)| (member.host.as_str(), name(installed).as_str())))
+    }
+
+    /// What is wrong if they alone have to change: all hosts answer, and the members that serve have certificates of the CA that
+    /// issues new ones, so they reject these.
+    pub(crate) fn rejected(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+        let hosts = self.hosts();
+        if !cluster.hosts.iter().all(|host| seen.contains_key(host.as_str())) {
+            return None;
+        }
+        let serves = |member: &&Member| seen.get(member.host.as_str()).is_some_and(|seen| seen.serving);
+        let mut serving = cluster.members.iter().filter(serves).peekable();
+        serving.peek()?;
+        // The first one in ca.crt issues certificates. Others there are trusted until members have changed.
+        let fits = |member: &Member| {
+            let issuer = seen.get(member.host.as_str())?.installed()?.issued_by.as_ref()?;
+            Some(member.authority.as_ref()?.trusted.first()? == &issuer.fingerprint)
+        };
+        (!hosts.is_empty() && serving.all(|member| fits(member) == Some(true))).then(|| {
+            format!(
+                "the members that serve reject the certificate of {}, because another CA issued it, {}: replace it with ./etcd.yml -l {} -e etcd_force=foreign_ca",
+                listed(&hosts),
+                self.issuers(),
+                cluster.name
+            )
+        })
+    }
+}
+
+/// Whether members trust this CA by the files in the directory. `None` without a CA there, or one that cannot be used, which was
+/// reported before.
+fn is_trusted(member: &Member, issuer: &Issuer) -> Option<bool> {
+    let trusted = &member.authority.as_ref()?.trusted;
+    (!trusted.is_empty()).then(|| trusted.contains(&issuer.fingerprint))
+}
+
+/// Whether the CA in the directory is the issuer after a renewal: it has another fingerprint, but the same subject, and the host has
+/// verified its certificate against it.
+fn is_renewed(member: &Member, seen: &Observed, issuer: &Issuer) -> bool {
+    let subject = issuer.description.split(&issuer.fingerprint).next().unwrap_or_default();
+    let named = member.authority.as_ref().is_some_and(|authority| authority.description.starts_with(subject));
+    // These runs replace any certificate, so the host reports no error.
+    let renews = member.is_forced(Force::RenewCa) && days(member).is_some_and(|days| days < SOON);
+    let verified = seen.certificate_request.as_ref().is_some_and(|request| request.error.is_none());
+    named && verified && !renews && !member.is_forced(Force::ForeignCa)
+}
+
+fn days(member: &Member) -> Option<i64> {
+    member.authority.as_ref()?.remaining_days
+}
+
+impl Observed {
+    /// The host's certificate, if it can be read.
+    pub(crate) fn installed(&self) -> Option<&Installed> {
+        self.certificate.as_ref().and_then(Fact::known)
+    }
+}
+
+/// The CAs that issued certificates to these hosts, for messages: pairs of host and CA.
+pub(crate) fn issuers<'a>(issued: impl Iterator<Item = (&'a str, &'a str)>) -> String {
+    let mut issuers: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+    for (host, issuer) in issued {
+        issuers.entry(issuer).or_default().push(host);
+    }
+    let one = issuers.len() == 1;
+    let texts = issuers.into_iter().map(|(description, hosts)| {
+        if one { description.to_owned() } else { format!("{description} of {}", listed(&hosts)) }
+    });
+    texts.collect::<Vec<_>>().join(" and ")
+}

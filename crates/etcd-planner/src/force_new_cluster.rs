@@ -1,0 +1,46 @@
+//! Data directories on which force-new-cluster was interrupted. Such a member may be a cluster of its own, so it is not
+//! started with the others.
+
+use crate::observed::Observed;
+use etcd_facts::{Cluster, DataState, Member};
+use std::collections::BTreeMap;
+
+impl Observed {
+    /// Whether the data may belong to a cluster of its own, because force-new-cluster was interrupted.
+    pub(crate) fn may_be_own_cluster(&self) -> bool {
+        self.data.state == DataState::Member && self.data.alone && self.data.unmounted.is_none()
+    }
+}
+
+/// Refuses to start hosts on which force-new-cluster was interrupted, unless their members serve. The suggested steps
+/// depend on whether the cluster is known to have a quorum.
+pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, quorum: bool) -> Option<String> {
+    let with = |wanted: &dyn Fn(&Observed) -> bool| -> Vec<&Member> {
+        let found = |member: &&Member| seen.get(member.host.as_str()).is_some_and(wanted);
+        cluster.members.iter().filter(found).collect()
+    };
+    let names =
+        |members: &[&Member], by: &str| members.iter().map(|member| member.host.as_str()).collect::<Vec<_>>().join(by);
+    let doubtful = with(&|seen| seen.may_be_own_cluster() && !seen.serving);
+    let first = doubtful.first()?;
+    let others = with(&|seen| seen.data.state == DataState::Member && !seen.data.alone);
+    let ways = if quorum {
+        "to recreate it from the running members: ./etcd-recover.yml".to_owned()
+    } else {
+        let finish = format!("to finish it: ./etcd-recover.yml -e etcd_recover_from={}", names(&doubtful, " or "));
+        if others.is_empty() {
+            finish
+        } else {
+            let others = names(&others, " or ");
+            format!(
+                "{finish}; to continue with the data of another host and keep this one under another name: use {others} instead"
+            )
+        }
+    };
+    Some(format!(
+        "force-new-cluster was interrupted or failed on {} of cluster {}: the data in {} may belong to a cluster of its own, and is not started with the other members; {ways}",
+        names(&doubtful, " and "),
+        cluster.name,
+        first.data_dir,
+    ))
+}

@@ -1,0 +1,160 @@
+//! Checks the hosts: privileges, machine identity, other etcd instances, drop-ins, addresses and mounts. Problems are
+//! reported before anything is written on any host.
+
+/// Drop-ins of the unit.
+mod drop_ins;
+/// The release that the unit starts.
+mod executable;
+/// Other instances of etcd.
+mod foreign;
+/// Addresses and directories of a member.
+mod places;
+
+pub(crate) use executable::other_release;
+pub(crate) use foreign::replaced;
+
+use crate::observed::Observed;
+use ansible_protocol::listed;
+use etcd_facts::{Cluster, Host, Machine, Member};
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The unit of a member.
+const UNIT: &str = "etcd.service";
+
+/// What the run does to the hosts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    /// Bring members to their desired state.
+    Converge,
+    /// Write their configuration, without starting or stopping members.
+    Configure,
+    /// Repair or restore a cluster.
+    Repair,
+    /// Give members another release.
+    Upgrade,
+    /// Remove members.
+    Remove,
+}
+
+impl Purpose {
+    /// Whether the run writes the members' configuration.
+    fn writes(self) -> bool {
+        matches!(self, Self::Converge | Self::Configure)
+    }
+}
+
+/// A host with its facts.
+struct HostCheck<'a> {
+    member: &'a Member,
+    seen: &'a Observed,
+    facts: &'a Host,
+}
+
+/// Finds the problems of a cluster's hosts.
+pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<String> {
+    let mut problems = Vec::new();
+    for check in checks(cluster, seen) {
+        if let Some(problem) = check.not_root() {
+            // Without root, the facts are incomplete.
+            problems.push(problem);
+            continue;
+        }
+        problems.extend(check.foreign(purpose));
+        if purpose != Purpose::Remove {
+            problems.extend(check.changed_by_drop_ins());
+        }
+        if purpose == Purpose::Repair {
+            problems.extend(other_release(&check.member.host, check.seen));
+        }
+        if purpose.writes() {
+            problems.extend(check.places());
+        }
+    }
+    problems.extend(plain(cluster, seen));
+    problems
+}
+
+/// The message about members that use http, with the way to TLS.
+pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+    foreign::plain(cluster, &checks(cluster, seen).collect::<Vec<_>>())
+}
+
+/// Warnings that every run repeats. The others are members outside of the run.
+pub(crate) fn warnings(
+    cluster: &Cluster,
+    seen: &BTreeMap<&str, Observed>,
+    others: &BTreeMap<&str, Observed>,
+) -> Vec<String> {
+    let unsaved = not_saved(cluster, seen.iter().chain(others));
+    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(unsaved).collect()
+}
+
+/// Hosts without scheduled backups in a cluster that has them elsewhere, such as the host of a new member.
+pub(crate) fn not_saved<'a>(
+    cluster: &Cluster,
+    seen: impl Iterator<Item = (&'a &'a str, &'a Observed)>,
+) -> Option<String> {
+    let (without, with): (Vec<_>, Vec<_>) = seen.partition(|(_, seen)| seen.backups.is_none());
+    let without: Vec<&str> = without.into_iter().map(|(host, _)| *host).collect();
+    let name = &cluster.name;
+    let has = if without.len() == 1 { "has" } else { "have" };
+    (!without.is_empty() && !with.is_empty()).then(|| {
+        format!(
+            "{} {has} no scheduled backups, unlike the other hosts of cluster {name}: set them up with ./etcd-backup.yml -l {name} -t etcd_backup_conf",
+            listed(&without)
+        )
+    })
+}
+
+/// Warnings about drop-ins that remain after a removal.
+pub(crate) fn left_drop_ins(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<String> {
+    let left = checks(cluster, seen).filter_map(|check| Some((check.member, check.own_drop_ins()?)));
+    let warnings = left.map(|(member, paths)| {
+        format!("drop-ins of {UNIT} stay on {}, and apply to any later unit of that name: {paths}", member.host)
+    });
+    warnings.collect()
+}
+
+fn checks<'a>(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> impl Iterator<Item = HostCheck<'a>> {
+    cluster.members.iter().filter_map(|member| {
+        let seen = seen.get(member.host.as_str())?;
+        Some(HostCheck { member, seen, facts: &seen.host })
+    })
+}
+
+impl HostCheck<'_> {
+    fn not_root(&self) -> Option<String> {
+        let uid = self.facts.uid;
+        (uid != 0).then(|| {
+            format!(
+                "{} was inspected as user {uid}, who can neither read nor change a member's files: run as root (ansible_become: true in the inventory, or become: true in a play of your own)",
+                self.member.host
+            )
+        })
+    }
+}
+
+/// Finds hosts of the run that are the same machine.
+pub(crate) fn one_machine(observed: &BTreeMap<String, Value>) -> Vec<String> {
+    let machine = |seen: &Value| Machine::deserialize(&seen["host"]["machine"]).ok();
+    let machines: Vec<(&str, Machine)> =
+        observed.iter().filter_map(|(host, seen)| Some((host.as_str(), machine(seen)?))).collect();
+    let mut problems = Vec::new();
+    let mut named: Vec<&str> = Vec::new();
+    for (host, machine) in &machines {
+        let same = machines.iter().filter(|(_, other)| machine.is(other) == Some(true)).map(|(name, _)| *name);
+        let names: Vec<&str> = same.collect();
+        if names.len() < 2 || named.contains(host) {
+            continue;
+        }
+        named.extend(&names);
+        problems.push(format!(
+            "{} are the same machine (machine-id {}), which can have only one member: correct ansible_host, or give each member its own machine",
+            names.join(" and "),
+            machine.id.known().map_or("unknown", String::as_str)
+        ));
+    }
+    problems
+}

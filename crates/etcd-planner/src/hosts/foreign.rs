@@ -1,0 +1,227 @@
+//! Other instances of etcd on a host: another process, or another member configured for the member's unit.
+
+use super::{HostCheck, Purpose, UNIT};
+use crate::observed::Observed;
+use etcd_cluster::membership::address;
+use etcd_facts::{Cluster, Configured, DataState, EtcdProcess, Fact, Force, Holds, Member, Place, Settings};
+use std::path::Path;
+
+/// The maximum length of a command line in messages.
+const SHOWN: usize = 200;
+
+/// The units of other instances that the run stops and disables.
+pub(crate) fn replaced(member: &Member, seen: &Observed) -> Vec<String> {
+    if !member.is_forced(Force::Foreign) {
+        return Vec::new();
+    }
+    let check = HostCheck { member, seen, facts: &seen.host };
+    let units = check.others().filter(|process| is_without_keys(process)).filter_map(|process| process.unit.clone());
+    units.collect()
+}
+
+/// Refuses clusters without TLS. Their members would lose contact with each other if they changed to TLS one by one.
+pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<String> {
+    let plain: Vec<&HostCheck<'_>> = checks.iter().filter(|check| check.uses_http()).collect();
+    let first = plain.first()?;
+    let hosts: Vec<&str> = plain.iter().map(|check| check.member.host.as_str()).collect();
+    let process = plain.iter().find_map(|check| check.plain());
+    let settings = process.and_then(|process| process.settings.known());
+    let url = settings.and_then(|settings| settings.plain_urls().next().map(ToOwned::to_owned));
+    let url = url.or_else(|| first.seen.last_peer_urls().first().cloned()).unwrap_or_default();
+    // The restore reads the file on the host whose endpoint this is.
+    let own = first.plain().and_then(|process| process.settings.known()).or_else(|| first.seen.configured());
+    let clients = own.and_then(endpoint);
+    let data_dir = &first.member.data_dir;
+    Some(format!(
+        "the members of cluster {} on {} use http ({url}{}), and would lose each other while they move to TLS one by one, so they are left unchanged; to move their data, save a snapshot on {} while they run (ETCDCTL_API=3 etcdctl --endpoints {} snapshot save /root/http.db), stop all of them ({}), rename their data directories (mv {data_dir} {data_dir}.http), create the new cluster (./etcd.yml), and restore the snapshot: ./etcd-restore.yml -e etcd_snapshot={}:/root/http.db -e etcd_force=other_cluster",
+        cluster.name,
+        hosts.join(", "),
+        process.map(|process| format!(", {}", shown(process))).unwrap_or_default(),
+        first.member.host,
+        clients.unwrap_or("URL"),
+        process.map_or_else(|| "systemctl disable --now etcd".to_owned(), stopping),
+        first.member.host,
+    ))
+}
+
+impl HostCheck<'_> {
+    /// Refuses other instances, each with the next step.
+    pub(super) fn foreign(&self, purpose: Purpose) -> Vec<String> {
+        let host = &self.member.host;
+        if let Fact::Unknown(reason) = &self.facts.processes {
+            return vec![format!("cannot list the processes of {host}: {reason}")];
+        }
+        let mut problems = Vec::new();
+        let replaced = if purpose == Purpose::Converge { replaced(self.member, self.seen) } else { Vec::new() };
+        for process in self.others().filter(|process| !self.is_plain(process)) {
+            let stops = process.unit.as_ref().is_some_and(|unit| replaced.contains(unit));
+            // A removal ignores instances that have a unit of their own.
+            let concerns = purpose != Purpose::Remove || is_in_unit(process);
+            if !stops && concerns {
+                problems.push(self.another(process, purpose));
+            }
+        }
+        let beneath = self.processes().filter(|process| is_in_unit(process) && process.place == Place::Beneath);
+        if purpose.writes() {
+            problems.extend(beneath.map(|process| self.beneath(process)));
+        }
+        if problems.is_empty() && replaced.is_empty() && !self.uses_http() {
+            problems.extend(self.configured());
+        }
+        problems
+    }
+
+    fn processes(&self) -> impl Iterator<Item = &EtcdProcess> {
+        self.facts.processes.known().into_iter().flatten()
+    }
+
+    /// Processes other than the member's.
+    fn others(&self) -> impl Iterator<Item = &EtcdProcess> {
+        let own = |process: &EtcdProcess| {
+            let same = process.settings.known().is_none_or(|settings| self.is_same(settings));
+            is_in_unit(process) && (process.place == Place::Beneath || process.place == Place::Here && same)
+        };
+        self.processes().filter(move |process| !own(process))
+    }
+
+    /// Whether these are settings of the inventory's member. Either its name or its address may have changed.
+    fn is_same(&self, settings: &Settings) -> bool {
+        let member = self.member;
+        settings.name == member.name
+            || settings.advertise_peer_urls.iter().any(|url| address::same_url(url, &member.peer_url))
+    }
+
+    /// Whether the data belongs to a member that uses http, while the inventory requires https. If the configuration
+    /// has https already, the data belongs to another cluster.
+    fn uses_http(&self) -> bool {
+        let configured = self.seen.configured();
+        let plainly = configured.is_none_or(|settings| settings.plain_urls().next().is_some());
+        let bare = self.seen.data.state == DataState::Member && plainly;
+        let listed = bare && self.member.peer_url.starts_with("https://");
+        let plain = |url: &String| url.starts_with("http://");
+        self.plain().is_some() || listed && self.seen.last_peer_urls().iter().any(plain)
+    }
+
+    /// The process on the member's data directory that uses http.
+    fn plain(&self) -> Option<&EtcdProcess> {
+        self.processes().find(|process| self.is_plain(process))
+    }
+
+    fn is_plain(&self, process: &EtcdProcess) -> bool {
+        let plain = process.settings.known().is_some_and(|settings| settings.plain_urls().next().is_some());
+        plain && process.place == Place::Here && self.member.peer_url.starts_with("https://")
+    }
+
+    /// The message about another running instance.
+    fn another(&self, process: &EtcdProcess, purpose: Purpose) -> String {
+        let host = &self.member.host;
+        let holds = match (&process.holds, &process.keys) {
+            (Holds::Absent, _) => "no data".to_owned(),
+            (_, Some(Fact::Known(1))) => "a member's data with 1 key".to_owned(),
+            (Holds::Member { .. } | Holds::Unreadable { .. }, Some(Fact::Known(keys))) => {
+                format!("a member's data with {keys} keys")
+            }
+            (Holds::Member { member_id, cluster_id }, Some(Fact::Unknown(reason))) => {
+                format!("data of member {member_id} of cluster {cluster_id}, whose keys cannot be counted: {reason}")
+            }
+            (Holds::Member { member_id, cluster_id }, None) => {
+                format!("data of member {member_id} of cluster {cluster_id}")
+            }
+            (Holds::Unreadable { reason }, _) => format!("data that cannot be read: {reason}"),
+        };
+        let name = process.settings.known().map_or("unknown", |settings| settings.name.as_str());
+        let found = format!(
+            "{host} runs another etcd instance: {}, name {name}, data directory {} ({holds}), {}",
+            process.unit.as_ref().map_or_else(|| "no unit".to_owned(), |unit| format!("unit {unit}")),
+            process.data_dir.display(),
+            shown(process),
+        );
+        let keeps = match &process.keys {
+            Some(Fact::Known(keys)) if *keys > 0 => {
+                let url = process.settings.known().and_then(endpoint);
+                format!(
+                    "; to keep its keys, save them first: ETCDCTL_API=3 etcdctl --endpoints {} snapshot save FILE",
+                    url.unwrap_or("URL")
+                )
+            }
+            _ => String::new(),
+        };
+        let forced = if purpose.writes() && process.unit.is_some() && is_without_keys(process) {
+            // A run that only writes files stops nothing.
+            let command = if purpose == Purpose::Configure { "./etcd.yml " } else { "" };
+            format!("; to stop and disable it with the next run, and keep its data: {command}-e etcd_force=foreign")
+        } else {
+            String::new()
+        };
+        format!(
+            "{found}: if it is the member, correct the inventory; otherwise use another host{keeps}; if it is not needed: {}{forced}",
+            stopping(process)
+        )
+    }
+
+    /// The message about the member's own process if its files are no longer in its data directory.
+    fn beneath(&self, process: &EtcdProcess) -> String {
+        let mount = self.facts.data_mount.known().map(|mount| mount.display().to_string()).unwrap_or_default();
+        format!(
+            "etcd on {} (process {}) uses files that are no longer in {}, because {mount} was mounted over them, or the directory was moved: its data is lost when the process ends; if you need it, save a snapshot (ETCDCTL_ENDPOINTS={} etcdctl snapshot save FILE); then stop etcd (systemctl stop etcd), and run the same command again",
+            self.member.host, process.pid, self.member.data_dir, self.member.client_url
+        )
+    }
+
+    /// The message about another configured instance that has data.
+    fn configured(&self) -> Option<String> {
+        let host = &self.member.host;
+        let own = self.seen.data.member_id.as_deref();
+        let configured = match &self.facts.configured {
+            Fact::Known(configured) => configured.as_ref()?,
+            Fact::Unknown(reason) if self.seen.data.state == DataState::Absent => {
+                return Some(format!(
+                    "cannot read the etcd configuration of {host} ({reason}), so another instance with data may be configured there: correct the file, or rename it"
+                ));
+            }
+            Fact::Unknown(_) => return None,
+        };
+        let Configured { settings, holds: Holds::Member { member_id, cluster_id } } = configured else { return None };
+        // Paths of the same directory may be spelled differently.
+        let here = settings.data_dir.components().eq(Path::new(&self.member.data_dir).components());
+        let elsewhere = !here && own != Some(member_id.as_str());
+        (elsewhere || !self.is_same(settings)).then(|| {
+            format!(
+                "another etcd instance is configured on {host}: name {}, data directory {} (data of member {member_id} of cluster {cluster_id}), while the inventory says {}, {}: if it is the member, correct etcd_cluster, etcd_seq, etcd_data or etcd_address; to move its data, stop etcd and move the directory; if it is not needed, remove it with the inventory that created it: ./etcd-rm.yml",
+                settings.name,
+                settings.data_dir.display(),
+                self.member.name,
+                self.member.data_dir
+            )
+        })
+    }
+}
+
+/// The URL for `etcdctl snapshot save`, which accepts only one. One with http needs no certificate.
+fn endpoint(settings: &Settings) -> Option<&str> {
+    let urls = &settings.listen_client_urls;
+    urls.iter().find(|url| url.starts_with("http://")).or(urls.first()).map(String::as_str)
+}
+
+fn is_in_unit(process: &EtcdProcess) -> bool {
+    process.unit.as_deref() == Some(UNIT)
+}
+
+/// Whether stopping the process loses no keys.
+fn is_without_keys(process: &EtcdProcess) -> bool {
+    process.holds == Holds::Absent || matches!(process.keys, Some(Fact::Known(0)))
+}
+
+fn stopping(process: &EtcdProcess) -> String {
+    match &process.unit {
+        Some(unit) => format!("systemctl disable --now {}", unit.trim_end_matches(".service")),
+        None => format!("stop it (kill {}), and whatever starts it", process.pid),
+    }
+}
+
+fn shown(process: &EtcdProcess) -> String {
+    let command = process.command.join(" ");
+    let cut = command.char_indices().nth(SHOWN).map_or(command.len(), |(place, _)| place);
+    let rest = if cut < command.len() { " ..." } else { "" };
+    format!("process {}: {}{rest}", process.pid, command.get(..cut).unwrap_or_default())
+}

@@ -1,0 +1,306 @@
+//! Plans `state=maintain`: what the tags ask for, wherever that is safe.
+
+/// Stops and starts whole clusters.
+mod outage;
+
+use crate::answers::Answers;
+use crate::live::Listing;
+use crate::observed::LiveMember;
+use crate::report::Row;
+use crate::room::{self, Spaces};
+use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
+use ansible_protocol::Findings;
+use etcd_facts::{Cluster, Force, Member};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The request, with the facts.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_info`.
+    pub(crate) observed: Answers,
+    /// The hosts of the run.
+    hosts: Vec<String>,
+    /// The tags of the run.
+    tags: Vec<String>,
+}
+
+/// What a tag asks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Operation {
+    Defragment,
+    Compact,
+    Disarm,
+    MoveLeader,
+    Stop,
+    Start,
+}
+
+/// In the order of the operations.
+const TAGS: [(&str, Operation); 6] = [
+    ("etcd_compact", Operation::Compact),
+    ("etcd_defrag", Operation::Defragment),
+    ("etcd_disarm", Operation::Disarm),
+    ("etcd_move_leader", Operation::MoveLeader),
+    ("etcd_stop", Operation::Stop),
+    ("etcd_start", Operation::Start),
+];
+
+/// The plan.
+#[derive(Debug, Default)]
+pub(crate) struct Maintenance {
+    /// Clusters that one of their hosts maintains.
+    pub(crate) turns: Vec<Turn>,
+    /// What happens on each host.
+    pub(crate) hosts: BTreeMap<String, Step>,
+    pub(crate) rows: Vec<Row>,
+}
+
+/// The work on a cluster, in the words of module `etcd_maintenance`.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct Turn {
+    cluster: String,
+    /// The host that does it.
+    host: String,
+    compact: bool,
+    defragment: bool,
+    /// A member is left alone if not more than this percentage of its database is unused.
+    unused_above: i64,
+    /// The free space of the members whose hosts were inspected. The others are not defragmented.
+    space: Spaces,
+    disarm: Vec<&'static str>,
+    /// The ID of the member that becomes the leader; empty if the leader stays.
+    leader: String,
+    quota: i64,
+}
+
+/// What happens on a host.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct Step {
+    /// Whether it saves a snapshot of its cluster first.
+    saves: bool,
+    stops: bool,
+    starts: bool,
+}
+
+impl Request {
+    /// What the tags ask for: without any, defragmentation.
+    fn operations(&self) -> Vec<Operation> {
+        let named = TAGS.iter().filter(|(tag, _)| self.tags.iter().any(|asked| asked == tag));
+        let named: Vec<Operation> = named.map(|(_, operation)| *operation).collect();
+        if named.is_empty() { vec![Operation::Defragment] } else { named }
+    }
+}
+
+/// Plans the maintenance of all clusters.
+pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
+    let mut maintenance = Maintenance::default();
+    let operations = request.operations();
+    let whole = operations.iter().find(|operation| matches!(operation, Operation::Stop | Operation::Start));
+    if whole.is_some() && operations.len() > 1 {
+        findings
+            .problems
+            .push("etcd_stop and etcd_start cannot be combined with other tags: run one after the other".into());
+        return maintenance;
+    }
+    for cluster in request.clusters.values() {
+        let planner = ClusterStatus::new(cluster, &request.observed, findings);
+        maintenance.hosts.extend(cluster.hosts.iter().map(|host| (host.clone(), Step::default())));
+        match whole {
+            Some(Operation::Start) => planner.start(&mut maintenance, findings),
+            Some(_) => planner.stop(&request.hosts, &mut maintenance, findings),
+            None => planner.maintain(&operations, &mut maintenance, findings),
+        }
+    }
+    maintenance
+}
+
+impl Maintenance {
+    /// Whether whole clusters are stopped or started.
+    pub(crate) fn is_outage(&self) -> bool {
+        self.hosts.values().any(|step| step.stops || step.starts)
+    }
+}
+
+/// The step of a member. None if too little of its database is unused.
+fn defragmentation(status: &MemberStatus, above: i64) -> Option<Row> {
+    let (all, used) = status.db_size.zip(status.db_size_in_use)?;
+    let why = format!("{} of the {} of its database are unused", size(all - used), size(all));
+    let host = status.host.as_deref().unwrap_or(&status.name);
+    ((all - used).saturating_mul(100) > all.saturating_mul(above)).then(|| Row::new(host, "defragment", why))
+}
+
+impl ClusterStatus<'_> {
+    /// Plans what one host does to a cluster that serves.
+    fn maintain(&self, operations: &[Operation], maintenance: &mut Maintenance, findings: &mut Findings) {
+        let outage = self.outage();
+        let Some(host) = self.host.filter(|_| outage.is_empty()) else {
+            // A cluster that is stopped, or does not exist yet, does not keep the others waiting.
+            let told = if self.rests() { &mut findings.warnings } else { &mut findings.problems };
+            told.extend(outage);
+            return;
+        };
+        let name = &self.cluster.name;
+        let quota = self.cluster.members.first().map_or(0, |member| member.quota);
+        let mut turn = Turn { cluster: name.clone(), host: host.to_owned(), quota, ..Turn::default() };
+        let rows = maintenance.rows.len();
+        for operation in operations {
+            match operation {
+                Operation::Compact => match self.compacted_by() {
+                    Some(problem) => findings.problems.push(problem),
+                    None => {
+                        turn.compact = true;
+                        let why = "deletes old revisions: clients that read or watch those start again";
+                        maintenance.rows.push(Row::new(host, format!("compact cluster {name}"), why));
+                    }
+                },
+                Operation::Defragment => {
+                    let member_rows = self.member_rows();
+                    if !turn.compact && !member_rows.iter().any(|status| status.fragmented) {
+                        continue;
+                    }
+                    findings.problems.extend(self.obstacles());
+                    turn.defragment = true;
+                    turn.unused_above =
+                        self.cluster.members.first().map_or(WORTH, |member| member.unused.0.min(WORTH)) - 1;
+                    self.defragment(&member_rows, &mut turn, maintenance, findings);
+                }
+                Operation::Disarm => self.disarm(&mut turn, maintenance, findings),
+                Operation::MoveLeader => match self.next_leader() {
+                    Err(problem) => findings.problems.push(problem),
+                    Ok(None) => {}
+                    Ok(Some(next)) => {
+                        turn.leader.clone_from(&next.id);
+                        maintenance.rows.push(Row::new(
+                            host,
+                            format!("move the leader of cluster {name}"),
+                            format!("to {}", next.label()),
+                        ));
+                    }
+                },
+                Operation::Stop | Operation::Start => {}
+            }
+        }
+        if maintenance.rows.len() > rows {
+            maintenance.turns.push(turn);
+        }
+    }
+
+    /// Plans the defragmentation of the members whose disks have room for it.
+    fn defragment(
+        &self,
+        member_rows: &[MemberStatus],
+        turn: &mut Turn,
+        maintenance: &mut Maintenance,
+        findings: &mut Findings,
+    ) {
+        let Some(live) = &self.live else { return };
+        turn.space = room::spaces(self.cluster, &self.seen, live);
+        for status in member_rows {
+            let Some(row) = defragmentation(status, turn.unused_above) else { continue };
+            let member = self.cluster.members.iter().find(|member| status.host.as_ref() == Some(&member.host));
+            let Some(member) = member.filter(|member| self.seen.contains_key(member.host.as_str())) else {
+                findings.warnings.push(format!(
+                    "{} is not defragmented, because its host was not inspected, and its disk may be too full: run ./etcd-maintain.yml -l {} when all of its hosts answer",
+                    status.name, self.cluster.name
+                ));
+                continue;
+            };
+            // What a compaction leaves in use is known only afterwards, when the module checks it.
+            findings.problems.extend(self.too_small_to_defragment(member).filter(|_| !turn.compact));
+            maintenance.rows.push(row);
+        }
+    }
+
+    /// Why a cluster is not compacted.
+    fn compacted_by(&self) -> Option<String> {
+        let clients = &self.live.as_ref()?.usage.as_ref()?.clients;
+        let kubernetes = clients.iter().any(|client| client.starts_with("Kubernetes"));
+        (kubernetes && !self.cluster.is_forced(Force::Compact)).then(|| {
+            format!(
+                "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes if its user has the role root, as with the preset kube_apiserver of etcd_consumers; to compact it now: -e etcd_force=compact",
+                self.cluster.name
+            )
+        })
+    }
+
+    fn disarm(&self, turn: &mut Turn, maintenance: &mut Maintenance, findings: &mut Findings) {
+        let Some(live) = &self.live else { return };
+        let name = &self.cluster.name;
+        if live.has_alarm("CORRUPT") {
+            findings.problems.push(format!(
+                "members of cluster {name} have different data: ./etcd-recover.yml replaces the damaged ones, and disarms CORRUPT then"
+            ));
+        }
+        if live.has_alarm("NOSPACE") {
+            turn.disarm.push("NOSPACE");
+            maintenance.rows.push(Row::new(
+                &turn.host,
+                format!("disarm NOSPACE of cluster {name}"),
+                "if its databases are smaller than their quota",
+            ));
+        }
+    }
+
+    /// The member that should lead, if it does not yet. Without a wish, the most current one.
+    fn next_leader(&self) -> Result<Option<&LiveMember>, String> {
+        let Some(live) = &self.live else { return Ok(None) };
+        let fits = |listed: &&LiveMember| listed.healthy && !listed.is_learner && !live.accuses(listed);
+        let leads = |listed: &LiveMember| live.leader.as_ref() == Some(&listed.id);
+        let prefers = self.cluster.members.first().map(|member| member.prefers.as_str()).unwrap_or_default();
+        let mut wishes = prefers.split(',').map(str::trim).filter(|wish| !wish.is_empty()).peekable();
+        if wishes.peek().is_none() {
+            let others = live.members.iter().filter(|listed| fits(listed) && !leads(listed));
+            return Ok(others.max_by_key(|listed| listed.status.as_ref().map(|status| status.raft_applied_index)));
+        }
+        let of = |wish: &str| self.cluster.members.iter().find(|member| wish == member.host || wish == member.name);
+        let wished: Vec<&Member> = wishes.filter_map(of).collect();
+        match wished.iter().filter_map(|member| self.listed(member)).find(fits) {
+            Some(next) => Ok(Some(next).filter(|next| !leads(next))),
+            None if wished.is_empty() => Err(format!(
+                "etcd_leader_prefer is {prefers}, which names no member of cluster {}: use names of its hosts in the inventory",
+                self.cluster.name
+            )),
+            None => {
+                let hosts: Vec<&str> = wished.iter().map(|member| member.host.as_str()).collect();
+                Err(format!(
+                    "{} cannot lead cluster {}, because no voting member serves there: bring it back, or name another one: -e etcd_leader_prefer=HOST",
+                    hosts.join(", "),
+                    self.cluster.name
+                ))
+            }
+        }
+    }
+
+    /// Why no member of a cluster that serves may be taken down.
+    fn obstacles(&self) -> Vec<String> {
+        let name = &self.cluster.name;
+        let Some(live) = &self.live else { return Vec::new() };
+        let mut obstacles: Vec<String> = self.mixed().into_iter().chain(self.alarms()).collect();
+        let down = live.members.iter().filter(|listed| !listed.healthy);
+        obstacles.extend(down.map(|listed| {
+            format!(
+                "{} of cluster {name} does not serve, and a member is defragmented only while all others do: bring it back first; ./etcd-status.yml -l {name} says how",
+                listed.label()
+            )
+        }));
+        let joining = self.cluster.members.iter().filter(|member| !member.learns).filter_map(|member| {
+            let listed = self.listed(member).filter(|listed| listed.healthy && listed.is_learner)?;
+            Some(format!(
+                "{} of cluster {name} is still a learner: promote it first: ./etcd.yml -l {}",
+                listed.label(),
+                member.host
+            ))
+        });
+        obstacles.extend(joining);
+        obstacles.extend(self.unknown_members().filter(|listed| listed.is_learner).map(|listed| self.unknown(listed)));
+        let voters = live.members.iter().filter(|listed| !listed.is_learner).count();
+        if voters == 1 && !self.cluster.is_forced(Force::Restart) {
+            obstacles.push(format!(
+                "cluster {name} has only one voting member, and does not answer while that is defragmented: to do it anyway: -e etcd_force=restart"
+            ));
+        }
+        obstacles
+    }
+}

@@ -1,0 +1,98 @@
+//! Stops a whole cluster for work on its hosts, and starts it again.
+
+use super::Maintenance;
+use crate::force_new_cluster::interrupted;
+use crate::observed::{in_use, runs};
+use crate::report::Row;
+use crate::restoring::under_way;
+use crate::status::ClusterStatus;
+use ansible_protocol::Findings;
+use etcd_facts::{DataState, Force};
+
+impl ClusterStatus<'_> {
+    /// Plans to stop all members together, after a snapshot.
+    pub(super) fn stop(&self, hosts: &[String], maintenance: &mut Maintenance, findings: &mut Findings) {
+        let name = &self.cluster.name;
+        if self.rests() {
+            return;
+        }
+        let left_out: Vec<&str> =
+            self.cluster.hosts.iter().filter(|host| !hosts.contains(host)).map(String::as_str).collect();
+        if !left_out.is_empty() {
+            findings.problems.push(format!(
+                "cluster {name} is stopped as a whole, and {} would go on: use -l {name}; to stop a single member: systemctl stop etcd on its host",
+                left_out.join(", ")
+            ));
+            return;
+        }
+        if !self.cluster.is_forced(Force::Unreachable) {
+            let unseen = self.cluster.hosts.iter().filter(|host| !self.seen.contains_key(host.as_str()));
+            findings.problems.extend(unseen.map(|host| {
+                format!(
+                    "{host} {}, so its member may go on: bring it back first; if it is down, stop the others with -e etcd_force=unreachable",
+                    self.observed.why_unknown(host)
+                )
+            }));
+        }
+        // Otherwise, a cluster that serves would stop without a snapshot.
+        findings.problems.extend(self.unclear());
+        findings.problems.extend(under_way(self.cluster, &self.seen));
+        // Without a leader, there is nobody whom it serves.
+        if self.live.is_some() && !self.cluster.is_forced(Force::InUse) {
+            findings.problems.extend(in_use(name, &self.seen, "stop it"));
+        }
+        let saves = self.host.filter(|_| self.live.is_some());
+        if saves.is_none() {
+            findings
+                .warnings
+                .push(format!("no snapshot of cluster {name} is saved before it stops, because it has no leader"));
+        }
+        for (host, seen) in &self.seen {
+            let Some(step) = maintenance.hosts.get_mut(*host) else { continue };
+            step.saves = saves == Some(host);
+            step.stops = runs(seen);
+            if step.saves {
+                maintenance.rows.push(Row::new(host, "save a snapshot", format!("cluster {name} is stopped")));
+            }
+            if step.stops {
+                maintenance.rows.push(Row::new(
+                    host,
+                    "stop etcd",
+                    "until ./etcd-maintain.yml -t etcd_start, or the next boot",
+                ));
+            }
+        }
+    }
+
+    /// Plans to start the members that do not run.
+    pub(super) fn start(&self, maintenance: &mut Maintenance, findings: &mut Findings) {
+        let name = &self.cluster.name;
+        if self.seen.is_empty() {
+            findings.problems.push(format!(
+                "cluster {name} cannot be started, because none of its hosts answers: bring them back first"
+            ));
+            return;
+        }
+        let unseen = self.cluster.hosts.iter().filter(|host| !self.seen.contains_key(host.as_str()));
+        findings.warnings.extend(unseen.filter(|host| self.observed.asked(host)).map(|host| {
+            format!(
+                "{host} {}, so its member may not run: bring it back, and run the same command again",
+                self.observed.why_unknown(host)
+            )
+        }));
+        findings.problems.extend(under_way(self.cluster, &self.seen));
+        findings.problems.extend(interrupted(self.cluster, &self.seen, self.live.is_some()));
+        for (host, seen) in self.seen.iter().filter(|(_, seen)| !runs(seen)) {
+            if let Some(unmounted) = seen.unmounted(host) {
+                findings.problems.push(unmounted);
+            } else if seen.data.state != DataState::Member {
+                findings
+                    .warnings
+                    .push(format!("{host} does not start, because it has no data that can be read: ./etcd-status.yml says what it needs"));
+            } else if let Some(step) = maintenance.hosts.get_mut(*host) {
+                step.starts = true;
+                maintenance.rows.push(Row::new(host, "start etcd", "it does not run"));
+            }
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! Members whose address or peer port in the inventory differs from the one in their data.
+
+use crate::observed::Observed;
+use etcd_cluster::membership::address;
+use etcd_facts::{Cluster, DataState, Member};
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+
+/// The members of a cluster that the inventory moves.
+pub(crate) struct Moved<'a> {
+    cluster: &'a Cluster,
+    members: Vec<(&'a Member, &'a Observed)>,
+    /// The hosts with data, moved or not.
+    with_data: Vec<(&'a Member, &'a Observed)>,
+}
+
+impl<'a> Moved<'a> {
+    pub(crate) fn of(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> Self {
+        let all = cluster.members.iter().filter_map(|member| Some((member, seen.get(member.host.as_str())?)));
+        let with_data: Vec<_> = all.filter(|(_, seen)| seen.data.state == DataState::Member).collect();
+        let is_moved = |(member, seen): &(&Member, &Observed)| {
+            let urls = old_urls(seen);
+            !urls.is_empty() && !urls.iter().any(|url| address::same_url(url, &member.peer_url))
+        };
+        Self { cluster, members: with_data.iter().copied().filter(is_moved).collect(), with_data }
+    }
+
+    /// The only member of its cluster, which can start anywhere and then change its own peer URL.
+    pub(crate) fn only_member(&self) -> Option<(&'a Member, &'a Observed)> {
+        let (member, seen) = *self.members.first()?;
+        (self.cluster.members.len() == 1 && seen.listed().len() == 1).then_some((member, seen))
+    }
+
+    /// Whether their hosts no longer have the old addresses, so that the old configuration is of no use.
+    pub(crate) fn is_final(&self) -> bool {
+        let is_gone = |(_, seen): &(&Member, &Observed)| old_urls(seen).iter().all(|url| lacks(seen, url));
+        !self.members.is_empty() && self.members.iter().all(is_gone)
+    }
+
+    /// The cause and the next step if no member can start where the inventory has it.
+    pub(crate) fn all(&self) -> Option<String> {
+        self.while_down().filter(|_| self.members.len() == self.with_data.len())
+    }
+
+    /// The cause and the next step while the cluster is down.
+    pub(crate) fn while_down(&self) -> Option<String> {
+        let name = &self.cluster.name;
+        if let Some((member, seen)) = self.only_member() {
+            return Some(format!(
+                "the only member of cluster {name} was at {}, and the inventory puts it at {}: ./etcd.yml -l {name} moves it there, with its data",
+                old_urls(seen).join(","),
+                member.peer_url
+            ));
+        }
+        // Among equal ones, the first.
+        let newest = self.with_data.iter().rev().max_by_key(|(_, seen)| seen.newness());
+        let (source, _) = newest.filter(|_| !self.members.is_empty())?;
+        let places: Vec<String> =
+            self.members.iter().map(|(member, _)| format!("{} to {}", member.host, member.peer_url)).collect();
+        Some(format!(
+            "the inventory moves members of cluster {name}, {}, while the cluster is down, so they would not find each other: use the old addresses, and move one member at a time while the others serve; if the old addresses are gone for good, stop etcd on all hosts, write the new ones, and restore the newest data: ./etcd.yml -l {name} -t etcd_config && ./etcd-restore.yml -e etcd_snapshot={}:{}/member/snap/db -e etcd_force=unhashed -l {name}",
+            places.join(", "),
+            source.host,
+            source.data_dir
+        ))
+    }
+}
+
+/// Why a member with restored data would not serve with the host's configuration.
+pub(crate) fn unconfigured(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<String> {
+    let (settings, host, name) = (seen.configured()?, &member.host, &cluster.name);
+    let urls = &settings.advertise_peer_urls;
+    if !urls.iter().any(|url| address::same_url(url, &member.peer_url)) {
+        return Some(format!(
+            "etcd on {host} is configured for {}, and the inventory puts it at {}: correct the inventory, or write the new address first: ./etcd.yml -l {name} -t etcd_config",
+            urls.join(","),
+            member.peer_url
+        ));
+    }
+    let mut listens = settings.listen_peer_urls.iter().chain(&settings.listen_client_urls);
+    let url = listens.find(|url| lacks(seen, url))?;
+    Some(format!(
+        "etcd on {host} cannot listen on {url}, because no interface has that address: bring it back, or correct etcd_address and run ./etcd.yml -l {name} -t etcd_config"
+    ))
+}
+
+/// The peer URLs of the host's member in its database.
+fn old_urls(seen: &Observed) -> &[String] {
+    seen.listed_itself().map(|listed| listed.peer_urls.as_slice()).unwrap_or_default()
+}
+
+/// Whether it is known that no interface of the host has the address of this URL.
+fn lacks(seen: &Observed, url: &str) -> bool {
+    let ip = address::host(url).and_then(|host| host.parse::<IpAddr>().ok());
+    let ip = ip.filter(|ip| !ip.is_unspecified() && !ip.is_loopback());
+    ip.zip(seen.host.addresses.known()).is_some_and(|(ip, there)| !there.contains(&ip))
+}

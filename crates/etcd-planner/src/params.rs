@@ -1,0 +1,98 @@
+//! The parameters of each `state`.
+
+use crate::answers::Answers;
+use crate::{backups, fetching, maintenance, perf, preflight, recovery, removal, restoring, status, upgrade};
+use etcd_facts::{Cluster, Steps};
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The clusters, as `etcd_inventory` returned them.
+type Clusters = BTreeMap<String, Cluster>;
+
+/// The parameters, with a variant for each `state`.
+#[derive(Debug, Deserialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+pub enum Params {
+    /// Bring members to their desired state.
+    Start(Start),
+    /// Plan the order of restarts.
+    Restart(Restart),
+    /// Remove members or clusters.
+    Remove(removal::Request),
+    /// Restore a snapshot, or put the previous data back.
+    Restore(restoring::Input),
+    /// Check whether all hosts are ready for a restore: first by their predictions, then also by whether they have the snapshot.
+    RestoreReady(RestoreReady),
+    /// Check a restored cluster.
+    Restored(Restored),
+    /// Repair clusters.
+    Recover(recovery::Input),
+    /// Upgrade clusters by one step.
+    Upgrade(upgrade::Request),
+    /// Report the state of clusters.
+    Status(status::Input),
+    /// Maintain, stop or start clusters, as the tags ask for.
+    Maintain(maintenance::Request),
+    /// Find out how fast clusters are.
+    Perf(perf::Input),
+    /// Find out whether hosts are ready for etcd.
+    Preflight(preflight::Input),
+    /// Check that backups can be set up.
+    Backup(backups::Request),
+    /// Choose the newest snapshots, to fetch them or to run drills.
+    Fetch(Fetch),
+}
+
+/// The parameters of `state=start`.
+#[derive(Debug, Deserialize)]
+pub struct Start {
+    pub(crate) clusters: Clusters,
+    /// The results of `etcd_info`.
+    pub(crate) observed: Answers,
+    /// The results of `etcd_info` on members outside of the run.
+    pub(crate) outside: Answers,
+    pub(crate) steps: Steps,
+    /// Whether the run starts members.
+    pub(crate) starts: bool,
+    /// Hosts of the run that are in other batches.
+    pub(crate) batched: Vec<String>,
+}
+
+/// The parameters of `state=restart`.
+#[derive(Debug, Deserialize)]
+pub struct Restart {
+    pub(crate) clusters: Clusters,
+    /// The results of `etcd_service`, by host.
+    pub(crate) restarts: BTreeMap<String, etcd_facts::Restart>,
+}
+
+/// The parameters of `state=restore_ready`.
+#[derive(Debug, Deserialize)]
+pub struct RestoreReady {
+    pub(crate) restore: restoring::Plan,
+    /// The results of `etcd_snapshot` in check mode.
+    pub(crate) predicted: restoring::Replies,
+    /// The results of `etcd_data` in check mode, if previous data is put back.
+    pub(crate) returned: restoring::Replies,
+    /// The results of `etcd_send`.
+    pub(crate) sent: restoring::Replies,
+}
+
+/// The parameters of `state=restored`.
+#[derive(Debug, Deserialize)]
+pub struct Restored {
+    pub(crate) clusters: Clusters,
+    pub(crate) observed: Answers,
+    pub(crate) restore: restoring::Plan,
+    /// The results of `etcd_data` on hosts whose previous data was put back, and on those that had none.
+    pub(crate) returned: BTreeMap<String, restoring::Moved>,
+    pub(crate) emptied: BTreeMap<String, restoring::Moved>,
+}
+
+/// The parameters of `state=fetch`.
+#[derive(Debug, Deserialize)]
+pub struct Fetch {
+    pub(crate) clusters: Clusters,
+    /// The results of `etcd_backup`, by host.
+    pub(crate) listed: BTreeMap<String, fetching::Answer>,
+}

@@ -1,0 +1,140 @@
+//! Plans `state=preflight`: whether hosts are ready for etcd.
+
+/// What etcd needs of a host.
+mod checks;
+
+use crate::answers::Answers;
+use crate::report::columns;
+use ansible_protocol::{ErrorKind, Failure, Findings};
+use checks::Measured;
+use etcd_facts::{Cluster, Preflight};
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The parameters.
+#[derive(Debug, Deserialize)]
+pub struct Input {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_preflight`.
+    pub(crate) observed: Answers,
+    preflight: Reaction,
+}
+
+/// What the run does about problems.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+enum Reaction {
+    /// Only return them.
+    Skip,
+    Warn,
+    Refuse,
+}
+
+/// How serious a value is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Verdict {
+    Ok,
+    /// Allowed, but not advisable.
+    Warning,
+    Problem,
+}
+
+/// A value of a host, compared with its limit.
+#[derive(Clone, Debug)]
+struct Check {
+    name: &'static str,
+    value: String,
+    limit: String,
+    verdict: Verdict,
+    /// The cause and the next step, if the verdict is not `Ok`.
+    message: String,
+}
+
+/// The result of all checks.
+#[derive(Debug, Default)]
+pub(crate) struct Report {
+    rows: Vec<Vec<String>>,
+    pub(crate) problems: Vec<String>,
+    pub(crate) advice: Vec<String>,
+}
+
+/// Checks all hosts that were measured. `now` is the controller's time, in seconds since 1970.
+pub(crate) fn check(asked: &Input, now: i64) -> Report {
+    let mut report = Report::default();
+    let mut measured = Vec::new();
+    for (host, value) in &asked.observed.found {
+        match serde_json::from_value::<Preflight>(value.clone()) {
+            Ok(of_host) => measured.push((host.as_str(), of_host)),
+            Err(error) => report.problems.push(format!("{host} returned unexpected measurements: {error}")),
+        }
+    }
+    for cluster in asked.clusters.values() {
+        for member in &cluster.members {
+            let host = member.host.as_str();
+            if let Some((_, own)) = measured.iter().find(|(name, _)| *name == host) {
+                let check = Measured { member, cluster, own, measured: &measured, observed: &asked.observed, now };
+                check.checks().into_iter().for_each(|check| report.add(host, check));
+            } else if asked.observed.asked(host) && !asked.observed.found.contains_key(host) {
+                report.add(host, missing(host, &asked.observed));
+            }
+        }
+    }
+    report
+}
+
+/// A host that was not measured.
+fn missing(host: &str, observed: &Answers) -> Check {
+    Check {
+        name: "all",
+        value: "unknown".into(),
+        limit: "-".into(),
+        verdict: Verdict::Problem,
+        message: format!(
+            "{host} {}: correct that, then check it again: ./etcd-status.yml -t etcd_preflight",
+            observed.why_unknown(host)
+        ),
+    }
+}
+
+impl Report {
+    fn add(&mut self, host: &str, check: Check) {
+        let verdict = match check.verdict {
+            Verdict::Ok => "ok",
+            Verdict::Warning => "warning",
+            Verdict::Problem => "problem",
+        };
+        self.rows.push(vec![host.into(), check.name.into(), check.value, check.limit, verdict.into()]);
+        match check.verdict {
+            Verdict::Ok => {}
+            Verdict::Warning => self.advice.push(check.message),
+            Verdict::Problem => self.problems.push(check.message),
+        }
+    }
+
+    /// The table, and below it a sentence for each problem and each warning.
+    pub(crate) fn lines(&self) -> Vec<String> {
+        let heading = ["HOST", "CHECK", "VALUE", "LIMIT", "VERDICT"].map(str::to_owned).to_vec();
+        let mut lines = columns(&std::iter::once(&heading).chain(&self.rows).cloned().collect::<Vec<_>>());
+        lines.extend(self.problems.iter().map(|message| format!("PROBLEM: {message}")));
+        lines.extend(self.advice.iter().map(|message| format!("WARNING: {message}")));
+        lines
+    }
+
+    /// Warns or refuses, as `etcd_preflight` says.
+    ///
+    /// # Errors
+    ///
+    /// All problems in one message.
+    pub(crate) fn react(&self, asked: &Input, findings: &mut Findings) -> Result<(), Failure> {
+        if asked.preflight == Reaction::Skip {
+            return Ok(());
+        }
+        findings.warnings.extend_from_slice(&self.advice);
+        findings.problems.extend_from_slice(&self.problems);
+        if asked.preflight == Reaction::Refuse {
+            return findings.report(ErrorKind::Conflict);
+        }
+        findings.warnings.append(&mut findings.problems);
+        Ok(())
+    }
+}

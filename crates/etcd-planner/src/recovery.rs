@@ -1,0 +1,276 @@
+//! Finds the problems of clusters, and plans their repair. A cluster that has a quorum keeps it, and its data.
+
+/// A cluster with the facts of its hosts.
+mod cluster;
+/// Members whose data differs.
+mod compared;
+/// force-new-cluster with the data of one member.
+mod force_new_cluster;
+/// Logins that do not work, or let anybody in.
+mod logins;
+/// Clusters without a quorum.
+mod lost;
+/// What each host of a running cluster needs.
+mod need;
+/// The remaining data of a cluster.
+mod remains;
+/// Members that are recreated.
+mod replace;
+/// The request.
+mod request;
+/// Clusters that have a quorum.
+mod running;
+/// The steps on each host, and the report.
+mod tasks;
+
+use crate::hosts::{self, Purpose};
+use crate::leaving::Leaving;
+use crate::restoring::under_way;
+use crate::room::Spaces;
+use ansible_protocol::Findings;
+use cluster::ClusterRecovery;
+use etcd_facts::Tried;
+use etcd_facts::{Cluster, Force};
+pub(crate) use request::Input;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// The options of the run, and the results of earlier steps.
+#[derive(Debug, Default)]
+struct Request {
+    /// The host whose data a cluster without quorum continues with. Empty if it is not set.
+    from: String,
+    /// The snapshot to restore. Empty if it is not set.
+    snapshot: String,
+    /// Members that could not be started, by host.
+    tried: BTreeMap<String, Tried>,
+    /// The clusters whose logins an earlier pass has tried to repair.
+    logins_tried: BTreeSet<String>,
+    /// Why hosts that were reached could not be inspected.
+    failed: BTreeMap<String, String>,
+    /// The hashes of the members' data, for each cluster that was queried.
+    hashes: BTreeMap<String, Option<Hashes>>,
+    /// The hosts of the run.
+    hosts: Vec<String>,
+    /// The number of passes that this run has made.
+    passes: u32,
+}
+
+/// The maximum number of passes in a run.
+const PASSES: u32 = 5;
+
+/// Values of `etcd_force` that may apply to only one cluster or member.
+const FOR_ONE: [Force; 5] = [Force::Replace, Force::Unreachable, Force::Remove, Force::Damaged, Force::RootPassword];
+
+/// The hashes of all keys at one revision, by member ID.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(transparent)]
+struct Hashes(etcd_facts::Hashes);
+
+impl std::ops::Deref for Hashes {
+    type Target = etcd_facts::Hashes;
+
+    fn deref(&self) -> &Self::Target {
+        &self.0
+    }
+}
+
+/// The plan. Each pass gets the plan of the previous one.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct Recovery {
+    /// The number of earlier passes, and the members that could not be started.
+    passes: u32,
+    tried: BTreeMap<String, Tried>,
+    /// The clusters whose logins this pass or an earlier one tries to repair.
+    logins_tried: BTreeSet<String>,
+    /// Messages: the problems, the planned repairs, and the problems that only the user can solve.
+    found: Vec<String>,
+    intends: Vec<String>,
+    left: Vec<String>,
+    /// Whether there is anything to do.
+    acts: bool,
+    /// Clusters whose members' data has to be compared before anything else is planned.
+    compare: Vec<Delegation>,
+    /// Hosts that repair the logins of their cluster.
+    logins: Vec<String>,
+    /// Hosts through whose member root's password is reset.
+    reset: Vec<String>,
+    /// Hosts whose member is started, which may be enough.
+    start: Vec<String>,
+    /// Hosts whose member is stopped and disabled.
+    stop: BTreeSet<String>,
+    /// Clusters whose `CORRUPT` alarm is disarmed.
+    disarm: Vec<Delegation>,
+    /// Members to remove from their cluster, in this order.
+    pub(crate) leaving: Vec<Leaving>,
+    /// Hosts whose data is renamed, and its owner.
+    aside: BTreeMap<String, DataOwner>,
+    /// Hosts whose member is started with force-new-cluster.
+    alone: Vec<String>,
+    /// Hosts that join.
+    join: Vec<String>,
+    /// Clusters that have to free space.
+    space: Vec<Delegation>,
+    /// The free space of their members, by cluster.
+    disks: BTreeMap<String, Spaces>,
+    /// The cluster that role `etcd_restore` restores from the snapshot. Empty if there is none.
+    restore: String,
+    /// Whether all hosts of the run were inspected.
+    complete: bool,
+}
+
+/// A cluster, and the host that queries or changes it.
+#[derive(Debug, Serialize, Deserialize)]
+struct Delegation {
+    cluster: String,
+    host: String,
+}
+
+/// The owner of data. Unknown if the data cannot be read.
+#[derive(Debug, Serialize)]
+struct DataOwner {
+    member_id: Option<String>,
+    cluster_id: Option<String>,
+    unreadable: bool,
+}
+
+/// Plans the repair of all clusters in the run.
+pub(crate) fn plan(asked: &Input, findings: &mut Findings) -> Recovery {
+    let Input { clusters, observed, request } = asked;
+    let recovery = diagnose(clusters, request, observed, findings);
+    let recovery = if request.passes >= PASSES && recovery.acts { recovery.given_up() } else { recovery };
+    Recovery { passes: request.passes, tried: request.tried.clone(), ..recovery }
+}
+
+fn diagnose(
+    clusters: &BTreeMap<String, Cluster>,
+    request: &Request,
+    observed: &BTreeMap<String, Value>,
+    findings: &mut Findings,
+) -> Recovery {
+    let mut recovery = Recovery {
+        complete: clusters.values().flat_map(|cluster| &cluster.hosts).all(|host| observed.contains_key(host)),
+        logins_tried: request.logins_tried.clone(),
+        ..Recovery::default()
+    };
+    let known = clusters.values().any(|cluster| cluster.hosts.contains(&request.from));
+    if !request.from.is_empty() && !known {
+        findings.problems.push(format!(
+            "etcd_recover_from is {}, which is not a host of the run's clusters: use the host's name in the inventory",
+            request.from
+        ));
+    }
+    let left_out = clusters.values().flat_map(|cluster| &cluster.hosts);
+    let left_out: Vec<&str> = left_out.filter(|host| !request.hosts.contains(host)).map(String::as_str).collect();
+    if !left_out.is_empty() {
+        // A host that is left out may have the newest data.
+        findings.problems.push(format!(
+            "a recovery inspects all hosts of a cluster, and the run leaves {} out: run it without -l",
+            left_out.join(", ")
+        ));
+        return recovery;
+    }
+    findings.problems.extend(request.ambiguous(clusters));
+    if !findings.problems.is_empty() {
+        return recovery;
+    }
+    findings.problems.extend(hosts::one_machine(observed));
+    if !findings.problems.is_empty() {
+        return recovery;
+    }
+    let mut blocked = Vec::new();
+    for cluster in clusters.values() {
+        let planner = match ClusterRecovery::new(cluster, request, observed, findings) {
+            Ok(planner) => planner,
+            Err(problem) => {
+                blocked.push((&cluster.name, problem));
+                continue;
+            }
+        };
+        let foreign = hosts::problems(cluster, &planner.seen, Purpose::Repair);
+        if !foreign.is_empty() {
+            blocked.extend(foreign.into_iter().map(|problem| (&cluster.name, problem)));
+            continue;
+        }
+        // These options are checked against the state of the cluster first.
+        let replaces_data = request.passes == 0 && !(request.from.is_empty() && request.snapshot.is_empty());
+        if !replaces_data
+            && under_way(cluster, &planner.seen).is_none()
+            && let Some(problems) = planner.logins(&mut recovery, findings)
+        {
+            blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
+            continue;
+        }
+        let problems = match (&planner.live, under_way(cluster, &planner.seen)) {
+            (None, Some(_)) if !request.snapshot.is_empty() => planner.finish_restore(&mut recovery),
+            (_, Some(problem)) => vec![problem],
+            (Some(live), None) => planner.running(live, &mut recovery),
+            (None, None) => planner.lost(&mut recovery),
+        };
+        blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
+    }
+    recovery.acts = recovery.does_something();
+    // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.
+    if request.passes > 0 || recovery.acts || !recovery.compare.is_empty() {
+        let alone = |name: &str| {
+            if clusters.len() > 1 { format!(" (to run only for cluster {name}: -l {name})") } else { String::new() }
+        };
+        recovery.left.extend(blocked.into_iter().map(|(name, problem)| format!("{problem}{}", alone(name))));
+    } else {
+        findings.problems.extend(blocked.into_iter().map(|(_, problem)| problem));
+    }
+    recovery
+}
+
+impl Recovery {
+    fn does_something(&self) -> bool {
+        !(self.start.is_empty()
+            && self.logins.is_empty()
+            && self.reset.is_empty()
+            && self.stop.is_empty()
+            && self.disarm.is_empty()
+            && self.leaving.is_empty()
+            && self.aside.is_empty()
+            && self.alone.is_empty()
+            && self.join.is_empty()
+            && self.space.is_empty())
+    }
+
+    /// Ends the run with a message about the remaining work.
+    fn given_up(mut self) -> Self {
+        self.left.push(format!(
+            "problems remain after {PASSES} passes, the most that one run makes ({}); still to do: {}; run ./etcd-recover.yml again",
+            self.found.join("; "),
+            self.intends.join("; ")
+        ));
+        Self { found: self.found, left: self.left, complete: self.complete, ..Self::default() }
+    }
+}
+
+impl Request {
+    /// Refuses options that conflict, or may apply to only one cluster.
+    fn ambiguous(&self, clusters: &BTreeMap<String, Cluster>) -> Option<String> {
+        let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
+        let several = names.len() > 1;
+        let first = names.first().copied().unwrap_or("etcd");
+        if !self.snapshot.is_empty() && !self.from.is_empty() {
+            return Some("etcd_snapshot restores a snapshot, and etcd_recover_from continues with the data of one member: set only one of them".into());
+        }
+        if several && !self.snapshot.is_empty() {
+            return Some(format!(
+                "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in ./etcd-recover.yml -l {first} -e etcd_snapshot={}",
+                names.join(" and "),
+                self.snapshot
+            ));
+        }
+        let members = || clusters.values().flat_map(|cluster| &cluster.members);
+        let word = FOR_ONE.into_iter().find(|word| members().all(|member| member.is_forced(*word)))?;
+        several.then(|| {
+            format!(
+                "etcd_force={word} is set for clusters {}, and may apply to only one: select it with -l, as in ./etcd-recover.yml -l {first} -e etcd_force={word}, or set it only for the host in question",
+                names.join(" and ")
+            )
+        })
+    }
+}

@@ -1,0 +1,119 @@
+//! A cluster with the facts of its hosts.
+
+use super::{DataOwner, Request};
+use crate::live::{Listing, leading, together};
+use crate::observed::{Live, LiveMember, Observed, read};
+use ansible_protocol::Findings;
+use etcd_facts::{Cluster, DataState, Member, Tried};
+use serde_json::Value;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+/// A cluster of the run.
+pub(super) struct ClusterRecovery<'a> {
+    pub(super) cluster: &'a Cluster,
+    pub(super) request: &'a Request,
+    /// The facts of hosts that answered.
+    pub(super) seen: BTreeMap<&'a str, Observed>,
+    /// The combined view of all hosts that know a leader. `None` if there is none.
+    pub(super) live: Option<Live>,
+    /// The view of one of these hosts.
+    pub(super) view: Option<&'a Value>,
+}
+
+impl<'a> ClusterRecovery<'a> {
+    /// Fails if the hosts belong to two clusters.
+    pub(super) fn new(
+        cluster: &'a Cluster,
+        request: &'a Request,
+        observed: &'a BTreeMap<String, Value>,
+        findings: &mut Findings,
+    ) -> Result<Self, String> {
+        let seen = read(cluster, observed, findings);
+        let leading = leading(cluster, &seen)?;
+        let view = leading.and_then(|host| Some(&observed.get(host)?["cluster"]));
+        let live = leading.and_then(|host| together(&seen, host));
+        Ok(Self { cluster, request, seen, live, view })
+    }
+
+    pub(super) fn seen(&self, member: &Member) -> Option<&Observed> {
+        self.seen.get(member.host.as_str())
+    }
+
+    /// Hosts without facts.
+    pub(super) fn unseen(&self) -> impl Iterator<Item = &'a str> {
+        self.cluster.hosts.iter().map(String::as_str).filter(|host| !self.seen.contains_key(host))
+    }
+
+    /// Hosts that cannot be reached over SSH.
+    pub(super) fn unreachable(&self) -> Vec<&'a str> {
+        self.unseen().filter(|host| self.failure(host).is_none()).collect()
+    }
+
+    /// Hosts that can be reached but not inspected.
+    pub(super) fn failed(&self) -> Vec<&'a str> {
+        self.unseen().filter(|host| self.failure(host).is_some()).collect()
+    }
+
+    /// The error of a host that could not be inspected.
+    fn failure(&self, host: &str) -> Option<&'a str> {
+        self.request.failed.get(host).map(|cause| cause.trim_end_matches('.'))
+    }
+
+    /// Why a host has no facts, as the rest of a sentence that starts with the host's name.
+    pub(super) fn why_unseen(&self, host: &str) -> String {
+        self.failure(host)
+            .map_or_else(|| "cannot be reached over SSH".to_owned(), |cause| format!("cannot be inspected ({cause})"))
+    }
+
+    /// All hosts without facts, and the causes. `None` if there are no such hosts.
+    pub(super) fn away(&self) -> Option<String> {
+        let mut hosts: Vec<String> =
+            self.failed().iter().map(|host| format!("{host} {}", self.why_unseen(host))).collect();
+        let unreachable = self.unreachable().join(", ");
+        if !unreachable.is_empty() {
+            hosts.insert(0, format!("{unreachable} cannot be reached over SSH"));
+        }
+        (!hosts.is_empty()).then(|| hosts.join(", and "))
+    }
+
+    pub(super) fn tried(&self, member: &Member) -> Option<&Tried> {
+        self.request.tried.get(&member.host)
+    }
+
+    pub(super) fn wants_data_of(&self) -> Option<&'a Member> {
+        self.cluster.members.iter().find(|member| member.host == self.request.from)
+    }
+
+    pub(super) fn restore(&self) -> String {
+        let file = if self.request.snapshot.is_empty() { "FILE" } else { &self.request.snapshot };
+        format!("./etcd-restore.yml -e etcd_snapshot={file}")
+    }
+
+    /// The owner of the host's data. `None` if there is no data.
+    pub(super) fn owner(&self, member: &Member) -> Option<DataOwner> {
+        let data = &self.seen(member)?.data;
+        (data.state != DataState::Absent || data.left_wal).then(|| DataOwner {
+            member_id: data.member_id.clone(),
+            cluster_id: data.cluster_id.clone(),
+            unreadable: data.member_id.is_none(),
+        })
+    }
+
+    /// The message about a missing mount, if the member's data may be on it.
+    pub(super) fn unmounted(&self, member: &Member) -> Option<String> {
+        self.seen(member)?.unmounted(&member.host)
+    }
+
+    /// The host that queries and changes the cluster: its member serves, and it reaches the most members.
+    pub(super) fn delegate(&self, live: &Live, wanted: &dyn Fn(&LiveMember) -> bool) -> Option<&str> {
+        let serves = |member: &&Member| {
+            let listed = live.by_url(&member.peer_url);
+            self.seen(member).is_some()
+                && listed.is_some_and(|listed| listed.healthy && !listed.is_learner && wanted(listed))
+        };
+        let sees = |member: &&Member| self.seen(member).and_then(|seen| seen.cluster.as_ref()).map_or(0, Live::healthy);
+        let delegate = self.cluster.members.iter().filter(serves).min_by_key(|member| Reverse(sees(member)));
+        delegate.map(|member| member.host.as_str())
+    }
+}

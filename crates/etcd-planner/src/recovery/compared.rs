@@ -1,0 +1,175 @@
+//! Finds members whose data differs.
+
+use super::cluster::ClusterRecovery;
+use super::{Delegation, Hashes, Recovery};
+use crate::live::{Listing, tells_of};
+use crate::observed::{Live, LiveMember};
+use etcd_facts::Member;
+use std::collections::BTreeMap;
+
+/// The result of comparing the members' data.
+pub(super) enum Compared<'a> {
+    /// The hashes have to be queried first.
+    Ask,
+    /// The user has to solve a problem first.
+    Wait,
+    /// No majority has the same data.
+    Unclear(String),
+    /// The majority has the same data. Contains the members that differ.
+    Known(Sameness<'a>),
+}
+
+/// The members that have the same data as the majority, and those that differ.
+#[derive(Default)]
+pub(super) struct Sameness<'a> {
+    /// The members that differ.
+    pub(super) odd: Vec<(&'a Member, &'a LiveMember)>,
+    /// The IDs of the members with the same data.
+    right: Vec<&'a str>,
+    /// The hash of each member, for messages.
+    hashes: String,
+}
+
+/// The hash of a member's keys at a common revision, and its newest revision if there are no writes.
+type Held = (u32, Option<i64>);
+
+impl ClusterRecovery<'_> {
+    pub(super) fn compared<'b>(&'b self, live: &'b Live, recovery: &mut Recovery) -> Compared<'b> {
+        let name = &self.cluster.name;
+        let voters = || live.members.iter().filter(|listed| !listed.is_learner);
+        // A single voter has nothing to be compared with. If there are more, a quorum means that at least two serve, even if only one can
+        // be reached.
+        let healthy = live.members.iter().filter(|listed| listed.healthy);
+        if healthy.count() < 2 && voters().count() < 2 && !live.has_alarm("CORRUPT") {
+            return Compared::Known(Sameness::default());
+        }
+        let Some(delegate) = self.delegate(live, &|_| true) else {
+            recovery.left.push(format!(
+                "no host with a serving member of cluster {name} can be reached over SSH, so the members' data cannot be compared: bring one of these hosts back, then run ./etcd-recover.yml again"
+            ));
+            return Compared::Wait;
+        };
+        let hashes = match self.request.hashes.get(name) {
+            None => {
+                recovery.compare.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
+                return Compared::Ask;
+            }
+            Some(None) => {
+                recovery.left.push(format!(
+                    "the data of the members of cluster {name} could not be compared, and until then no member is recreated: run ./etcd-recover.yml again"
+                ));
+                return Compared::Wait;
+            }
+            Some(Some(hashes)) => hashes,
+        };
+        let held: BTreeMap<&str, Held> =
+            live.members.iter().filter_map(|listed| Some((listed.id.as_str(), hashes.held(live, listed)?))).collect();
+        let each = hashes.describe(live);
+        let mut counts: BTreeMap<Held, usize> = BTreeMap::new();
+        for held in voters().filter_map(|listed| held.get(listed.id.as_str())) {
+            *counts.entry(*held).or_default() += 1;
+        }
+        let right = counts.iter().find(|(_, count)| **count > voters().count() / 2).map(|(held, _)| *held);
+        if right.is_none() && counts.len() > 1 {
+            return Compared::Unclear(format!(
+                "the members of cluster {name} hold different data, and no majority agrees ({each}), so nothing shows which data is right: restore a snapshot: {}",
+                self.restore()
+            ));
+        }
+        // Recreated members copy the data of the leader.
+        let leads = live.leader.as_deref().is_some_and(|leader| held.contains_key(leader));
+        let Some(right) = right.filter(|_| leads) else {
+            recovery.left.push(format!(
+                "the data of too few members of cluster {name}, or not that of its leader, could be compared ({each}), and until then no member is recreated: run ./etcd-recover.yml again"
+            ));
+            return Compared::Wait;
+        };
+        let mut sameness = Sameness { hashes: each, ..Sameness::default() };
+        let mut away = false;
+        for (listed, of_it) in live.members.iter().filter_map(|listed| Some((listed, held.get(listed.id.as_str())?))) {
+            let host = |member: &&Member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id);
+            let owner = self.cluster.members.iter().find(host);
+            match owner.filter(|member| self.seen(member).is_some()) {
+                _ if *of_it == right => sameness.right.push(&listed.id),
+                Some(member) => sameness.odd.push((member, listed)),
+                None => {
+                    away = true;
+                    recovery.left.push(format!(
+                        "the data of {} of cluster {name} differs from that of the others, and its host {}: correct that, or remove the member: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'; until then no member is recreated, because it might copy this data",
+                        listed.label(),
+                        owner.map_or_else(|| "is not in the inventory".into(), |member| self.why_unseen(&member.host)),
+                        listed.id
+                    ));
+                }
+            }
+        }
+        if away { Compared::Wait } else { Compared::Known(sameness) }
+    }
+
+    pub(super) fn report_differing(sameness: &Sameness<'_>, recovery: &mut Recovery) {
+        recovery.found.extend(sameness.odd.iter().map(|(member, listed)| {
+            format!(
+                "the data of {} on {} differs from that of the others ({})",
+                listed.label(),
+                member.host,
+                sameness.hashes
+            )
+        }));
+    }
+
+    /// Plans to disarm the `CORRUPT` alarm if all remaining members have the same data. The members in `gone` are removed before that.
+    pub(super) fn disarm(
+        &self,
+        live: &Live,
+        sameness: &Sameness<'_>,
+        gone: &[(&Member, &LiveMember)],
+        recovery: &mut Recovery,
+    ) {
+        let name = &self.cluster.name;
+        if !live.has_alarm("CORRUPT") {
+            return;
+        }
+        let stays = |listed: &LiveMember| !gone.iter().any(|(_, goes)| goes.id == listed.id);
+        let mut staying = live.members.iter().filter(|listed| stays(listed) && listed.started);
+        let same = staying.all(|listed| sameness.right.contains(&listed.id.as_str()));
+        let Some(delegate) = self.delegate(live, &stays).filter(|_| same) else {
+            let sentence = format!(
+                "cluster {name} has the alarm CORRUPT and rejects writes: it is disarmed once all members serve and have the same data"
+            );
+            if gone.is_empty() { &mut recovery.left } else { &mut recovery.found }.push(sentence);
+            return;
+        };
+        if gone.is_empty() {
+            recovery.found.push(format!(
+                "cluster {name} has the alarm CORRUPT, but all its members have the same data ({})",
+                sameness.hashes
+            ));
+            recovery.intends.push(format!("cluster {name}: disarm the alarm CORRUPT"));
+        } else {
+            recovery.intends.push(format!("cluster {name}: disarm the alarm CORRUPT, once that member has left"));
+        }
+        recovery.disarm.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
+    }
+}
+
+impl Hashes {
+    /// The data of a member for the comparison. `None` if it is unknown. During the alarm there are no writes, so all
+    /// members that report it must have the same newest revision. A member that lost its last writes would otherwise
+    /// look equal, because its hash matches at an older revision.
+    fn held(&self, live: &Live, listed: &LiveMember) -> Option<Held> {
+        let hash = *self.members.get(&listed.id)?;
+        if !live.has_alarm("CORRUPT") {
+            return Some((hash, None));
+        }
+        tells_of(listed, "CORRUPT").then(|| (hash, self.revisions.get(&listed.id).copied()))
+    }
+
+    /// The hashes of all members, for messages.
+    fn describe(&self, live: &Live) -> String {
+        let of_each = live.members.iter().filter_map(|listed| {
+            let newest = self.revisions.get(&listed.id).map(|revision| format!(" up to revision {revision}"));
+            Some(format!("{}: {:08x}{}", listed.label(), self.members.get(&listed.id)?, newest.unwrap_or_default()))
+        });
+        format!("at revision {}, {}", self.revision, of_each.collect::<Vec<_>>().join(", "))
+    }
+}

@@ -1,0 +1,100 @@
+//! Plans the repair of logins. It comes first, because all other repairs log in.
+
+use super::Recovery;
+use super::cluster::ClusterRecovery;
+use crate::logins::{Problem, problems};
+use crate::observed::{Observed, runs};
+use ansible_protocol::Findings;
+use etcd_facts::{DataState, Fact, Force, Member};
+
+impl ClusterRecovery<'_> {
+    /// Returns the problems that prevent any action, or `None` if the other repairs can be planned in this pass.
+    pub(super) fn logins(&self, recovery: &mut Recovery, findings: &mut Findings) -> Option<Vec<String>> {
+        let name = &self.cluster.name;
+        let tried = self.request.logins_tried.contains(name);
+        let mut repairs = Vec::new();
+        for problem in problems(&self.seen) {
+            match &problem {
+                Problem::Rejected if self.cluster.is_forced(Force::RootPassword) && !tried => return Some(self.reset(recovery)),
+                Problem::Rejected => return Some(vec![problem.message(name)]),
+                // Enabling it would lock out clients that never had a login.
+                Problem::NotSetUp | Problem::Unchecked { .. } => findings.warnings.push(problem.message(name)),
+                Problem::PartlyDisabled(_) => recovery.left.push(problem.message(name)),
+                Problem::Empty { .. } if tried => recovery.left.push(format!(
+                    "{}: add them to etcd_users with a password, or with state: absent, and run ./etcd.yml -l {name} -t etcd_auth; then run ./etcd-recover.yml again",
+                    problem.cause(name)
+                )),
+                Problem::Disabled | Problem::PartlyRejected(_) if tried => recovery.left.push(format!(
+                    "{}: correct the error of the task \"Repair the logins\", and run ./etcd-recover.yml again",
+                    problem.cause(name)
+                )),
+                Problem::Disabled | Problem::Empty { .. } | Problem::PartlyRejected(_) => repairs.push(problem),
+            }
+        }
+        if repairs.is_empty() {
+            return None;
+        }
+        let host = self.lets_root_in()?;
+        recovery.found.extend(repairs.iter().map(|problem| problem.cause(name)));
+        recovery.intends.push(if repairs.contains(&Problem::Disabled) {
+            format!("cluster {name}: enable authentication, with the users and roles of the inventory")
+        } else {
+            format!("cluster {name}: set these passwords again, on all members")
+        });
+        recovery.logins.push(host.to_owned());
+        recovery.logins_tried.insert(name.clone());
+        Some(Vec::new())
+    }
+
+    /// A host on whose member the repair can log in.
+    fn lets_root_in(&self) -> Option<&str> {
+        self.seen.iter().find_map(|(host, seen)| {
+            let logins = seen.logins.as_ref().and_then(Fact::known)?;
+            let open = logins.empty_password.iter().any(|user| user == "root");
+            (!logins.enabled || logins.accepted || open).then_some(*host)
+        })
+    }
+
+    /// Plans to set root's password through one member, which is stopped for that.
+    fn reset(&self, recovery: &mut Recovery) -> Vec<String> {
+        let name = &self.cluster.name;
+        let serves = |member: &&Member| self.seen(member).is_some_and(|seen| seen.serving || seen.logins.is_some());
+        let (up, down): (Vec<&Member>, Vec<&Member>) = self.cluster.members.iter().partition(serves);
+        let member = match down.as_slice() {
+            [] => up.into_iter().filter(|member| self.is_voter(member)).max_by_key(|member| !self.leads(member)),
+            // An interrupted run has stopped it.
+            [member] if self.seen(member).is_some_and(is_stopped) => Some(*member),
+            _ => None,
+        };
+        let Some(member) = member else {
+            let hosts: Vec<&str> = down.iter().map(|member| member.host.as_str()).collect();
+            return vec![format!(
+                "resetting root's password of cluster {name} restarts a member, and {} does not serve: start etcd there (systemctl start etcd), and run the same command again",
+                hosts.join(", ")
+            )];
+        };
+        recovery.found.push(Problem::Rejected.cause(name));
+        recovery.intends.push(format!(
+            "{}: stop its member, set root's password to etcd_root_password with a temporary certificate, start the member again, and write the password to the files of all members",
+            member.host
+        ));
+        recovery.reset.push(member.host.clone());
+        recovery.logins_tried.insert(name.clone());
+        Vec::new()
+    }
+
+    fn is_voter(&self, member: &Member) -> bool {
+        self.seen(member).is_some_and(|seen| !seen.learner)
+    }
+
+    fn leads(&self, member: &Member) -> bool {
+        let leader = self.live.as_ref().and_then(|live| live.leader.as_ref());
+        leader.is_some() && leader == self.seen(member).and_then(|seen| seen.data.member_id.as_ref())
+    }
+}
+
+/// Whether the member is stopped, and may be started with its data.
+fn is_stopped(seen: &Observed) -> bool {
+    let enabled = seen.unit.unit_file_state == "enabled";
+    !runs(seen) && enabled && seen.data.state == DataState::Member && !seen.data.alone && seen.data.unmounted.is_none()
+}

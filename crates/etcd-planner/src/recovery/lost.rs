@@ -1,0 +1,236 @@
+//! Plans the repair of clusters without a quorum. Members with data are started first. After that, the user decides
+//! which data to continue with.
+
+use super::Recovery;
+use super::cluster::ClusterRecovery;
+use super::remains::{Found, Remains, with_logs};
+use crate::force_new_cluster;
+use crate::moved::Moved;
+use crate::observed::{Observed, Trouble};
+use crate::restoring;
+use etcd_cluster::guard::quorum;
+use etcd_facts::{Force, Member};
+
+/// The command that restores a snapshot.
+const RESTORE: &str = "./etcd-recover.yml -e etcd_snapshot=FILE";
+
+impl ClusterRecovery<'_> {
+    /// Returns the problems that prevent any action.
+    pub(super) fn lost(&self, recovery: &mut Recovery) -> Vec<String> {
+        let name = &self.cluster.name;
+        // Starting members would only fail, with errors that look like damage.
+        if let Some(problem) = Moved::of(self.cluster, &self.seen).all().filter(|_| self.request.snapshot.is_empty()) {
+            return vec![problem];
+        }
+        // Without access, nothing shows whether there is a quorum.
+        if let Some(problem) = self.access_denied() {
+            return vec![problem];
+        }
+        let remains = match self.remains() {
+            Ok(remains) => remains,
+            Err(problem) => return vec![problem],
+        };
+        // An interrupted force-new-cluster has to be finished or replaced before its member is started.
+        let nobody_named = self.request.from.is_empty() && self.request.snapshot.is_empty();
+        if let Some(problem) = force_new_cluster::interrupted(self.cluster, &self.seen, false).filter(|_| nobody_named)
+        {
+            return vec![problem];
+        }
+        let finishes =
+            self.wants_data_of().and_then(|member| self.seen(member)).is_some_and(Observed::may_be_own_cluster);
+        // Start all members with data before the quorum counts as lost, because the inventory may have hosts that never were members.
+        let idle: Vec<&Found<'_>> = remains.whole.iter().filter(|found| !finishes && self.is_idle(**found)).collect();
+        if !idle.is_empty() {
+            // Members that cannot reach a quorum take minutes to fail, and then hosts that are away prevent the restore.
+            let absent: Vec<&str> = self.unseen().collect();
+            let hopeless = remains.whole.len() + self.alive_elsewhere().len() < quorum(self.voters(&remains));
+            let restores = hopeless && !self.request.snapshot.is_empty();
+            if let Some(problem) = restoring::without(&absent).filter(|_| restores) {
+                return vec![problem];
+            }
+            self.bring_up(&remains, &idle, recovery);
+            return vec![];
+        }
+        let unmounted: Vec<String> = self.members_seen().filter_map(|(member, _)| self.unmounted(member)).collect();
+        if !unmounted.is_empty() {
+            return unmounted;
+        }
+        let first: Vec<String> =
+            remains.whole.iter().filter_map(|(member, seen)| self.before_replacing(member, seen)).collect();
+        if !first.is_empty() {
+            return first;
+        }
+        let unreachable = self.unreachable();
+        if remains.whole.is_empty() {
+            return self.no_data(&remains, recovery);
+        }
+        let voters = self.voters(&remains);
+        let finishing = self.wants_data_of().filter(|_| finishes);
+        if let Some(problem) = self.has_enough(&remains, voters, finishing) {
+            return vec![problem];
+        }
+        let mut found = format!(
+            "cluster {name} has lost its quorum: of {voters} members, data is left on {}",
+            with_logs(&remains.whole)
+        );
+        if !remains.damaged.is_empty() {
+            found = format!("{found}, it is damaged on {}", with_logs(&remains.damaged));
+        }
+        if let Some(away) = self.away() {
+            found = format!("{found}, and {away}");
+        }
+        if !self.request.snapshot.is_empty() {
+            self.restore_snapshot(found, recovery);
+            return vec![];
+        }
+        let Some(from) = self.wants_data_of() else {
+            return vec![self.options(&found, &remains)];
+        };
+        let problems = self.force_problems(from, &remains, &unreachable);
+        if problems.is_empty() {
+            recovery.found.push(found);
+            self.force_new_cluster(from, &remains, &unreachable, recovery);
+        }
+        problems
+    }
+
+    /// Lets role `etcd_restore` finish an interrupted restore.
+    pub(super) fn finish_restore(&self, recovery: &mut Recovery) -> Vec<String> {
+        if let Some(problem) = self.access_denied() {
+            return vec![problem];
+        }
+        self.restore_snapshot(format!("a restore of cluster {} was interrupted", self.cluster.name), recovery);
+        vec![]
+    }
+
+    /// Whether the member has data, is stopped, and was not started by this run. After an interrupted
+    /// force-new-cluster, it must stay stopped.
+    fn is_idle(&self, (member, seen): Found<'_>) -> bool {
+        self.tried(member).is_none() && seen.unit.active_state != "active" && !seen.may_be_own_cluster()
+    }
+
+    /// Refuses if a member rejects the password or the certificate.
+    fn access_denied(&self) -> Option<String> {
+        let (host, reason) = self.seen.iter().find_map(|(host, seen)| {
+            // Any cluster rejects a host without a certificate, so that proves nothing.
+            let asks = seen.unit.active_state == "active" || seen.certificate.is_some();
+            let refused = |kind: &str| kind == "auth" || (kind == "tls" && asks);
+            let of_all = seen.cluster_error.as_ref().filter(|error| refused(&error.kind));
+            let members = seen.cluster.iter().flat_map(|live| &live.members);
+            let mut of_one =
+                members.filter_map(|listed| listed.error.as_ref()).filter(|error: &&Trouble| refused(&error.kind));
+            of_all.or_else(|| of_one.next()).map(|error| (*host, error.reason.as_str()))
+        })?;
+        Some(format!(
+            "cannot ask from {host} whether cluster {} has a quorum, because an etcd rejects the host: {reason}; correct that first",
+            self.cluster.name,
+        ))
+    }
+
+    /// Refuses to discard a quorum of members that have their data. Data of an interrupted force-new-cluster does not
+    /// count. If the run only finishes that (`finishing`), the other members were not started yet.
+    fn has_enough(&self, remains: &Remains<'_>, voters: usize, finishing: Option<&Member>) -> Option<String> {
+        let name = &self.cluster.name;
+        let sure = remains.whole.iter().copied().filter(|(_, seen)| !seen.may_be_own_cluster());
+        let voting: Vec<Found<'_>> = sure.filter(|found| self.votes(remains, *found)).collect();
+        let reason = |(member, seen): &Found<'_>| {
+            let tried = self.tried(member).map(|tried| tried.msg.trim_end_matches('.'));
+            Some(format!("{}: {}", member.host, tried.or_else(|| seen.cluster_trouble())?))
+        };
+        let reasons = || voting.iter().filter_map(reason).collect::<Vec<_>>().join("; ");
+        let runs = |(member, seen): &&Found<'_>| self.tried(member).is_none() && seen.unit.active_state == "active";
+        let running = voting.iter().filter(runs).count();
+        if running >= quorum(voters) {
+            return Some(format!(
+                "cluster {name} has no leader, although {running} of its {voters} members run with their data, which is a quorum: check the network, certificates and clocks between them, because a recovery would not help ({})",
+                reasons()
+            ));
+        }
+        (voting.len() >= quorum(voters) && !self.cluster.is_forced(Force::Replace)).then(|| {
+            if let Some(from) = finishing {
+                return format!(
+                    "force-new-cluster was interrupted on {}, but {} have their data, which is a quorum of cluster {name} without it: to start these, and continue with one of them if they do not serve: -e etcd_recover_from=HOST with one of them; to continue with {0} anyway: -e etcd_force=replace -e etcd_recover_from={0}",
+                    from.host,
+                    with_logs(&voting)
+                );
+            }
+            format!(
+                "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({}), then run ./etcd-recover.yml again; to continue with the data of one of them anyway: -e etcd_force=replace -e etcd_recover_from=HOST",
+                voting.len(),
+                reasons()
+            )
+        })
+    }
+
+    fn no_data(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Vec<String> {
+        let name = &self.cluster.name;
+        let away = self.away();
+        let bare = |seen: &Observed| seen.certificate.is_none() && !seen.data.left_wal;
+        if self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
+            return vec![format!(
+                "cluster {name} does not exist yet, so there is nothing to recover: to create it: ./etcd.yml"
+            )];
+        }
+        let mut found = match &away {
+            None => format!("all data of cluster {name} is lost: no host has usable data"),
+            Some(away) => {
+                format!("cluster {name} does not serve, none of the inspected hosts has data of it, and {away}")
+            }
+        };
+        if !remains.damaged.is_empty() {
+            found = format!("{found}; the data of {} is damaged", with_logs(&remains.damaged));
+        }
+        if !self.request.snapshot.is_empty() {
+            self.restore_snapshot(found, recovery);
+            return vec![];
+        }
+        let ways = if away.is_some() {
+            format!("bring these hosts back first; if their data is lost too: {RESTORE}")
+        } else if remains.damaged.is_empty() {
+            format!("restore a snapshot: {RESTORE}; to create a new, empty cluster: ./etcd.yml -e etcd_force=found")
+        } else {
+            format!(
+                "restore a snapshot: {RESTORE}; without one, try the database of a damaged member, with FILE as HOST:DATA_DIR/member/snap/db and -e etcd_force=unhashed"
+            )
+        };
+        vec![format!("{found}; {ways}")]
+    }
+
+    fn restore_snapshot(&self, found: String, recovery: &mut Recovery) {
+        recovery.found.push(found);
+        recovery.intends.push(format!(
+            "cluster {}: restore the snapshot {} on all hosts; the current data is kept under another name",
+            self.cluster.name, self.request.snapshot
+        ));
+        recovery.restore.clone_from(&self.cluster.name);
+    }
+
+    /// Plans to start the members that have data.
+    fn bring_up(&self, remains: &Remains<'_>, idle: &[&Found<'_>], recovery: &mut Recovery) {
+        let hosts: Vec<&str> = idle.iter().map(|(member, _)| member.host.as_str()).collect();
+        recovery.found.push(format!(
+            "cluster {} does not serve, but data of it is left on {}",
+            self.cluster.name,
+            with_logs(&remains.whole)
+        ));
+        let then = match (self.request.snapshot.as_str(), self.request.from.as_str()) {
+            ("", "") => "without a quorum, report the options".to_owned(),
+            (snapshot, "") => format!("without a quorum, restore the snapshot {snapshot}"),
+            (_, from) => {
+                format!("without a quorum, continue with the data of {from}, and let the others join it again")
+            }
+        };
+        recovery.intends.push(format!("{}: start the members, and wait until they serve; {then}", hosts.join(", ")));
+        recovery.start.extend(hosts.into_iter().map(ToOwned::to_owned));
+    }
+
+    fn options(&self, found: &str, remains: &Remains<'_>) -> String {
+        let newest = remains.whole.iter().max_by_key(|(_, seen)| seen.newness());
+        let newest = newest.map_or("HOST", |(member, _)| member.host.as_str());
+        let back =
+            if self.away().is_none() { String::new() } else { "bring these hosts back first if you can; ".to_owned() };
+        format!(
+            "{found}; {back}to restore a snapshot: {RESTORE}; to continue with the data of {newest}, which may lack the newest writes: ./etcd-recover.yml -e etcd_recover_from={newest}"
+        )
+    }
+}

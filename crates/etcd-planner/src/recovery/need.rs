@@ -1,0 +1,253 @@
+//! Determines what each host of a running cluster needs.
+
+use super::cluster::ClusterRecovery;
+use crate::live::Listing;
+use crate::observed::{Live, LiveMember, Observed};
+use etcd_facts::{DataState, Force, Member};
+
+/// The repair of a host.
+pub(super) enum Need<'a> {
+    Nothing,
+    /// Start the member, or wait for it.
+    Start(String),
+    /// Recreate the member from the others. Contains the member to remove, and the reason.
+    Replace(&'a LiveMember, String),
+    /// Join the cluster: the host is no longer a member, or was added and has never served.
+    Join(String),
+    /// Rename the data directory, then join the cluster.
+    ClearAndJoin(String),
+    /// The user has to decide.
+    Left(String),
+}
+
+impl ClusterRecovery<'_> {
+    pub(super) fn need<'b>(&self, live: &'b Live, member: &Member) -> Need<'b> {
+        let host = &member.host;
+        let name = &self.cluster.name;
+        let seen = self.seen(member);
+        let listed = live.by_url(&member.peer_url).or_else(|| {
+            let id = seen?.data.member_id.as_ref()?;
+            live.members.iter().find(|known| known.id == *id)
+        });
+        let (Some(seen), Some(listed)) = (seen, listed) else {
+            let why = self.why_unseen(host);
+            return match (seen, listed) {
+                (Some(seen), None) => self.no_member(live, member, seen),
+                (None, Some(listed)) if !listed.healthy => Need::Left(format!(
+                    "{host} {why}, and its member {} is down: correct that, and run ./etcd-recover.yml again; if it never comes back: ./etcd-rm.yml -l {host}",
+                    listed.label()
+                )),
+                (None, None) => Need::Left(format!(
+                    "{host} {why}, and is not a member of cluster {name}: correct that, and run ./etcd-recover.yml again"
+                )),
+                // The host can be reached, and its problem may affect the member next.
+                (None, Some(listed)) if self.failed().contains(&host.as_str()) => Need::Left(format!(
+                    "{host} {why}, although its member {} serves: correct that, and run ./etcd-recover.yml again",
+                    listed.label()
+                )),
+                _ => Need::Nothing,
+            };
+        };
+        let unmounted = || self.unmounted(member).filter(|_| !listed.healthy);
+        if let Some(sentence) = unmounted() {
+            return Need::Left(sentence);
+        }
+        if !listed.started {
+            let why = format!("{host} was added to cluster {name} and has never served");
+            return if seen.data.left_wal { Need::ClearAndJoin(why) } else { Need::Join(why) };
+        }
+        if listed.healthy {
+            if let Some(sentence) = self.serves_without_data(member, seen, listed) {
+                return Need::Left(sentence);
+            }
+            let unfinished = listed.is_learner && !member.learns;
+            return if unfinished {
+                Need::Join(format!("{host} is still a learner of cluster {name}"))
+            } else if seen.may_be_own_cluster() {
+                Need::Start(format!(
+                    "force-new-cluster was interrupted for {} on {host}, which serves now",
+                    listed.label()
+                ))
+            } else {
+                Need::Nothing
+            };
+        }
+        match (seen.data.state, &seen.data.member_id, &seen.data.cluster_id) {
+            (DataState::Absent, ..) => {
+                Need::Replace(listed, format!("the data of {} on {host} is gone", listed.label()))
+            }
+            (DataState::Member, Some(id), Some(cluster)) if *id == listed.id && *cluster == live.id => {
+                self.silent(live, member, seen, listed)
+            }
+            (DataState::Member, _, Some(cluster)) if *cluster == live.id => Need::Replace(
+                listed,
+                format!(
+                    "{} of {host} holds the data of a removed member, and not that of {}",
+                    member.data_dir,
+                    listed.label()
+                ),
+            ),
+            (DataState::Member, _, Some(cluster)) => Need::Left(format!(
+                "{0} of {host} holds the data of another cluster ({cluster}), and not that of {1} of cluster {name}: {2}; then run ./etcd-recover.yml again",
+                member.data_dir,
+                listed.label(),
+                seen.moving(&member.data_dir)
+            )),
+            _ => Need::Replace(
+                listed,
+                format!(
+                    "the data of {} on {host} cannot be read ({})",
+                    listed.label(),
+                    seen.data.reason.as_deref().unwrap_or_default()
+                ),
+            ),
+        }
+    }
+
+    /// Refuses to stop a member that serves although its data directory is empty or contains other data. Its data may
+    /// only exist in memory and open files, and would be lost when the process ends.
+    fn serves_without_data(&self, member: &Member, seen: &Observed, listed: &LiveMember) -> Option<String> {
+        let data = &seen.data;
+        let what = match (data.state, data.member_id.as_deref()) {
+            (DataState::Member, Some(id)) if *id == listed.id => return None,
+            (DataState::Member, id) => format!("the data of another member ({})", id.unwrap_or("unknown")),
+            (DataState::Absent, _) => "no data".to_owned(),
+            _ => format!("no readable data ({})", data.reason.as_deref().unwrap_or_default()),
+        };
+        Some(format!(
+            "{label} serves on {host}, but {data_dir} there holds {what}: save a snapshot now (./etcd-backup.yml), because its data may be lost when the process ends; then correct etcd_data if it is wrong; otherwise stop etcd on {host}, and on no other host before all members serve again, and run ./etcd-recover.yml, which recreates the member from the others",
+            label = listed.label(),
+            host = member.host,
+            data_dir = member.data_dir,
+        ))
+    }
+
+    /// The repair of a member that has its data and does not serve.
+    fn silent<'b>(&self, live: &Live, member: &Member, seen: &Observed, listed: &'b LiveMember) -> Need<'b> {
+        let host = &member.host;
+        if seen.may_be_own_cluster() {
+            return Need::Replace(
+                listed,
+                format!(
+                    "force-new-cluster was interrupted or failed for {} on {host}, so its data may belong to a cluster of its own",
+                    listed.label()
+                ),
+            );
+        }
+        let unit = &seen.unit;
+        let trouble = listed.error.as_ref().map_or("", |error| error.reason.as_str());
+        // A member that was stopped because its data differs must not start with that data again.
+        let down = !matches!(unit.active_state.as_str(), "active" | "activating" | "reloading");
+        if down && unit.unit_file_state == "disabled" && live.accuses(listed) {
+            return Need::Replace(
+                listed,
+                format!(
+                    "{} on {host} is stopped and disabled, and cluster {} has the alarm CORRUPT because of its data",
+                    listed.label(),
+                    self.cluster.name
+                ),
+            );
+        }
+        let Some(tried) = self.tried(member) else {
+            return Need::Start(format!(
+                "{} on {host} does not serve ({trouble}; systemd: {})",
+                listed.label(),
+                unit.active_state
+            ));
+        };
+        let msg = tried.msg.trim_end_matches('.');
+        if tried.damaged {
+            return Need::Replace(listed, format!("the data of {} on {host} is damaged: {msg}", listed.label()));
+        }
+        if let Some(first) = self.before_replacing(member, seen) {
+            return Need::Left(first);
+        }
+        let way = match self.forced_to_replace(live, member) {
+            Ok(true) => {
+                return Need::Replace(listed, format!("{} on {host} does not start: {msg}", listed.label()));
+            }
+            Ok(false) => "to replace it anyway: -e etcd_force=replace".to_owned(),
+            Err(way) => way,
+        };
+        Need::Left(format!(
+            "{} on {host} does not start, and its log does not report damaged data: {msg}; correct that; {way}",
+            listed.label()
+        ))
+    }
+
+    /// What the user has to do before a member that could not be started may be replaced. It may only need more time,
+    /// or a restart to apply its newer configuration. No value of `etcd_force` overrides this.
+    pub(super) fn before_replacing(&self, member: &Member, seen: &Observed) -> Option<String> {
+        let tried = self.tried(member).filter(|tried| !tried.damaged)?;
+        let host = &member.host;
+        let msg = tried.msg.trim_end_matches('.');
+        if tried.loading {
+            return Some(format!(
+                "the member on {host} is still starting, and is not replaced: {msg}; wait for it with ./etcd.yml -l {host} -e etcd_timeout=SECONDS"
+            ));
+        }
+        (!seen.pending.is_empty()).then(|| {
+            format!(
+                "the member on {host} does not serve, and runs with an older configuration than the one on its disk ({}): restart it with ./etcd.yml -l {host}, then run ./etcd-recover.yml again ({msg})",
+                seen.pending.join(", ")
+            )
+        })
+    }
+
+    /// Whether `etcd_force=replace` applies to this member. Fails if it is set for all members, and several are down.
+    fn forced_to_replace(&self, live: &Live, member: &Member) -> Result<bool, String> {
+        let of_all = self.cluster.members.iter().all(|member| member.is_forced(Force::Replace));
+        let qualifies = |member: &&Member| {
+            let down = live.by_url(&member.peer_url).is_some_and(|listed| !listed.healthy);
+            let ready = self.seen(member).is_some_and(|seen| self.before_replacing(member, seen).is_none());
+            down && ready && self.tried(member).is_some_and(|tried| !tried.damaged)
+        };
+        let hosts: Vec<&str> =
+            self.cluster.members.iter().filter(qualifies).map(|member| member.host.as_str()).collect();
+        if of_all && hosts.len() > 1 {
+            return Err(format!(
+                "etcd_force=replace is set for all members, and would replace those of {}: set it only for the host in question",
+                hosts.join(" and ")
+            ));
+        }
+        Ok(member.is_forced(Force::Replace))
+    }
+
+    /// The repair of a host that is not a member. If it has a certificate, it was one, or was about to join.
+    fn no_member(&self, live: &Live, member: &Member, seen: &Observed) -> Need<'static> {
+        let host = &member.host;
+        let name = &self.cluster.name;
+        let data_dir = &member.data_dir;
+        if let Some(sentence) = self.unmounted(member) {
+            return Need::Left(sentence);
+        }
+        match (seen.data.state, seen.data.cluster_id.as_ref()) {
+            (DataState::Absent, _) if seen.certificate.is_some() => {
+                let why = format!("{host} is not in the member list of cluster {name}, and has no data");
+                if seen.data.left_wal { Need::ClearAndJoin(why) } else { Need::Join(why) }
+            }
+            (DataState::Absent, _) => Need::Left(format!(
+                "{host} was never a member of cluster {name}: to add it: ./etcd.yml -l {host} -e etcd_init=existing"
+            )),
+            (DataState::Member, Some(id)) if *id == live.id => {
+                let why = format!("{host} is no longer in the member list of cluster {name}; its old data is kept");
+                // Role `etcd` does not rename the data of an interrupted force-new-cluster.
+                if seen.may_be_own_cluster() { Need::ClearAndJoin(why) } else { Need::Join(why) }
+            }
+            (DataState::Member, id) => Need::Left(format!(
+                "{data_dir} of {host} holds the data of another cluster ({}), and {host} is not a member of cluster {name}: {}; then run ./etcd-recover.yml again",
+                id.map_or("unknown", String::as_str),
+                seen.moving(data_dir)
+            )),
+            // An earlier run was interrupted after it had removed the member.
+            _ if seen.certificate.is_some() => Need::ClearAndJoin(format!(
+                "{host} is no longer in the member list of cluster {name}; its data, which cannot be read, is kept"
+            )),
+            _ => Need::Left(format!(
+                "{data_dir} of {host} holds no readable etcd data ({}), and {host} is not a member of cluster {name}: {}; then run ./etcd-recover.yml again",
+                seen.data.reason.as_deref().unwrap_or_default(),
+                seen.moving(data_dir)
+            )),
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Finds the remaining data of a cluster, and compares how new it is.
+
+use super::cluster::ClusterRecovery;
+use crate::live::Listing;
+use crate::observed::{Live, LiveMember, Log, Observed};
+use etcd_cluster::membership::address::same_url;
+use etcd_facts::{DataState, Listed, Member};
+use std::collections::BTreeMap;
+
+/// A host with its facts.
+pub(super) type Found<'a> = (&'a Member, &'a Observed);
+
+/// The hosts with data, among those that can be reached.
+#[derive(Default)]
+pub(super) struct Remains<'a> {
+    /// The ID of the cluster to recover; none if no host has readable data.
+    pub(super) id: Option<&'a str>,
+    /// Hosts whose data is not known to be damaged.
+    pub(super) whole: Vec<Found<'a>>,
+    /// Hosts whose data is damaged or unreadable.
+    pub(super) damaged: Vec<Found<'a>>,
+    /// Hosts with data of another cluster.
+    pub(super) foreign: Vec<Found<'a>>,
+}
+
+impl ClusterRecovery<'_> {
+    /// Collects the hosts with data. Fails if they have data of several clusters, none of which is on most hosts.
+    pub(super) fn remains(&self) -> Result<Remains<'_>, String> {
+        let id = self.own_id()?;
+        let mut remains = Remains { id, ..Remains::default() };
+        for (member, seen) in self.members_seen() {
+            let found = (member, seen);
+            let damaged = self.tried(member).is_some_and(|tried| tried.damaged);
+            // Without the disk, the directory does not contain the member's data.
+            if seen.data.unmounted.is_some() {
+                continue;
+            }
+            match (seen.data.state, seen.data.cluster_id.as_deref()) {
+                (DataState::Member, of) if of != id => remains.foreign.push(found),
+                (DataState::Member, _) if !damaged => remains.whole.push(found),
+                (DataState::Member | DataState::Unreadable, _) => remains.damaged.push(found),
+                _ => {}
+            }
+        }
+        Ok(remains)
+    }
+
+    pub(super) fn members_seen(&self) -> impl Iterator<Item = Found<'_>> {
+        self.cluster.members.iter().filter_map(|member| Some((member, self.seen(member)?)))
+    }
+
+    /// The ID of the cluster on the host that the user names, or else on most hosts.
+    fn own_id(&self) -> Result<Option<&str>, String> {
+        let mut hosts: BTreeMap<&str, Vec<Found<'_>>> = BTreeMap::new();
+        for (member, seen) in self.members_seen().filter(|(_, seen)| seen.data.unmounted.is_none()) {
+            if let Some(id) = seen.data.cluster_id.as_deref() {
+                hosts.entry(id).or_default().push((member, seen));
+            }
+        }
+        let named = self.wants_data_of().and_then(|member| self.seen(member)?.data.cluster_id.as_deref());
+        let all: usize = hosts.values().map(Vec::len).sum();
+        let most = || hosts.iter().find(|(_, of_it)| of_it.len() > all / 2).map(|(id, _)| *id);
+        if let Some(id) = named.or_else(most) {
+            return Ok(Some(id));
+        }
+        if hosts.is_empty() {
+            return Ok(None);
+        }
+        let clusters: Vec<String> = hosts.iter().map(|(id, of_it)| format!("{id} on {}", with_logs(of_it))).collect();
+        let ways: Vec<String> = hosts
+            .values()
+            .flatten()
+            .map(|(member, seen)| format!("{}: {}", member.host, seen.moving(&member.data_dir)))
+            .collect();
+        Err(format!(
+            "the hosts of cluster {} hold data of several clusters, and none of them is on most hosts: {}; name a host with the right data: -e etcd_recover_from=HOST; or keep the data of one cluster, and on the other hosts ({}), then run ./etcd-recover.yml again",
+            self.cluster.name,
+            clusters.join(", "),
+            ways.join("; ")
+        ))
+    }
+
+    /// The member list of this cluster, from a member that has no leader.
+    pub(super) fn listed(&self, remains: &Remains<'_>) -> Option<&Live> {
+        // After force-new-cluster, the list has only one member.
+        let mut lists =
+            self.seen.values().filter(|seen| !seen.may_be_own_cluster()).filter_map(|seen| seen.cluster.as_ref());
+        lists.find(|live| remains.id == Some(live.id.as_str()))
+    }
+
+    /// The number of voters, as far as it is known. Hosts that never were members do not count.
+    pub(super) fn voters(&self, remains: &Remains<'_>) -> usize {
+        if let Some(live) = self.listed(remains) {
+            return live.members.iter().filter(|listed| !listed.is_learner).count();
+        }
+        let votes = |member: &&Member| !member.learns && self.seen(member).is_none_or(Observed::was_made);
+        // Lost hosts may have been removed from the inventory. Their members still count.
+        let known = |listed: &Listed| {
+            let at = |member: &Member| listed.peer_urls.iter().any(|url| same_url(url, &member.peer_url));
+            // After a move, it has another URL.
+            let held = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
+            self.cluster.members.iter().any(at) || self.seen.values().any(held)
+        };
+        let lists = remains.whole.iter().map(|(_, seen)| seen.listed());
+        let elsewhere = lists.map(|list| list.iter().filter(|listed| !known(listed)).count()).max().unwrap_or_default();
+        (self.cluster.members.iter().filter(votes).count() + elsewhere).max(1)
+    }
+
+    /// Whether a member without a leader lists this member.
+    pub(super) fn is_listed(&self, remains: &Remains<'_>, member: &Member) -> bool {
+        self.listed(remains).is_some_and(|live| live.by_url(&member.peer_url).is_some())
+    }
+
+    /// Whether the member with this data is a voter.
+    pub(super) fn votes(&self, remains: &Remains<'_>, (member, seen): Found<'_>) -> bool {
+        let id = seen.data.member_id.as_deref();
+        let listed =
+            self.listed(remains).and_then(|live| live.members.iter().find(|known| Some(known.id.as_str()) == id));
+        listed.map_or(!member.learns, |listed| !listed.is_learner)
+    }
+
+    /// Members that answer, although their hosts cannot be inspected or are not in the inventory.
+    pub(super) fn alive_elsewhere(&self) -> Vec<String> {
+        let mut alive: BTreeMap<&str, String> = BTreeMap::new();
+        for live in self.seen.values().filter_map(|seen| seen.cluster.as_ref()) {
+            let here = |listed: &LiveMember| {
+                let holds = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
+                let at = |member: &Member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id);
+                self.seen.values().any(holds) || self.members_seen().any(|(member, _)| at(member))
+            };
+            for listed in live.members.iter().filter(|listed| !here(listed)) {
+                if let Some(status) = &listed.status {
+                    let log = Log { term: status.raft_term, index: status.raft_index, commit: None, applied: None };
+                    alive.insert(&listed.id, format!("{} ({})", listed.label(), extent(&log)));
+                }
+            }
+        }
+        alive.into_values().collect()
+    }
+}
+
+/// The hosts and the positions of their logs, for messages.
+pub(super) fn with_logs(found: &[Found<'_>]) -> String {
+    let hosts: Vec<String> = found.iter().map(|(member, seen)| format!("{} ({})", member.host, seen.log())).collect();
+    hosts.join(" and ")
+}
+
+impl Observed {
+    /// Whether the host has data or a certificate. The inventory may have hosts that never were members.
+    pub(super) fn was_made(&self) -> bool {
+        self.data.state != DataState::Absent || self.data.left_wal || self.certificate.is_some()
+    }
+
+    /// A sort key: the greater, the newer. `None` if it is unknown.
+    pub(crate) fn newness(&self) -> Option<(Option<u64>, u64, u64)> {
+        self.data.log.map(|log| log.newness())
+    }
+
+    pub(super) fn log(&self) -> String {
+        self.data.log.as_ref().map_or_else(|| "no log".into(), extent)
+    }
+}
+
+/// The position of a log, for messages.
+fn extent(log: &Log) -> String {
+    let beyond = log.kept().map_or(0, |kept| log.index.saturating_sub(kept));
+    let beyond =
+        if beyond == 0 { String::new() } else { format!(", the last {beyond} of which are not known to be committed") };
+    format!("term {}, index {}{beyond}", log.term, log.index)
+}

@@ -1,0 +1,75 @@
+//! Plans to recreate members: they are removed from the cluster, their data is renamed, and they join again.
+
+use super::cluster::ClusterRecovery;
+use super::{Leaving, Recovery};
+use crate::observed::{Live, LiveMember};
+use etcd_cluster::membership::{Roster, Standing};
+use etcd_facts::{Force, Member};
+
+impl ClusterRecovery<'_> {
+    /// Plans to recreate these members. Returns why that is not safe.
+    pub(super) fn replace(
+        &self,
+        live: &Live,
+        replaced: &[(&Member, &LiveMember)],
+        recovery: &mut Recovery,
+    ) -> Option<String> {
+        let mut roster = match Roster::from_value(self.view?) {
+            Ok(roster) => roster,
+            Err(failure) => return Some(failure.msg),
+        };
+        let goes = |id: &str| replaced.iter().any(|(_, listed)| listed.id == id);
+        // The replaced members are stopped by then. Others are healthy if any host can reach them.
+        for (peer, listed) in roster.peers.iter_mut().filter_map(|peer| {
+            let listed = live.members.iter().find(|listed| listed.id == etcd_cluster::hex(peer.id))?;
+            Some((peer, listed))
+        }) {
+            match (goes(&listed.id), listed.healthy) {
+                (true, _) => peer.standing = Standing::Down("it is replaced".into()),
+                (false, true) => peer.standing = Standing::Serving,
+                (false, false) => {}
+            }
+        }
+        let ids: Vec<u64> =
+            roster.peers.iter().map(|peer| peer.id).filter(|id| goes(&etcd_cluster::hex(*id))).collect();
+        let forced = self.cluster.is_forced(Force::Remove);
+        let order = match roster.removal_order(&ids, forced) {
+            Ok(order) => order,
+            Err(failure) => return Some(failure.msg),
+        };
+        let Some(delegate) = self.delegate(live, &|listed| !goes(&listed.id)) else {
+            return Some(format!(
+                "no host with a serving member of cluster {} can be reached over SSH: bring one of these hosts back first",
+                self.cluster.name
+            ));
+        };
+        for (turn, id) in order.iter().enumerate() {
+            let Some((member, listed)) = replaced.iter().find(|(_, listed)| listed.id == etcd_cluster::hex(*id)) else {
+                continue;
+            };
+            let host = &member.host;
+            recovery.intends.push(format!(
+                "{host}: remove {} from cluster {}, rename its data directory, and join again with the same name and address",
+                listed.label(),
+                self.cluster.name
+            ));
+            self.clear(member, recovery);
+            recovery.leaving.push(Leaving {
+                cluster: self.cluster.name.clone(),
+                cluster_id: live.id.clone(),
+                delegate: delegate.to_owned(),
+                id: listed.id.clone(),
+                label: listed.label(),
+                // Each removal is checked again when it happens. At that time, the members after it are down.
+                forced: forced || turn + 1 < order.len(),
+            });
+        }
+        None
+    }
+
+    /// Plans to stop the member, and to rename its data directory.
+    pub(super) fn clear(&self, member: &Member, recovery: &mut Recovery) {
+        recovery.stop.insert(member.host.clone());
+        recovery.aside.extend(self.owner(member).map(|owner| (member.host.clone(), owner)));
+    }
+}

@@ -1,0 +1,90 @@
+//! The request: the options of the run, the results of its tasks, and the previous plan.
+
+use super::{Delegation, Hashes, Request};
+use crate::answers::Answers;
+use etcd_facts::{Cluster, Tried};
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
+
+/// A request with the facts.
+#[derive(Debug, Deserialize)]
+#[serde(from = "Options")]
+pub struct Input {
+    pub(super) clusters: BTreeMap<String, Cluster>,
+    pub(super) observed: BTreeMap<String, Value>,
+    pub(super) request: Request,
+}
+
+/// The request in the format of the role.
+#[derive(Debug, Deserialize)]
+struct Options {
+    clusters: BTreeMap<String, Cluster>,
+    observed: Answers,
+    hosts: Vec<String>,
+    from: String,
+    snapshot: String,
+    /// The results of `etcd_service` for members that were started.
+    started: BTreeMap<String, Tried>,
+    /// The results of `etcd_info` for clusters whose hashes were queried. They are the same on each host.
+    compared: BTreeMap<String, Compared>,
+    /// The previous plan. `None` in the first pass.
+    recovery: Option<Last>,
+}
+
+/// The result of a loop over the clusters to compare.
+#[derive(Debug, Deserialize)]
+struct Compared {
+    #[serde(default)]
+    results: Vec<OfCluster>,
+}
+
+#[derive(Debug, Deserialize)]
+struct OfCluster {
+    item: Delegation,
+    etcd: Value,
+}
+
+/// The relevant part of the previous plan.
+#[derive(Debug, Deserialize)]
+struct Last {
+    passes: u32,
+    tried: BTreeMap<String, Tried>,
+    /// If this is not empty, the previous pass changed nothing.
+    compare: Vec<Delegation>,
+    join: BTreeSet<String>,
+    #[serde(default)]
+    logins_tried: BTreeSet<String>,
+}
+
+impl Last {
+    /// The number of passes so far, and the members that could not be started. Errors of members that have joined since
+    /// belong to their old data.
+    fn so_far(mut self, started: BTreeMap<String, Tried>) -> (u32, BTreeMap<String, Tried>) {
+        if !self.compare.is_empty() {
+            return (self.passes, self.tried);
+        }
+        self.tried.extend(started.into_iter().filter(|(_, tried)| tried.failed));
+        self.tried.retain(|host, _| !self.join.contains(host));
+        (self.passes + 1, self.tried)
+    }
+}
+
+impl From<Options> for Input {
+    fn from(options: Options) -> Self {
+        let Options { clusters, observed, hosts, from, snapshot, started, compared, recovery } = options;
+        let logins_tried = recovery.as_ref().map(|last| last.logins_tried.clone()).unwrap_or_default();
+        // In the first pass, registered results come from an earlier play.
+        let (passes, tried) = recovery.map(|last| last.so_far(started)).unwrap_or_default();
+        let results = compared.into_values().next().into_iter().flat_map(|compared| compared.results);
+        let hashes = results.map(|of| (of.item.cluster, Hashes::read(&of.etcd["cluster"]["hashes"]))).collect();
+        let request = Request { from, snapshot, tried, logins_tried, failed: observed.failed, hashes, hosts, passes };
+        Self { clusters, observed: observed.found, request }
+    }
+}
+
+impl Hashes {
+    fn read(hashes: &Value) -> Option<Self> {
+        Self::deserialize(hashes).ok()
+    }
+}

@@ -1,0 +1,197 @@
+//! Plans the repair of clusters with a quorum. Lost members are recreated from the healthy ones.
+
+use super::cluster::ClusterRecovery;
+use super::compared::Compared;
+use super::need::Need;
+use super::{Delegation, Recovery};
+use crate::live::Listing;
+use crate::observed::{Live, LiveMember, Observed};
+use crate::{releases, room};
+use etcd_facts::Member;
+
+/// The repairs that the members need.
+#[derive(Default)]
+struct Needs<'a> {
+    start: Vec<(&'a Member, String)>,
+    replaced: Vec<(&'a Member, &'a LiveMember)>,
+    why_replaced: Vec<String>,
+    /// The hosts that join, whether their data directory is renamed first, and why they join.
+    joins: Vec<(&'a Member, bool, String)>,
+}
+
+impl ClusterRecovery<'_> {
+    /// Returns the problems that prevent any action.
+    pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Vec<String> {
+        let mut left = Vec::new();
+        let needs = self.needs(live, &mut left);
+        if let Some(problem) = self.has_a_quorum(live, !needs.joins.is_empty()) {
+            return vec![problem];
+        }
+        let mut waits = !left.is_empty();
+        recovery.left.extend(left);
+        recovery.left.extend(self.unknown_members(live));
+        let mut acts = true;
+        let problems = if needs.start.is_empty() {
+            match self.compared(live, recovery) {
+                Compared::Ask => return vec![],
+                Compared::Wait => {
+                    (acts, waits) = (false, true);
+                    vec![]
+                }
+                Compared::Unclear(problem) => return vec![problem],
+                Compared::Known(sameness) => {
+                    // Replace one differing member at a time. The others continue to serve, and members may be
+                    // recreated from them until then.
+                    let mut replaced = needs.replaced.clone();
+                    replaced.extend(sameness.odd.first());
+                    acts = !(replaced.is_empty() && needs.joins.is_empty());
+                    recovery.found.extend(needs.why_replaced);
+                    Self::report_differing(&sameness, recovery);
+                    let problem = (!replaced.is_empty()).then(|| self.replace(live, &replaced, recovery)).flatten();
+                    if problem.is_none() {
+                        if sameness.odd.len() < 2 {
+                            recovery.join.extend(replaced.iter().map(|(member, _)| member.host.clone()));
+                            self.join(&needs.joins, recovery);
+                        }
+                        self.disarm(live, &sameness, &replaced, recovery);
+                    }
+                    problem.into_iter().collect()
+                }
+            }
+        } else {
+            // Starting members may be enough. The next pass checks the others again.
+            self.start(&needs.start, recovery);
+            vec![]
+        };
+        self.out_of_space(live, acts, waits, recovery);
+        problems
+    }
+
+    fn needs<'b>(&'b self, live: &'b Live, left: &mut Vec<String>) -> Needs<'b> {
+        let mut needs = Needs::default();
+        for member in &self.cluster.members {
+            let need = self.need(live, member);
+            if let Some(sentence) = self.could_not_join(live, member, &need) {
+                left.push(sentence);
+                continue;
+            }
+            match need {
+                Need::Nothing => {}
+                Need::Left(sentence) => left.push(sentence),
+                Need::Start(why) => needs.start.push((member, why)),
+                Need::Replace(listed, why) => {
+                    needs.why_replaced.push(why);
+                    needs.replaced.push((member, listed));
+                }
+                Need::Join(why) => needs.joins.push((member, false, why)),
+                Need::ClearAndJoin(why) => needs.joins.push((member, true, why)),
+            }
+        }
+        needs
+    }
+
+    /// Refuses to remove a member that could not join again, because its host has or gets another series of etcd, or has
+    /// no room for a new database beside the old one.
+    fn could_not_join(&self, live: &Live, member: &Member, need: &Need<'_>) -> Option<String> {
+        let joins = matches!(need, Need::Replace(..) | Need::Join(_) | Need::ClearAndJoin(_));
+        let seen = self.seen(member).filter(|_| joins)?;
+        releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen)).or_else(
+            || {
+                // A learner has its database already.
+                let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
+                Some(format!("{problem}, and run ./etcd-recover.yml again"))
+            },
+        )
+    }
+
+    fn start(&self, start: &[(&Member, String)], recovery: &mut Recovery) {
+        for (member, why) in start {
+            recovery.found.push(why.clone());
+            recovery.intends.push(format!(
+                "{}: start its member, and wait until it serves; if its log reports damaged data, replace it",
+                member.host
+            ));
+            recovery.start.push(member.host.clone());
+        }
+    }
+
+    fn join(&self, joins: &[(&Member, bool, String)], recovery: &mut Recovery) {
+        for (member, clears, why) in joins {
+            let host = &member.host;
+            recovery.found.push(why.clone());
+            let aside = if *clears { "rename its old data directory, and " } else { "" };
+            recovery.intends.push(format!("{host}: {aside}join cluster {} again", self.cluster.name));
+            if *clears {
+                self.clear(member, recovery);
+            }
+            recovery.join.push(host.clone());
+        }
+    }
+
+    /// Refuses options that would discard the data of the quorum.
+    fn has_a_quorum(&self, live: &Live, joins: bool) -> Option<String> {
+        // After the first pass, this run has created the quorum.
+        if self.request.passes > 0 {
+            return None;
+        }
+        let leader = live.members.iter().find(|known| Some(&known.id) == live.leader.as_ref());
+        let leader = leader.map_or_else(String::new, LiveMember::label);
+        let name = &self.cluster.name;
+        if let Some(member) = self.wants_data_of()
+            // An interrupted run has already done this, and only the other members have to join.
+            && !(joins && self.seen(member).is_some_and(|seen| seen.serving))
+        {
+            return Some(format!(
+                "cluster {name} has a quorum, led by {leader}, and force-new-cluster with the data of {} would discard newer writes: run ./etcd-recover.yml without etcd_recover_from, which repairs single members",
+                member.host
+            ));
+        }
+        (!self.request.snapshot.is_empty()).then(|| {
+            format!(
+                "cluster {name} has a quorum, led by {leader}, and needs no snapshot to recover: run ./etcd-recover.yml without etcd_snapshot; to restore the snapshot anyway: {}",
+                self.restore()
+            )
+        })
+    }
+
+    /// Reports members that are down and not in the inventory.
+    fn unknown_members(&self, live: &Live) -> Vec<String> {
+        let known = |listed: &LiveMember| {
+            let of = |member: &Member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id);
+            let holds = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
+            self.cluster.members.iter().any(of) || self.seen.values().any(holds)
+        };
+        let strange = live.members.iter().filter(|listed| !listed.healthy && !known(listed));
+        let problems = strange.map(|listed| {
+            format!(
+                "{} of cluster {} is down, and is not in the inventory: to remove it: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
+                listed.label(),
+                self.cluster.name,
+                listed.id
+            )
+        });
+        problems.collect()
+    }
+
+    /// Plans to free space, once all members serve and need no other repair.
+    fn out_of_space(&self, live: &Live, acts: bool, waits: bool, recovery: &mut Recovery) {
+        let name = &self.cluster.name;
+        let Some(delegate) = self.delegate(live, &|_| true).filter(|_| live.has_alarm("NOSPACE")) else { return };
+        let found = format!("cluster {name} rejects writes: it has the alarm NOSPACE");
+        let all_up = live.members.iter().all(|listed| listed.healthy);
+        if acts {
+            recovery.found.push(format!("{found}; space is freed once all members serve"));
+            return;
+        }
+        if waits || !all_up || live.has_alarm("CORRUPT") {
+            recovery.left.push(format!("{found}; space is only freed while all members serve and have the same data"));
+            return;
+        }
+        recovery.found.push(found);
+        recovery.intends.push(format!(
+            "cluster {name}: compact to the newest revision, which deletes earlier values of keys; defragment the members one by one, the leader last; then disarm the alarm if there is enough space"
+        ));
+        recovery.disks.insert(name.clone(), room::spaces(self.cluster, &self.seen, live));
+        recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
+    }
+}

@@ -1,0 +1,295 @@
+//! Plans the removal of members and clusters. Data is deleted only after its member has left the cluster, or together
+//! with the whole cluster.
+
+/// Removal of a whole cluster.
+mod ending;
+/// Removal of some members.
+mod leaving;
+/// What remains on the hosts.
+mod staying;
+
+use crate::answers::Answers;
+use crate::files::File;
+use crate::hosts::{self, Purpose};
+use crate::leaving::Leaving;
+use crate::observed::{Observed, read};
+use crate::report::Row;
+use ansible_protocol::Findings;
+use etcd_cluster::membership::{Peer, Roster};
+use etcd_facts::{Cluster, Member};
+use etcd_facts::{DataState, Force, Steps};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+/// The request, with the facts.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_info` on the hosts of the run.
+    observed: Answers,
+    /// The results of `etcd_info` on members outside of the run.
+    outside: Answers,
+    /// The hosts of the run.
+    hosts: Vec<String>,
+    /// `etcd_rm_members`: members that are no longer in the inventory, by name, address or ID. If set, the hosts of the
+    /// run are not removed.
+    members: Option<Value>,
+    /// The steps that the tags select. `all` includes every step, independent of the tags.
+    steps: Steps,
+    all: bool,
+    /// The hosts of the group `infra`, and the files with the members' scrape targets on them.
+    monitors: Vec<String>,
+    targets: Vec<Target>,
+}
+
+/// A file with the scrape targets of one member, which has the member's name.
+#[derive(Debug, Deserialize)]
+struct Target {
+    path: PathBuf,
+}
+
+/// Parses `etcd_rm_members`: a list, or a comma-separated string from the command line.
+fn named(members: &Value) -> Result<Vec<String>, String> {
+    let one = |name: &Value| match name {
+        Value::String(name) => Some(name.trim().to_owned()),
+        Value::Number(name) => Some(name.to_string()),
+        _ => None,
+    };
+    let names: Option<Vec<String>> = match members {
+        Value::Array(names) => names.iter().map(one).collect(),
+        names => one(names).map(|names| names.split(',').map(|name| name.trim().to_owned()).collect()),
+    };
+    names.ok_or_else(|| {
+        format!("etcd_rm_members is {members}: use a list of names, addresses or IDs, or a string with commas")
+    })
+}
+
+impl Request {
+    /// Whether members are removed from their cluster.
+    fn leaves(&self) -> bool {
+        self.all || self.steps.leave
+    }
+
+    /// Whether data is deleted.
+    fn deletes(&self) -> bool {
+        self.all || self.steps.data
+    }
+
+    /// Whether a last snapshot is taken.
+    fn saves(&self) -> bool {
+        self.all || self.steps.snapshot
+    }
+}
+
+/// The plan.
+#[derive(Debug, Default)]
+pub(crate) struct Removal {
+    pub(crate) hosts: BTreeMap<String, HostRemoval>,
+    /// Members to remove from a remaining cluster, in this order.
+    pub(crate) leaving: Vec<Leaving>,
+    /// The hosts that take the last snapshots of removed clusters.
+    pub(crate) snapshots: Vec<Snapshot>,
+    /// The files with scrape targets to delete.
+    pub(crate) targets: Vec<File>,
+    /// Warnings about what remains on hosts, and how to remove it later.
+    pub(crate) remarks: Vec<String>,
+}
+
+/// The steps on a host. The default is none.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct HostRemoval {
+    /// Whether the host can be reached.
+    reachable: bool,
+    /// Whether the host has no member of a remaining cluster after the run.
+    gone: bool,
+    /// Whether its whole cluster is removed.
+    ends: bool,
+    /// Whether it restarts before any member leaves.
+    restarts: bool,
+    /// Whether etcd is stopped without checks of the quorum.
+    forced: bool,
+    /// What is deleted.
+    cleans: bool,
+    deletes_data: bool,
+    removes_packages: bool,
+    /// The owner of the data.
+    member_id: Option<String>,
+    cluster_id: Option<String>,
+    /// The hosts of the group `infra`, if this host deletes the scrape targets for all.
+    monitors: Vec<String>,
+}
+
+/// A cluster, and the host that takes its last snapshot.
+#[derive(Debug, Serialize)]
+pub(crate) struct Snapshot {
+    cluster: String,
+    host: String,
+}
+
+/// A cluster of the run.
+struct ClusterRemoval<'a> {
+    cluster: &'a Cluster,
+    request: &'a Request,
+    /// The facts of hosts in the run, and of members outside of it.
+    seen: BTreeMap<&'a str, Observed>,
+    outside: BTreeMap<&'a str, Observed>,
+    /// The view of a host that knows the leader.
+    view: Option<&'a Value>,
+    roster: Option<Roster>,
+}
+
+/// Plans the removal for every cluster of the run.
+pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Removal {
+    let mut removal = Removal::default();
+    let members = match request.members.as_ref().map(named).transpose() {
+        Ok(members) => members,
+        Err(problem) => {
+            findings.problems.push(problem);
+            return removal;
+        }
+    };
+    findings.problems.extend(hosts::one_machine(&request.observed.found));
+    let (mut unknown, mut known) = (members.clone().unwrap_or_default(), Vec::new());
+    for cluster in request.clusters.values() {
+        let planner = ClusterRemoval::new(cluster, request, findings);
+        if let Some(members) = &members {
+            let others = planner.take_out_named(members, &mut removal, findings);
+            unknown.retain(|name| others.contains(&name.as_str()));
+            known.extend(planner.described());
+            continue;
+        }
+        findings.problems.extend(hosts::problems(cluster, &planner.seen, Purpose::Remove));
+        findings.warnings.extend(hosts::left_drop_ins(cluster, &planner.seen));
+        if planner.going().count() == cluster.members.len() {
+            planner.end(&mut removal, findings);
+        } else {
+            planner.shrink(&mut removal, findings);
+        }
+        planner.remark(&mut removal);
+    }
+    // Some may have left in an interrupted run. If it is all of them, a name is probably mistyped.
+    let mistyped = members.is_some_and(|members| members.len() == unknown.len());
+    let known = known.join("; ");
+    let unknown = unknown.iter().map(|name| format!("{name} is not a member, so there is nothing to remove: {known}"));
+    if mistyped { &mut findings.problems } else { &mut findings.warnings }.extend(unknown);
+    if !removal.hosts.is_empty() {
+        // With `run_once`, an unreachable monitoring host would end the run for all hosts.
+        let first = request.hosts.iter().find(|host| request.observed.asked(host));
+        if let Some(going) = first.and_then(|host| removal.hosts.get_mut(host)) {
+            going.monitors.clone_from(&request.monitors);
+        }
+    }
+    for host in &request.hosts {
+        removal.hosts.entry(host.clone()).or_default();
+    }
+    removal
+}
+
+impl Removal {
+    /// The steps on each host, for the table of the plan.
+    pub(crate) fn rows(&self) -> Vec<Row> {
+        let snapshots = self.snapshots.iter().map(|snapshot| {
+            Row::new(&snapshot.host, "save a last snapshot", format!("cluster {} is removed", snapshot.cluster))
+        });
+        let hosts = self.hosts.iter().filter_map(|(host, going)| {
+            let steps = [
+                (going.restarts, "restart, so that its clients look for the remaining members"),
+                (going.cleans, "stop, and delete the configuration"),
+                (going.deletes_data, "delete the data"),
+                (going.removes_packages, "remove the packages"),
+            ];
+            let steps: Vec<&str> = steps.into_iter().filter_map(|(happens, step)| happens.then_some(step)).collect();
+            let why = if going.ends { "its whole cluster is removed" } else { "its cluster goes on without it" };
+            (!steps.is_empty()).then(|| Row::new(host, steps.join(", "), why))
+        });
+        let leaving = self.leaving.iter().map(|leaving| {
+            Row::new(
+                &leaving.label,
+                format!("leave cluster {}", leaving.cluster),
+                format!("{} removes it", leaving.delegate),
+            )
+        });
+        snapshots.chain(leaving).chain(hosts).collect()
+    }
+}
+
+impl<'a> ClusterRemoval<'a> {
+    fn new(cluster: &'a Cluster, request: &'a Request, findings: &mut Findings) -> Self {
+        let (observed, outside) = (&request.observed.found, &request.outside.found);
+        let views = cluster.hosts.iter().filter_map(|host| observed.get(host).or_else(|| outside.get(host)));
+        let view = views.map(|seen| &seen["cluster"]).find(|view| !view["leader"].is_null());
+        let roster = view.and_then(|view| {
+            let read = Roster::from_value(view);
+            read.map_err(|failure| findings.problems.push(failure.msg)).ok()
+        });
+        let seen = read(cluster, observed, findings);
+        let outside = read(cluster, outside, findings);
+        Self { cluster, request, seen, outside, view, roster }
+    }
+
+    /// The members to remove.
+    fn going(&self) -> impl Iterator<Item = &'a Member> {
+        self.cluster.members.iter().filter(|member| self.request.hosts.contains(&member.host))
+    }
+
+    /// The running cluster's id.
+    fn id(&self) -> Option<&'a str> {
+        self.view.and_then(|view| view["id"].as_str())
+    }
+
+    fn peer(&self, member: &Member) -> Option<&Peer> {
+        let seen = self.seen.get(member.host.as_str()).or_else(|| self.outside.get(member.host.as_str()));
+        let id = seen.and_then(|seen| seen.data.member_id.as_deref());
+        let holds = |peer: &Peer| id.is_some_and(|id| id == etcd_cluster::hex(peer.id));
+        self.roster.as_ref()?.peers.iter().find(|peer| peer.is_at(&member.peer_url) || holds(peer))
+    }
+
+    fn is_peer_of(&self, peer: &Peer, member: &Member) -> bool {
+        self.peer(member).is_some_and(|other| other.id == peer.id)
+    }
+
+    fn host(&self, member: &Member, gone: bool, ends: bool) -> HostRemoval {
+        let seen = self.seen.get(member.host.as_str());
+        let cleans = gone && seen.is_some() && self.request.deletes();
+        HostRemoval {
+            reachable: seen.is_some(),
+            gone,
+            ends,
+            restarts: false,
+            forced: gone || member.is_forced(Force::Restart),
+            cleans,
+            deletes_data: cleans && !member.keeps_data,
+            removes_packages: gone && seen.is_some() && member.removes_packages,
+            member_id: seen.and_then(|seen| seen.data.member_id.clone()),
+            cluster_id: seen.and_then(|seen| seen.data.cluster_id.clone()),
+            monitors: Vec::new(),
+        }
+    }
+
+    /// Refuses to delete unreadable data, and data of other clusters.
+    fn foreign_data(&self, own: Option<&str>) -> Vec<String> {
+        let deleted = self.going().filter(|member| self.request.deletes() && !member.keeps_data);
+        let problems = deleted.filter_map(|member| {
+            let seen = self.seen.get(member.host.as_str())?;
+            let (host, data_dir) = (&member.host, &member.data_dir);
+            let cause = match (seen.data.state, seen.data.cluster_id.as_deref()) {
+                (DataState::Unreadable, _) => {
+                    format!("holds no readable etcd data ({})", seen.data.reason.as_deref().unwrap_or_default())
+                }
+                (DataState::Member, Some(id)) if Some(id) != own => format!("holds the data of another cluster ({id})"),
+                _ => return None,
+            };
+            Some(format!(
+                "{data_dir} of {host} {cause}, and is not deleted: to remove everything else: -e etcd_rm_data=false; or {}",
+                seen.moving(data_dir)
+            ))
+        });
+        problems.collect()
+    }
+}
+
+fn labels<'a>(peers: impl Iterator<Item = &'a Peer>) -> String {
+    peers.map(|peer| peer.label.as_str()).collect::<Vec<_>>().join(", ")
+}

@@ -1,0 +1,84 @@
+//! Plans the removal of a whole cluster. Checks that no member is left behind and no client uses it, and takes a last snapshot.
+
+use super::{ClusterRemoval, Removal, Snapshot, labels};
+use crate::observed::{in_use, most_common};
+use crate::own;
+use ansible_protocol::Findings;
+use etcd_cluster::membership::Peer;
+use etcd_facts::{DataState, Force, Member};
+
+impl ClusterRemoval<'_> {
+    /// Plans to remove all members.
+    pub(super) fn end(&self, removal: &mut Removal, findings: &mut Findings) {
+        findings.problems.extend(self.unknown_members());
+        findings.problems.extend(self.out_of_reach());
+        findings.problems.extend(self.in_use());
+        let token = own::token(self.cluster, self.seen.values(), false).unwrap_or_else(|| self.cluster.name.clone());
+        let founding = own::founding_id(self.cluster, &token);
+        findings.problems.extend(self.foreign_data(self.id().or_else(|| most_common(&self.seen, &founding))));
+        match self.saved_from() {
+            Ok(host) => {
+                let cluster = || self.cluster.name.clone();
+                removal.snapshots.extend(host.map(|host| Snapshot { cluster: cluster(), host }));
+            }
+            Err(problem) => findings.problems.push(problem),
+        }
+        removal.hosts.extend(self.going().map(|member| (member.host.clone(), self.host(member, true, true))));
+    }
+
+    /// Refuses while the cluster has members that are not in the inventory, because they would be left without a quorum.
+    fn unknown_members(&self) -> Option<String> {
+        let known = |peer: &&Peer| self.cluster.members.iter().any(|member| self.is_peer_of(peer, member));
+        let peers: Vec<&Peer> = self.roster.as_ref()?.peers.iter().filter(|peer| !known(peer)).collect();
+        (!peers.is_empty()).then(|| {
+            format!(
+                "cluster {} has members that are not in the inventory, {}: add them to the inventory, or remove them first: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
+                self.cluster.name,
+                labels(peers.iter().copied()),
+                peers.iter().map(|peer| etcd_cluster::hex(peer.id)).collect::<Vec<_>>().join("\", \"")
+            )
+        })
+    }
+
+    /// Refuses while hosts cannot be reached whose members may still serve.
+    fn out_of_reach(&self) -> Option<String> {
+        let unseen = self.going().filter(|member| !self.seen.contains_key(member.host.as_str()));
+        let alive = unseen.filter(|member| match &self.roster {
+            Some(_) => self.peer(member).is_some_and(Peer::serves),
+            None => true,
+        });
+        let hosts: Vec<&str> = alive.map(|member| member.host.as_str()).collect();
+        (!hosts.is_empty() && !self.cluster.is_forced(Force::Unreachable)).then(|| {
+            format!(
+                "{} cannot be reached over SSH, and may still serve cluster {}: bring it back; to remove the others anyway: -e etcd_force=unreachable",
+                hosts.join(" and "),
+                self.cluster.name
+            )
+        })
+    }
+
+    fn in_use(&self) -> Option<String> {
+        if self.cluster.is_forced(Force::InUse) { None } else { in_use(&self.cluster.name, &self.seen, "remove it") }
+    }
+
+    /// The host that takes the last snapshot: that of the leader, or else of another healthy member.
+    fn saved_from(&self) -> Result<Option<String>, String> {
+        let wants = self.request.saves() && self.going().any(|member| member.saves);
+        let holds = self.seen.values().any(|seen| seen.data.state == DataState::Member);
+        if !wants || !holds {
+            return Ok(None);
+        }
+        let leads = |member: &Member| {
+            let leader = self.roster.as_ref().and_then(|roster| roster.leader);
+            leader.is_some() && self.peer(member).map(|peer| peer.id) == leader
+        };
+        let serves = |member: &&Member| self.seen.get(member.host.as_str()).is_some_and(|seen| seen.serving);
+        let host = self.going().filter(serves).max_by_key(|member| leads(member));
+        host.map(|member| Some(member.host.clone())).ok_or_else(|| {
+            format!(
+                "no member of cluster {} serves, so its last snapshot cannot be taken: start the cluster first (./etcd.yml); to remove it without a snapshot, or if an interrupted run has taken it: -e etcd_rm_snapshot=false",
+                self.cluster.name
+            )
+        })
+    }
+}

@@ -1,0 +1,192 @@
+//! Plans the removal of some members: which ones, in which order, and through which host.
+
+use super::{ClusterRemoval, Leaving, Removal, labels};
+use crate::own;
+use ansible_protocol::Findings;
+use etcd_cluster::membership::{Peer, Roster};
+use etcd_facts::{Force, Member};
+use etcd_host::datadir;
+
+impl<'a> ClusterRemoval<'a> {
+    /// Plans to remove members that are no longer in the inventory. Returns the names of which the cluster has no member.
+    pub(super) fn take_out_named<'n>(
+        &self,
+        members: &'n [String],
+        removal: &mut Removal,
+        findings: &mut Findings,
+    ) -> Vec<&'n str> {
+        if members.is_empty() {
+            findings.problems.push(
+                "etcd_rm_members is an empty list: name the members to remove, or unset it to remove the hosts of the run".into(),
+            );
+            return Vec::new();
+        }
+        let Some(roster) = &self.roster else {
+            findings.problems.push(self.unseen());
+            return Vec::new();
+        };
+        let (mut ids, mut unknown) = (Vec::new(), Vec::new());
+        for name in members {
+            match roster.find(name) {
+                Err(failure) => findings.problems.push(failure.msg),
+                Ok(None) => unknown.push(name.as_str()),
+                Ok(Some(peer)) => match self.cluster.members.iter().find(|member| self.is_peer_of(peer, member)) {
+                    Some(member) => findings.problems.push(format!(
+                        "{name} is host {} of the inventory: remove it with ./etcd-rm.yml -l {}, which also cleans up the host",
+                        member.host, member.host
+                    )),
+                    None => ids.push(peer.id),
+                },
+            }
+        }
+        self.leave(roster, &ids, removal, findings);
+        unknown
+    }
+
+    /// The cluster and its members, for a message.
+    pub(super) fn described(&self) -> Option<String> {
+        let roster = self.roster.as_ref()?;
+        Some(format!("cluster {} has {}", self.cluster.name, labels(roster.peers.iter())))
+    }
+
+    /// Plans to remove the members of the run, and to keep the cluster.
+    pub(super) fn shrink(&self, removal: &mut Removal, findings: &mut Findings) {
+        let Some(roster) = &self.roster else {
+            findings.problems.push(self.unseen());
+            return;
+        };
+        let ids: Vec<u64> = self.going().filter_map(|member| Some(self.peer(member)?.id)).collect();
+        findings.problems.extend(self.going().filter_map(|member| self.elsewhere(member, roster)));
+        findings.problems.extend(self.going().filter_map(|member| self.contradicted(member, roster)));
+        findings.problems.extend(self.foreign_data(self.id()));
+        let left = |member: &Member| self.request.leaves() || self.peer(member).is_none();
+        if self.request.deletes() {
+            let stays = self.going().filter(|member| !left(member) && !member.keeps_data);
+            findings.problems.extend(stays.map(|member| {
+                format!("{0} is still a member of cluster {1}, and its data is deleted only after it has left: ./etcd-rm.yml -l {0}", member.host, self.cluster.name)
+            }));
+        }
+        self.leave(roster, &ids, removal, findings);
+        removal.hosts.extend(self.going().map(|member| (member.host.clone(), self.host(member, left(member), false))));
+        if let Some(host) = self.last_known(roster, removal).and_then(|member| removal.hosts.get_mut(&member.host)) {
+            host.restarts = true;
+        }
+    }
+
+    /// The last one that leaves, if clients may know none of the members that stay, and these have a quorum without it. Clients
+    /// such as Patroni ask for the members only after a connection has ended, and then one that they know must still be there.
+    fn last_known(&self, roster: &Roster, removal: &Removal) -> Option<&'a Member> {
+        let last = removal.leaving.last().filter(|leaving| leaving.cluster == self.cluster.name)?;
+        let peer = roster.peers.iter().find(|peer| etcd_cluster::hex(peer.id) == last.id)?;
+        let token = own::token(self.cluster, self.seen.values().chain(self.outside.values()), false);
+        let founded = |peer: &Peer| {
+            token.as_ref().is_some_and(|token| datadir::founding_member_id(&peer.peer_urls, token) == peer.id)
+        };
+        let stays = |peer: &&Peer| !removal.leaving.iter().any(|leaving| etcd_cluster::hex(peer.id) == leaving.id);
+        // All clients know the members that were there from the beginning.
+        if roster.peers.iter().filter(stays).any(founded) {
+            return None;
+        }
+        let others = roster.serving().filter(|other| other.id != peer.id).count();
+        let restarts = peer.voter && peer.serves() && others >= roster.quorum();
+        let mut hosts = self.going().filter(|member| restarts && self.seen.contains_key(member.host.as_str()));
+        hosts.find(|member| self.is_peer_of(peer, member))
+    }
+
+    /// Refuses if the member with the host's name has another address, because it may belong to another host.
+    fn elsewhere(&self, member: &Member, roster: &Roster) -> Option<String> {
+        let other =
+            roster.peers.iter().find(|peer| peer.name == member.name).filter(|_| self.peer(member).is_none())?;
+        let id = etcd_cluster::hex(other.id);
+        Some(format!(
+            "{} has the address {} in the inventory, but member {} of cluster {} has the address {}: correct etcd_address or etcd_peer_port; to remove that member: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{id}\"]}}'",
+            member.host,
+            member.peer_url,
+            other.label,
+            self.cluster.name,
+            other.peer_urls.join(","),
+        ))
+    }
+
+    /// Refuses if the host's data and its address belong to different members.
+    fn contradicted(&self, member: &Member, roster: &Roster) -> Option<String> {
+        let seen = self.seen.get(member.host.as_str())?;
+        let id = seen.data.member_id.as_deref()?;
+        let of_data = roster.peers.iter().find(|peer| etcd_cluster::hex(peer.id) == id)?;
+        let contradicts = |other: &Member| {
+            let peer = roster.peers.iter().find(|peer| peer.is_at(&other.peer_url));
+            peer.is_some_and(|peer| (peer.id == of_data.id) != (other.host == member.host))
+        };
+        self.cluster.members.iter().any(contradicts).then(|| {
+            format!(
+                "{} has the address {} in the inventory, but {} on it holds the data of {} at {}: correct etcd_address, or, if the data is a copy, {}",
+                member.host,
+                member.peer_url,
+                member.data_dir,
+                of_data.label,
+                of_data.peer_urls.join(","),
+                seen.moving(&member.data_dir),
+            )
+        })
+    }
+
+    fn leave(&self, roster: &Roster, ids: &[u64], removal: &mut Removal, findings: &mut Findings) {
+        if !self.request.leaves() || ids.is_empty() {
+            return;
+        }
+        let forced = self.cluster.is_forced(Force::Remove);
+        let order = match roster.removal_order(ids, forced) {
+            Ok(order) => order,
+            Err(failure) => {
+                findings.problems.push(failure.msg);
+                return;
+            }
+        };
+        let Some(delegate) = self.delegate(&order) else {
+            findings.problems.push(format!(
+                "none of the remaining members of cluster {} serves on a host that can be reached over SSH: bring one back first",
+                self.cluster.name
+            ));
+            return;
+        };
+        let cluster_id = self.id().unwrap_or_default().to_owned();
+        // Each removal is checked again when it happens. Members that are down do not prevent it if they are removed
+        // later in this run.
+        let down = |id: &u64| roster.peer(*id).is_some_and(|peer| peer.voter && !peer.serves());
+        let peers = order.iter().enumerate().filter_map(|(turn, id)| Some((turn, roster.peer(*id)?)));
+        removal.leaving.extend(peers.map(|(turn, peer)| Leaving {
+            cluster: self.cluster.name.clone(),
+            cluster_id: cluster_id.clone(),
+            delegate: delegate.to_owned(),
+            id: etcd_cluster::hex(peer.id),
+            label: peer.label.clone(),
+            forced: forced || order[turn + 1..].iter().any(down),
+        }));
+    }
+
+    /// The remaining host that removes the members from the cluster. Its own member is healthy.
+    fn delegate(&self, going: &[u64]) -> Option<&'a str> {
+        let mut members = self.cluster.members.iter();
+        let stays = |member: &&Member| self.peer(member).is_some_and(|peer| peer.serves() && !going.contains(&peer.id));
+        let answers =
+            |host: &str| self.outside.get(host).or_else(|| self.seen.get(host)).is_some_and(|seen| seen.serving);
+        members.find(|member| stays(member) && answers(&member.host)).map(|member| member.host.as_str())
+    }
+
+    fn unseen(&self) -> String {
+        if let Some(rejection) =
+            crate::logins::rejection(&self.cluster.name, self.outside.values().chain(self.seen.values()))
+        {
+            return rejection;
+        }
+        let mut reasons: Vec<String> = Vec::new();
+        for (host, seen) in self.outside.iter().chain(&self.seen) {
+            reasons.extend(seen.cluster_trouble().map(|reason| format!("{host}: {reason}")));
+        }
+        let reasons = if reasons.is_empty() { "no host answers".to_owned() } else { reasons.join("; ") };
+        format!(
+            "cannot find out who leads cluster {} ({reasons}), and without a quorum no member can be removed: bring the other members back first; to remove the whole cluster: ./etcd-rm.yml",
+            self.cluster.name
+        )
+    }
+}

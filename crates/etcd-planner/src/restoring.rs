@@ -1,0 +1,181 @@
+//! Plans to restore a cluster from a snapshot, or to put the previous data back.
+//!
+//! Before the first member is stopped, the restore is recorded on every host ([`Note`]), and etcd does not start until
+//! all hosts are done. So the next run can continue an interrupted restore with the same token, or undo it.
+
+/// Putting the previous data back.
+mod back;
+/// Checks of hosts, cluster and snapshot.
+mod checks;
+/// Restoring a snapshot.
+mod forward;
+/// Interrupted restores of earlier runs.
+mod interrupted;
+/// The record of a restore on a host.
+mod note;
+/// The check of a restored cluster.
+mod proof;
+/// The check of all hosts before the first member stops.
+mod ready;
+/// The request.
+mod request;
+/// The steps on each host.
+mod tasks;
+
+pub(crate) use checks::without;
+use note::Note;
+pub(crate) use note::under_way;
+pub(crate) use proof::{Moved, prove};
+pub(crate) use ready::{Replies, ready};
+pub(crate) use request::Input;
+use request::Request;
+
+use crate::hosts::{self, Purpose};
+use crate::observed::{Live, Observed, read};
+use ansible_protocol::Findings;
+use etcd_facts::{Cluster, SavedMember};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+/// A verified snapshot.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(transparent)]
+pub(crate) struct Snapshot(etcd_facts::Snapshot);
+
+impl std::ops::Deref for Snapshot {
+    type Target = etcd_facts::Snapshot;
+
+    fn deref(&self) -> &Self::Target {
+        &self.0
+    }
+}
+
+impl Snapshot {
+    /// The snapshot with the path that the user has given.
+    fn named(self, path: String) -> Self {
+        Self(etcd_facts::Snapshot { path, ..self.0 })
+    }
+
+    /// The start of its SHA-256, which identifies it.
+    fn digest(&self) -> &str {
+        self.sha256.get(..16).unwrap_or(&self.sha256)
+    }
+
+    /// The members of the saved cluster, for messages.
+    fn members(&self) -> String {
+        let label = |member: &SavedMember| {
+            let name = if member.name.is_empty() { &member.id } else { &member.name };
+            format!("{name} at {}", member.peer_urls.join(","))
+        };
+        self.members.iter().map(label).collect::<Vec<_>>().join(", ")
+    }
+}
+
+/// The plan. The role passes it back to the module for the next steps.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Plan {
+    cluster: String,
+    rollback: bool,
+    /// Whether members are stopped and data is moved. If not, an earlier run has done that.
+    moves: bool,
+    /// Whether the restored cluster had served before this run.
+    served: bool,
+    /// Whether the snapshot is sent to the hosts.
+    sends: bool,
+    /// Why the restore is refused. Empty if all hosts are ready.
+    refused: String,
+    /// All hosts of the cluster.
+    hosts: Vec<String>,
+    /// The identity of the restored cluster.
+    token: String,
+    cluster_id: String,
+    initial_cluster: String,
+    /// How far revisions are raised, and the revision that the restored cluster starts with.
+    bump: u64,
+    revision: Option<i64>,
+    /// The start time of the restore.
+    time: String,
+    /// The record for each host.
+    notes: BTreeMap<String, Note>,
+    /// Hosts that had no data before the restore, and must have none after a rollback.
+    empty: Vec<String>,
+    /// The new paths of the previous data.
+    asides: Vec<String>,
+    snapshot: Option<Snapshot>,
+    /// The file on the controller, and the directory for snapshots that are fetched from a host.
+    source: PathBuf,
+    fetched: PathBuf,
+    /// The digest in the name of the copies on the hosts.
+    digest: String,
+    /// The announcement, which the user can react to by aborting the run.
+    prompt: String,
+    /// The state of the cluster if the run stops before it moves data, and the next step if it fails after that.
+    otherwise: String,
+    next: String,
+}
+
+/// A cluster with the facts and the restore records of its hosts.
+struct ClusterRestore<'a> {
+    cluster: &'a Cluster,
+    request: &'a Request,
+    seen: BTreeMap<&'a str, Observed>,
+    notes: BTreeMap<&'a str, Note>,
+}
+
+/// Plans the restore or the rollback.
+pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
+    let Input { clusters, observed, request } = asked;
+    let observed = &observed.found;
+    let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
+    let [cluster] = clusters.values().collect::<Vec<_>>()[..] else {
+        findings.problems.push(format!(
+            "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in ./etcd-restore.yml -l {}",
+            names.join(" and "),
+            names.first().unwrap_or(&"etcd")
+        ));
+        return Plan::default();
+    };
+    let seen = read(cluster, observed, findings);
+    findings.problems.extend(hosts::one_machine(observed));
+    findings.problems.extend(hosts::problems(cluster, &seen, Purpose::Repair));
+    let mut notes = BTreeMap::new();
+    for (host, seen) in &seen {
+        match note::read(seen.restore.as_ref()) {
+            Ok(note) => notes.extend(note.map(|note| (*host, note))),
+            Err(problem) => findings.problems.push(format!(
+                "cannot read the record of a restore on {host} ({problem}): check /var/lib/etcd-restore/restore.json there, and delete it only if no restore was in progress"
+            )),
+        }
+    }
+    let planner = ClusterRestore { cluster, request: &request, seen, notes };
+    findings.problems.extend(planner.guarded().into_iter().chain(planner.incomplete()).chain(planner.unfit()));
+    if request.rollback { planner.roll_back(findings) } else { planner.restore(findings) }
+}
+
+impl ClusterRestore<'_> {
+    fn name(&self) -> &str {
+        &self.cluster.name
+    }
+
+    /// The view of a host that knows the leader.
+    fn live(&self) -> Option<&Live> {
+        self.seen.values().filter_map(|seen| seen.cluster.as_ref()).find(|live| live.leader.is_some())
+    }
+
+    /// Whether the host has data of this cluster.
+    fn holds(&self, host: &str, cluster_id: &str) -> bool {
+        self.seen.get(host).is_some_and(|seen| seen.data.cluster_id.as_deref() == Some(cluster_id))
+    }
+
+    fn all_hold(&self, cluster_id: &str) -> bool {
+        self.cluster.hosts.iter().all(|host| self.holds(host, cluster_id))
+    }
+
+    /// Whether a restored cluster has been started. The restore itself creates a log in term 1.
+    fn was_started(&self, cluster_id: &str) -> bool {
+        let live = self.live().is_some_and(|live| live.id == cluster_id);
+        let later = |seen: &Observed| seen.data.log.is_some_and(|log| log.term > 1);
+        live || self.seen.iter().any(|(host, seen)| self.holds(host, cluster_id) && later(seen))
+    }
+}

@@ -1,0 +1,131 @@
+//! Plans to put the previous data back.
+
+use super::note::Phase;
+use super::{ClusterRestore, Note, Plan};
+use ansible_protocol::Findings;
+use etcd_cluster::guard::quorum;
+use etcd_facts::DataState;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+
+impl ClusterRestore<'_> {
+    pub(super) fn roll_back(&self, findings: &mut Findings) -> Plan {
+        // An interrupted restore is undone first, otherwise the last one.
+        let unproved =
+            || self.notes.values().filter(|note| note.phase != Phase::Restored).max_by_key(|note| &note.token);
+        let last = || self.notes.values().max_by_key(|note| &note.time);
+        let Some(note) = self.interrupted().or_else(unproved).or_else(last) else {
+            findings.problems.push(format!(
+                "the hosts of cluster {} have no record of a restore, so there is nothing to roll back",
+                self.name()
+            ));
+            return Plan::default();
+        };
+        let mut notes = BTreeMap::new();
+        for host in &self.cluster.hosts {
+            // A restore that replaces another one may have been interrupted before all hosts had its record.
+            match self.notes.get(host.as_str()).filter(|own| own.fenced() || own.token == note.token) {
+                Some(own) => drop(notes.insert(host.clone(), Note { phase: Phase::Returning, ..own.clone() })),
+                None if self.holds(host, &note.cluster_id) => findings.problems.push(format!(
+                    "{host} holds restored data, but has no record of where its previous data is: look for it next to the data directory; if there is none, because the host joined later, remove it from the cluster (./etcd-rm.yml -l {host}), and then from the inventory"
+                )),
+                // The host was not changed yet, or has its previous data back already.
+                None => {}
+            }
+        }
+        let empty: Vec<String> =
+            notes.iter().filter(|(_, own)| own.former == DataState::Absent).map(|(host, _)| host.clone()).collect();
+        findings.problems.extend(self.too_few(note, &empty).or_else(|| self.of_several(&notes)));
+        findings.problems.extend(self.lone(&notes));
+        // An interrupted run may still be working, even if the previous data is in place.
+        let moves = self.may_still_run() || notes.iter().any(|(host, own)| self.is_away(host, own));
+        if moves {
+            findings.problems.extend(self.used(self.interrupted().is_some()));
+        }
+        let without = if empty.is_empty() {
+            String::new()
+        } else {
+            format!(
+                " {} had none, and its member stays down until ./etcd-recover.yml recreates it from the others.",
+                empty.join(", ")
+            )
+        };
+        let prompt = format!(
+            "This puts back the data that cluster {} had on {} before its restore of {}.{without} All its members stop; their current data is kept under another name",
+            self.name(),
+            self.cluster.hosts.join(", "),
+            note.time
+        );
+        Plan {
+            cluster: self.name().to_owned(),
+            rollback: true,
+            moves,
+            served: false,
+            sends: false,
+            refused: String::new(),
+            hosts: self.cluster.hosts.clone(),
+            notes,
+            empty,
+            asides: Vec::new(),
+            source: PathBuf::new(),
+            fetched: PathBuf::new(),
+            digest: "none".to_owned(),
+            token: note.token.clone(),
+            cluster_id: note.cluster_id.clone(),
+            initial_cluster: note.initial_cluster.clone(),
+            bump: note.bump,
+            revision: note.revision,
+            time: note.time.clone(),
+            snapshot: None,
+            prompt,
+            otherwise: self.otherwise(),
+            next: "correct the error, then run the same command again: ./etcd-restore.yml -t etcd_rollback".into(),
+        }
+    }
+
+    /// Whether the previous data still has to be put back. After it was put back, later changes are intended.
+    fn is_away(&self, host: &str, own: &Note) -> bool {
+        let returned = self.notes.get(host).is_some_and(|note| note.phase == Phase::Returned);
+        let data = self.seen.get(host).map(|seen| &seen.data);
+        !returned && data.is_none_or(|data| data.state != own.former || data.member_id != own.former_member_id)
+    }
+
+    /// Refuses if too many hosts had no data before the restore, because the others would have no quorum.
+    fn too_few(&self, note: &Note, empty: &[String]) -> Option<String> {
+        let voters = self.cluster.members.len().max(note.initial_cluster.split(',').count());
+        let had = self.cluster.members.len() - empty.len();
+        (!empty.is_empty() && had < quorum(voters)).then(|| {
+            format!(
+                "{} had no data before the restore of {}, so there is none to put back, and the others have no quorum; finish the restore: {}, or restore another snapshot: -e etcd_snapshot=FILE -e etcd_force=restore",
+                empty.join(", "),
+                note.time,
+                self.same_again(note)
+            )
+        })
+    }
+
+    /// Refuses to start the data of an interrupted force-new-cluster with the other members.
+    fn lone(&self, notes: &BTreeMap<String, Note>) -> Option<String> {
+        let (host, own) = notes.iter().find(|(_, own)| own.former_alone)?;
+        let aside = own.asides.first().map_or("what was moved aside", String::as_str);
+        (self.cluster.members.len() > 1).then(|| {
+            format!(
+                "before the restore of {}, force-new-cluster was interrupted or failed on {host}: its previous data ({aside}) may belong to a cluster of its own, and is not started with the other members; restore a snapshot: -e etcd_snapshot=FILE -e etcd_force=restore; without one, use that data: -e etcd_snapshot={host}:{aside}/member/snap/db -e etcd_force=restore,unhashed",
+                own.time
+            )
+        })
+    }
+
+    /// Refuses if the previous data belongs to several clusters.
+    fn of_several(&self, notes: &BTreeMap<String, Note>) -> Option<String> {
+        let former: BTreeSet<&String> = notes.values().filter_map(|note| note.former_cluster_id.as_ref()).collect();
+        (former.len() > 1 && self.interrupted().is_some_and(|first| notes.values().any(|note| note.time != first.time))).then(|| {
+            let former: Vec<&str> = former.iter().map(|id| id.as_str()).collect();
+            format!(
+                "the previous data of the hosts of cluster {} belongs to clusters {}, because they were restored separately: restore all hosts again: -e etcd_snapshot=FILE -e etcd_force=restore",
+                self.name(),
+                former.join(" and ")
+            )
+        })
+    }
+}

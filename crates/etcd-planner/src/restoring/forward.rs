@@ -1,0 +1,207 @@
+//! Plans to restore a snapshot.
+
+use super::interrupted::Continuation;
+use super::note::Phase;
+use super::{ClusterRestore, Note, Plan, Snapshot};
+use crate::observed::Observed;
+use crate::{moved, own};
+use ansible_protocol::Findings;
+use etcd_cluster::hex;
+use etcd_facts::Member;
+use etcd_host::datadir;
+use etcd_host::snapshot::MAX_BUMP;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+impl ClusterRestore<'_> {
+    pub(super) fn restore(&self, findings: &mut Findings) -> Plan {
+        if self.wanted_bump().is_none() {
+            let bump = &self.request.bump;
+            findings.problems.push(format!("etcd_restore_bump is {bump}: use a whole number from 0 to {MAX_BUMP}"));
+        }
+        let Some(snapshot) = &self.request.snapshot else {
+            findings.problems.push(self.no_snapshot());
+            return Plan::default();
+        };
+        let continuation = self.continuation(snapshot, findings);
+        if !snapshot.alarms.is_empty() {
+            findings.warnings.push(format!(
+                "snapshot {} has the alarm {}, with which the restored cluster starts: with NOSPACE it rejects writes, and with CORRUPT all requests, until ./etcd-recover.yml has repaired that",
+                snapshot.path,
+                snapshot.alarms.join(" and ")
+            ));
+        }
+        findings.problems.extend(self.too_old(snapshot));
+        let unconfigured =
+            |member: &Member| moved::unconfigured(self.cluster, member, self.seen.get(member.host.as_str())?);
+        findings.problems.extend(self.cluster.members.iter().filter_map(unconfigured));
+        if !matches!(continuation, Continuation::Continue(_)) {
+            findings.problems.extend(self.unknown_members());
+            findings.problems.extend(self.foreign(snapshot));
+        }
+        let begun = match continuation {
+            Continuation::New => None,
+            Continuation::Continue(note) | Continuation::Replace(note) => Some(note),
+        };
+        let token = match continuation {
+            Continuation::Continue(note) => note.token.clone(),
+            Continuation::New | Continuation::Replace(_) => format!(
+                "{}-restored-{}-{}",
+                self.name(),
+                self.request.time,
+                &snapshot.digest()[..8.min(snapshot.digest().len())]
+            ),
+        };
+        let (bump, revision) = match continuation {
+            Continuation::Continue(note) => (note.bump, note.revision),
+            Continuation::New | Continuation::Replace(_) => (self.bump(snapshot), None),
+        };
+        let revision = revision.unwrap_or_else(|| snapshot.revision.saturating_add_unsigned(bump));
+        let cluster_id = self.restored_id(&token);
+        let moves = self.may_still_run() || !self.all_hold(&cluster_id);
+        if moves {
+            findings.problems.extend(self.used(begun.is_some() || (self.request.recovers && self.live().is_none())));
+        }
+        let time = begun.map_or(&self.request.time, |note| &note.time).clone();
+        let fresh = |host: &str| self.note(host, snapshot, &time);
+        let note = |host: &str| Note {
+            phase: Phase::Restoring,
+            token: token.clone(),
+            cluster_id: cluster_id.clone(),
+            initial_cluster: self.cluster.initial_cluster.clone(),
+            snapshot: snapshot.path.clone(),
+            sha256: snapshot.sha256.clone(),
+            unhashed: !snapshot.sealed,
+            bump,
+            revision: Some(revision),
+            ..self.kept(host, begun).unwrap_or_else(|| fresh(host))
+        };
+        let notes = BTreeMap::from_iter(self.cluster.hosts.iter().map(|host| (host.clone(), note(host))));
+        let asides = notes.iter().flat_map(|(host, note)| note.asides.iter().map(move |path| format!("{host}:{path}")));
+        Plan {
+            cluster: self.name().to_owned(),
+            rollback: false,
+            moves,
+            served: self.live().is_some_and(|live| live.id == cluster_id),
+            sends: false,
+            refused: String::new(),
+            hosts: self.cluster.hosts.clone(),
+            source: self.source(),
+            fetched: self.fetched(),
+            digest: snapshot.digest().to_owned(),
+            initial_cluster: self.cluster.initial_cluster.clone(),
+            bump,
+            revision: Some(revision),
+            empty: Vec::new(),
+            asides: asides.collect(),
+            snapshot: Some(snapshot.clone()),
+            prompt: self.prompt(&continuation, snapshot, &time),
+            otherwise: self.otherwise(),
+            next: "correct the error, then run the same command again, or put the previous data back: ./etcd-restore.yml -t etcd_rollback".into(),
+            notes,
+            cluster_id,
+            token,
+            time,
+        }
+    }
+
+    /// Why there is no snapshot to restore from.
+    fn no_snapshot(&self) -> String {
+        match (&self.request.unverified, self.interrupted()) {
+            (None, _) => "etcd_snapshot is not set: use -e etcd_snapshot=FILE for a file on this machine, or -e etcd_snapshot=HOST:/FILE for one on a host of the inventory; to undo a restore: -t etcd_rollback".into(),
+            (Some(unverified), None) => unverified.clone(),
+            (Some(unverified), Some(note)) => format!(
+                "{unverified}; to finish the interrupted restore of cluster {}: {}",
+                self.name(),
+                self.same_again(note)
+            ),
+        }
+    }
+
+    /// How far to raise revisions, so that clients never see the same revision with different data. Revisions that an
+    /// earlier restore has raised count too.
+    fn bump(&self, snapshot: &Snapshot) -> u64 {
+        let live = self.seen.values().filter_map(|seen| Some(seen.cluster.as_ref()?.usage.as_ref()?.revision));
+        let noted = self.notes.values().filter_map(|note| note.revision);
+        let highest = live.chain(noted).max().unwrap_or(0).max(snapshot.revision);
+        let wanted = self.wanted_bump().unwrap_or_default();
+        let above = u64::try_from(highest.saturating_sub(snapshot.revision)).unwrap_or_default().saturating_add(wanted);
+        if wanted == 0 { 0 } else { above.min(MAX_BUMP) }
+    }
+
+    /// `etcd_restore_bump`, if it is valid.
+    fn wanted_bump(&self) -> Option<u64> {
+        self.request.bump.parse().ok().filter(|bump| *bump <= MAX_BUMP)
+    }
+
+    /// The directory on the controller for a snapshot that is fetched from a host. The name is the same in the next
+    /// run, and different for a cluster of the same name in another inventory.
+    fn fetched(&self) -> PathBuf {
+        let id = own::founding_id(self.cluster, self.name());
+        self.request.fetch_dir.join(format!("etcd-restore-{}-{id}", self.name()))
+    }
+
+    /// The file on the controller that is sent to the hosts.
+    fn source(&self) -> PathBuf {
+        let file = &self.request.file;
+        if file.host.is_empty() { file.path.clone() } else { self.fetched().join("snapshot.db") }
+    }
+
+    fn restored_id(&self, token: &str) -> String {
+        let founder = |member: &Member| datadir::founding_member_id(std::slice::from_ref(&member.peer_url), token);
+        hex(datadir::founding_cluster_id(&self.cluster.members.iter().map(founder).collect::<Vec<_>>()))
+    }
+
+    /// The host's record of an interrupted restore, which contains the location of the previous data.
+    fn kept(&self, host: &str, begun: Option<&Note>) -> Option<Note> {
+        let begun = begun?;
+        self.notes.get(host).filter(|note| note.fenced() || note.token == begun.token).cloned()
+    }
+
+    /// Creates the record of a new restore, with the current data of the host.
+    fn note(&self, host: &str, snapshot: &Snapshot, time: &str) -> Note {
+        let seen = self.seen.get(host);
+        let data = seen.map(|seen| seen.data.clone()).unwrap_or_default();
+        Note {
+            cluster: self.name().to_owned(),
+            phase: Phase::Restoring,
+            token: String::new(),
+            cluster_id: String::new(),
+            initial_cluster: String::new(),
+            snapshot: snapshot.path.clone(),
+            sha256: snapshot.sha256.clone(),
+            unhashed: !snapshot.sealed,
+            time: time.to_owned(),
+            former: data.state,
+            former_member_id: data.member_id,
+            former_cluster_id: data.cluster_id,
+            former_alone: seen.is_some_and(Observed::may_be_own_cluster),
+            asides: Vec::new(),
+            bump: 0,
+            revision: None,
+        }
+    }
+
+    fn prompt(&self, continuation: &Continuation<'_>, snapshot: &Snapshot, time: &str) -> String {
+        let verb = match continuation {
+            Continuation::New => "restores",
+            Continuation::Continue(_) => "continues to restore",
+            Continuation::Replace(_) => "replaces the interrupted restore, and restores",
+        };
+        let members = snapshot.members();
+        let of = if members.is_empty() { members } else { format!(", of a cluster with the members {members}") };
+        let mut dirs: Vec<&str> = self.cluster.members.iter().map(|member| member.data_dir.as_str()).collect();
+        dirs.sort();
+        dirs.dedup();
+        format!(
+            "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}). All its members stop; their current data is kept as {}.MEMBER_ID.{time}. \
+ If the run is interrupted, etcd stays down on all hosts until you run the same command again, or ./etcd-restore.yml -t etcd_rollback, which puts the previous data back",
+            self.name(),
+            self.cluster.hosts.join(", "),
+            snapshot.path,
+            snapshot.revision,
+            snapshot.total_keys,
+            dirs.join(" or "),
+        )
+    }
+}

@@ -1,0 +1,133 @@
+//! Finds interrupted restores of earlier runs, and decides how this run continues.
+
+use super::note::Phase;
+use super::{ClusterRestore, Note, Snapshot};
+use ansible_protocol::Findings;
+use etcd_facts::Force;
+
+/// How a restore deals with earlier ones.
+#[derive(Debug)]
+pub(super) enum Continuation<'a> {
+    /// Starts a new restore, because no other one is in progress.
+    New,
+    /// Continues an interrupted restore.
+    Continue(&'a Note),
+    /// Replaces an interrupted restore, and keeps the data from before that.
+    Replace(&'a Note),
+}
+
+impl ClusterRestore<'_> {
+    /// The last restore or rollback that was interrupted before all hosts were done.
+    pub(super) fn interrupted(&self) -> Option<&Note> {
+        self.notes.values().filter(|note| note.fenced()).max_by_key(|note| &note.token)
+    }
+
+    /// Whether an interrupted run may still be changing data directories. Only the modules that move data can detect
+    /// that. While members serve, no host has started, or all are done.
+    pub(super) fn may_still_run(&self) -> bool {
+        self.interrupted().is_some() && self.live().is_none()
+    }
+
+    /// The last restore in the phase in which members may start.
+    fn starting(&self) -> Option<&Note> {
+        self.notes.values().filter(|note| note.phase == Phase::Starting).max_by_key(|note| &note.token)
+    }
+
+    /// Decides how this run continues, and reports problems with that.
+    pub(super) fn continuation(&self, snapshot: &Snapshot, findings: &mut Findings) -> Continuation<'_> {
+        let forced = self.cluster.is_forced(Force::Restore);
+        if let Some(note) = self.interrupted() {
+            let problem =
+                self.several().or_else(|| self.other_than(note, Some(snapshot))).or_else(|| self.part_lost(note));
+            return match problem {
+                None => Continuation::Continue(note),
+                Some(_) if forced => Continuation::Replace(note),
+                Some(problem) => {
+                    findings.problems.push(problem);
+                    Continuation::Continue(note)
+                }
+            };
+        }
+        let Some(note) = self.starting().filter(|note| self.is_same(note, snapshot)) else { return Continuation::New };
+        // If none of its data is left, the restored cluster may have been started and lost since.
+        let left = self.cluster.hosts.iter().any(|host| self.holds(host, &note.cluster_id));
+        if self.all_hold(&note.cluster_id) || (left && !self.was_started(&note.cluster_id)) {
+            return Continuation::Continue(note);
+        }
+        findings.problems.extend(self.part_lost(note).filter(|_| left && !forced));
+        Continuation::New
+    }
+
+    fn is_same(&self, note: &Note, snapshot: &Snapshot) -> bool {
+        note.sha256 == snapshot.sha256 && note.initial_cluster == self.cluster.initial_cluster
+    }
+
+    /// Refuses if hosts have records of different restores.
+    fn several(&self) -> Option<String> {
+        let mut fenced = self.notes.iter().filter(|(_, note)| note.fenced());
+        let (host, first) = fenced.next()?;
+        let (other, _) = fenced.find(|(_, note)| note.time != first.time)?;
+        Some(format!(
+            "{host} and {other} have different restores in progress: to restore all hosts again, and keep the data from before: -e etcd_force=restore"
+        ))
+    }
+
+    /// Refuses to continue an interrupted restore with another snapshot or other members.
+    pub(super) fn other_than(&self, note: &Note, snapshot: Option<&Snapshot>) -> Option<String> {
+        let name = self.name();
+        let replace = "or replace it with this one, which keeps the data from before: -e etcd_force=restore";
+        if note.phase == Phase::Returning {
+            return Some(format!(
+                "a rollback of cluster {name} was interrupted: finish it first: ./etcd-restore.yml -t etcd_rollback, {replace}"
+            ));
+        }
+        let cause = match snapshot {
+            Some(snapshot) if note.sha256 != snapshot.sha256 => {
+                format!("another snapshot, {} (SHA-256 {}), instead of {}", note.snapshot, note.sha256, snapshot.path)
+            }
+            _ if note.initial_cluster != self.cluster.initial_cluster => {
+                format!("other members, {}, instead of {}", note.initial_cluster, self.cluster.initial_cluster)
+            }
+            _ => return None,
+        };
+        Some(format!(
+            "the interrupted restore of cluster {name} has {cause}: finish it with {}, or undo it first: ./etcd-restore.yml -t etcd_rollback, {replace}",
+            self.same_again(note)
+        ))
+    }
+
+    /// Refuses to recreate a member with the same ID after the restored cluster has started, because the member would
+    /// have lost its raft votes.
+    fn part_lost(&self, note: &Note) -> Option<String> {
+        if !self.was_started(&note.cluster_id) {
+            return None;
+        }
+        let lost: Vec<&str> =
+            self.cluster.hosts.iter().map(String::as_str).filter(|host| !self.holds(host, &note.cluster_id)).collect();
+        (!lost.is_empty()).then(|| {
+            format!(
+                "cluster {} was restored at {} and has started since, but {} has lost its data: to recreate such members from the others: ./etcd-recover.yml; to restore the whole cluster again: -e etcd_force=restore",
+                self.name(),
+                note.time,
+                lost.join(", ")
+            )
+        })
+    }
+
+    /// The options that finish the interrupted restore.
+    pub(super) fn same_again(&self, note: &Note) -> String {
+        note.same_again(self.cluster, &self.seen)
+    }
+
+    /// The state of the cluster if the run stops before it changes anything.
+    pub(super) fn otherwise(&self) -> String {
+        match self.interrupted() {
+            None => format!("cluster {} is as it was", self.name()),
+            Some(note) => format!(
+                "the interrupted restore of cluster {} is unchanged, and etcd stays down on its hosts until the restore is finished, with {}, or undone, with -t etcd_rollback",
+                self.name(),
+                self.same_again(note)
+            ),
+        }
+    }
+}

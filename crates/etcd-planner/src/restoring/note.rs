@@ -1,0 +1,144 @@
+//! The record of a restore on a host, in `/var/lib/etcd-restore/restore.json`.
+
+use crate::observed::Observed;
+use etcd_facts::{Cluster, DataState};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::path::Path;
+
+/// The record of a restore on one host.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub(crate) struct Note {
+    pub(super) cluster: String,
+    pub(super) phase: Phase,
+    /// The token of the restored cluster. It contains the time, so the token of a later restore is greater.
+    pub(super) token: String,
+    pub(super) cluster_id: String,
+    pub(super) initial_cluster: String,
+    /// The path of the snapshot as the user has given it, its SHA-256, and whether it had no hash at its end.
+    pub(super) snapshot: String,
+    pub(super) sha256: String,
+    #[serde(default)]
+    pub(super) unhashed: bool,
+    /// The start time, in the format that is used in the names of renamed data. A restore that replaces an interrupted
+    /// one keeps the time of that, and its record of the previous data.
+    pub(super) time: String,
+    /// The previous state of the data directory (`absent`, `member` or `unreadable`), and the owner of the data.
+    pub(super) former: DataState,
+    pub(super) former_member_id: Option<String>,
+    pub(super) former_cluster_id: Option<String>,
+    /// Whether force-new-cluster was interrupted on the previous data.
+    #[serde(default)]
+    pub(super) former_alone: bool,
+    /// The new paths of the previous data and its WAL, and of data from interrupted restores.
+    #[serde(default)]
+    pub(super) asides: Vec<String>,
+    /// How far revisions are raised. The value is the same for all members, and does not change when the run is repeated.
+    #[serde(default)]
+    pub(super) bump: u64,
+    /// The revision that the restored cluster starts with.
+    pub(super) revision: Option<i64>,
+}
+
+/// The phase of a restore.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Phase {
+    /// Not all hosts are known to have the restored data. etcd must not start.
+    Restoring,
+    /// All hosts have the restored data. etcd may start.
+    Starting,
+    /// The restored cluster was checked.
+    Restored,
+    /// The previous data is being put back. etcd must not start.
+    Returning,
+    /// All hosts have their previous data. etcd may start.
+    Returned,
+}
+
+impl Note {
+    /// Whether etcd must not start, because not all hosts are done.
+    pub(super) fn fenced(&self) -> bool {
+        matches!(self.phase, Phase::Restoring | Phase::Returning)
+    }
+
+    /// The options that finish the restore.
+    pub(super) fn same_again(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> String {
+        let unhashed = if self.unhashed { " -e etcd_force=unhashed" } else { "" };
+        format!("-e etcd_snapshot={}{unhashed}", self.moved(cluster, seen).as_ref().unwrap_or(&self.snapshot))
+    }
+
+    /// The new path of the snapshot, if it was a member's own database that has been moved with its data directory.
+    fn moved(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+        let (host, path) = self.snapshot.split_once(":/")?;
+        let member = cluster.members.iter().find(|member| member.host == host)?;
+        let seen = seen.get(host)?;
+        let own = read(seen.restore.as_ref()).ok()??;
+        let aside = own.asides.first()?;
+        if seen.data.member_id == own.former_member_id {
+            return None;
+        }
+        // A mount point cannot be moved, so its `member` directory was.
+        let data_dir = Path::new(&member.data_dir);
+        let inside = Path::new(aside).starts_with(data_dir);
+        let from = if inside { data_dir.join("member") } else { data_dir.to_owned() };
+        let rest = Path::new("/").join(path).strip_prefix(from).ok()?.to_owned();
+        Some(format!("{host}:{}", Path::new(aside).join(rest).display()))
+    }
+}
+
+/// Reads the record of a restore.
+pub(super) fn read(noted: Option<&Value>) -> Result<Option<Note>, String> {
+    let Some(noted) = noted.filter(|noted| !noted.is_null()) else { return Ok(None) };
+    if let Some(problem) = noted["error"].as_str() {
+        return Err(problem.to_owned());
+    }
+    serde_json::from_value(noted.clone()).map(Some).map_err(|error| error.to_string())
+}
+
+/// Refuses while a restore is in progress on any host, because no other run may start the members.
+pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+    let name = &cluster.name;
+    let mut last: Option<(&str, Note)> = None;
+    for (host, observed) in seen {
+        match read(observed.restore.as_ref()) {
+            Ok(Some(note)) if note.fenced() => {
+                if last.as_ref().is_none_or(|(_, last)| note.token > last.token) {
+                    last = Some((host, note));
+                }
+            }
+            Ok(_) => {}
+            Err(problem) => {
+                return Some(format!(
+                    "cannot read the record of a restore of cluster {name} on {host} ({problem}): to see what to do: ./etcd-restore.yml"
+                ));
+            }
+        }
+    }
+    let (host, note) = last?;
+    Some(if note.phase == Phase::Returning {
+        format!(
+            "a rollback of cluster {name} was interrupted on {host}: finish it first: ./etcd-restore.yml -t etcd_rollback"
+        )
+    } else {
+        format!(
+            "a restore of cluster {name} was interrupted on {host}: finish it: ./etcd-restore.yml {}, or put the previous data back: ./etcd-restore.yml -t etcd_rollback",
+            note.same_again(cluster, seen)
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Phase, read};
+
+    #[test]
+    fn the_records_of_earlier_releases_load() {
+        for release in etcd_releases::releases().unwrap() {
+            let record = std::fs::read(release.files.join("var/lib/etcd-restore/restore.json")).unwrap();
+            let note = read(Some(&serde_json::from_slice(&record).unwrap())).unwrap().unwrap();
+            assert_eq!((note.phase, note.asides.len()), (Phase::Restored, 1), "{}", release.name);
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! The request: the options of the run, and the result of verifying the snapshot.
+
+use super::Snapshot;
+use crate::answers::Answers;
+use ansible_protocol::clock;
+use etcd_facts::Cluster;
+use serde::Deserialize;
+use serde_json::Value;
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+/// A request with the facts.
+#[derive(Debug, Deserialize)]
+#[serde(from = "Options")]
+pub struct Input {
+    pub(super) clusters: BTreeMap<String, Cluster>,
+    pub(super) observed: Answers,
+    pub(super) request: Request,
+}
+
+/// The request in the format of the role.
+#[derive(Debug, Deserialize)]
+struct Options {
+    clusters: BTreeMap<String, Cluster>,
+    observed: Answers,
+    hosts: Vec<String>,
+    rollback: bool,
+    recovers: bool,
+    bump: Value,
+    snapshot: String,
+    verified: Verified,
+    file: Option<Location>,
+    fetch_dir: PathBuf,
+    /// Defaults to the current time.
+    time: Option<String>,
+}
+
+/// The result of `etcd_snapshot` for verifying the snapshot.
+#[derive(Debug, Default, Deserialize)]
+struct Verified {
+    snapshot: Option<Snapshot>,
+    /// Whether the task was skipped, because there is no snapshot.
+    #[serde(default)]
+    skipped: bool,
+    #[serde(default)]
+    msg: String,
+    error: Option<Kind>,
+    /// The problem with a readable file.
+    #[serde(default)]
+    trouble: String,
+}
+
+#[derive(Debug, Deserialize)]
+struct Kind {
+    #[serde(default)]
+    kind: String,
+}
+
+/// The location of the snapshot, as returned by `etcd_inventory`.
+#[derive(Debug, Default, Deserialize)]
+pub(super) struct Location {
+    /// The host in the inventory. Empty for the controller.
+    pub(super) host: String,
+    pub(super) path: PathBuf,
+}
+
+/// The options of the run.
+#[derive(Debug)]
+pub(super) struct Request {
+    /// The hosts of the run.
+    pub(super) hosts: Vec<String>,
+    /// Whether the previous data is put back.
+    pub(super) rollback: bool,
+    /// The time of the run, in the format that is used in file names.
+    pub(super) time: String,
+    /// `etcd_restore_bump`: how far to raise revisions above the highest known one. With 0, they are not raised.
+    pub(super) bump: String,
+    /// Whether a recovery has found that the cluster has no quorum. Then members without a leader count as unused.
+    pub(super) recovers: bool,
+    pub(super) snapshot: Option<Snapshot>,
+    /// Why the snapshot could not be verified.
+    pub(super) unverified: Option<String>,
+    pub(super) file: Location,
+    /// The directory on the controller for fetched snapshots.
+    pub(super) fetch_dir: PathBuf,
+}
+
+impl From<Options> for Input {
+    fn from(options: Options) -> Self {
+        let Options { clusters, observed, hosts, rollback, recovers, verified, fetch_dir, .. } = options;
+        let file = options.file.unwrap_or_default();
+        let unverified = verified.why_not(&file.host);
+        let request = Request {
+            hosts,
+            rollback,
+            recovers,
+            fetch_dir,
+            unverified,
+            file,
+            // Messages use the path that the user has given.
+            snapshot: verified.snapshot.map(|snapshot| snapshot.named(options.snapshot)),
+            time: options.time.unwrap_or_else(|| clock::compact(clock::now())),
+            bump: options.bump.as_str().map_or_else(|| options.bump.to_string(), |bump| bump.trim().to_owned()),
+        };
+        Self { clusters, observed, request }
+    }
+}
+
+impl Verified {
+    /// The message about an invalid snapshot, with the host and the next step.
+    fn why_not(&self, host: &str) -> Option<String> {
+        if self.snapshot.is_some() || self.skipped || self.msg.is_empty() {
+            return None;
+        }
+        let place = if host.is_empty() { "this machine" } else { host };
+        let next = match (self.error.as_ref().map(|error| error.kind.as_str()), self.trouble.as_str()) {
+            (_, "without_hash") => ": -e etcd_force=unhashed",
+            (Some("io"), _) => {
+                "; use etcd_snapshot=FILE for a file on this machine, or etcd_snapshot=HOST:/FILE for one on a host of the inventory"
+            }
+            _ => "",
+        };
+        Some(format!("on {place}: {}{next}", self.msg))
+    }
+}

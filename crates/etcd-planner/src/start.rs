@@ -1,0 +1,449 @@
+//! Plans `state=start`, which brings members to their desired state. There is one function for each kind of risk, and
+//! each message contains the host, the cause and the next step.
+
+/// Alarms of a running cluster.
+mod alarms;
+/// Problems with certificates.
+mod certificates;
+/// Clusters that `etcd_clean` replaces.
+mod cleaning;
+/// Hosts that hold data.
+mod data;
+/// Hosts without data.
+mod fresh;
+/// Names and addresses of members.
+mod names;
+/// Passwords that may not be set or written.
+mod passwords;
+/// The name that members require of each other.
+mod peers;
+/// The steps on each host.
+mod rows;
+/// The scheduled jobs of hosts that join.
+mod schedules;
+/// Versions of etcd.
+mod versions;
+
+use crate::force_new_cluster;
+use crate::hosts::{self, Purpose};
+use crate::joining::{Entry, Joining};
+use crate::observed::{Live, Observed, read};
+use crate::own;
+use crate::releases;
+use crate::report::Row;
+use crate::restoring::under_way;
+use crate::room;
+use ansible_protocol::Findings;
+use etcd_facts::{Cluster, DataState, Fact, Force, Member, Steps};
+use serde::Serialize;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// A cluster of the inventory with the facts of its hosts.
+struct ClusterStart<'a> {
+    cluster: &'a Cluster,
+    seen: BTreeMap<&'a str, Observed>,
+    /// The facts of members outside of the run.
+    others: BTreeMap<&'a str, Observed>,
+    live: Option<Live>,
+    /// The member list of the running cluster, or else that in a member's database, preferably of a member that serves.
+    listed: Option<Live>,
+    /// Why members outside of the run have no view of the cluster either.
+    reasons: Vec<String>,
+    /// Whether members run releases from archives.
+    archives: bool,
+    joining: Joining,
+    /// The token of the cluster, or the one that it is created with.
+    token: String,
+    /// The ID of a cluster that is created with this token from the inventory.
+    founding: String,
+}
+
+/// The plan for one host.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct HostPlan {
+    /// Whether it is an initial member of a new cluster.
+    founds: bool,
+    /// Whether it starts before the other initial members.
+    starts_first: bool,
+    /// How it joins the running cluster, if it is not a member yet.
+    joins: Option<Entry>,
+    /// The scheduled jobs that it gets then.
+    schedules: Option<schedules::Schedules>,
+    /// Whether it is started only after it was added to that cluster.
+    starts_late: bool,
+    /// The bootstrap settings for its first start.
+    initial_cluster_state: &'static str,
+    initial_cluster: String,
+    token: String,
+    /// Whether the directories for its data can be created, because no disk is missing.
+    has_place: bool,
+    /// Whether its record is deleted, because it becomes another member.
+    forgets: bool,
+    /// Whether its password file stays as it is, because its member rejects the inventory's password.
+    keeps_password: bool,
+    /// Whether etcd is installed first.
+    pub(crate) installs: bool,
+    /// Whether its certificate or the files next to it change, and whether the CA key has to be decrypted for that.
+    pub(crate) certifies: bool,
+    pub(crate) decrypts: bool,
+    /// Whether its member accepts only members on its peer port.
+    restriction: peers::Restriction,
+    /// Whether its member serves as configured, and nothing has to be started.
+    pub(crate) settled: bool,
+    /// The units of other etcd instances that are stopped and disabled first, with `etcd_force=foreign`.
+    replaces: Vec<String>,
+    /// Whether its member, the only one, gets a new peer URL once it serves.
+    moves: bool,
+    /// Whether it disarms `NOSPACE` after the restarts.
+    disarms: bool,
+    /// Whether its member serves, even with an old configuration.
+    serves: bool,
+    /// Whether the members of its cluster that are in the run all serve. Otherwise, the run starts some before it restarts any.
+    peers_serve: bool,
+}
+
+#[derive(Debug, Default)]
+pub(crate) struct Plan {
+    /// The plan for each observed host.
+    pub(crate) hosts: BTreeMap<String, HostPlan>,
+    /// Whether the clusters have to be queried before the plan is complete.
+    pub(crate) inspect_clusters: bool,
+    /// Whether nothing may be written, because of a problem with a host.
+    pub(crate) refuses: bool,
+    /// Whether the existing cluster is removed first.
+    pub(crate) cleans: bool,
+    /// Hosts outside of the run that query their clusters, because joining hosts cannot.
+    pub(crate) ask: Vec<String>,
+    /// Members outside of the run, whose configuration files must list the new members.
+    pub(crate) other_members: Vec<OtherMember>,
+    /// For each cluster, the host that queries it.
+    pub(crate) delegates: BTreeMap<String, String>,
+    /// For each cluster, a host whose member serves. It may be outside of the run.
+    pub(crate) serving_hosts: BTreeMap<String, String>,
+    /// Problems with issuing certificates.
+    pub(crate) certificates: Vec<String>,
+    /// Whether files may change, or users, roles and permissions.
+    pub(crate) configures: bool,
+    /// Whether members would get a wrong name or address, at the latest after the next boot.
+    pub(crate) misidentifies: bool,
+    /// The steps on each host, and whether these are all.
+    pub(crate) rows: Vec<Row>,
+    pub(crate) complete: bool,
+}
+
+/// The hosts that join in each wave, at most one of each cluster.
+pub(crate) fn join_waves(hosts: &BTreeMap<String, HostPlan>) -> Vec<Vec<&str>> {
+    let joins = || hosts.iter().filter_map(|(host, plan)| Some((host, plan.joins.as_ref()?.wave)));
+    let count = joins().map(|(_, wave)| wave + 1).max().unwrap_or(0);
+    let hosts = |number| joins().filter(|(_, wave)| *wave == number).map(|(host, _)| host.as_str()).collect();
+    (0..count).map(hosts).collect()
+}
+
+/// The scope of the run.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Scope<'a> {
+    pub(crate) starts: bool,
+    /// The steps that its tags select.
+    pub(crate) steps: Steps,
+    /// The random suffix of a new cluster's token.
+    pub(crate) unique: &'a str,
+    /// Hosts of the run in other batches of `serial`.
+    pub(crate) batched: &'a [String],
+}
+
+/// A member outside of the run.
+#[derive(Debug, Serialize)]
+pub(crate) struct OtherMember {
+    host: String,
+    cluster: String,
+}
+
+/// Plans all clusters. They only have to be queried if the run starts members, and not all members serve as configured.
+pub(crate) fn plan(
+    clusters: &BTreeMap<String, Cluster>,
+    observed: &BTreeMap<String, Value>,
+    outside: &BTreeMap<String, Value>,
+    scope: Scope<'_>,
+    findings: &mut Findings,
+) -> Plan {
+    let starts = scope.starts;
+    let mut plan = Plan::default();
+    let (mut replaced, mut kept) = (Vec::new(), Vec::new());
+    let mut asked = true;
+    findings.problems.extend(hosts::one_machine(observed));
+    plan.refuses = !findings.problems.is_empty();
+    for cluster in clusters.values() {
+        let before = findings.problems.len();
+        let planner = ClusterStart::new(cluster, observed, outside, scope.unique, findings);
+        let purpose = if starts { Purpose::Converge } else { Purpose::Configure };
+        findings.problems.extend(hosts::problems(cluster, &planner.seen, purpose));
+        plan.refuses |= findings.problems.len() > before;
+        if starts && planner.instances().next().is_some() {
+            if planner.cleans() { &mut replaced } else { &mut kept }.push(cluster.name.as_str());
+        }
+        if starts {
+            findings.problems.extend(planner.unprotected(scope));
+        }
+        if starts && planner.cleans() {
+            findings.problems.extend(planner.partly_cleaned());
+            findings.problems.extend(planner.not_recreated(scope));
+            plan.cleans = true;
+            plan.inspect_clusters = true;
+        } else if starts && !planner.is_known(scope) {
+            plan.inspect_clusters = true;
+            plan.ask.extend(planner.ask(scope));
+        } else {
+            let misidentified = planner.misidentified(starts);
+            plan.misidentifies |= !misidentified.is_empty();
+            findings.problems.extend(misidentified);
+            // Installing another version under a member is as bad as starting it.
+            let mut wrong_versions = planner.other_versions().chain(planner.not_installed());
+            plan.refuses |= scope.steps.install && wrong_versions.next().is_some();
+            // So is a unit that starts another one.
+            plan.refuses |= (scope.steps.install || scope.steps.conf) && planner.other_releases().next().is_some();
+            findings.problems.extend(planner.problems(scope));
+            let unsafe_passwords = planner.passwords_while_mixed().filter(|_| scope.steps.auth);
+            plan.refuses |= unsafe_passwords.is_some();
+            findings.problems.extend(unsafe_passwords);
+            plan.certificates.extend(planner.certificates());
+            findings.warnings.extend(planner.alarm(scope));
+            findings.warnings.extend(planner.kept_passwords(scope));
+            findings.warnings.extend(planner.version_warnings());
+            findings.warnings.extend(planner.not_in_the_inventory());
+            findings.warnings.extend(planner.unrestricted(scope));
+            // Hosts that join get the cluster's scheduled backups.
+            let mut members = planner.seen.clone();
+            members.retain(|host, _| !planner.joining.entries.contains_key(*host));
+            findings.warnings.extend(hosts::warnings(cluster, &members, &planner.others));
+        }
+        for (member, seen) in planner.members_seen() {
+            let host = planner.host(member, seen, scope);
+            plan.rows.extend(planner.rows(member, seen, &host, scope));
+            plan.configures |= scope.steps.conf && planner.configures(seen, &host);
+            asked &= seen.looked();
+            plan.hosts.insert(member.host.clone(), host);
+        }
+        plan.configures |= scope.steps.auth && planner.authenticates();
+        let other_members = planner.joining.other_members.iter();
+        if !planner.joining.entries.is_empty() {
+            let listing = |host: &String| Row::new(host, "list the new members in its file", "it is not in this run");
+            plan.rows.extend(other_members.clone().map(listing));
+        }
+        plan.other_members
+            .extend(other_members.map(|host| OtherMember { host: host.clone(), cluster: cluster.name.clone() }));
+        plan.delegates.extend(planner.delegate(starts).map(|host| (cluster.name.clone(), host.to_owned())));
+        plan.serving_hosts.extend(planner.serving_host().map(|host| (cluster.name.clone(), host.to_owned())));
+    }
+    findings.problems.extend(cleaning::replaced_beside_kept(&replaced, &kept));
+    // A cluster that is replaced is queried too, and then planned once more.
+    plan.complete = if plan.cleans { asked } else { !plan.inspect_clusters };
+    plan
+}
+
+impl<'a> ClusterStart<'a> {
+    fn new(
+        cluster: &'a Cluster,
+        observed: &BTreeMap<String, Value>,
+        outside: &BTreeMap<String, Value>,
+        unique: &str,
+        findings: &mut Findings,
+    ) -> Self {
+        let seen = read(cluster, observed, findings);
+        let others = read(cluster, outside, findings);
+        // Only a view with a leader counts. An isolated member may have an old member list.
+        let views = seen.values().chain(others.values()).filter_map(|seen| seen.cluster.clone());
+        let live = views.into_iter().find(|live| live.leader.is_some());
+        let by_data = || seen.values().filter(|seen| !seen.listed().is_empty()).max_by_key(|seen| seen.serving);
+        let listed = live.clone().or_else(|| by_data()?.cluster_by_data());
+        let reasons = others.iter().filter_map(|(host, seen)| Some(format!("{host}: {}", seen.cluster_trouble()?)));
+        let reasons = reasons.collect();
+        let archives = releases::from_archives(seen.values().chain(others.values()));
+        let joining = live.as_ref().map(|live| Joining::of(cluster, &seen, live)).unwrap_or_default();
+        let forced = |member: &Member| member.is_forced(Force::Bootstrap) && seen.contains_key(member.host.as_str());
+        let again = cluster.members.iter().any(forced);
+        let token = own::token(cluster, seen.values().chain(others.values()), again).unwrap_or_else(|| {
+            let in_use = live.is_some() || seen.values().any(|seen| seen.data.state != DataState::Absent);
+            let joined = cluster.members.iter().all(|member| member.joins);
+            // Earlier releases used the cluster's name as its token.
+            if in_use || joined { cluster.name.clone() } else { format!("{}-{unique}", cluster.name) }
+        });
+        let founding = own::founding_id(cluster, &token);
+        Self { cluster, seen, others, live, listed, reasons, archives, joining, token, founding }
+    }
+
+    /// Whether the facts are sufficient: all hosts serve as configured, or all have queried their cluster. After an
+    /// interrupted join, a host serves although the configuration files of members outside of the run may not list it.
+    fn is_known(&self, scope: Scope<'_>) -> bool {
+        let all_in_run = self.outside().next().is_none();
+        let settled = |member: &Member, seen: &Observed| {
+            seen.is_settled(member) && (all_in_run || !member.joins) && hosts::replaced(member, seen).is_empty()
+        };
+        self.members_seen().all(|(member, seen)| settled(member, seen)) && !self.needs_other_certificates(scope)
+            || self.seen.values().all(Observed::looked)
+    }
+
+    /// Its hosts that are not in the run, or do not answer.
+    fn outside(&self) -> impl Iterator<Item = &str> {
+        self.cluster.hosts.iter().map(String::as_str).filter(|host| !self.seen.contains_key(host))
+    }
+
+    fn members_seen(&self) -> impl Iterator<Item = (&Member, &Observed)> {
+        self.cluster.members.iter().filter_map(|member| Some((member, self.seen.get(member.host.as_str())?)))
+    }
+
+    /// Hosts outside of the run that query the cluster for joining hosts, which have no certificate yet, and report their scheduled jobs
+    /// and their own certificates.
+    fn ask(&self, scope: Scope<'_>) -> impl Iterator<Item = String> {
+        let joins = self.members_seen().any(|(member, seen)| member.joins && (!seen.serving || seen.learner));
+        let asks = joins || self.needs_other_certificates(scope);
+        self.outside().filter(move |_| asks).map(str::to_owned)
+    }
+
+    fn host(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> HostPlan {
+        let starts = scope.starts;
+        let (moves, disarms) = (self.moves(member), self.disarms(scope) == Some(member));
+        let founds = seen.data.state == DataState::Absent && !member.joins;
+        let lost = seen.was_member().is_some() && !member.is_forced(Force::Bootstrap);
+        // Without a query, the data may belong to a running cluster.
+        let new = founds && !lost && (starts || !self.was_in_use());
+        let entry = self.joining.entries.get(&member.host);
+        let certifies = seen.certificate_request.as_ref().is_none_or(|request| request.needed) || self.cleans();
+        HostPlan {
+            founds,
+            starts_first: self.starts_first() == Some(member),
+            certifies,
+            decrypts: certifies && member.ca_vaulted,
+            starts_late: entry.is_some_and(|entry| entry.starts),
+            initial_cluster: self.initial_cluster(member),
+            joins: entry.cloned(),
+            schedules: self.schedules(member, seen),
+            initial_cluster_state: if new { "new" } else { "existing" },
+            token: self.token.clone(),
+            has_place: seen.data.unmounted.is_none() && !(founds && lost),
+            forgets: seen.note.is_some() && (new || entry.is_some_and(|entry| entry.starts)),
+            keeps_password: passwords::is_kept(seen, scope),
+            installs: self.installs(member, seen),
+            restriction: self.restriction(member, seen, scope),
+            settled: seen.is_settled(member) && !moves && self.disarms(scope).is_none(),
+            moves,
+            disarms,
+            replaces: hosts::replaced(member, seen),
+            serves: seen.serving,
+            peers_serve: self.seen.values().all(|seen| seen.serving),
+        }
+    }
+
+    /// The initial member that starts before the others. A new member asks them, in the order of their peer URLs, whether it was in their
+    /// cluster before, until one answers. It waits a second for each that listens already and does not answer yet.
+    fn starts_first(&self) -> Option<&Member> {
+        let founding =
+            || self.members_seen().filter(|(member, seen)| seen.data.state == DataState::Absent && !member.joins);
+        let first = founding().map(|(member, _)| member).min_by_key(|member| &member.peer_url);
+        first.filter(|_| founding().count() > 1)
+    }
+
+    /// Whether the host's files may change. It has compared them, except for the cluster's token.
+    fn configures(&self, seen: &Observed, plan: &HostPlan) -> bool {
+        let founding = seen.configured.as_ref().and_then(Fact::known);
+        let same_token = founding.is_some_and(|founding| founding.initial_cluster_token.as_ref() == Some(&self.token));
+        plan.forgets
+            || plan.restriction.begins
+            || plan.restriction.ends
+            || !same_token
+            || seen.configuration_changes.as_ref().is_none_or(|changes| !changes.is_empty())
+    }
+
+    /// Whether users, roles or permissions may change. One host has compared them.
+    fn authenticates(&self) -> bool {
+        !self.seen.is_empty()
+            && !self.seen.values().any(|seen| seen.authentication_changes.as_ref().is_some_and(Vec::is_empty))
+    }
+
+    /// The `initial-cluster` for the member's first start.
+    fn initial_cluster(&self, member: &Member) -> String {
+        let entry = self.joining.entries.get(&member.host).filter(|entry| entry.starts);
+        entry.map_or(&self.cluster.initial_cluster, |entry| &entry.initial_cluster).clone()
+    }
+
+    fn data_dir(&self, host: &str) -> &str {
+        let member = self.cluster.members.iter().find(|member| member.host == host);
+        member.map_or("", |member| member.data_dir.as_str())
+    }
+
+    fn with_data(&self) -> impl Iterator<Item = (&Member, &Observed)> {
+        self.members_seen().filter(|(_, seen)| seen.data.state == DataState::Member)
+    }
+
+    /// Whether a host has data of a cluster that has been in use.
+    fn was_in_use(&self) -> bool {
+        self.with_data().any(|(_, seen)| seen.data.had_leader)
+    }
+
+    /// The first host whose member serves. If there is none in a run that starts no members, the first host, whose
+    /// errors show why no member answers.
+    fn delegate(&self, starts: bool) -> Option<&'a str> {
+        let hosts = || self.cluster.members.iter().map(|member| member.host.as_str());
+        let serves = |host: &&str| self.seen.get(host).is_some_and(|seen| seen.serving);
+        let any = |host: &&str| !starts && self.seen.contains_key(host);
+        hosts().find(serves).or_else(|| hosts().find(any))
+    }
+
+    /// A host whose member serves, preferably one of the run.
+    fn serving_host(&self) -> Option<&'a str> {
+        let hosts = || self.cluster.members.iter().map(|member| member.host.as_str());
+        let serves = |host: &&str| self.seen.get(host).is_some_and(|seen| seen.serving);
+        hosts().find(serves).or_else(|| hosts().find(|host| self.others.get(host).is_some_and(|seen| seen.serving)))
+    }
+
+    /// Members with a wrong name or address in the inventory, or with wrong data.
+    fn misidentified(&self, starts: bool) -> Vec<String> {
+        let mut problems: Vec<String> = self.contradicted().collect();
+        problems.extend(self.foreign_data());
+        problems.extend(self.renamed());
+        problems.extend(self.moved(starts));
+        problems.extend(self.copies());
+        problems
+    }
+
+    fn problems(&self, scope: Scope<'_>) -> Vec<String> {
+        let starts = scope.starts;
+        let mut problems: Vec<String> = self.without_systemd().chain(self.unreadable()).chain(self.too_old()).collect();
+        problems.extend(self.other_versions());
+        problems.extend(self.other_releases());
+        if scope.steps.install {
+            problems.extend(self.not_installed());
+        }
+        problems.extend(under_way(self.cluster, &self.seen));
+        problems.extend(force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some()));
+        problems.extend(self.several_learners());
+        problems.extend(self.kept(starts));
+        problems.extend(self.batches(scope));
+        match &self.live {
+            Some(live) => {
+                problems.extend(self.fresh_beside_live(live));
+                problems.extend(self.other_series(live));
+                let new = self
+                    .members_seen()
+                    .filter(|(member, _)| self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts));
+                problems.extend(new.filter_map(|(member, seen)| room::for_joining(member, seen, live)));
+            }
+            // Without a running cluster, the plan for hosts without data depends on the others being in order.
+            None if starts && problems.is_empty() && self.misidentified(starts).is_empty() => {
+                problems.extend(self.fresh_without_live());
+            }
+            None if !starts => problems.extend(self.former_members()),
+            None => {}
+        }
+        problems
+    }
+
+    fn without_systemd(&self) -> impl Iterator<Item = String> {
+        self.seen.iter().filter_map(|(host, seen)| {
+            let reason = seen.unit.error.as_deref()?;
+            Some(format!(
+                "{host} cannot run a member, because that needs systemd: {reason}; correct that, or leave the host out"
+            ))
+        })
+    }
+}

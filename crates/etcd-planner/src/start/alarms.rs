@@ -1,0 +1,31 @@
+//! Alarms of a running cluster. They stay after their cause is gone, and the cluster rejects writes meanwhile.
+
+use super::{ClusterStart, Scope};
+use crate::live::Listing;
+use crate::status::FULL;
+use etcd_facts::Member;
+
+impl ClusterStart<'_> {
+    /// The host that disarms `NOSPACE`, once all members run with a quota that leaves room.
+    pub(super) fn disarms(&self, scope: Scope<'_>) -> Option<&Member> {
+        let live = self.live.as_ref().filter(|live| live.has_alarm("NOSPACE") && !live.has_alarm("CORRUPT"))?;
+        let applies = scope.starts && scope.steps.conf && scope.steps.launch && self.outside().next().is_none();
+        let quota = self.cluster.members.iter().map(|member| member.quota).filter(|quota| *quota >= 0).min();
+        // etcd takes 0 for its default, and a negative quota for none.
+        let quota = quota.map_or(i64::MAX, |quota| if quota == 0 { 2 << 30 } else { quota });
+        let fits = |size: i64| size.saturating_mul(100) / quota < FULL;
+        let has_room =
+            live.members.iter().all(|listed| listed.status.as_ref().is_some_and(|status| fits(status.db_size)));
+        self.members_seen().find(|(_, seen)| seen.serving).map(|(member, _)| member).filter(|_| applies && has_room)
+    }
+
+    /// The warning about an alarm that the run leaves.
+    pub(super) fn alarm(&self, scope: Scope<'_>) -> Option<String> {
+        let alarm = self.live.as_ref()?.alarms.first().filter(|_| self.disarms(scope).is_none())?;
+        let name = &self.cluster.name;
+        Some(format!(
+            "cluster {name} has the alarm {}, and accepts no writes, also after this run: ./etcd-recover.yml -l {name} repairs it",
+            alarm.kind
+        ))
+    }
+}

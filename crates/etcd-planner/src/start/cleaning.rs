@@ -1,0 +1,70 @@
+//! Checks `etcd_clean`, which replaces a whole cluster in one run.
+
+use super::{ClusterStart, Scope};
+use crate::observed::Observed;
+use etcd_facts::{DataState, Member};
+
+impl ClusterStart<'_> {
+    /// Whether `etcd_clean` replaces the existing cluster, and none of its hosts is protected.
+    pub(super) fn cleans(&self) -> bool {
+        let guarded = self.cluster.members.iter().any(|member| member.safeguard);
+        !guarded && self.instances().any(|member| member.clean == Some(true))
+    }
+
+    /// Hosts with an etcd instance.
+    pub(super) fn instances(&self) -> impl Iterator<Item = &Member> {
+        let there = |seen: &Observed| seen.data.state != DataState::Absent || seen.unit.active_state == "active";
+        self.members_seen().filter(move |(_, seen)| there(seen)).map(|(member, _)| member)
+    }
+
+    /// Refuses to replace only some members of a cluster.
+    pub(super) fn partly_cleaned(&self) -> Option<String> {
+        let out: Vec<&str> = self.outside().collect();
+        (!out.is_empty()).then(|| {
+            format!(
+                "etcd_clean is true, which removes cluster {} and creates a new one, but {} is unreachable or left out by -l: run it for all its hosts, or leave etcd_clean unset",
+                self.cluster.name,
+                out.join(" and ")
+            )
+        })
+    }
+
+    /// Refuses to remove a cluster in a run that does not create the new one.
+    pub(super) fn not_recreated(&self, scope: Scope<'_>) -> Option<String> {
+        (!scope.steps.creates).then(|| {
+            format!(
+                "etcd_clean is true, which removes cluster {} and creates a new one, but the run's tags skip some of the steps: run it without tags, or leave etcd_clean unset",
+                self.cluster.name
+            )
+        })
+    }
+
+    /// Refuses `etcd_clean: false`, and `etcd_clean: true` on protected hosts.
+    pub(super) fn kept(&self, starts: bool) -> Option<String> {
+        let hosts: Vec<&str> =
+            self.instances().filter(|member| member.clean.is_some()).map(|member| member.host.as_str()).collect();
+        (starts && !hosts.is_empty()).then(|| {
+            let clean = self.instances().all(|member| member.clean == Some(true));
+            let (cause, remedy) = if clean {
+                ("etcd_clean is true and so is etcd_safeguard", "-e etcd_safeguard=false")
+            } else {
+                ("etcd_clean is false", "-e etcd_clean=true")
+            };
+            format!(
+                "{cause}, and cluster {} exists on {}: to keep it and bring it to its desired state, leave etcd_clean unset; to remove it and create a new one: {remedy}",
+                self.cluster.name,
+                hosts.join(", ")
+            )
+        })
+    }
+}
+
+/// Refuses to replace one cluster and keep another one in the same run.
+pub(super) fn replaced_beside_kept(replaced: &[&str], kept: &[&str]) -> Option<String> {
+    let first = replaced.first().filter(|_| !kept.is_empty())?;
+    Some(format!(
+        "etcd_clean is true for cluster {}, which is removed and created again, and not for {}, which is kept: run them separately: ./etcd.yml -l {first}",
+        replaced.join(" and "),
+        kept.join(" and ")
+    ))
+}

@@ -1,0 +1,106 @@
+//! Checks to which member and cluster the data of a host belongs. Data of others is never changed.
+
+use super::ClusterStart;
+use crate::live::Listing;
+use crate::observed::{Observed, most_common};
+use etcd_facts::{DataState, Member};
+
+impl ClusterStart<'_> {
+    pub(super) fn unreadable(&self) -> impl Iterator<Item = String> {
+        // Users other than root can never read it, which is reported separately.
+        let unreadable = |seen: &Observed| seen.data.state == DataState::Unreadable && seen.host.uid == 0;
+        self.seen.iter().filter(move |(_, seen)| unreadable(seen)).map(|(host, seen)| {
+            let reason = seen.data.reason.as_deref().unwrap_or_default();
+            let data_dir = self.data_dir(host);
+            format!(
+                "the data directory {data_dir} of {host} holds no readable etcd data ({reason}), and is left unchanged: repair it, or {}",
+                seen.moving(data_dir)
+            )
+        })
+    }
+
+    /// Refuses data of another member than the one in the host's record, as after disks were swapped.
+    pub(super) fn contradicted(&self) -> impl Iterator<Item = String> {
+        self.swapped().map(|(member, seen)| {
+            let note = seen.note();
+            let (id, cluster) = note.map(|note| (note.member_id.as_str(), note.cluster_id.as_str())).unwrap_or_default();
+            format!(
+                "{} of {host} holds the data of member {} of cluster {}, but {host} is member {id} of cluster {cluster}: mount its own disk there; if the data was replaced on purpose, delete the host's record: rm /etc/etcd/member.json on {host}",
+                self.data_dir(&member.host),
+                seen.data.member_id.as_deref().unwrap_or_default(),
+                seen.data.cluster_id.as_deref().unwrap_or_default(),
+                host = member.host,
+            )
+        })
+    }
+
+    /// The hosts with such data. Members that serve get a new record, and removed members are about to join.
+    fn swapped(&self) -> impl Iterator<Item = (&Member, &Observed)> {
+        self.with_data().filter(|(member, seen)| {
+            seen.contradicts("other") && !seen.serving && !self.joining.entries.contains_key(&member.host)
+        })
+    }
+
+    fn is_swapped(&self, member: &Member) -> bool {
+        self.swapped().any(|(other, _)| other.host == member.host)
+    }
+
+    /// Refuses data of another cluster, or of a member that was removed from the running one.
+    pub(super) fn foreign_data(&self) -> Vec<String> {
+        let mut problems = Vec::new();
+        let wanted = self.reference();
+        for (member, seen) in self.with_data().filter(|(member, _)| !self.is_swapped(member)) {
+            let host = &member.host;
+            let data_dir = self.data_dir(host);
+            let cluster = seen.data.cluster_id.as_deref().unwrap_or_default();
+            let id = seen.data.member_id.as_deref().unwrap_or_default();
+            if Some(cluster) != wanted {
+                problems.push(format!(
+                    "{data_dir} of {host} holds the data of another cluster ({cluster}, not {}), and is left unchanged: {}",
+                    wanted.unwrap_or("that of the other members"),
+                    seen.moving(data_dir)
+                ));
+                continue;
+            }
+            if let Some(live) = &self.live
+                && !member.joins
+                && !live.members.iter().any(|known| known.id == id)
+            {
+                problems.push(format!(
+                    "{data_dir} of {host} belongs to member {id}, which was removed from cluster {cluster}: to join the host again, and keep this data under another name: ./etcd.yml -l {host} -e etcd_init=existing; to clean up the host: ./etcd-rm.yml -l {host}"
+                ));
+            }
+        }
+        problems
+    }
+
+    /// The cluster ID that the hosts' data must have: that of the running cluster, or else the most common one.
+    fn reference(&self) -> Option<&str> {
+        self.live.as_ref().map(|live| live.id.as_str()).or_else(|| most_common(&self.seen, &self.founding))
+    }
+
+    /// Refuses data of one member on two hosts, because the other members would accept votes from both.
+    pub(super) fn copies(&self) -> Vec<String> {
+        let owner = |host: &str, id: &str| {
+            let listed = |other: &&Member| {
+                self.live.as_ref().and_then(|live| live.by_url(&other.peer_url)).is_some_and(|known| known.id == id)
+            };
+            let holds = |other: &&Member| {
+                self.seen.get(other.host.as_str()).is_some_and(|seen| seen.data.member_id.as_deref() == Some(id))
+            };
+            self.cluster.members.iter().filter(|other| other.host != host).find(|other| listed(other) || holds(other))
+        };
+        let copy = |(member, seen): (&Member, &Observed)| {
+            let id = seen.data.member_id.as_deref()?;
+            let other = owner(&member.host, id)?;
+            Some(format!(
+                "{data_dir} of {host} holds the data of member {id}, which is that of {}, and two hosts cannot run the same member: correct etcd_address if it is wrong; if this data is a copy, {}",
+                other.host,
+                seen.moving(self.data_dir(&member.host)),
+                data_dir = self.data_dir(&member.host),
+                host = member.host,
+            ))
+        };
+        self.with_data().filter(|(member, _)| !self.is_swapped(member)).filter_map(copy).collect()
+    }
+}

@@ -1,0 +1,113 @@
+//! Checks that the names and addresses in the inventory are those in the cluster.
+
+use super::ClusterStart;
+use crate::live::{Listing, is_at};
+use crate::moved::Moved;
+use crate::observed::{Live, LiveMember, Observed};
+use etcd_facts::Member;
+
+impl ClusterStart<'_> {
+    /// The host's entry in the member list, by the member ID in its data.
+    fn listed<'b>(live: &'b Live, seen: &Observed) -> Option<&'b LiveMember> {
+        live.members.iter().find(|known| seen.data.member_id.as_ref() == Some(&known.id))
+    }
+
+    /// The member list of the running cluster, from the cluster itself or from the data of a member that serves.
+    fn running(&self) -> Option<&Live> {
+        let serves = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
+        self.listed.as_ref().filter(|_| serves)
+    }
+
+    /// The current name of a host's member, in the cluster or in its configuration file.
+    fn present_name<'b>(&'b self, seen: &'b Observed) -> Option<&'b str> {
+        let listed = self.listed.as_ref().and_then(|live| Self::listed(live, seen)).map(|known| known.name.as_str());
+        listed.filter(|name| !name.is_empty()).or_else(|| seen.configured().map(|settings| settings.name.as_str()))
+    }
+
+    /// Refuses hosts that would get the name of another member, for example because `etcd_seq` is the position in a list.
+    pub(super) fn renamed(&self) -> Vec<String> {
+        let renamed = self.with_data().filter_map(|(member, seen)| {
+            let present = self.present_name(seen).filter(|name| *name != member.name)?;
+            let own = seen.data.member_id.as_deref();
+            let listed = self.listed.as_ref().and_then(|live| {
+                live.named(member).filter(|known| Some(known.id.as_str()) != own).map(|known| known.peer_urls.join(","))
+            });
+            let of_host = || {
+                let mut others = self.with_data().filter(|(other, _)| other.host != member.host);
+                others.find(|(_, seen)| self.present_name(seen) == Some(&member.name)).map(|(other, _)| other.host.clone())
+            };
+            let owner = listed.or_else(of_host)?;
+            Some(format!(
+                "{} is {present} and would be {} by the inventory, which is the name of the member at {owner}: keep the etcd_seq of each host, and do not use its position in a list",
+                member.host, member.name
+            ))
+        });
+        renamed.collect()
+    }
+
+    /// Refuses members whose address in the inventory differs from the one in the cluster.
+    pub(super) fn moved(&self, starts: bool) -> Vec<String> {
+        if self.cluster.members.iter().any(|member| self.moves(member)) {
+            return Vec::new();
+        }
+        let Some(live) = self.running() else {
+            // Without a query, the other members may already know the new address.
+            let all = self.outside().next().is_none() || self.seen.values().any(Observed::looked);
+            // A restore needs the new addresses in the files.
+            let moved = Moved::of(self.cluster, &self.seen);
+            return moved.while_down().filter(|_| all && (starts || !moved.is_final())).into_iter().collect();
+        };
+        let moved = self.with_data().filter_map(|(member, seen)| {
+            let known = Self::listed(live, seen).filter(|known| !known.peer_urls.is_empty())?;
+            if is_at(known, &member.peer_url) {
+                return None;
+            }
+            Some(format!(
+                "{} is {} ({}) of the running cluster {} at {}, and the inventory puts it at {}, where the other members would not find it: correct etcd_address or etcd_peer_port; to move it there, change the cluster first, one member at a time while all others serve: etcdctl member update {} --peer-urls={}, then run the same command again",
+                member.host,
+                known.name,
+                known.id,
+                self.cluster.name,
+                known.peer_urls.join(","),
+                member.peer_url,
+                known.id,
+                member.peer_url
+            ))
+        });
+        moved.collect()
+    }
+
+    /// Whether the run moves the only member: it is down, or an interrupted run has started it at the new address.
+    pub(super) fn moves(&self, member: &Member) -> bool {
+        Moved::of(self.cluster, &self.seen).only_member().is_some_and(|(only, seen)| {
+            only.host == member.host && (self.running().is_none() || seen.is_at(&member.peer_url))
+        })
+    }
+
+    /// Reports members of the running cluster that are not in the inventory.
+    pub(super) fn not_in_the_inventory(&self) -> Option<String> {
+        let live = self.running()?;
+        let known = |listed: &LiveMember| {
+            // After a restore with etcd 3.4, the database also lists the previous members, which have the same addresses.
+            let of = |member: &Member| is_at(listed, &member.peer_url);
+            let holds = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
+            self.cluster.members.iter().any(of) || self.seen.values().any(holds)
+        };
+        let strange: Vec<&LiveMember> = live.members.iter().filter(|listed| !known(listed)).collect();
+        let mut names: Vec<String> = strange
+            .iter()
+            .map(|listed| format!("{} ({}) at {}", listed.name, listed.id, listed.peer_urls.join(",")))
+            .collect();
+        names.sort();
+        let ids: Vec<&str> = strange.iter().map(|listed| listed.id.as_str()).collect();
+        (!strange.is_empty()).then(|| {
+            format!(
+                "cluster {} has {} members, and the inventory lacks {}: add them to the inventory, or remove them from the cluster: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
+                self.cluster.name,
+                live.members.len(),
+                names.join(", "),
+                ids.join("\", \"")
+            )
+        })
+    }
+}

@@ -1,0 +1,60 @@
+//! Passwords that may not be set, because members with etcd 3.4 and with a newer release run together, or not be written to a file,
+//! because etcd does not have them.
+
+use super::{ClusterStart, Scope};
+use crate::observed::Observed;
+use etcd_cluster::series;
+use etcd_config::version::Version;
+use etcd_facts::Fact;
+
+/// The changes of `etcd_auth` that send a password, by their first words.
+const WITH_PASSWORD: [&str; 3] = ["add user ", "recreate user ", "set the password of "];
+
+/// Whether the host keeps its password file, without which its timers could not log in.
+pub(super) fn is_kept(seen: &Observed, scope: Scope<'_>) -> bool {
+    let rejects = seen.logins.as_ref().and_then(Fact::known).is_some_and(|logins| logins.enabled && !logins.accepted);
+    rejects && scope.steps.conf && !scope.steps.auth
+}
+
+impl ClusterStart<'_> {
+    /// Names the hosts that keep their password file.
+    pub(super) fn kept_passwords(&self, scope: Scope<'_>) -> Option<String> {
+        let hosts: Vec<&str> =
+            self.seen.iter().filter(|(_, seen)| is_kept(seen, scope)).map(|(host, _)| *host).collect();
+        let name = &self.cluster.name;
+        (!hosts.is_empty()).then(|| {
+            format!(
+                "cluster {name} does not accept etcd_root_password, so /etc/etcd/etcd.pass stays as it is on {}: to change the password, run ./etcd.yml -l {name} -t etcd_auth with the old one as etcd_root_password_previous",
+                hosts.join(", ")
+            )
+        })
+    }
+
+    /// Refuses before any file has the new password. `etcd_auth` checks the members again, also those that are not in the run.
+    pub(super) fn passwords_while_mixed(&self) -> Option<String> {
+        let mut changes = self.seen.values().flat_map(|seen| seen.authentication_changes.iter().flatten());
+        let sets = changes.any(|change| WITH_PASSWORD.iter().any(|words| change.starts_with(words)));
+        let founds = self.live.is_none() && self.with_data().next().is_none();
+        if !sets && !founds {
+            return None;
+        }
+        let (mut old, mut new, mut newest) = (Vec::new(), Vec::new(), None);
+        for (member, seen) in self.members_seen().filter(|(member, seen)| !self.installs(member, seen)) {
+            let Some(version) = seen.version.as_deref().and_then(|version| version.parse::<Version>().ok()) else {
+                continue;
+            };
+            if series::loses_passwords(version) { &mut old } else { &mut new }.push(member.host.clone());
+            newest = newest.max(Some(version));
+        }
+        let (name, newest) = (&self.cluster.name, newest.filter(|_| !old.is_empty() && !new.is_empty())?);
+        Some(if founds {
+            format!(
+                "cluster {name} cannot be created with etcd 3.4 on {} and {newest} on {}, because members with 3.4 would accept an empty password: install the same release on all hosts, or set etcd_version",
+                old.join(", "),
+                new.join(", ")
+            )
+        } else {
+            format!("in cluster {name}, {}", series::refusal(&old, &new, newest))
+        })
+    }
+}

@@ -1,0 +1,145 @@
+//! Decides when members begin to require the cluster's peer name of each other.
+//!
+//! A member that requires it neither accepts nor connects to a member whose certificate lacks it. So no configuration file has it
+//! before all certificates do. etcd reads those at each handshake, which leaves one rolling restart. A member keeps the requirement
+//! from then on, whatever a run knows about other hosts.
+
+use super::{ClusterStart, Scope};
+use crate::live::is_at;
+use crate::observed::Observed;
+use ansible_protocol::{Object, listed};
+use etcd_facts::Member;
+use serde::Serialize;
+
+/// The keys with which a member presents another certificate to its peers, once it restarts.
+const CERTIFICATE_KEYS: [&str; 2] = ["peer-transport-security.cert-file", "peer-transport-security.client-cert-file"];
+
+/// What a host's member requires of its peers after this run.
+#[derive(Clone, Debug, Default, Serialize)]
+pub(crate) struct Restriction {
+    /// The peer name; empty if it requires none.
+    name: String,
+    /// The keys for its configuration.
+    config: Object,
+    /// Whether its file gets the requirement, or loses one.
+    pub(super) begins: bool,
+    pub(super) ends: bool,
+    /// The hosts that have to install their new certificates before that.
+    awaits: Vec<String>,
+}
+
+impl Observed {
+    fn requires(&self, name: &str) -> bool {
+        self.configured().is_some_and(|settings| settings.peer_name.as_deref() == Some(name))
+    }
+
+    fn is_named(&self, name: &str) -> bool {
+        self.installed()
+            .is_some_and(|installed| installed.certificate.subject_alt_names.iter().any(|other| other == name))
+    }
+
+    /// Whether the run issues its certificate.
+    fn is_certified(&self, scope: Scope<'_>) -> bool {
+        scope.steps.certify && self.certificate_request.as_ref().is_some_and(|request| request.needed)
+    }
+
+    /// Whether its process may present another certificate than the installed one.
+    fn presents_another(&self) -> bool {
+        let mut changes = self.pending.iter().chain(self.configuration_changes.iter().flatten());
+        self.serving && changes.any(|change| CERTIFICATE_KEYS.iter().any(|key| change.contains(key)))
+    }
+}
+
+impl ClusterStart<'_> {
+    /// The name, unless the inventory has its own settings for the certificates of peers.
+    fn peer_name(&self) -> Option<&str> {
+        let name = self.cluster.members.first()?.peer_name.as_deref()?;
+        self.cluster.members.iter().all(|member| member.peer_name.as_deref() == Some(name)).then_some(name)
+    }
+
+    /// The members of the run that have the name or get it, and do not require it yet.
+    fn open<'b>(&'b self, name: &'b str, scope: Scope<'b>) -> impl Iterator<Item = (&'b Member, &'b Observed)> {
+        let named =
+            move |seen: &Observed| seen.is_named(name) || seen.installed().is_some() && seen.is_certified(scope);
+        self.with_data().filter(move |(_, seen)| scope.steps.conf && named(seen) && !seen.requires(name))
+    }
+
+    /// Whether only the certificates of members outside of the run can show that such members may require it.
+    pub(super) fn needs_other_certificates(&self, scope: Scope<'_>) -> bool {
+        let open =
+            |name| self.open(name, scope).next().is_some() && !self.seen.values().any(|seen| seen.requires(name));
+        self.outside().next().is_some() && self.peer_name().is_some_and(open)
+    }
+
+    /// The hosts whose certificates get the name in this run, or else the members that may remain without it.
+    fn awaited(&self, name: &str, scope: Scope<'_>) -> Result<Vec<String>, Vec<String>> {
+        let proved = self.seen.values().chain(self.others.values()).any(|seen| seen.requires(name));
+        let is_listed = |member: &Member| {
+            self.listed.as_ref().is_none_or(|list| list.members.iter().any(|known| is_at(known, &member.peer_url)))
+        };
+        let (mut awaited, mut lacking) = (Vec::new(), Vec::new());
+        for member in &self.cluster.members {
+            let own = self.seen.get(member.host.as_str());
+            let Some(seen) = own.or_else(|| self.others.get(member.host.as_str())) else {
+                lacking.extend((!proved && is_listed(member)).then(|| member.host.clone()));
+                continue;
+            };
+            let (has, issued) = (seen.is_named(name), own.is_some() && seen.is_certified(scope));
+            // Without a certificate, no member starts. So its first one is in time.
+            let first = seen.certificate.is_none() && !seen.serving && (issued || own.is_none());
+            if seen.presents_another() || !(has || first || issued) {
+                lacking.push(member.host.clone());
+            } else if !has && !first {
+                awaited.push(member.host.clone());
+            }
+        }
+        let unknown_members = self
+            .listed
+            .iter()
+            .flat_map(|list| &list.members)
+            .filter(|known| !proved && !self.cluster.members.iter().any(|member| is_at(known, &member.peer_url)));
+        lacking.extend(unknown_members.map(|known| known.peer_urls.join(",")));
+        if lacking.is_empty() { Ok(awaited) } else { Err(lacking) }
+    }
+
+    pub(super) fn restriction(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Restriction {
+        let name = self.peer_name().filter(|_| supports(seen));
+        let awaits = |name| if seen.requires(name) { Some(Vec::new()) } else { self.awaited(name, scope).ok() };
+        let Some((name, awaits)) = name.and_then(|name| Some((name, awaits(name)?))) else {
+            let has_one = seen.configured().is_some_and(|settings| settings.peer_name.is_some());
+            return Restriction { ends: has_one && member.peer_name.is_some(), ..Restriction::default() };
+        };
+        let mut config = Object::new();
+        etcd_config::peers::require(&mut config, name);
+        Restriction {
+            name: name.to_owned(),
+            config,
+            begins: scope.steps.conf && !seen.requires(name),
+            ends: false,
+            awaits,
+        }
+    }
+
+    /// The warning about members that go on accepting any certificate of the CA.
+    pub(super) fn unrestricted(&self, scope: Scope<'_>) -> Option<String> {
+        let name = self.peer_name()?;
+        let open: Vec<_> = self.open(name, scope).collect();
+        let hosts: Vec<&str> = open.iter().map(|(member, _)| member.host.as_str()).collect();
+        let cause = if open.iter().all(|(_, seen)| supports(seen)) {
+            format!(
+                "the certificate of {} may lack the name {name}: run ./etcd.yml for all members of cluster {}",
+                self.awaited(name, scope).err()?.join(", "),
+                self.cluster.name
+            )
+        } else {
+            format!("etcd {} cannot check the names of peers: upgrade it", etcd_config::peers::UNSUPPORTED)
+        };
+        (!hosts.is_empty()).then(|| {
+            format!("the peer port of {} accepts every certificate of the CA, because {cause}", listed(&hosts))
+        })
+    }
+}
+
+fn supports(seen: &Observed) -> bool {
+    seen.version.as_deref().and_then(|version| version.parse().ok()) != Some(etcd_config::peers::UNSUPPORTED)
+}

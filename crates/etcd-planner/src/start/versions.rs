@@ -1,0 +1,167 @@
+//! Checks the versions of etcd, and decides on which hosts it is installed.
+
+use super::ClusterStart;
+use crate::observed::{Live, Observed, is_wanted_version};
+use crate::{hosts, releases};
+use etcd_config::version::{KNOWN, Version};
+use etcd_facts::{DataState, Member};
+use etcd_host::release;
+use std::collections::BTreeSet;
+
+/// Whether the installed etcd is older than the supported ones.
+fn is_too_old(seen: &Observed) -> bool {
+    let version = seen.version.as_ref().and_then(|version| version.parse::<Version>().ok());
+    version.is_some_and(|version| version.series() < KNOWN.oldest)
+}
+
+/// Whether the member serves although its etcd is not found.
+fn is_not_found(seen: &Observed) -> bool {
+    seen.serving && seen.version.is_none()
+}
+
+impl ClusterStart<'_> {
+    /// Whether etcd is installed on the host. Members get another release only from role `etcd_upgrade`.
+    pub(super) fn installs(&self, member: &Member, seen: &Observed) -> bool {
+        let replaces = is_too_old(seen) && member.install_method == "archive";
+        seen.version.is_none()
+            || !self.stays(member, seen) && (replaces || seen.other_version(member.version.as_deref()))
+    }
+
+    /// Whether the host keeps its data.
+    fn stays(&self, member: &Member, seen: &Observed) -> bool {
+        let stale = self.joining.entries.get(&member.host).is_some_and(|entry| entry.stale);
+        seen.data.state != DataState::Absent && !stale && !self.cleans()
+    }
+
+    /// Refuses an etcd that is too old, unless an archive takes its place.
+    pub(super) fn too_old(&self) -> impl Iterator<Item = String> {
+        let old = self.members_seen().filter(|(_, seen)| is_too_old(seen));
+        old.filter_map(|(member, seen)| {
+            let (major, minor) = KNOWN.oldest;
+            let archive = match (self.stays(member, seen), member.install_method.as_str()) {
+                (true, _) => String::new(),
+                (false, "archive") => return None,
+                (false, _) => format!(", or install an official release: {}", release::options(&seen.architecture)),
+            };
+            let (version, host) = (seen.version.as_deref()?, &member.host);
+            Some(format!("etcd {version} on {host} is too old: install {major}.{minor} or newer first{archive}"))
+        })
+    }
+
+    /// Members with another version than the requested one.
+    fn outdated(&self) -> impl Iterator<Item = (&Member, &Observed)> {
+        self.with_data()
+            .filter(|(member, seen)| self.stays(member, seen) && seen.other_version(member.version.as_deref()))
+    }
+
+    /// Whether a member has the version that this one should have, as between two runs of an upgrade.
+    fn has_begun(&self, member: &Member) -> bool {
+        let wanted = member.version.as_deref().unwrap_or_default();
+        self.versions().any(|version| is_wanted_version(version, wanted))
+    }
+
+    /// Refuses another version on a host with data, because that would be an upgrade or a downgrade.
+    pub(super) fn other_versions(&self) -> impl Iterator<Item = String> {
+        self.outdated().filter(|(member, _)| !self.has_begun(member)).map(|(member, seen)| {
+            format!(
+                "{} has etcd {}, and etcd_version asks for {}: upgrade its cluster with ./etcd-upgrade.yml, or set etcd_version to the installed version",
+                member.host,
+                seen.version.as_deref().unwrap_or_default(),
+                member.version.as_deref().unwrap_or_default()
+            )
+        })
+    }
+
+    /// Refuses hosts whose unit would start another release than before.
+    pub(super) fn other_releases(&self) -> impl Iterator<Item = String> {
+        let kept = self.with_data().filter(|(member, seen)| self.stays(member, seen) && !is_not_found(seen));
+        let problems = kept.filter_map(|(member, seen)| {
+            hosts::other_release(&member.host, seen).or_else(|| self.other_series_for_data(member, seen))
+        });
+        problems.chain(self.missing_while_serving())
+    }
+
+    /// Refuses to replace a member's missing etcd with another series than its data has.
+    fn other_series_for_data(&self, member: &Member, seen: &Observed) -> Option<String> {
+        let data: Version = seen.unit_etcd.as_ref()?.cluster.as_ref()?.parse().ok()?;
+        let wanted = member.version.as_deref().filter(|_| seen.version.is_none() && !self.has_begun(member))?;
+        (wanted.parse::<Version>().ok()?.series() != data.series()).then(|| {
+            format!(
+                "{} has the data of etcd {}.{} but no etcd, and etcd_version asks for {wanted}: set etcd_version to the release that its member had, then upgrade with ./etcd-upgrade.yml",
+                member.host, data.major, data.minor
+            )
+        })
+    }
+
+    fn missing_while_serving(&self) -> impl Iterator<Item = String> {
+        self.members_seen().filter(|(_, seen)| is_not_found(seen)).map(|(member, seen)| {
+            let mut processes = seen.host.processes.known().into_iter().flatten();
+            let own = processes.find(|process| process.pid == seen.unit.main_pid);
+            let path = own.and_then(|process| process.command.first()).map_or("its path", String::as_str);
+            format!(
+                "the member of {} serves, but its etcd is not found, and another release would replace it: set etcd_binary to {path}",
+                member.host
+            )
+        })
+    }
+
+    /// Refuses hosts without etcd, or with another version, if `etcd_install_method` is `none`, and archives whose name
+    /// needs a version.
+    pub(super) fn not_installed(&self) -> impl Iterator<Item = String> {
+        let due = self.members_seen().filter(|(member, seen)| !seen.serving && self.installs(member, seen));
+        due.filter_map(|(member, seen)| match member.install_method.as_str() {
+            "none" => {
+                let has = seen.version.as_ref().map(|version| format!("etcd {version}"));
+                let has = has.unwrap_or_else(|| "no etcd".to_owned());
+                let wanted = member.version.as_ref().map(|version| format!(" (etcd_version asks for {version})"));
+                Some(format!(
+                    "{} has {has}{} and etcd_install_method is none: install etcd first, or set etcd_install_method to package or archive; for one outside of the usual directories, set etcd_binary to its path",
+                    member.host,
+                    wanted.unwrap_or_default()
+                ))
+            }
+            "archive" if !releases::names_archive(member) => Some(format!(
+                "{} needs etcd, and etcd_archive has {{version}}: set etcd_version to the release, such as 3.6.14",
+                member.host
+            )),
+            _ => None,
+        })
+    }
+
+    /// Refuses hosts that would join the running cluster with another series of etcd.
+    pub(super) fn other_series(&self, live: &Live) -> Vec<String> {
+        let joins = |member: &Member| self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts);
+        let joining = self.members_seen().filter(|(member, _)| joins(member));
+        joining.filter_map(|host| releases::other_series(self.cluster, live, self.archives, host)).collect()
+    }
+
+    /// Reports an upgrade that is not finished.
+    fn unfinished(&self) -> Option<String> {
+        let versions: BTreeSet<Version> = self.versions().filter_map(|version| version.parse().ok()).collect();
+        let (oldest, newest) = (versions.first()?, versions.last()?);
+        (oldest != newest).then(|| {
+            format!(
+                "the members of cluster {} have etcd {oldest} to {newest}: finish the upgrade with ./etcd-upgrade.yml -e etcd_version={newest}",
+                self.cluster.name
+            )
+        })
+    }
+
+    /// The versions of the members, as they report them and as they are installed.
+    fn versions(&self) -> impl Iterator<Item = &str> {
+        let reported = self.live.iter().flat_map(|live| &live.members);
+        let reported = reported.filter_map(|listed| Some(listed.status.as_ref()?.version.as_str()));
+        reported.chain(self.with_data().filter_map(|(_, seen)| seen.version.as_deref()))
+    }
+
+    pub(super) fn version_warnings(&self) -> Vec<String> {
+        let newer = |(host, seen): (&&str, &Observed)| {
+            let version: Version = seen.version.as_deref()?.parse().ok()?;
+            let (major, minor) = KNOWN.newest;
+            (version.series() > KNOWN.newest).then(|| {
+                format!("etcd {version} on {host} is newer than {major}.{minor}, the newest this release knows: its configuration is checked as that of {major}.{minor}")
+            })
+        };
+        self.seen.iter().filter_map(newer).chain(self.unfinished()).collect()
+    }
+}

@@ -1,0 +1,325 @@
+//! How clusters are: their members as a table, and what they need, the most urgent first. It works with hosts that do not answer.
+
+/// The applications that use a cluster.
+mod applications;
+/// Free space.
+mod disks;
+/// What a cluster needs.
+mod needs;
+/// The status as a web page.
+mod page;
+/// Units and timers.
+mod units;
+
+use crate::answers::Answers;
+use crate::hosts;
+use crate::live::{Listing, leading, together};
+use crate::observed::{Live, LiveMember, Observed, read, runs};
+use crate::report::{Finding, Urgency, columns};
+use ansible_protocol::Findings;
+use applications::Inspections;
+use etcd_facts::{Backups, Cluster, DataState, Fact, Member, Place};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+pub(crate) use page::page;
+
+/// The share of the quota, in percent, from which the database needs attention.
+pub(crate) const FULL: i64 = 80;
+/// The share of a database that is unused, in percent, from which defragmentation helps.
+pub(crate) const WORTH: i64 = 10;
+
+/// How many seconds a clock may differ from the others. Hosts are asked within some seconds of each other.
+const CLOCKS: i64 = 60;
+/// From how many days on the last backup is old.
+const OLD: i64 = 2;
+/// Below how many days of validity a certificate needs attention, whenever the inventory renews it.
+const SOON: i64 = 7;
+
+/// The request, with the facts.
+#[derive(Debug, Deserialize)]
+pub struct Input {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_info`.
+    pub(crate) observed: Answers,
+    /// The results of `etcd_consumer` on the hosts of applications, and on the controller.
+    consumers: Inspections,
+    local_consumers: Inspections,
+    /// Whether to return the status as a web page too.
+    pub(crate) page: bool,
+}
+
+/// How a cluster is.
+#[derive(Debug, Serialize)]
+pub(crate) struct Status {
+    /// Whether it has a leader, and so accepts writes. None if it cannot be queried.
+    serves: Option<bool>,
+    /// When the last backup was taken, and when a snapshot was last restored on trial.
+    backup: Option<String>,
+    drill: Option<String>,
+    members: Vec<MemberStatus>,
+    findings: Vec<Finding>,
+}
+
+/// What a member does.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+enum Role {
+    Leader,
+    Follower,
+    Learner,
+    /// It does not serve.
+    Down,
+    /// The host is not in the member list, or no member list is known.
+    Unknown,
+}
+
+/// A host of the inventory, or a member that the inventory lacks.
+#[derive(Debug, Serialize)]
+pub(crate) struct MemberStatus {
+    pub(crate) name: String,
+    /// None if the inventory lacks it.
+    pub(crate) host: Option<String>,
+    role: Role,
+    version: Option<String>,
+    /// How many raft entries it has not applied yet.
+    behind: Option<u64>,
+    /// The size of its database, the part that is in use, and the quota, in bytes.
+    pub(crate) db_size: Option<i64>,
+    pub(crate) db_size_in_use: Option<i64>,
+    quota: Option<i64>,
+    /// Whether so much of the database is unused that it needs defragmentation.
+    pub(crate) fragmented: bool,
+    /// Days until its certificate expires.
+    certificate_days: Option<i64>,
+    /// The free bytes on the disk of its data directory.
+    disk_free: Option<u64>,
+}
+
+/// A cluster with the facts of its hosts.
+pub(crate) struct ClusterStatus<'a> {
+    pub(crate) cluster: &'a Cluster,
+    pub(crate) observed: &'a Answers,
+    pub(crate) seen: BTreeMap<&'a str, Observed>,
+    /// The host with the most complete view of the cluster.
+    pub(crate) host: Option<&'a str>,
+    pub(crate) live: Option<Live>,
+    /// Why there is more than one running cluster.
+    two: Option<String>,
+}
+
+/// The status of all clusters.
+pub(crate) fn of(asked: &Input, findings: &mut Findings) -> BTreeMap<String, Status> {
+    let status = |(name, cluster): (&String, &Cluster)| {
+        let planner = ClusterStatus::new(cluster, &asked.observed, findings);
+        let mut needs = planner.needs();
+        needs.extend(applications::findings(cluster, &asked.consumers));
+        needs.extend(applications::findings(cluster, &asked.local_consumers));
+        needs.sort();
+        needs.dedup();
+        let serves = (!planner.is_hidden()).then_some(planner.live.is_some());
+        let newest = |time: fn(&Backups) -> &Option<String>| {
+            planner.seen.values().filter_map(|seen| time(seen.backups.as_ref()?).clone()).max()
+        };
+        let (backup, drill) = (newest(|backups| &backups.taken_at), newest(|backups| &backups.drilled_at));
+        (name.clone(), Status { serves, backup, drill, members: planner.member_rows(), findings: needs })
+    };
+    asked.clusters.iter().map(status).collect()
+}
+
+/// Whether any finding is critical.
+pub(crate) fn is_critical(clusters: &BTreeMap<String, Status>) -> bool {
+    clusters.values().flat_map(|status| &status.findings).any(|finding| finding.urgency == Urgency::Critical)
+}
+
+/// The status as text.
+pub(crate) fn report(clusters: &BTreeMap<String, Status>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (name, status) in clusters {
+        lines.push(status.summary(name));
+        let heading = HEADING.map(str::to_owned).to_vec();
+        let rows = status.members.iter().map(|row| row.cells().to_vec());
+        lines.extend(columns(&std::iter::once(heading).chain(rows).collect::<Vec<_>>()));
+        lines.push(status.safety());
+        lines.extend(status.findings.iter().map(ToString::to_string));
+    }
+    lines
+}
+
+/// The columns of the table.
+const HEADING: [&str; 9] =
+    ["MEMBER", "HOST", "ROLE", "VERSION", "BEHIND", "DATABASE", "IN USE", "QUOTA", "CERTIFICATE"];
+
+impl Status {
+    fn summary(&self, name: &str) -> String {
+        let serving = self.members.iter().filter(|row| !matches!(row.role, Role::Down | Role::Unknown)).count();
+        match self.serves {
+            Some(true) => format!("cluster {name} serves, with {serving} of {} members", self.members.len()),
+            Some(false) => format!("cluster {name} does not serve"),
+            None => format!("cluster {name} cannot be queried"),
+        }
+    }
+
+    /// When its data was last saved, and when that was last proved to be of use.
+    fn safety(&self) -> String {
+        let time = |time: &Option<String>| time.clone().unwrap_or_else(|| "never".to_owned());
+        format!("last backup: {}, last restore drill: {}", time(&self.backup), time(&self.drill))
+    }
+}
+
+/// A size for people.
+pub(crate) fn size(bytes: i64) -> String {
+    match bytes {
+        ..1_000_000 => format!("{} kB", bytes / 1000),
+        1_000_000..10_000_000_000 => format!("{} MB", bytes / 1_000_000),
+        _ => format!("{} GB", bytes / 1_000_000_000),
+    }
+}
+
+impl MemberStatus {
+    fn cells(&self) -> [String; 9] {
+        let known = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
+        let role = match self.role {
+            Role::Leader => "leader",
+            Role::Follower => "follower",
+            Role::Learner => "learner",
+            Role::Down => "down",
+            Role::Unknown => "unknown",
+        };
+        [
+            self.name.clone(),
+            known(self.host.clone()),
+            role.to_owned(),
+            known(self.version.clone()),
+            known(self.behind.map(|entries| entries.to_string())),
+            known(self.db_size.map(size)),
+            known(self.db_size_in_use.map(size)),
+            known(self.share().map(|percent| format!("{percent} %"))),
+            known(self.certificate_days.map(|days| format!("{days} days"))),
+        ]
+    }
+
+    /// How much of the quota the database has taken, in percent. None if there is no quota.
+    fn share(&self) -> Option<i64> {
+        let quota = self.quota.filter(|quota| *quota > 0)?;
+        Some(self.db_size?.saturating_mul(100) / quota)
+    }
+}
+
+/// Whether etcd runs with the member's data, in its unit or not.
+pub(crate) fn has_process(seen: &Observed) -> bool {
+    let mut processes = seen.host.processes.known().into_iter().flatten();
+    runs(seen) || processes.any(|process| process.place != Place::Elsewhere)
+}
+
+impl<'a> ClusterStatus<'a> {
+    pub(crate) fn new(cluster: &'a Cluster, observed: &'a Answers, findings: &mut Findings) -> Self {
+        let seen = read(cluster, &observed.found, findings);
+        let (host, two) = leading(cluster, &seen).map_or_else(|problem| (None, Some(problem)), |host| (host, None));
+        let live = host.and_then(|host| together(&seen, host));
+        Self { cluster, observed, seen, host, live, two }
+    }
+
+    /// All hosts of the inventory, then the members that it lacks.
+    pub(crate) fn member_rows(&self) -> Vec<MemberStatus> {
+        let mut member_rows: Vec<MemberStatus> =
+            self.cluster.members.iter().map(|member| self.row(Some(member), self.listed(member))).collect();
+        member_rows.extend(self.unknown_members().map(|listed| self.row(None, Some(listed))));
+        member_rows
+    }
+
+    fn row(&self, member: Option<&Member>, listed: Option<&LiveMember>) -> MemberStatus {
+        let seen = member.and_then(|member| self.seen.get(member.host.as_str()));
+        let status = listed.and_then(|listed| listed.status.as_ref());
+        let leader = self.live.as_ref().and_then(|live| live.leader.as_deref());
+        let role = match listed {
+            Some(listed) if !listed.healthy => Role::Down,
+            Some(listed) if listed.is_learner => Role::Learner,
+            Some(listed) if leader == Some(&listed.id) => Role::Leader,
+            Some(_) => Role::Follower,
+            None if seen.is_some_and(|seen| seen.data.state == DataState::Member && !has_process(seen)) => Role::Down,
+            None => Role::Unknown,
+        };
+        let newest = self.live.iter().flat_map(|live| &live.members).filter_map(|member| member.status.as_ref());
+        let newest = newest.map(|status| status.raft_index).max();
+        let certificate = seen.and_then(|seen| seen.certificate.as_ref()).and_then(Fact::known);
+        MemberStatus {
+            name: member
+                .map(|member| member.name.clone())
+                .or_else(|| listed.map(LiveMember::label))
+                .unwrap_or_default(),
+            host: member.map(|member| member.host.clone()),
+            role,
+            version: status.map(|status| status.version.clone()).or_else(|| seen?.version.clone()),
+            behind: status.zip(newest).map(|(status, newest)| newest.saturating_sub(status.raft_applied_index)),
+            db_size: status.map(|status| status.db_size),
+            db_size_in_use: status.map(|status| status.db_size_in_use),
+            quota: member.map(|member| member.quota),
+            fragmented: status.is_some_and(|status| self.is_fragmented(member, status.db_size, status.db_size_in_use)),
+            certificate_days: certificate.map(|installed| installed.certificate.remaining_days),
+            disk_free: seen.and_then(|seen| seen.space).map(|space| space.data),
+        }
+    }
+
+    /// Whether so much of a member's database is unused that it needs defragmentation. One that the inventory lacks has the
+    /// limits of another member.
+    fn is_fragmented(&self, member: Option<&Member>, size: i64, used: i64) -> bool {
+        let Some(member) = member.or(self.cluster.members.first()) else { return false };
+        let (unused, percent) = (size - used, |part: i64, whole: i64| part.saturating_mul(100) / whole.max(1));
+        let wasteful = percent(unused, size) >= member.unused.0 && unused >= member.unused.1;
+        let full = member.quota > 0 && percent(size, member.quota) >= FULL;
+        wasteful || full && percent(unused, size) >= WORTH
+    }
+
+    /// The member of the cluster that is at the host's address, or whose data the host has.
+    pub(crate) fn listed(&self, member: &Member) -> Option<&LiveMember> {
+        let id = self.seen.get(member.host.as_str()).and_then(|seen| seen.data.member_id.as_ref());
+        let live = self.live.as_ref()?;
+        live.by_url(&member.peer_url).or_else(|| live.members.iter().find(|listed| id == Some(&listed.id)))
+    }
+
+    /// Whether all hosts answer, and etcd runs on none of them.
+    pub(crate) fn rests(&self) -> bool {
+        self.seen.len() == self.cluster.members.len() && !self.seen.values().any(has_process)
+    }
+
+    /// Whether it is unknown if the cluster serves, because an etcd runs that we cannot query.
+    fn is_hidden(&self) -> bool {
+        self.live.is_none() && (self.unmanaged().is_some() || self.denied().is_some())
+    }
+
+    /// Why members that run are not those that the inventory describes.
+    fn unmanaged(&self) -> Option<String> {
+        let name = &self.cluster.name;
+        let plain = hosts::plain(self.cluster, &self.seen).filter(|_| self.seen.values().any(has_process));
+        plain.or_else(|| {
+            let others = self.seen.iter().filter(|(_, seen)| has_process(seen) && !runs(seen));
+            let hosts: Vec<&str> = others.map(|(host, _)| *host).collect();
+            (!hosts.is_empty() && !self.seen.values().any(runs)).then(|| {
+                format!(
+                    "cannot query cluster {name}, because etcd runs outside of etcd.service on {}: ./etcd.yml -l {name} --check says how to go on",
+                    hosts.join(", ")
+                )
+            })
+        })
+    }
+
+    /// Why an etcd rejects a host. Then the state of the cluster is unknown.
+    fn denied(&self) -> Option<String> {
+        self.seen.iter().find_map(|(host, seen)| {
+            // Any cluster rejects a host without a certificate.
+            let refused = |kind: &str| kind == "auth" || kind == "tls" && (runs(seen) || seen.certificate.is_some());
+            let members = seen.cluster.iter().flat_map(|live| &live.members).filter_map(|listed| listed.error.as_ref());
+            let error = seen.cluster_error.iter().chain(members).find(|error| refused(&error.kind))?;
+            Some(format!("{host}: {}", error.reason))
+        })
+    }
+
+    /// Members that the inventory lacks.
+    pub(crate) fn unknown_members(&self) -> impl Iterator<Item = &LiveMember> {
+        let known: Vec<&str> =
+            self.cluster.members.iter().filter_map(|member| Some(self.listed(member)?.id.as_str())).collect();
+        let listed = self.live.iter().flat_map(|live| &live.members);
+        listed.filter(move |listed| !known.contains(&listed.id.as_str()))
+    }
+}

@@ -1,0 +1,399 @@
+//! What a cluster needs, each with the cause and the next step.
+
+use super::{CLOCKS, ClusterStatus, FULL, OLD, SOON, has_process, runs};
+use crate::authorities::ForeignCertificates;
+use crate::force_new_cluster;
+use crate::hosts::{self, Purpose};
+use crate::live::{Listing, is_at};
+use crate::moved::Moved;
+use crate::observed::{LiveMember, Observed};
+use crate::perf;
+use crate::releases;
+use crate::report::{Finding, Urgency};
+use crate::restoring::under_way;
+use ansible_protocol::clock;
+use etcd_cluster::guard::quorum;
+use etcd_config::version::Version;
+use etcd_facts::{DataState, Member, Trust};
+use std::collections::{BTreeMap, BTreeSet};
+
+impl ClusterStatus<'_> {
+    /// All needs, in no particular order.
+    pub(super) fn needs(&self) -> Vec<Finding> {
+        let mut needs = self.slow();
+        needs.extend(crate::logins::findings(&self.cluster.name, &self.seen));
+        needs.extend(self.disks());
+        let mut add = |urgency, messages: Vec<String>| {
+            needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));
+        };
+        add(Urgency::Critical, self.outage());
+        add(Urgency::Critical, self.alarms());
+        add(Urgency::Critical, self.without_spare().into_iter().collect());
+        let mut of_hosts = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
+        of_hosts.retain(|problem| !self.outage().contains(problem));
+        add(Urgency::Warning, of_hosts);
+        add(Urgency::Warning, self.units());
+        add(Urgency::Warning, self.expiring());
+        if !self.is_hidden() {
+            add(Urgency::Warning, self.cluster.members.iter().filter_map(|member| self.absent(member)).collect());
+        }
+        add(Urgency::Warning, self.unknown_members().map(|listed| self.unknown(listed)).collect());
+        // An expired CA issues nothing, and its renewal replaces all certificates.
+        if self.with_expired_ca().is_none() {
+            add(Urgency::Warning, self.certificates());
+        }
+        add(Urgency::Warning, self.mixed().or_else(|| self.insecure()).into_iter().collect());
+        add(Urgency::Warning, self.clocks());
+        add(Urgency::Warning, self.backups());
+        if self.live.is_some() && self.seen.values().all(|seen| seen.backups.is_none()) {
+            let name = &self.cluster.name;
+            add(
+                Urgency::Note,
+                vec![format!("cluster {name} has no backups: set them up with ./etcd-backup.yml -l {name}")],
+            );
+        }
+        add(Urgency::Note, self.pending());
+        // With the alarm, defragmentation alone does not help.
+        if !self.live.as_ref().is_some_and(|live| live.has_alarm("NOSPACE")) {
+            add(Urgency::Warning, self.full().into_iter().collect());
+            add(Urgency::Note, self.fragmented().into_iter().collect());
+        }
+        needs
+    }
+
+    /// Why the cluster does not serve, or must not be changed otherwise.
+    pub(crate) fn outage(&self) -> Vec<String> {
+        let restoring = under_way(self.cluster, &self.seen);
+        let alone = force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some());
+        let mut urgent: Vec<String> = restoring.into_iter().chain(alone).chain(self.unclear()).collect();
+        if urgent.is_empty() {
+            urgent.extend(self.leaderless());
+        }
+        urgent
+    }
+
+    /// Why it is not known whether the cluster serves.
+    pub(crate) fn unclear(&self) -> Vec<String> {
+        if let Some(unmanaged) = self.unmanaged().filter(|_| self.live.is_none()) {
+            return self.two.clone().into_iter().chain([unmanaged]).collect();
+        }
+        // Members with expired certificates reject each other, and us.
+        let expired = self.expired();
+        let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
+            let name = &self.cluster.name;
+            format!(
+                "cannot ask cluster {name} how it is, because an etcd rejects the host ({reason}): correct that first"
+            )
+        });
+        self.two.clone().into_iter().chain(expired).chain(denied).collect()
+    }
+
+    /// Why there is no leader.
+    fn leaderless(&self) -> Option<String> {
+        let name = &self.cluster.name;
+        if self.live.is_some() {
+            return None;
+        }
+        if self.seen.is_empty() {
+            return Some(format!(
+                "nothing is known of cluster {name}, because none of its hosts answers: bring them back"
+            ));
+        }
+        if let Some(moved) = Moved::of(self.cluster, &self.seen).all() {
+            return Some(moved);
+        }
+        let all =
+            |is: fn(&Observed) -> bool| self.seen.len() == self.cluster.members.len() && self.seen.values().all(is);
+        if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
+            return Some(format!("cluster {name} does not exist yet: create it with ./etcd.yml"));
+        }
+        if all(|seen| seen.data.state == DataState::Member && !has_process(seen)) {
+            return Some(format!("cluster {name} is stopped on all its hosts: start it with ./etcd.yml"));
+        }
+        let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
+        let reasons: Vec<String> = self.seen.iter().filter_map(reason).collect();
+        let because = if reasons.is_empty() { String::new() } else { format!(" ({})", reasons.join("; ")) };
+        Some(format!(
+            "cluster {name} has no leader that its hosts know{because}: ./etcd-recover.yml repairs it, or says what it needs"
+        ))
+    }
+
+    /// A cluster that was built to survive the loss of a voter, and no longer does.
+    fn without_spare(&self) -> Option<String> {
+        let live = self.live.as_ref()?;
+        let voters = || live.members.iter().filter(|listed| !listed.is_learner);
+        let (all, serving) = (voters().count(), voters().filter(|listed| listed.healthy).count());
+        // Removed from the cluster, and not from the inventory.
+        let removed = self.cluster.members.iter().filter(|member| {
+            let seen = self.seen.get(member.host.as_str());
+            let was_member = seen.is_some_and(|seen| seen.data.cluster_id.as_ref() == Some(&live.id));
+            was_member && !member.learns && self.listed(member).is_none()
+        });
+        let built = all + removed.count();
+        (serving <= quorum(all) && built > quorum(built)).then(|| {
+            let name = &self.cluster.name;
+            format!(
+                "cluster {name} has no spare voter: {serving} of {built} serve, and it stops if one more fails: bring the others back; ./etcd-recover.yml -l {name} repairs them, or says what they need"
+            )
+        })
+    }
+
+    /// Certificates of members that expire soon, although the inventory does not renew them yet.
+    fn expiring(&self) -> Vec<String> {
+        let expiring = |(host, seen): (&&str, &Observed)| {
+            let days = seen.installed()?.certificate.remaining_days;
+            let is_due = seen.certificate_request.as_ref().is_none_or(|request| request.needed);
+            ((0..SOON).contains(&days) && !is_due).then(|| {
+                format!(
+                    "the certificate of {host} expires in {days} days: raise etcd_cert_validity and etcd_cert_renew_before, and run ./etcd.yml -t etcd_cert"
+                )
+            })
+        };
+        self.seen.iter().filter_map(expiring).collect()
+    }
+
+    pub(crate) fn alarms(&self) -> Vec<String> {
+        let alarms = self.live.iter().flat_map(|live| &live.alarms);
+        let kinds: BTreeSet<&str> = alarms.map(|alarm| alarm.kind.as_str()).collect();
+        let alarm = |kind: &str| {
+            let effect = match kind {
+                "NOSPACE" => "it accepts no writes, because a database has reached its quota",
+                "CORRUPT" => "members have different data",
+                _ => "etcd has stopped some of its work",
+            };
+            let name = &self.cluster.name;
+            format!("cluster {name} has the alarm {kind}, so {effect}: ./etcd-recover.yml repairs it")
+        };
+        kinds.into_iter().map(alarm).collect()
+    }
+
+    /// A member whose CA has expired.
+    fn with_expired_ca(&self) -> Option<&Member> {
+        let has_expired = |ca: &Trust| ca.remaining_days.is_some_and(|days| days < 0);
+        self.cluster.members.iter().find(|member| member.authority.as_ref().is_some_and(has_expired))
+    }
+
+    /// The CA if it has expired, because no certificate can be renewed then. Otherwise, hosts whose certificate has expired.
+    fn expired(&self) -> Option<String> {
+        if let Some(member) = self.with_expired_ca() {
+            return Some(format!(
+                "the CA in {} has expired, so members accept no new connections: renew it and all certificates with ./etcd.yml -e etcd_force=renew_ca,restart",
+                member.ca_dir
+            ));
+        }
+        let days = |seen: &Observed| Some(seen.certificate.as_ref()?.known()?.certificate.remaining_days);
+        let expired = self.seen.iter().filter(|(_, seen)| days(seen).is_some_and(|days| days < 0));
+        let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();
+        (!hosts.is_empty()).then(|| {
+            format!("the certificate of {} has expired: renew it with ./etcd.yml -t etcd_cert", hosts.join(", "))
+        })
+    }
+
+    /// Members whose certificate, or the files beside it, the next run replaces.
+    fn certificates(&self) -> Vec<String> {
+        let foreign_certificates = ForeignCertificates::of(self.cluster, &self.seen);
+        let rejected = foreign_certificates.rejected(self.cluster, &self.seen);
+        let foreign_certificates = if rejected.is_some() { foreign_certificates.hosts() } else { Vec::new() };
+        let members = self
+            .seen
+            .iter()
+            .filter(|(host, seen)| seen.data.state == DataState::Member && !foreign_certificates.contains(*host));
+        let (mut needed, mut messages) = (Vec::new(), Vec::from_iter(rejected));
+        for (host, request) in members.filter_map(|(host, seen)| Some((*host, seen.certificate_request.as_ref()?))) {
+            match &request.error {
+                Some(error) => messages.push(format!("the certificate of {host} cannot be checked: {error}")),
+                None if request.needed => needed.push(host),
+                None => {}
+            }
+        }
+        if !needed.is_empty() {
+            messages.push(format!("a new certificate is due on {}: ./etcd.yml -t etcd_cert", needed.join(", ")));
+        }
+        messages
+    }
+
+    /// Operations that are too slow for etcd.
+    fn slow(&self) -> Vec<Finding> {
+        let measured = |member: &Member| self.seen.get(member.host.as_str())?.perf.as_ref()?.known().cloned();
+        let perfs = self.cluster.members.iter().filter_map(|member| Some((member, Ok(measured(member)?))));
+        perf::Measurements { perfs: perfs.collect(), writes: false }.findings(false)
+    }
+
+    /// Hosts whose clock differs from that of most others.
+    fn clocks(&self) -> Vec<String> {
+        let mut clocks: Vec<i64> = self.seen.values().map(|seen| seen.clock).collect();
+        clocks.sort_unstable();
+        let Some(middle) = clocks.get(clocks.len() / 2) else { return Vec::new() };
+        let apart = self.seen.iter().map(|(host, seen)| (host, seen.clock - middle));
+        let message = |(host, seconds): (&&str, i64)| {
+            let (direction, seconds) = (if seconds < 0 { "behind" } else { "ahead of" }, seconds.abs());
+            format!(
+                "the clock of {host} is {seconds} s {direction} the others, so it may reject valid certificates, and its backups have wrong times: timedatectl on that host says whether it is synchronized"
+            )
+        };
+        apart.filter(|(_, seconds)| seconds.abs() > CLOCKS).map(message).collect()
+    }
+
+    /// Backups that fail, or are old.
+    fn backups(&self) -> Vec<String> {
+        let name = &self.cluster.name;
+        let known = || self.seen.iter().filter_map(|(host, seen)| Some((*host, seen, seen.backups.as_ref()?)));
+        let mut messages = Vec::from_iter(hosts::not_saved(self.cluster, self.seen.iter()));
+        for (host, _, backups) in known() {
+            for (what, unit, error) in
+                [("backup", "etcd-backup", &backups.error), ("restore drill", "etcd-drill", &backups.drill_error)]
+            {
+                messages.extend(error.as_ref().map(|error| {
+                    format!("the last {what} on {host} failed ({error}): more is in its journal: journalctl -u {unit}")
+                }));
+            }
+        }
+        let newest = known().filter_map(|(_, seen, backups)| {
+            let taken = clock::read(backups.taken_at.as_ref()?, "0000-00-00T00:00:00Z")?;
+            Some((seen.clock - taken.as_second()) / 86_400)
+        });
+        messages.extend(newest.min().filter(|days| *days >= OLD).map(|days| {
+            format!("the last backup of cluster {name} is {days} days old: systemctl list-timers on its hosts shows when the next one is due; take one now with ./etcd-backup.yml -l {name} -t etcd_backup_run")
+        }));
+        messages
+    }
+
+    /// Why a host of the inventory has no serving member, or will not have one after a restart.
+    fn absent(&self, member: &Member) -> Option<String> {
+        let (name, host) = (&self.cluster.name, &member.host);
+        let listed = self.listed(member);
+        let healthy = listed.is_some_and(|listed| listed.healthy);
+        let reason = listed.and_then(|listed| listed.error.as_ref());
+        let reason = reason.map(|error| format!(" ({})", error.reason)).unwrap_or_default();
+        let Some(seen) = self.seen.get(host.as_str()) else {
+            if self.observed.asked(host) {
+                let serves = if healthy { ", but its member serves" } else { "" };
+                return Some(format!("{host} {}{serves}: bring it back", self.observed.why_unknown(host)));
+            }
+            return (listed.is_some() && !healthy)
+                .then(|| format!("the member of {host} does not serve{reason}: to see why, run this without -l"));
+        };
+        if let Some(unmounted) = seen.unmounted(host).filter(|_| !healthy) {
+            return Some(unmounted);
+        }
+        // Without a leader, the member list is unknown.
+        let live = self.live.as_ref()?;
+        let Some(listed) = listed else {
+            return Some(format!(
+                "{host} is not a member of cluster {name}: let it join with ./etcd.yml -l {host} -e etcd_init=existing"
+            ));
+        };
+        let label = listed.label();
+        if !listed.peer_urls.is_empty() && !is_at(listed, &member.peer_url) {
+            return Some(format!(
+                "{label} of cluster {name} is at {}, and the inventory puts it at {}: correct etcd_address or etcd_peer_port of {host}",
+                listed.peer_urls.join(","),
+                member.peer_url
+            ));
+        }
+        let own = seen.data.member_id.as_ref() == Some(&listed.id);
+        match (healthy, own) {
+            (true, false) => Some(format!(
+                "{label} serves on {host}, but {} there does not have its data, which may be lost when etcd stops: save a snapshot now with ./etcd-backup.yml, then see what ./etcd-recover.yml says",
+                member.data_dir
+            )),
+            (true, true) => (listed.is_learner && !member.learns)
+                .then(|| format!("{label} is still a learner: promote it with ./etcd.yml -l {host}")),
+            (false, _) => {
+                // A member that was stopped because of its data must not start with that again.
+                let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
+                let next = if starts { "start it with ./etcd.yml" } else { "./etcd-recover.yml repairs it" };
+                Some(format!("{label} on {host} does not serve{reason}: {next}"))
+            }
+        }
+    }
+
+    /// A member that the inventory lacks.
+    pub(crate) fn unknown(&self, listed: &LiveMember) -> String {
+        format!(
+            "{} of cluster {} is not in the inventory: add it there, or remove it: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
+            listed.label(),
+            self.cluster.name,
+            listed.id
+        )
+    }
+
+    /// The largest database, if it is near its quota.
+    fn full(&self) -> Option<String> {
+        let member_rows = self.member_rows();
+        let (share, row) =
+            member_rows.iter().filter_map(|row| Some((row.share()?, row))).max_by_key(|(share, _)| *share)?;
+        let name = &self.cluster.name;
+        let next = if row.fragmented {
+            self.defragmentation()
+        } else {
+            "delete keys that are not needed, or raise etcd_quota_backend_bytes and run ./etcd.yml".to_owned()
+        };
+        (share >= FULL).then(|| {
+            format!(
+                "the database of {} has {share} % of its quota, and at 100 % cluster {name} accepts no writes: {next}",
+                row.name
+            )
+        })
+    }
+
+    /// An unfinished upgrade.
+    pub(crate) fn mixed(&self) -> Option<String> {
+        let name = &self.cluster.name;
+        let running = self.live.iter().flat_map(|live| &live.members).filter_map(|listed| listed.status.as_ref());
+        let versions: BTreeSet<Version> = running.filter_map(|status| status.version.parse().ok()).collect();
+        let (oldest, newest) = (versions.first()?, versions.last().filter(|_| versions.len() > 1)?);
+        Some(format!(
+            "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with ./etcd-upgrade.yml -l {name} -e etcd_version={newest}"
+        ))
+    }
+
+    /// A release with known security problems.
+    fn insecure(&self) -> Option<String> {
+        let name = &self.cluster.name;
+        let seen = self.seen.values().find(|seen| !seen.advisories.is_empty())?;
+        let problems = match seen.advisories.len() {
+            1 => "a known security problem".to_owned(),
+            count => format!("{count} known security problems"),
+        };
+        let archive = if self.cluster.members.iter().all(|member| member.install_method == "archive") {
+            String::new()
+        } else {
+            format!(" -e etcd_install_method=archive -e etcd_archive={}", releases::archive([seen]))
+        };
+        let next = seen.security_floor.as_ref().map_or_else(
+            || "upgrade it to a newer series".to_owned(),
+            |floor| format!("./etcd-upgrade.yml -l {name}{archive} -e etcd_version={floor}"),
+        );
+        Some(format!("etcd {} of cluster {name} has {problems}: {next}", seen.version.as_deref().unwrap_or_default()))
+    }
+
+    /// What a restart or a run would change.
+    fn pending(&self) -> Vec<String> {
+        let mut older: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+        for (host, seen) in self.seen.iter().filter(|(_, seen)| seen.serving && !seen.pending.is_empty()) {
+            older.entry(seen.pending.join(", ")).or_default().push(host);
+        }
+        let restart = |(what, hosts): (String, Vec<&str>)| {
+            format!("{} started before the changes of {what}: ./etcd.yml restarts them one by one", hosts.join(", "))
+        };
+        let mut messages: Vec<String> = older.into_iter().map(restart).collect();
+        let differs = |seen: &Observed| seen.configuration_changes.as_ref().is_some_and(|changes| !changes.is_empty());
+        let hosts: Vec<&str> = self.seen.iter().filter(|(_, seen)| differs(seen)).map(|(host, _)| *host).collect();
+        if !hosts.is_empty() && self.live.is_some() {
+            messages.push(format!(
+                "files of {} differ from the inventory: ./etcd.yml --check --diff shows how",
+                hosts.join(", ")
+            ));
+        }
+        messages
+    }
+
+    /// Databases with much unused space.
+    fn fragmented(&self) -> Option<String> {
+        let member_rows = self.member_rows();
+        let names: Vec<&str> = member_rows.iter().filter(|row| row.fragmented).map(|row| row.name.as_str()).collect();
+        (!names.is_empty())
+            .then(|| format!("much of the database of {} is unused: {}", names.join(", "), self.defragmentation()))
+    }
+}

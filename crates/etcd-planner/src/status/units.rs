@@ -1,0 +1,102 @@
+//! Units that do not run when they should: the member's at boot, and the timers of scheduled jobs.
+
+use super::ClusterStatus;
+use crate::observed::Observed;
+use etcd_facts::{DataState, Job, Timer};
+
+impl ClusterStatus<'_> {
+    /// The messages about the units of all hosts.
+    pub(super) fn units(&self) -> Vec<String> {
+        let mut messages = Vec::new();
+        for (host, seen) in &self.seen {
+            let state = seen.unit.unit_file_state.as_str();
+            if seen.serving && (state == "disabled" || state.starts_with("masked")) {
+                let unmask = if state == "disabled" { "" } else { "systemctl unmask etcd there, then " };
+                messages.push(format!(
+                    "etcd.service on {host} is {state}, so its member does not start at boot: {unmask}./etcd.yml -l {host}"
+                ));
+            }
+            let timers = || seen.timers.iter().flatten();
+            messages.extend(timers().filter_map(|timer| self.idle(host, timer)));
+            messages.extend(timers().filter_map(|timer| failed(host, seen, timer)));
+        }
+        messages.extend([Job::Drill, Job::Defrag].into_iter().filter_map(|job| self.unscheduled(job)));
+        messages
+    }
+
+    /// The command that installs a job.
+    fn installing(&self, job: Job) -> String {
+        let name = &self.cluster.name;
+        match job {
+            Job::Backup | Job::Drill => format!("./etcd-backup.yml -l {name} -t etcd_backup_conf"),
+            Job::Defrag => format!("./etcd-maintain.yml -l {name} -t etcd_maintain_conf"),
+        }
+    }
+
+    /// Why a job does not run at its next time, or after the next boot.
+    fn idle(&self, host: &str, scheduled: &Timer) -> Option<String> {
+        let Timer { job, timer, service, missing } = scheduled;
+        let mut next = self.installing(*job);
+        let cause = if let Some(error) = &timer.error {
+            format!("systemd cannot be queried ({error})")
+        } else if let Some(unit) = [timer, service].into_iter().find(|unit| unit.load_state != "loaded") {
+            if unit.load_state == "masked" {
+                next = format!("systemctl unmask {} there, then {next}", unit.name);
+            }
+            format!("{} is {}", unit.name, unit.load_state)
+        } else if timer.active_state != "active" {
+            format!("{} is {}", timer.name, timer.active_state)
+        } else if timer.unit_file_state != "enabled" {
+            format!("{} does not start at boot", timer.name)
+        } else if timer.sub_state == "elapsed" {
+            next = format!("correct its schedule, and run {next}");
+            format!("{} has no next time", timer.name)
+        } else {
+            format!("{} is missing", missing.first()?)
+        };
+        Some(format!("the scheduled {} on {host} will not run, because {cause}: {next}", noun(*job)))
+    }
+
+    /// Hosts without a job that the other hosts of the cluster have.
+    fn unscheduled(&self, job: Job) -> Option<String> {
+        let has = |seen: &Observed| Some(seen.timers.as_ref()?.iter().any(|timer| timer.job == job));
+        let members = || self.seen.iter().filter(|(_, seen)| seen.data.state == DataState::Member);
+        let without = members().filter(|(_, seen)| has(seen) == Some(false));
+        let without: Vec<&str> = without.map(|(host, _)| *host).collect();
+        (!without.is_empty() && members().any(|(_, seen)| has(seen) == Some(true))).then(|| {
+            format!(
+                "no {} is scheduled on {}, unlike on the other hosts of cluster {}: {}",
+                noun(job),
+                without.join(", "),
+                self.cluster.name,
+                self.installing(job)
+            )
+        })
+    }
+}
+
+/// A failed run that has left no reason in a status file, for example because it did not start.
+fn failed(host: &str, seen: &Observed, timer: &Timer) -> Option<String> {
+    let reason = seen.backups.as_ref().and_then(|backups| match timer.job {
+        Job::Backup => backups.error.as_ref(),
+        Job::Drill => backups.drill_error.as_ref(),
+        Job::Defrag => None,
+    });
+    let service = &timer.service;
+    let unit = service.name.trim_end_matches(".service");
+    (service.active_state == "failed" && reason.is_none()).then(|| {
+        format!(
+            "the last {} on {host} failed (systemd: {}): journalctl -u {unit} there has the reason, and systemctl start {unit} repeats it",
+            noun(timer.job),
+            service.result
+        )
+    })
+}
+
+fn noun(job: Job) -> &'static str {
+    match job {
+        Job::Backup => "backup",
+        Job::Drill => "restore drill",
+        Job::Defrag => "defragmentation",
+    }
+}

@@ -1,0 +1,309 @@
+//! Plans `state=upgrade`: the next version of each cluster, and the order in which its members get it. A run that takes
+//! several steps plans each of them again, so that all conditions are checked right before they matter.
+
+/// What has to be in order before any member is upgraded.
+mod health;
+/// Interrupted upgrades of clusters that have no leader without the member.
+mod interrupted;
+/// Keys of the configuration that change with the version.
+mod keys;
+/// The order of the members, and their steps.
+mod order;
+/// The steps to the requested version, and their conditions.
+mod route;
+
+use crate::answers::Answers;
+use crate::force_new_cluster;
+use crate::hosts::{self, Purpose};
+use crate::live::{Listing, leading, together};
+use crate::observed::{Live, LiveMember, Observed, read, runs};
+use crate::report::{Row, table};
+use crate::restoring::under_way;
+use ansible_protocol::{ErrorKind, Failure, Findings, Object};
+use etcd_config::version::Version;
+use etcd_facts::{Cluster, DataState, Force, Member};
+use route::Route;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// The request, with the facts.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_info`, with the hashes of the members' data.
+    observed: Answers,
+    /// `etcd_upgrade_path`: whether one run may take several steps.
+    path: bool,
+    /// `etcd_upgrade_pause_after`: how many members of each cluster a run upgrades. 0 means all.
+    pause_after: usize,
+    /// The releases that can be installed. Empty if these are the newest ones that are known.
+    releases: Vec<String>,
+    /// The configuration of each host, as for `etcd_conf`. Without it, its keys are not checked.
+    configurations: BTreeMap<String, Object>,
+    /// What `etcd_consumer` returned for each application of each cluster.
+    applications: BTreeMap<String, Value>,
+    /// The last plan of this run. `None` in the first call.
+    previous: Option<Previous>,
+}
+
+/// What a plan says about the next call.
+#[derive(Clone, Copy, Debug, Deserialize)]
+struct Previous {
+    again: bool,
+}
+
+/// The plan.
+#[derive(Debug, Default)]
+pub(crate) struct Upgrade {
+    /// The plan for each host of the inventory.
+    pub(crate) hosts: BTreeMap<String, HostPlan>,
+    pub(crate) clusters: BTreeMap<String, ClusterPlan>,
+    /// The wave of each host that is upgraded while its cluster serves, counted from 0.
+    pub(crate) waves: BTreeMap<String, usize>,
+    /// The host on which a snapshot is saved before, for each cluster that serves.
+    pub(crate) saves: BTreeMap<String, String>,
+    pub(crate) rows: Vec<Row>,
+    /// How many clusters of a single member have waves.
+    singles: usize,
+    /// Whether an interrupted upgrade is continued, after which the cluster has to be planned again.
+    resumes: bool,
+}
+
+/// The plan for one host.
+#[derive(Clone, Debug, Default, Serialize)]
+pub(crate) struct HostPlan {
+    /// Whether its member is upgraded, or started with the version that it has.
+    upgrades: bool,
+    /// Whether a downgrade of its cluster ends that was not carried out.
+    ends_downgrade: bool,
+    /// Whether the version has to be unpacked there before.
+    installs: bool,
+    /// Whether that happens while all members of its cluster are stopped.
+    outage: bool,
+    /// Whether it is restarted without a check of the other members: there is no leader to ask or, in check mode, a real
+    /// run would have started the member that is down.
+    unguarded: bool,
+    /// The version that runs, or the installed one if the member is down.
+    from: Option<String>,
+    /// The version after this step. `None` if the host has no member.
+    to: Option<String>,
+    /// Whether its data has to be checked for content of the v2 store, once its member is stopped.
+    checks_v2_store: bool,
+    /// How keys of its configuration change, one message for each.
+    translated: Vec<String>,
+}
+
+/// The plan for one cluster.
+#[derive(Clone, Debug, Serialize)]
+pub(crate) struct ClusterPlan {
+    /// The hosts with each version.
+    versions: BTreeMap<String, Vec<String>>,
+    /// The version that its members get in this step. `None` if there is nothing to do.
+    next: Option<String>,
+    /// The versions that follow, each in a step of its own.
+    remaining: Vec<String>,
+    /// Hosts that are upgraded in the next run, because of `etcd_upgrade_pause_after`.
+    waiting: Vec<String>,
+}
+
+/// A host of the inventory and its member in the cluster.
+struct Candidate<'a> {
+    member: &'a Member,
+    listed: &'a LiveMember,
+    /// The facts of the host. `None` if it is not in the run, or does not answer.
+    seen: Option<&'a Observed>,
+    /// The version that runs, or the installed one if the member does not answer.
+    version: Option<Version>,
+}
+
+/// A cluster with the facts of its hosts.
+struct ClusterUpgrade<'a> {
+    cluster: &'a Cluster,
+    request: &'a Request,
+    seen: BTreeMap<&'a str, Observed>,
+    /// The combined view of all hosts that know a leader. `None` if there is none.
+    live: Option<Live>,
+    check_mode: bool,
+}
+
+/// Plans the next step of all clusters.
+pub(crate) fn plan(request: &Request, check_mode: bool, findings: &mut Findings) -> Upgrade {
+    let mut upgrade = Upgrade::default();
+    findings.problems.extend(hosts::one_machine(&request.observed.found));
+    for cluster in request.clusters.values() {
+        match ClusterUpgrade::new(cluster, request, check_mode, findings) {
+            Ok(planner) => planner.plan(&mut upgrade, findings),
+            Err(problem) => findings.problems.push(problem),
+        }
+    }
+    upgrade
+}
+
+impl Upgrade {
+    /// How many waves there are.
+    pub(crate) fn wave_count(&self) -> usize {
+        self.waves.values().max().map_or(0, |last| last + 1)
+    }
+
+    /// Whether the run carries out this plan. After its last step, it only checks the clusters.
+    pub(crate) fn acts(&self, request: &Request) -> bool {
+        request.previous.is_none_or(|previous| previous.again) && self.hosts.values().any(|host| host.upgrades)
+    }
+
+    /// Whether the run goes on with another step after this one.
+    pub(crate) fn continues(&self, request: &Request) -> bool {
+        let remains = self.resumes || self.clusters.values().any(|cluster| !cluster.remaining.is_empty());
+        request.pause_after == 0 && remains
+    }
+
+    /// The first wave of a cluster. One with a single member does not serve meanwhile, so these take turns.
+    fn first_wave(&mut self, members: usize) -> usize {
+        if members != 1 {
+            return 0;
+        }
+        self.singles += 1;
+        self.singles - 1
+    }
+
+    /// The plan as a table or, if the run does not carry it out, the versions of the clusters.
+    pub(crate) fn report(&self, acts: bool) -> Vec<String> {
+        if acts {
+            return table(&self.rows);
+        }
+        let line = |(name, cluster): (&String, &ClusterPlan)| {
+            let versions = cluster.versions.iter().map(|(version, hosts)| format!("{version} on {}", hosts.join(", ")));
+            format!("cluster {name} has etcd {}", versions.collect::<Vec<_>>().join("; "))
+        };
+        self.clusters.iter().map(line).collect()
+    }
+}
+
+impl Request {
+    /// Fails if there are problems. After the first step, the message does not claim that nothing was changed.
+    pub(crate) fn check(&self, findings: &Findings) -> Result<(), Failure> {
+        let checked = findings.report(ErrorKind::Conflict);
+        if self.previous.is_none() {
+            return checked;
+        }
+        checked.map_err(|failure| {
+            let msg = format!(
+                "{}. Members were upgraded before that, and keep their versions: run the same command again to continue.",
+                findings.problems.join("; ")
+            );
+            Failure { msg, ..failure }
+        })
+    }
+}
+
+impl<'a> ClusterUpgrade<'a> {
+    /// Fails if the hosts belong to two clusters.
+    fn new(
+        cluster: &'a Cluster,
+        request: &'a Request,
+        check_mode: bool,
+        findings: &mut Findings,
+    ) -> Result<Self, String> {
+        let seen = read(cluster, &request.observed.found, findings);
+        let live = leading(cluster, &seen)?.and_then(|host| together(&seen, host));
+        Ok(Self { cluster, request, seen, live, check_mode })
+    }
+
+    /// Adds the next step of the cluster, or the problems that prevent it.
+    fn plan(&self, upgrade: &mut Upgrade, findings: &mut Findings) {
+        let stopped = self.stopped();
+        let Some(live) = self.live.as_ref().or(stopped.as_ref()) else {
+            findings.problems.extend(self.on_hosts());
+            match self.interrupted() {
+                Some((member, version)) => self.resume(member, version, upgrade),
+                None => findings.problems.push(self.unknown()),
+            }
+            return;
+        };
+        let candidates = self.candidates(live);
+        let route = self.route(&candidates);
+        let at_target = |route: &Route| route.steps.is_empty() && !route.ends_downgrade(live);
+        let done = route.as_ref().is_ok_and(at_target) && candidates.iter().all(|candidate| candidate.listed.healthy);
+        // After an upgrade, the cluster has to be in order too.
+        if !done || self.request.previous.is_some() {
+            findings.problems.extend(self.on_hosts());
+            if stopped.is_none() {
+                findings.problems.extend(self.health(live, &candidates));
+            }
+        }
+        match route {
+            Err(problem) => {
+                findings.problems.push(problem);
+                findings.problems.extend(self.without_archive());
+            }
+            Ok(route) => {
+                findings.problems.extend(self.obstacles(live, &candidates, &route));
+                findings.warnings.extend(self.remarks(live, &route));
+                let outage = stopped.is_some() || self.needs_outage(live, &route);
+                self.take_turns(live, &candidates, &route, outage, upgrade, findings);
+            }
+        }
+    }
+
+    /// Problems with the hosts themselves.
+    fn on_hosts(&self) -> Vec<String> {
+        let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Upgrade);
+        problems.extend(under_way(self.cluster, &self.seen));
+        problems.extend(force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some()));
+        problems
+    }
+
+    /// The members of the inventory that are in the cluster, by `etcd_seq`.
+    fn candidates<'b>(&'b self, live: &'b Live) -> Vec<Candidate<'b>> {
+        let candidate = |member: &'b Member| {
+            let seen = self.seen.get(member.host.as_str());
+            let id = seen.and_then(|seen| seen.data.member_id.as_ref());
+            let held = || live.members.iter().find(|listed| id == Some(&listed.id));
+            let listed = live.by_url(&member.peer_url).or_else(held)?;
+            let running = listed.status.as_ref().map(|status| status.version.as_str());
+            let version = running.or_else(|| {
+                let in_unit = seen?.unit_etcd.as_ref().and_then(|unit| unit.version.as_deref());
+                in_unit.or(seen?.version.as_deref())
+            });
+            Some(Candidate { member, listed, seen, version: version.and_then(|version| version.parse().ok()) })
+        };
+        self.cluster.members.iter().filter_map(candidate).collect()
+    }
+
+    /// The members of a cluster that is stopped on all its hosts, from their data. `None` if any member runs, or
+    /// `etcd_force` does not have `outage`. An interrupted outage may have started some of them.
+    fn stopped(&self) -> Option<Live> {
+        let stays_down = |seen: &Observed| !runs(seen) || seen.upgrading && !seen.serving;
+        let down = |host: &String| {
+            self.seen.get(host.as_str()).is_some_and(|seen| seen.data.state == DataState::Member && stays_down(seen))
+        };
+        let stopped =
+            self.live.is_none() && self.cluster.is_forced(Force::Outage) && self.cluster.hosts.iter().all(down);
+        self.seen.values().filter(|_| stopped).find_map(Observed::cluster_by_data)
+    }
+
+    /// The message about a cluster of which no host knows the leader.
+    fn unknown(&self) -> String {
+        let name = &self.cluster.name;
+        if let Some(rejection) = crate::logins::rejection(name, self.seen.values()) {
+            return rejection;
+        }
+        let mut reasons: Vec<String> = Vec::new();
+        for host in &self.cluster.hosts {
+            reasons.push(match self.seen.get(host.as_str()) {
+                Some(seen) => format!("{host}: {}", seen.cluster_trouble().unwrap_or("its cluster was not queried")),
+                None => format!("{host} {}", self.why_unseen(host)),
+            });
+        }
+        format!(
+            "cannot find out who leads cluster {name} ({}): bring it back first (./etcd.yml, or ./etcd-recover.yml); to upgrade a cluster that is stopped on all its hosts: -e etcd_force=outage",
+            reasons.join("; ")
+        )
+    }
+
+    /// Why there are no facts of a host, as the rest of a sentence that starts with its name.
+    fn why_unseen(&self, host: &str) -> String {
+        let asked = self.request.observed.asked(host);
+        if asked { self.request.observed.why_unknown(host) } else { "is not in this run".to_owned() }
+    }
+}

@@ -1,0 +1,144 @@
+//! What has to be in order before any member is upgraded: all members are known and in the run, serve, and have the
+//! same data. Only one may be down, and is upgraded first.
+
+use super::{Candidate, ClusterUpgrade};
+use crate::observed::{Live, LiveMember};
+use etcd_facts::Force;
+use std::collections::BTreeSet;
+
+impl ClusterUpgrade<'_> {
+    pub(super) fn health(&self, live: &Live, candidates: &[Candidate<'_>]) -> Vec<String> {
+        let mut problems = self.absent(candidates);
+        problems.extend(self.unknown_members(live, candidates));
+        problems.extend(self.alarms(live));
+        problems.extend(candidates.iter().filter_map(|candidate| self.unfinished(candidate)));
+        problems.extend(self.down(candidates));
+        problems.extend(self.differing(live));
+        problems
+    }
+
+    /// Members whose hosts are not in the run, or do not answer.
+    fn absent(&self, candidates: &[Candidate<'_>]) -> Vec<String> {
+        let name = &self.cluster.name;
+        let observed = &self.request.observed;
+        // Unexpected facts are reported already.
+        let absent = || {
+            candidates
+                .iter()
+                .filter(|candidate| candidate.seen.is_none())
+                .map(|candidate| candidate.member.host.as_str())
+        };
+        let silent = absent().filter(|host| observed.asked(host) && !observed.found.contains_key(*host));
+        let mut problems: Vec<String> = silent
+            .map(|host| {
+                format!(
+                    "{host} {}, and all members of cluster {name} are upgraded together: bring it back; if it never comes back: ./etcd-rm.yml -l {host}",
+                    observed.why_unknown(host)
+                )
+            })
+            .collect();
+        let left_out: Vec<&str> = absent().filter(|host| !observed.asked(host)).collect();
+        if !left_out.is_empty() {
+            problems.push(format!(
+                "{} of cluster {name} {} not in this run, and all its members are upgraded together: run the same command again with -l {name}",
+                left_out.join(", "),
+                if left_out.len() == 1 { "is" } else { "are" }
+            ));
+        }
+        problems
+    }
+
+    /// Members that the inventory lacks would keep the old version.
+    fn unknown_members(&self, live: &Live, candidates: &[Candidate<'_>]) -> Vec<String> {
+        let known = |listed: &LiveMember| candidates.iter().any(|candidate| candidate.listed.id == listed.id);
+        let strange = live.members.iter().filter(|listed| !known(listed));
+        let problem = |listed: &LiveMember| {
+            format!(
+                "{} of cluster {} is not in the inventory, and would keep its version: add it to the inventory, or remove it: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
+                listed.label(),
+                self.cluster.name,
+                listed.id
+            )
+        };
+        strange.map(problem).collect()
+    }
+
+    fn alarms(&self, live: &Live) -> Option<String> {
+        let kinds: BTreeSet<&str> = live.alarms.iter().map(|alarm| alarm.kind.as_str()).collect();
+        let kinds: Vec<&str> = kinds.into_iter().collect();
+        (!kinds.is_empty()).then(|| {
+            format!(
+                "cluster {} has the alarm {}: repair it first: ./etcd-recover.yml",
+                self.cluster.name,
+                kinds.join(" and ")
+            )
+        })
+    }
+
+    /// Members that have never started, and learners.
+    fn unfinished(&self, candidate: &Candidate<'_>) -> Option<String> {
+        let (name, host) = (&self.cluster.name, &candidate.member.host);
+        let label = candidate.listed.label();
+        if !candidate.listed.started {
+            return Some(format!(
+                "{label} was added to cluster {name}, and has never started: finish that first: ./etcd-recover.yml"
+            ));
+        }
+        let stays = if candidate.member.learns { " -e etcd_learner=false" } else { "" };
+        (candidate.listed.is_learner && !self.cluster.is_forced(Force::Learner)).then(|| {
+            format!(
+                "{label} of cluster {name} is a learner, and etcd does not support that during upgrades: promote it first: ./etcd.yml -l {host}{stays}; to upgrade it as a learner: -e etcd_force=learner"
+            )
+        })
+    }
+
+    /// Members that do not serve. The quorum survives while one of them is upgraded, because it is not part of it.
+    fn down(&self, candidates: &[Candidate<'_>]) -> Option<String> {
+        let name = &self.cluster.name;
+        let down: Vec<&Candidate<'_>> =
+            candidates.iter().filter(|candidate| candidate.listed.started && !candidate.listed.healthy).collect();
+        let [only] = down.as_slice() else {
+            let labels: Vec<String> = down.iter().map(|candidate| candidate.listed.label()).collect();
+            return (!down.is_empty()).then(|| {
+                format!(
+                    "{} of cluster {name} are down, and an upgrade may begin with at most one such member: bring the others back first: ./etcd-recover.yml",
+                    labels.join(", ")
+                )
+            });
+        };
+        // Problems with the host itself are reported already.
+        let seen = only.seen?;
+        let host = &only.member.host;
+        if let Some(unmounted) = seen.unmounted(host) {
+            return Some(unmounted);
+        }
+        (seen.data.member_id.as_ref() != Some(&only.listed.id)).then(|| {
+            format!(
+                "{} of cluster {name} is down, and {} of {host} does not hold its data: recreate it first: ./etcd-recover.yml",
+                only.listed.label(),
+                only.member.data_dir
+            )
+        })
+    }
+
+    /// Members with different data. Any of them may be the one that the others copy later.
+    fn differing(&self, live: &Live) -> Option<String> {
+        let name = &self.cluster.name;
+        if live.members.len() < 2 {
+            return None;
+        }
+        let mut views = self.seen.values().filter_map(|seen| seen.cluster.as_ref()).filter(|view| view.id == live.id);
+        let Some(hashes) = views.find_map(|view| view.hashes.as_ref()) else {
+            return Some(format!(
+                "the data of the members of cluster {name} could not be compared: run the same command again"
+            ));
+        };
+        let distinct: BTreeSet<u32> = hashes.members.values().copied().collect();
+        (distinct.len() > 1).then(|| {
+            format!(
+                "the members of cluster {name} hold different data at revision {}: find out which is right, and repair the others: ./etcd-recover.yml",
+                hashes.revision
+            )
+        })
+    }
+}

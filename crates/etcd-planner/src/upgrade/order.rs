@@ -1,0 +1,156 @@
+//! The order in which the members of a cluster are upgraded, and the steps on each host.
+
+use super::route::Route;
+use super::{Candidate, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade};
+use crate::observed::Live;
+use crate::report::Row;
+use ansible_protocol::Findings;
+use etcd_config::upgrade::{Gate, Step};
+use etcd_config::version::Version;
+use std::collections::BTreeMap;
+
+/// The turn of a member. One that is down comes first, because the others have the quorum without it, and the leader
+/// comes last.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Turn {
+    Down,
+    Learner,
+    Follower,
+    Leader,
+}
+
+impl Turn {
+    fn of(live: &Live, candidate: &Candidate<'_>) -> Self {
+        match candidate.listed {
+            listed if !listed.healthy => Self::Down,
+            listed if listed.is_learner => Self::Learner,
+            listed if live.leader.as_ref() != Some(&listed.id) => Self::Follower,
+            _ => Self::Leader,
+        }
+    }
+}
+
+impl ClusterUpgrade<'_> {
+    /// Adds the next step: one member after the other, or all members at once in an `outage`.
+    pub(super) fn take_turns(
+        &self,
+        live: &Live,
+        candidates: &[Candidate<'_>],
+        route: &Route,
+        outage: bool,
+        upgrade: &mut Upgrade,
+        findings: &mut Findings,
+    ) {
+        let next = route.next_version();
+        let ends = route.ends_downgrade(live);
+        let due = candidates
+            .iter()
+            .filter(|candidate| candidate.is_due(route) || ends && live.leader.as_ref() == Some(&candidate.listed.id));
+        let mut due: Vec<(Turn, &Candidate<'_>)> =
+            due.map(|candidate| (Turn::of(live, candidate), candidate)).collect();
+        // The sort is stable, so followers keep the order of `etcd_seq`.
+        due.sort_by_key(|(turn, _)| *turn);
+        let limit = if outage || self.request.pause_after == 0 { due.len() } else { self.request.pause_after };
+        let waiting = due.split_off(limit.min(due.len()));
+        for member in &self.cluster.members {
+            upgrade.hosts.insert(member.host.clone(), HostPlan::default());
+        }
+        for candidate in candidates {
+            let version = candidate.version.map(|version| version.to_string());
+            let plan = HostPlan { from: version.clone(), to: version, ..HostPlan::default() };
+            upgrade.hosts.insert(candidate.member.host.clone(), plan);
+        }
+        let first = if outage || due.is_empty() { 0 } else { upgrade.first_wave(candidates.len()) };
+        let one_is_down = due.iter().any(|(turn, _)| *turn == Turn::Down);
+        for (wave, (turn, candidate)) in due.iter().enumerate() {
+            let host = &candidate.member.host;
+            // A member that is down may have a later version already.
+            let to = route.after(candidate.version);
+            let keys = candidate.version.map(|from| self.keys(host, from, to)).unwrap_or_default();
+            findings.problems.extend(keys.problems);
+            if !outage {
+                upgrade.waves.insert(host.clone(), first + wave);
+            }
+            let plan = HostPlan {
+                upgrades: true,
+                ends_downgrade: ends && candidate.version == Some(to),
+                installs: candidate.version != Some(to),
+                outage,
+                unguarded: self.check_mode && one_is_down && *turn != Turn::Down,
+                from: candidate.version.map(|version| version.to_string()),
+                to: Some(to.to_string()),
+                checks_v2_store: candidate.version.map_or_else(
+                    || route.has(Gate::NoV2Content),
+                    |from| Step { from, to }.gates().contains(&Gate::NoV2Content),
+                ),
+                translated: keys.translated,
+            };
+            upgrade.rows.push(plan.row(host, *turn, candidate.version == Some(to), route.verb()));
+            if !plan.translated.is_empty() {
+                upgrade.rows.push(Row::new(host, "change its configuration", plan.translated.join(", ")));
+            }
+            upgrade.hosts.insert(host.clone(), plan);
+        }
+        let waiting: Vec<String> = waiting.iter().map(|(_, candidate)| candidate.member.host.clone()).collect();
+        let pause = format!("etcd_upgrade_pause_after is {}", self.request.pause_after);
+        upgrade.rows.extend(
+            waiting
+                .iter()
+                .map(|host| Row::new(host, format!("{} etcd to {next} in the next run", route.verb()), pause.as_str())),
+        );
+        let remaining: Vec<String> = route.steps.iter().skip(1).map(|step| step.to.to_string()).collect();
+        if !remaining.is_empty() {
+            let steps = format!("{} etcd to {}", route.verb(), remaining.join(", then to "));
+            upgrade.rows.push(Row::new(&self.cluster.name, steps, "the next steps of the whole cluster"));
+        }
+        let serves = candidates.iter().find(|candidate| candidate.listed.healthy && !due.is_empty());
+        if let Some(candidate) = serves.filter(|_| self.live.is_some()) {
+            upgrade.saves.insert(self.cluster.name.clone(), candidate.member.host.clone());
+        }
+        let acts = !due.is_empty() || !waiting.is_empty();
+        let plan =
+            ClusterPlan { versions: versions(candidates), next: acts.then(|| next.to_string()), remaining, waiting };
+        upgrade.clusters.insert(self.cluster.name.clone(), plan);
+    }
+}
+
+impl Candidate<'_> {
+    /// Whether the member takes part in the step. One that serves with the version already may still have the record of
+    /// an interrupted upgrade, which is removed.
+    fn is_due(&self, route: &Route) -> bool {
+        let other = self.version != Some(route.after(self.version));
+        !self.listed.healthy || other || self.seen.is_some_and(|seen| seen.upgrading)
+    }
+}
+
+impl HostPlan {
+    /// The step for the table of the plan. `has` is whether the host has the version already.
+    fn row(&self, host: &str, turn: Turn, has: bool, verb: &str) -> Row {
+        let to = self.to.as_deref().unwrap_or_default();
+        let step = match (has, self.checks_v2_store) {
+            (true, _) if turn == Turn::Down => format!("start etcd {to}"),
+            (true, _) if self.ends_downgrade => "end the downgrade of the cluster".to_owned(),
+            (true, _) => format!("finish the upgrade to etcd {to}"),
+            (false, true) => format!("check its data for v2 content, {verb} etcd to {to}"),
+            (false, false) => format!("{verb} etcd to {to}"),
+        };
+        let from = self.from.as_deref().unwrap_or("an unknown version");
+        let why = match turn {
+            _ if self.outage => format!("it has {from}; all members are stopped meanwhile"),
+            Turn::Down => format!("it has {from}, and is down, so it comes first"),
+            Turn::Learner | Turn::Follower => format!("it has {from}"),
+            Turn::Leader => format!("it has {from}, and is the leader, which comes last"),
+        };
+        Row::new(host, step, why)
+    }
+}
+
+/// The hosts with each version.
+fn versions(candidates: &[Candidate<'_>]) -> BTreeMap<String, Vec<String>> {
+    let mut versions: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for candidate in candidates {
+        let version = candidate.version.map_or_else(|| "unknown".to_owned(), |version: Version| version.to_string());
+        versions.entry(version).or_default().push(candidate.member.host.clone());
+    }
+    versions
+}

@@ -1,0 +1,43 @@
+//! Checks users and roles without a cluster, so that a run can refuse them before it starts members.
+
+use crate::model::Current;
+use crate::plan;
+use ansible_protocol::{Failure, Object};
+use serde_json::Value;
+
+/// The problems that the module would report, without passwords.
+#[derive(Debug, Default)]
+pub struct Problems {
+    /// On any cluster.
+    pub always: Vec<String>,
+    /// On a new one, which has no other users and roles.
+    pub when_new: Vec<String>,
+}
+
+/// Checks values for the options `users` and `roles`, and those of `consumers` that may add users and roles.
+#[must_use]
+pub fn check(users: Value, roles: Value, consumers: Vec<Value>) -> Problems {
+    let consumers: Vec<Value> = consumers.into_iter().filter(|one| etcd_consumers::read(one).is_ok()).collect();
+    let options = [("users", users), ("roles", roles), ("consumers", consumers.into())];
+    let mut options: Object = options.into_iter().map(|(name, value)| (name.to_owned(), value)).collect();
+    // It is required, and checked elsewhere. No message has this character.
+    options.insert("login_password".into(), "\u{e000}".into());
+    options.insert("login_user".into(), "root".into());
+    let (params, masker) = crate::TABLE.parameters::<crate::Params>(options);
+    match params.and_then(|params| params.desired()) {
+        Ok(desired) => Problems {
+            when_new: plan::plan(&Current::default(), &desired).err().unwrap_or_default(),
+            always: Vec::new(),
+        },
+        Err(Failure { msg, .. }) => {
+            let msg = msg.split_once(": ").map_or(msg.as_str(), |(_, problems)| problems);
+            let problems = msg.split("; ").filter(|problem| *problem != "nothing was changed");
+            // A value of the wrong type may be a password that the masker has not recognized.
+            let shown = problems.map(|problem| match problem.split_once(", got ") {
+                Some((start, _)) if !start.contains("must be one of") => start.to_owned(),
+                _ => masker.mask(problem),
+            });
+            Problems { always: shown.collect(), when_new: Vec::new() }
+        }
+    }
+}

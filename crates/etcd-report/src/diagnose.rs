@@ -1,0 +1,105 @@
+//! Collects on each host what a support thread asks for, and writes it to one file for
+//! each cluster on the controller.
+
+/// The compressed archives.
+mod archive;
+/// The log of the unit.
+mod log;
+/// The host's files and programs.
+mod parts;
+/// Known problems in the log.
+#[doc(hidden)] // Public for tests/live.
+pub mod patterns;
+#[cfg(test)]
+mod patterns_tests;
+/// The table of contents, with the findings.
+mod readme;
+/// Removes secrets.
+mod secrets;
+/// The lines of the log that are shared.
+mod selection;
+/// What may be secret in units.
+mod units;
+/// Stored values and credentials in the log.
+mod values;
+
+use ansible_protocol::{Context, Failure, Object, Outcome, clock};
+use archive::Archive;
+use etcd_host::files::write_atomic;
+use etcd_host::systemd::{self, Unit};
+use secrets::Secrets;
+use serde_json::Value;
+use std::fs::DirBuilder;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::Path;
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(options: Object, context: &Context) -> Result<Outcome, Failure> {
+    if text(&options, "state") == "written" { write(&options, context) } else { collect(&options) }
+}
+
+/// An option, or empty if it is not set.
+fn text<'a>(options: &'a Object, name: &str) -> &'a str {
+    options.get(name).and_then(Value::as_str).unwrap_or_default()
+}
+
+/// The log as it is shared.
+#[doc(hidden)] // Public for tests/live.
+#[must_use]
+pub fn shared_log(journal: &str, options: &Object) -> String {
+    Secrets::of(options).remove_from_log(&selection::shareable(journal))
+}
+
+/// Reads the host. A part that cannot be read has the reason in its file.
+fn collect(options: &Object) -> Result<Outcome, Failure> {
+    let failed = |error| Failure::io("compress the files", error);
+    let name = text(options, "unit");
+    let unit = systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure));
+    let secrets = Secrets::of(options);
+    let mut archive = Archive::default();
+    let directory = text(options, "name");
+    let mut add = |file: &str, text: &str| archive.add(&format!("{directory}/{file}"), text).map_err(failed);
+    for (file, text) in parts::read(options, &unit) {
+        add(file, &secrets.remove_from_settings(&text))?;
+    }
+    let [before, since] = log::read(&unit).map(|text| shared_log(&text, options));
+    add(log::BEFORE, &before)?;
+    add(log::SINCE, &since)?;
+    let findings = patterns::count(before.lines().chain(since.lines()));
+    let summary = match unit.error {
+        Some(error) => error,
+        None => format!("{} is {} ({})", unit.name, unit.active_state, unit.sub_state),
+    };
+    Ok(Outcome::new(false)
+        .with("summary", summary)
+        .with("findings", findings)
+        .with("archive", secrets.hide_from_masking(archive.encode().map_err(failed)?)))
+}
+
+/// Writes one file for each cluster.
+fn write(options: &Object, context: &Context) -> Result<Outcome, Failure> {
+    let time = clock::compact(clock::now());
+    let dir = Path::new(text(options, "dir"));
+    let (mut files, mut report) = (Vec::new(), Vec::new());
+    for (name, cluster) in options.get("clusters").and_then(Value::as_object).into_iter().flatten() {
+        let path = dir.join(format!("{name}-{time}.tar.gz"));
+        let hosts = readme::hosts(cluster, options);
+        let (text, headlines) = readme::readme(&format!("etcd cluster {name}, {time}"), &hosts);
+        if !context.check_mode {
+            let written = archive::join(&text, &hosts, &Secrets::of(options)).and_then(|bytes| {
+                // The log has names of keys.
+                DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+                write_atomic(&path, &bytes, None, 0o600)
+            });
+            written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))?;
+        }
+        report.push(format!("cluster {name}: {}", path.display()));
+        report.extend(headlines);
+        files.push(path);
+    }
+    Ok(Outcome::new(!files.is_empty()).with("files", files).with("report", report))
+}

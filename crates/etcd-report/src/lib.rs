@@ -1,0 +1,3 @@
+//! Tables, pages and bundles for people.
+
+pub mod diagnose;
