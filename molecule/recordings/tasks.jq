@@ -33,12 +33,12 @@ def tasks($password; $first):
   | ($connection + (.inspection | map({(.): $host[.]}) | add) + if $first then {$authentication} else {} end) as $look
   | def verify($file): {state: "verified", path: "/var/backups/\($file).db"};
     {
-      # etcd/tasks/look.yml, where it does not query the cluster, and where it does.
+      # etcd/tasks/inspect_host.yml, where it does not query the cluster, and where it does.
       host: ["etcd_info", $look + {cluster: false, cluster_without_data: false}],
       cluster: ["etcd_info", $look + {cluster: true}],
-      # etcd/tasks/auth.yml
+      # etcd_common/tasks/authenticate.yml
       auth: ["etcd_auth", $connection + $authentication],
-      # etcd/tasks/outside.yml, and etcd_remove/tasks/safeguard.yml for some members and for a whole cluster.
+      # etcd_common/tasks/inspect_others.yml, and etcd_remove/tasks/safeguard.yml for some members and for a whole cluster.
       member: ["etcd_info", $member],
       usage: ["etcd_info", $member + {usage: true}],
       # etcd_recover/tasks/look.yml, compare.yml and pass.yml.

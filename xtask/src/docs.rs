@@ -80,12 +80,13 @@ fn generated() -> Result<BTreeMap<PathBuf, String>> {
         let directory = PathBuf::from("roles").join(role.name);
         let arguments = stub::role_arguments(role.summary, role.description, &options);
         files.insert(directory.join("meta/argument_specs.yml"), arguments);
-        files.insert(
-            directory.join("defaults/main.yml"),
-            stub::role_defaults(role.name, &options) + &variables::directories(&options),
-        );
+        // Every role has the defaults of role etcd, through the one that they share.
+        for name in [role.name].into_iter().chain((role.name == "etcd").then_some("etcd_common")) {
+            let defaults = stub::role_defaults(name, &options) + &variables::directories(name, &options);
+            files.insert(format!("roles/{name}/defaults/main.yml").into(), defaults);
+        }
     }
-    files.insert("roles/etcd/vars/main/variables.yml".into(), variables::file());
+    files.insert("roles/etcd_common/vars/main/variables.yml".into(), variables::file());
     files.extend(reference::files()?);
     Ok(files)
 }

@@ -9,6 +9,7 @@ name of the variable that lists them. With `group`, that includes all other host
 `variable`. With `prefix`, the names of all variables of these hosts that begin with it are read, too. With `own`, options of this host
 are taken from what a task has registered for all: the fields that `inspection` names. Its `options` are variables of this host, by
 their names, unless they are empty. Expressions would do the same, but take a millisecond each on every host.
+With `selected`, the option of that name says whether the tags of the run would select the task without its own tags.
 A variable that cannot be rendered does not end the run here, where neither it nor its host would be named: the module gets the
 reason in its place, and reports those of all hosts together. Secrets are passed in hexadecimal: the module hides them, and would
 hide names as well where a secret is the same word.
@@ -34,6 +35,10 @@ class ActionModule(Native):
                 value = self._plain(self._templar.template(task_vars[name]))
                 if value not in (None, "", {}):
                     module_args[option] = value
+        if read.pop("selected", False):
+            # The block around the task has only the tags of the play.
+            run, skip = task_vars["ansible_run_tags"], task_vars["ansible_skip_tags"]
+            module_args["selected"] = "all" in run or bool(self._task._parent.evaluate_tags(set(run), set(skip), task_vars))
         if "own" in read:
             found = task_vars[read["own"]]
             # The task was skipped. The variable's default says so.

@@ -128,6 +128,12 @@ options:
     elements: str
     default:
       - all
+  selected:
+    description:
+      - >
+        Whether the tags of the run select the whole role, because it inherits one of them. If unset, tags
+        that are not of the roles may select any step.
+    type: bool
   skip_tags:
     description:
       - The C(--skip-tags) of the run.
@@ -454,6 +460,9 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": ["all"],
+            },
+            "selected": {
+                "type": "bool",
             },
             "skip_tags": {
                 "type": "list",

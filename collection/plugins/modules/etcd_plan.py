@@ -95,6 +95,16 @@ options:
     type: list
     elements: str
     default: []
+  inspected:
+    description:
+      - Whether the run has queried the clusters, as the steps of its first plan asked. With O(state=start).
+    type: bool
+    default: false
+  forks:
+    description:
+      - On how many hosts Ansible runs a task at a time. With O(state=start).
+    type: int
+    default: 5
   restarts:
     description:
       - What M(quorum.etcd.etcd_service) returned on each host. With O(state=restart).
@@ -354,6 +364,22 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+steps:
+  description: >
+    What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it
+    prints. Empty if there is nothing to do.
+  type: list
+  returned: O(state=start) or O(state=restart)
+  elements: str
+delegates:
+  description: For each cluster, a host whose member serves. It may be outside of the run.
+  type: dict
+  returned: O(state=start)
+other_members:
+  description: "Members outside of the run whose files must list new members: C(host) and C(cluster)."
+  type: list
+  returned: O(state=start)
+  elements: str
 hosts:
   description: >
     The steps on each host, as booleans and with their data, such as files for
@@ -408,7 +434,7 @@ join_waves:
   returned: O(state=start)
   elements: str
 neighbours:
-  description: "Members outside of the run whose files must list new members: C(host) and C(cluster)."
+  description: The former name of RV(other_members).
   type: list
   returned: O(state=start)
   elements: str
@@ -425,7 +451,7 @@ speakers:
   type: dict
   returned: O(state=start)
 voices:
-  description: For each cluster, a host whose member serves. It may be outside of the run.
+  description: The former name of RV(delegates).
   type: dict
   returned: O(state=start)
 restore:
@@ -615,6 +641,14 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "inspected": {
+                "type": "bool",
+                "default": False,
+            },
+            "forks": {
+                "type": "int",
+                "default": 5,
             },
             "restarts": {
                 "type": "dict",

@@ -49,6 +49,11 @@ struct Known<'a> {
     certificates: Vec<(String, Option<Object>)>,
 }
 
+/// Whether the cluster has any.
+pub(crate) fn are_named(cluster: &Cluster, secrets: &Secrets) -> bool {
+    list(cluster, secrets).is_ok_and(|items| !items.is_empty())
+}
+
 /// The consumers of all clusters that have any. `groups` are those that the variable names, and `leaving` whether a host's
 /// member is removed by the run.
 pub(crate) fn of(

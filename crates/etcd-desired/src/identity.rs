@@ -88,6 +88,8 @@ fn cluster(name: String, token: Option<String>, mut members: Vec<Member>) -> Clu
         names: BTreeMap::from_iter(members.iter().map(|member| (member.peer_url.clone(), member.name.clone()))),
         members,
         bootstrap_problems: Vec::new(),
+        changes_password: false,
+        has_consumers: false,
     }
 }
 

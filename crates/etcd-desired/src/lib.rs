@@ -88,6 +88,8 @@ pub struct Params {
     /// The run's `--tags` and `--skip-tags`.
     run_tags: Vec<String>,
     skip_tags: Vec<String>,
+    /// Whether these select a task of the role that has no tags of its own.
+    selected: Option<bool>,
     /// Whether the run removes members.
     removes: bool,
     /// The members that it removes instead of those of its hosts.
@@ -105,7 +107,9 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::default();
     findings.problems.extend(play::strategy(&context.strategy));
     findings.report(ErrorKind::InvalidOption)?;
-    let steps = steps::select(&params.run_tags, &params.skip_tags);
+    let monitored = params.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
+    let mut steps = steps::select(&steps::effective(&params.run_tags, params.selected), &params.skip_tags);
+    steps.register &= monitored;
     let mut secrets = Secrets::read(&params.secrets)?;
     secrets.override_with(&Secrets::read(&params.play_secrets)?);
     let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
@@ -143,8 +147,9 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut logins = secrets.problems();
     logins.extend(accounts::check(&mut clusters, &inventory.hosts, inventory.of_play("etcd_roles"), &secrets));
     if params.configures { &mut findings.problems } else { &mut findings.warnings }.extend(logins);
-    let monitored = inventory.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
-    for cluster in clusters.values() {
+    for cluster in clusters.values_mut() {
+        cluster.changes_password = cluster.hosts.iter().any(|host| secrets.has_previous(host));
+        cluster.has_consumers = consumers::are_named(cluster, &secrets);
         findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
     }
     let file =

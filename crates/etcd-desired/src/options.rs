@@ -35,6 +35,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("targets_dir", Kind::Path, &["The directory of scrape targets on the monitoring hosts."])
             .default(Default::Str("/infra/targets/etcd")),
         Opt::new("run_tags", Kind::List(&Kind::Str), &["The C(--tags) of the run."]).default(Default::Strs(&["all"])),
+        Opt::new("selected", Kind::Bool, &["Whether the tags of the run select the whole role, because it inherits one of them. If unset, tags that are not of the roles may select any step."]),
         Opt::new("skip_tags", Kind::List(&Kind::Str), &["The C(--skip-tags) of the run."]).default(Default::Strs(&[])),
         Opt::new("removed_members", Kind::Raw, &["C(etcd_rm_members). With it, the hosts of a removal stay among the endpoints of applications."]),
         Opt::new("removes", Kind::Bool, &["Whether the run removes members. The task then fails if C(etcd_safeguard) is true, unless the run has the tag C(etcd_purge)."]).default(Default::Bool(false)),

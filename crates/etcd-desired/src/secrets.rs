@@ -97,6 +97,11 @@ impl Secrets {
         }
     }
 
+    /// Whether the host has a previous password of root.
+    pub(crate) fn has_previous(&self, host: &str) -> bool {
+        self.text(host, PREVIOUS).is_some_and(|password| !password.is_empty())
+    }
+
     fn root(&self, host: &str) -> String {
         self.text(host, ROOT).unwrap_or_else(|| default_of(ROOT))
     }

@@ -55,6 +55,14 @@ pub const TAGS: &[&str] = &[
     "rm_metrics",
 ];
 
+/// The tags of the run as tags of the roles, if it is known whether they select the whole role.
+pub(crate) fn effective(run: &[String], selected: Option<bool>) -> Vec<String> {
+    let Some(selected) = selected else { return run.to_vec() };
+    // Every step has a tag. `etcd_assert` selects none.
+    let rest = if selected || run.iter().any(|tag| tag == "tagged") { "all" } else { "etcd_assert" };
+    run.iter().filter(|tag| TAGS.contains(&tag.as_str())).cloned().chain([rest.to_owned()]).collect()
+}
+
 /// The steps that `--tags` and `--skip-tags` select. Without `--tags`, Ansible passes `all`. A tag that is not one of
 /// the role may belong to a whole play, so it selects all steps, except those that start members.
 #[must_use]
@@ -67,8 +75,10 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
         let wanted = |tag: &str| (named(run, tag) || all) && !named(skip, tag);
         tags.iter().any(|tag| wanted(tag)) && !tags.first().is_some_and(|own| named(skip, own))
     };
-    // Ansible skips these tasks with any of their tags.
-    let configures = !named(skip, "etcd_config");
+    // As with a task that has all of these tags.
+    let any_of = |tags: &[&str]| selected(tags) && !tags.iter().any(|tag| named(skip, tag));
+    let conf = any_of(&["etcd_conf", "etcd_config"]);
+    let partial = ["etcd_dir", "etcd_env", "etcd_cert", "etcd_cert_issue", "etcd_cert_copy", "etcd_member"];
     let starts = own || run.iter().any(|tag| tag == "all");
     // Joining starts the member.
     let member = starts && selected(&["etcd_member"]) && !skip.iter().any(|tag| tag == "etcd_launch");
@@ -84,9 +94,12 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
             "etcd_cert_copy",
             "etcd_member",
         ]),
-        conf: configures && selected(&["etcd_conf", "etcd_config"]),
+        conf,
+        partial: !conf && any_of(&partial) && partial.iter().any(|tag| named(run, tag)),
+        register: any_of(&["etcd_register", "register", "add_metrics"]),
+        consumers: selected(&["etcd_consumers"]),
         env: selected(&["etcd_env", "etcd_config", "etcd_conf"]),
-        certify: configures && selected(&["etcd_cert", "etcd_config", "etcd_cert_issue", "etcd_cert_copy"]),
+        certify: any_of(&["etcd_cert", "etcd_config", "etcd_cert_issue", "etcd_cert_copy"]),
         auth: selected(&["etcd_auth"]),
         creates: ["etcd_install", "etcd_dir", "etcd_conf", "etcd_cert", "etcd_launch", "etcd_auth"]
             .iter()
@@ -159,6 +172,17 @@ mod tests {
         assert_eq!(selected.join(" "), wanted);
     }
 
+    #[test_case("site", true, (true, true); "inherited")]
+    #[test_case("site", false, (false, false); "of another role")]
+    #[test_case("site,etcd_conf", false, (true, false); "beside one of this role")]
+    #[test_case("tagged", false, (true, true); "all that have tags")]
+    fn a_tag_of_the_play_selects_all_steps_or_none(run: &str, selected: bool, wanted: (bool, bool)) {
+        let run: Vec<String> = run.split(',').map(ToOwned::to_owned).collect();
+        let steps = select(&effective(&run, Some(selected)), &[]);
+        assert_eq!((steps.conf, steps.launch), wanted);
+        assert!(steps.known && !steps.clean);
+    }
+
     #[test_case("etcd_lave", Some("etcd_leave"); "a mistyped tag")]
     #[test_case("etcd_leave", None; "an existing tag")]
     #[test_case("site", None; "a tag of another playbook")]
@@ -183,6 +207,12 @@ mod tests {
                 let lists = text
                     .lines()
                     .filter_map(|line| line.trim().strip_prefix("tags: ")?.split_once('[')?.1.strip_suffix(']'));
+                // A list with an item in each line.
+                let long = text
+                    .split("tags:\n")
+                    .skip(1)
+                    .flat_map(|rest| rest.lines().map_while(|line| line.trim().strip_prefix("- ")));
+                found.extend(long.map(ToOwned::to_owned));
                 found.extend(lists.flat_map(|list| list.split(", ").map(ToOwned::to_owned).collect::<Vec<_>>()));
             }
         }

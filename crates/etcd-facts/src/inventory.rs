@@ -26,6 +26,12 @@ pub struct Cluster {
     /// Why authentication could not be enabled if the cluster were created, such as a role that only a running one may have.
     #[serde(default)]
     pub bootstrap_problems: Vec<String>,
+    /// Whether `etcd_root_password_previous` is set.
+    #[serde(default)]
+    pub changes_password: bool,
+    /// Whether `etcd_consumers` names applications.
+    #[serde(default)]
+    pub has_consumers: bool,
 }
 
 impl Cluster {
@@ -110,6 +116,12 @@ pub struct Member {
     pub authority: Option<Trust>,
     /// Whether the CA key is encrypted with ansible-vault.
     pub ca_vaulted: bool,
+    /// Whether the run renews the CA.
+    #[serde(default)]
+    pub renews_ca: bool,
+    /// Whether `etcd_preflight` asks to check the host before it becomes a member.
+    #[serde(default)]
+    pub preflight: bool,
     /// The additional names and addresses in its certificate.
     pub cert_names: Vec<String>,
     /// The name that it requires in the certificates of its peers. `None` if the inventory has its own settings for those.
@@ -173,6 +185,15 @@ pub struct Steps {
     pub starts: bool,
     /// Remove the existing instance, because the run has a tag that does only this.
     pub clean: bool,
+    /// Write directories and the environment of etcdctl without the configuration, because a tag names only those.
+    #[serde(default)]
+    pub partial: bool,
+    /// Write scrape targets, if there are monitoring hosts.
+    #[serde(default)]
+    pub register: bool,
+    /// Refresh applications.
+    #[serde(default)]
+    pub consumers: bool,
     /// Whether the tags are all of the roles. A tag of another playbook may select any step.
     pub known: bool,
 }

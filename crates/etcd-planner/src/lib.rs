@@ -55,6 +55,8 @@ mod room;
 mod start;
 /// How clusters are.
 mod status;
+/// The steps of a plan.
+mod steps;
 /// Upgrades.
 mod upgrade;
 /// The order of restarts.
@@ -63,8 +65,11 @@ mod waves;
 use ansible_protocol::{Context, ErrorKind, Failure, Findings, Outcome, clock};
 pub use params::Params;
 use params::{Restored, Start};
+use serde::Serialize;
 use start::Scope;
+use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
+use steps::{Action, Task};
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
@@ -79,13 +84,12 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             let waves = waves::order(&restart.clusters, &restart.restarts);
             findings.warnings.extend(waves::interruptions(&restart.clusters, &waves));
             let count = waves.values().max().map_or(0, |last| last + 1);
-            let row = |(host, wave): (&String, &usize)| {
-                let reasons = restart.restarts.get(host).map(|restart| restart.restart_needed.join(", "));
-                let why = format!("started before the changes of {}", reasons.unwrap_or_default());
-                report::Row::new(host, format!("restart in wave {}", wave + 1), why)
-            };
-            let rows: Vec<report::Row> = waves.iter().map(row).collect();
-            Outcome::new(false).with("table", report::table(&rows)).with("waves", waves).with("wave_count", count)
+            let steps = waves::steps(&restart.restarts, &waves);
+            Outcome::new(false)
+                .with("steps", steps.tasks(context.check_mode))
+                .with("table", steps.table())
+                .with("waves", waves)
+                .with("wave_count", count)
         }
         Params::Remove(removal) => {
             let mut removal = removal::plan(&removal, &mut findings);
@@ -199,7 +203,15 @@ fn plan_restore(plan: &restoring::Plan, context: &Context) -> Outcome {
 
 fn plan_start(start: &Start, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
     let steps = start.steps;
-    let scope = Scope { starts: start.starts, steps, unique: &unique(context), batched: &start.batched };
+    let scope = Scope {
+        starts: start.starts,
+        steps,
+        unique: &unique(context),
+        batched: &start.batched,
+        inspected: start.inspected,
+        in_turns: start.forks < start.observed.found.len(),
+        check_mode: context.check_mode,
+    };
     let plan = start::plan(&start.clusters, &start.observed.found, &start.outside.found, scope, findings);
     let safe = start.starts && !plan.inspect_clusters;
     // Problems with certificates only matter to runs that issue certificates.
@@ -211,28 +223,48 @@ fn plan_start(start: &Start, context: &Context, findings: &mut Findings) -> Resu
         findings.report(ErrorKind::Conflict)?;
     }
     findings.warnings.append(&mut findings.problems);
-    let certifies = steps.certify && plan.hosts.values().any(|host| host.certifies);
-    let decrypts = steps.certify && plan.hosts.values().any(|host| host.decrypts);
-    let installs = plan.hosts.values().any(|host| host.installs);
-    let table = if plan.complete { report::table(&plan.rows) } else { Vec::new() };
-    let join_waves = start::join_waves(&plan.hosts);
-    let settled = plan.hosts.values().all(|host| host.settled) && join_waves.is_empty();
-    let prepares = (start.starts || !steps.known) && !safe || installs && steps.install || decrypts;
-    // The hosts compare all files with one call, so these are not compared alone.
-    let writes = plan.configures || !steps.conf && (steps.dirs || steps.env);
-    Ok(Outcome::new(false)
-        .with("safe_to_start", safe)
-        .with("prepares", prepares)
-        .with("acts", !steps.known || prepares || writes || certifies || !settled || !plan.other_members.is_empty())
-        .with("installs", installs)
-        .with("cleans", plan.cleans)
-        .with("join_waves", join_waves)
-        .with("ask", plan.ask)
-        .with("neighbours", plan.other_members)
-        .with("table", table)
-        .with("speakers", plan.delegates)
-        .with("voices", plan.serving_hosts)
-        .with("hosts", plan.hosts))
+    let mut tasks = plan.steps.tasks(context.check_mode);
+    tasks.extend(Task::printing(Action::Summarize, plan.summary));
+    let prepares = (start.starts || !steps.known) && !safe || plan.installs && steps.install;
+    Ok(Outcome::new(false).with_fields(Started {
+        steps: tasks,
+        table: plan.steps.table(),
+        // A tag of another playbook may select any step.
+        acts: !plan.steps.is_empty() || !steps.known,
+        safe_to_start: safe,
+        prepares,
+        installs: plan.installs,
+        cleans: plan.cleans,
+        join_waves: start::join_waves(&plan.hosts),
+        ask: plan.ask,
+        other_members: &plan.other_members,
+        neighbours: &plan.other_members,
+        delegates: &plan.serving_hosts,
+        speakers: plan.delegates,
+        voices: &plan.serving_hosts,
+        hosts: &plan.hosts,
+    }))
+}
+
+/// The result of `state=start`, as the module documents it.
+#[derive(Serialize)]
+struct Started<'a> {
+    steps: Vec<Task>,
+    table: Vec<String>,
+    hosts: &'a BTreeMap<String, start::Settings>,
+    ask: Vec<String>,
+    other_members: &'a [start::OtherMember],
+    delegates: &'a BTreeMap<String, String>,
+    // The roles do not read the others, which earlier releases returned.
+    acts: bool,
+    safe_to_start: bool,
+    prepares: bool,
+    installs: bool,
+    cleans: bool,
+    join_waves: Vec<Vec<&'a str>>,
+    neighbours: &'a [start::OtherMember],
+    speakers: BTreeMap<String, String>,
+    voices: &'a BTreeMap<String, String>,
 }
 
 /// The random part of a new cluster's token. Check mode returns a placeholder.

@@ -2,8 +2,9 @@
 
 use crate::answers::Answers;
 use crate::{backups, fetching, maintenance, perf, preflight, recovery, removal, restoring, status, upgrade};
+use ansible_protocol::Object;
 use etcd_facts::{Cluster, Steps};
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
 
 /// The clusters, as `etcd_inventory` returned them.
@@ -56,6 +57,9 @@ pub struct Start {
     pub(crate) starts: bool,
     /// Hosts of the run that are in other batches.
     pub(crate) batched: Vec<String>,
+    /// Whether the run has queried the clusters, as its first plan asked.
+    pub(crate) inspected: bool,
+    pub(crate) forks: usize,
 }
 
 /// The parameters of `state=restart`.
@@ -63,7 +67,14 @@ pub struct Start {
 pub struct Restart {
     pub(crate) clusters: Clusters,
     /// The results of `etcd_service`, by host.
+    #[serde(deserialize_with = "without_skipped")]
     pub(crate) restarts: BTreeMap<String, etcd_facts::Restart>,
+}
+
+fn without_skipped<'de, D: Deserializer<'de>>(results: D) -> Result<BTreeMap<String, etcd_facts::Restart>, D::Error> {
+    let mut results = Object::deserialize(results)?;
+    results.retain(|_, result| result["skipped"] != true);
+    serde_json::from_value(results.into()).map_err(serde::de::Error::custom)
 }
 
 /// The parameters of `state=restore_ready`.

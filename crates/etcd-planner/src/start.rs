@@ -17,26 +17,29 @@ mod names;
 mod passwords;
 /// The name that members require of each other.
 mod peers;
-/// The steps on each host.
-mod rows;
 /// The scheduled jobs of hosts that join.
 mod schedules;
+/// The values for the steps on each host.
+mod settings;
+/// The steps on each host.
+mod steps;
 /// Versions of etcd.
 mod versions;
 
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
-use crate::joining::{Entry, Joining};
+use crate::joining::Joining;
 use crate::observed::{Live, Observed, read};
 use crate::own;
 use crate::releases;
-use crate::report::Row;
 use crate::restoring::under_way;
 use crate::room;
+use crate::steps::{Action, StepList};
 use ansible_protocol::Findings;
-use etcd_facts::{Cluster, DataState, Fact, Force, Member, Steps};
+use etcd_facts::{Cluster, DataState, Force, Member, Steps};
 use serde::Serialize;
 use serde_json::Value;
+pub(crate) use settings::Settings;
 use std::collections::BTreeMap;
 
 /// A cluster of the inventory with the facts of its hosts.
@@ -59,54 +62,15 @@ struct ClusterStart<'a> {
     founding: String,
 }
 
-/// The plan for one host.
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct HostPlan {
-    /// Whether it is an initial member of a new cluster.
-    founds: bool,
-    /// Whether it starts before the other initial members.
-    starts_first: bool,
-    /// How it joins the running cluster, if it is not a member yet.
-    joins: Option<Entry>,
-    /// The scheduled jobs that it gets then.
-    schedules: Option<schedules::Schedules>,
-    /// Whether it is started only after it was added to that cluster.
-    starts_late: bool,
-    /// The bootstrap settings for its first start.
-    initial_cluster_state: &'static str,
-    initial_cluster: String,
-    token: String,
-    /// Whether the directories for its data can be created, because no disk is missing.
-    has_place: bool,
-    /// Whether its record is deleted, because it becomes another member.
-    forgets: bool,
-    /// Whether its password file stays as it is, because its member rejects the inventory's password.
-    keeps_password: bool,
-    /// Whether etcd is installed first.
-    pub(crate) installs: bool,
-    /// Whether its certificate or the files next to it change, and whether the CA key has to be decrypted for that.
-    pub(crate) certifies: bool,
-    pub(crate) decrypts: bool,
-    /// Whether its member accepts only members on its peer port.
-    restriction: peers::Restriction,
-    /// Whether its member serves as configured, and nothing has to be started.
-    pub(crate) settled: bool,
-    /// The units of other etcd instances that are stopped and disabled first, with `etcd_force=foreign`.
-    replaces: Vec<String>,
-    /// Whether its member, the only one, gets a new peer URL once it serves.
-    moves: bool,
-    /// Whether it disarms `NOSPACE` after the restarts.
-    disarms: bool,
-    /// Whether its member serves, even with an old configuration.
-    serves: bool,
-    /// Whether the members of its cluster that are in the run all serve. Otherwise, the run starts some before it restarts any.
-    peers_serve: bool,
-}
-
 #[derive(Debug, Default)]
 pub(crate) struct Plan {
-    /// The plan for each observed host.
-    pub(crate) hosts: BTreeMap<String, HostPlan>,
+    pub(crate) steps: StepList,
+    /// The lines at the end of the run.
+    pub(crate) summary: Vec<String>,
+    /// The values for each observed host.
+    pub(crate) hosts: BTreeMap<String, Settings>,
+    /// Whether any host lacks its release of etcd.
+    pub(crate) installs: bool,
     /// Whether the clusters have to be queried before the plan is complete.
     pub(crate) inspect_clusters: bool,
     /// Whether nothing may be written, because of a problem with a host.
@@ -123,17 +87,12 @@ pub(crate) struct Plan {
     pub(crate) serving_hosts: BTreeMap<String, String>,
     /// Problems with issuing certificates.
     pub(crate) certificates: Vec<String>,
-    /// Whether files may change, or users, roles and permissions.
-    pub(crate) configures: bool,
     /// Whether members would get a wrong name or address, at the latest after the next boot.
     pub(crate) misidentifies: bool,
-    /// The steps on each host, and whether these are all.
-    pub(crate) rows: Vec<Row>,
-    pub(crate) complete: bool,
 }
 
 /// The hosts that join in each wave, at most one of each cluster.
-pub(crate) fn join_waves(hosts: &BTreeMap<String, HostPlan>) -> Vec<Vec<&str>> {
+pub(crate) fn join_waves(hosts: &BTreeMap<String, Settings>) -> Vec<Vec<&str>> {
     let joins = || hosts.iter().filter_map(|(host, plan)| Some((host, plan.joins.as_ref()?.wave)));
     let count = joins().map(|(_, wave)| wave + 1).max().unwrap_or(0);
     let hosts = |number| joins().filter(|(_, wave)| *wave == number).map(|(host, _)| host.as_str()).collect();
@@ -150,6 +109,11 @@ pub(crate) struct Scope<'a> {
     pub(crate) unique: &'a str,
     /// Hosts of the run in other batches of `serial`.
     pub(crate) batched: &'a [String],
+    /// Whether this plan follows the step that queries the clusters.
+    pub(crate) inspected: bool,
+    /// Whether there are more hosts than forks, so that a task begins on some only after it has ended on others.
+    pub(crate) in_turns: bool,
+    pub(crate) check_mode: bool,
 }
 
 /// A member outside of the run.
@@ -170,7 +134,7 @@ pub(crate) fn plan(
     let starts = scope.starts;
     let mut plan = Plan::default();
     let (mut replaced, mut kept) = (Vec::new(), Vec::new());
-    let mut asked = true;
+    let mut planners = Vec::new();
     findings.problems.extend(hosts::one_machine(observed));
     plan.refuses = !findings.problems.is_empty();
     for cluster in clusters.values() {
@@ -218,26 +182,28 @@ pub(crate) fn plan(
             findings.warnings.extend(hosts::warnings(cluster, &members, &planner.others));
         }
         for (member, seen) in planner.members_seen() {
-            let host = planner.host(member, seen, scope);
-            plan.rows.extend(planner.rows(member, seen, &host, scope));
-            plan.configures |= scope.steps.conf && planner.configures(seen, &host);
-            asked &= seen.looked();
-            plan.hosts.insert(member.host.clone(), host);
+            plan.hosts.insert(member.host.clone(), planner.settings(member, seen, scope));
+            plan.installs |= planner.installs(member, seen);
         }
-        plan.configures |= scope.steps.auth && planner.authenticates();
         let other_members = planner.joining.other_members.iter();
-        if !planner.joining.entries.is_empty() {
-            let listing = |host: &String| Row::new(host, "list the new members in its file", "it is not in this run");
-            plan.rows.extend(other_members.clone().map(listing));
-        }
         plan.other_members
             .extend(other_members.map(|host| OtherMember { host: host.clone(), cluster: cluster.name.clone() }));
         plan.delegates.extend(planner.delegate(starts).map(|host| (cluster.name.clone(), host.to_owned())));
         plan.serving_hosts.extend(planner.serving_host().map(|host| (cluster.name.clone(), host.to_owned())));
+        planners.push(planner);
     }
     findings.problems.extend(cleaning::replaced_beside_kept(&replaced, &kept));
-    // A cluster that is replaced is queried too, and then planned once more.
-    plan.complete = if plan.cleans { asked } else { !plan.inspect_clusters };
+    let queries = plan.inspect_clusters && !scope.inspected;
+    for planner in &planners {
+        planner.steps(scope, queries, &mut plan.steps);
+    }
+    if queries {
+        plan.ask.iter().for_each(|host| _ = plan.steps.add(Action::InspectOthers, host));
+        // The others depend on the answers.
+        plan.steps.retain(|action| action <= Action::PlanAgain);
+    } else if !scope.check_mode {
+        plan.summary = planners.iter().flat_map(|planner| planner.summary(&plan.steps)).collect();
+    }
     plan
 }
 
@@ -300,40 +266,6 @@ impl<'a> ClusterStart<'a> {
         self.outside().filter(move |_| asks).map(str::to_owned)
     }
 
-    fn host(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> HostPlan {
-        let starts = scope.starts;
-        let (moves, disarms) = (self.moves(member), self.disarms(scope) == Some(member));
-        let founds = seen.data.state == DataState::Absent && !member.joins;
-        let lost = seen.was_member().is_some() && !member.is_forced(Force::Bootstrap);
-        // Without a query, the data may belong to a running cluster.
-        let new = founds && !lost && (starts || !self.was_in_use());
-        let entry = self.joining.entries.get(&member.host);
-        let certifies = seen.certificate_request.as_ref().is_none_or(|request| request.needed) || self.cleans();
-        HostPlan {
-            founds,
-            starts_first: self.starts_first() == Some(member),
-            certifies,
-            decrypts: certifies && member.ca_vaulted,
-            starts_late: entry.is_some_and(|entry| entry.starts),
-            initial_cluster: self.initial_cluster(member),
-            joins: entry.cloned(),
-            schedules: self.schedules(member, seen),
-            initial_cluster_state: if new { "new" } else { "existing" },
-            token: self.token.clone(),
-            has_place: seen.data.unmounted.is_none() && !(founds && lost),
-            forgets: seen.note.is_some() && (new || entry.is_some_and(|entry| entry.starts)),
-            keeps_password: passwords::is_kept(seen, scope),
-            installs: self.installs(member, seen),
-            restriction: self.restriction(member, seen, scope),
-            settled: seen.is_settled(member) && !moves && self.disarms(scope).is_none(),
-            moves,
-            disarms,
-            replaces: hosts::replaced(member, seen),
-            serves: seen.serving,
-            peers_serve: self.seen.values().all(|seen| seen.serving),
-        }
-    }
-
     /// The initial member that starts before the others. A new member asks them, in the order of their peer URLs, whether it was in their
     /// cluster before, until one answers. It waits a second for each that listens already and does not answer yet.
     fn starts_first(&self) -> Option<&Member> {
@@ -341,23 +273,6 @@ impl<'a> ClusterStart<'a> {
             || self.members_seen().filter(|(member, seen)| seen.data.state == DataState::Absent && !member.joins);
         let first = founding().map(|(member, _)| member).min_by_key(|member| &member.peer_url);
         first.filter(|_| founding().count() > 1)
-    }
-
-    /// Whether the host's files may change. It has compared them, except for the cluster's token.
-    fn configures(&self, seen: &Observed, plan: &HostPlan) -> bool {
-        let founding = seen.configured.as_ref().and_then(Fact::known);
-        let same_token = founding.is_some_and(|founding| founding.initial_cluster_token.as_ref() == Some(&self.token));
-        plan.forgets
-            || plan.restriction.begins
-            || plan.restriction.ends
-            || !same_token
-            || seen.configuration_changes.as_ref().is_none_or(|changes| !changes.is_empty())
-    }
-
-    /// Whether users, roles or permissions may change. One host has compared them.
-    fn authenticates(&self) -> bool {
-        !self.seen.is_empty()
-            && !self.seen.values().any(|seen| seen.authentication_changes.as_ref().is_some_and(Vec::is_empty))
     }
 
     /// The `initial-cluster` for the member's first start.

@@ -1,5 +1,6 @@
 //! The order of restarts. Each wave has at most one member of each cluster, and the leader comes last.
 
+use crate::steps::{Action, StepList};
 use etcd_facts::{Cluster, Restart};
 use std::collections::BTreeMap;
 
@@ -37,4 +38,15 @@ pub(crate) fn interruptions(clusters: &BTreeMap<String, Cluster>, waves: &BTreeM
         )
     };
     clusters.values().filter(is_interrupted).map(warning).collect()
+}
+
+/// The restarts as steps.
+pub(crate) fn steps(restarts: &BTreeMap<String, Restart>, waves: &BTreeMap<String, usize>) -> StepList {
+    let mut steps = StepList::default();
+    for (host, &wave) in waves {
+        let reasons = restarts.get(host).map(|restart| restart.restart_needed.join(", ")).unwrap_or_default();
+        let why = format!("started before the changes of {reasons}");
+        steps.add(Action::Restart { wave }, host).changes(format!("restart in wave {}", wave + 1), why);
+    }
+    steps
 }

@@ -28,6 +28,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Bool(false)),
         Opt::new("batched", Kind::List(&Kind::Str), &["Hosts of the run in other batches of C(serial) than the current one. With O(state=start)."])
             .default(Default::Strs(&[])),
+        Opt::new("inspected", Kind::Bool, &["Whether the run has queried the clusters, as the steps of its first plan asked. With O(state=start)."]).default(Default::Bool(false)),
+        Opt::new("forks", Kind::Int, &["On how many hosts Ansible runs a task at a time. With O(state=start)."]).default(Default::Int(5)),
         Opt::new("restarts", Kind::Dict, &["What M(quorum.etcd.etcd_service) returned on each host. With O(state=restart)."]).default(Default::EmptyDict),
         Opt::new("hosts", Kind::List(&Kind::Str), &["The hosts of the run. With O(state=remove), O(state=restore), O(state=recover) and O(state=maintain)."])
             .default(Default::Strs(&[])),
@@ -130,6 +132,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   run_once: true
 "#,
     returns: &[
+        Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it prints. Empty if there is nothing to do.").when("O(state=start) or O(state=restart)"),
+        Ret::new("delegates", "dict", "For each cluster, a host whose member serves. It may be outside of the run.").when("O(state=start)"),
+        Ret::new("other_members", "list", "Members outside of the run whose files must list new members: C(host) and C(cluster).").when("O(state=start)"),
         Ret::new("hosts", "dict", "The steps on each host, as booleans and with their data, such as files for M(quorum.etcd.etcd_conf). With O(state=start): C(founds), whether the host helps to create a new cluster; C(starts_first), whether it starts before the others do; C(initial_cluster_state), C(initial_cluster) and C(token); C(installs); C(certifies), whether its certificate or the files beside it change; C(decrypts), whether that needs the encrypted key of the authority; C(settled), whether its member serves as configured; C(serves), whether it serves at all; C(peers_serve), whether all members of its cluster in this run do; C(has_place), whether the directories of its data can be created; C(replaces), the units of other etcd instances that are stopped and disabled first; C(forgets), whether the record of its old member is deleted; C(starts_late), whether it starts only after it was added to the cluster; and C(joins), if it joins a running cluster: C(wave), C(starts), C(stale). With O(state=upgrade): C(upgrades), whether its member is upgraded in this step; C(installs), whether the version has to be unpacked there before; C(outage), whether that happens while all members of its cluster are stopped; C(unguarded), whether it restarts without a check of the other members; C(from) and C(to), its version before and after the step; C(checks_v2_store), whether its data has to be checked for content of the v2 store once the member is stopped; C(translated), how keys of its configuration change. With O(state=maintain): C(saves), whether it saves a snapshot of its cluster first; C(stops); C(starts)."),
         Ret::new("table", "list", "The plan for people: a heading, then host, step and reason in columns. Empty if there is nothing to do.").when("O(state=start), O(state=restart), O(state=remove), O(state=upgrade) or O(state=maintain)"),
         Ret::new("prepares", "bool", "Whether there are steps before the configuration.").when("O(state=start)"),
@@ -138,10 +143,10 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("cleans", "bool", "Whether the existing cluster is removed first, as C(etcd_clean) says.").when("O(state=start)"),
         Ret::new("ask", "list", "Hosts outside of the run that have to query their clusters too.").when("O(state=start)"),
         Ret::new("join_waves", "list", "The hosts that join in each wave, one of each cluster.").when("O(state=start)"),
-        Ret::new("neighbours", "list", "Members outside of the run whose files must list new members: C(host) and C(cluster).").when("O(state=start)"),
+        Ret::new("neighbours", "list", "The former name of RV(other_members).").when("O(state=start)"),
         Ret::new("safe_to_start", "bool", "Whether members may be started. If one of them does not serve as configured, M(quorum.etcd.etcd_info) has to query the cluster first.").when("O(state=start)"),
         Ret::new("speakers", "dict", "For each cluster, the host that queries and changes it, whose member serves. A cluster that is not running yet has none.").when("O(state=start)"),
-        Ret::new("voices", "dict", "For each cluster, a host whose member serves. It may be outside of the run.").when("O(state=start)"),
+        Ret::new("voices", "dict", "The former name of RV(delegates).").when("O(state=start)"),
         Ret::new("restore", "dict", "The plan: whether it C(moves) data, is a C(rollback) and C(sends) the snapshot; why it is C(refused), empty if all hosts are ready; the C(token) and C(initial_cluster) of the restored cluster; C(bump), how far revisions are raised; the C(snapshot), and the C(source), C(fetched) and C(digest) of its copies. Pass all of it to the next call.").when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("failing", "dict", "The messages for a run that fails while it is C(replacing) data, or C(starting) members.").when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("proof", "dict", "The result of the check: a C(message), and C(password), whether the cluster accepts the root password of the inventory.").when("O(state=restored)"),

@@ -5,19 +5,12 @@
     rolespec_validate: false
   vars:
     _etcd_removes_all: true
-  when: _etcd_plan.cleans
 
-- name: Preflight again
-  ansible.builtin.include_tasks: preflight.yml
-  when: _etcd_plan.cleans
-
-# Only those without keys, with etcd_force=foreign. Their data is kept.
-- name: Stop and disable other instances of etcd
-  quorum.etcd.etcd_service:
-    name: "{{ item }}"
-    state: stopped
-    enabled: false
-    force: true
-  loop: "{{ _etcd_this.replaces }}"
-  # Also in a run that a tag selects, because an included file does not have the tags of its include.
-  tags: [always]
+- name: Read the inventory again
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
+    rolespec_validate: false
+    public: false
+  vars:
+    _etcd_configures: true

@@ -1,35 +1,8 @@
 ---
-- name: Check whether the host needs the archive
-  quorum.etcd.etcd_release: &release
-    archive: "{{ _etcd_archive_copy }}"
-    version: "{{ _etcd_release_version | default(omit, true) }}"
-    binary: "{{ _etcd_parsed_binary }}"
-  check_mode: true
-  changed_when: false
-  register: _etcd_release
-
-- name: Install the release
-  block:
-    - name: Fetch the archive
-      ansible.builtin.include_tasks: fetch_archive.yml
-      when: _etcd_release.release.unpacks and _etcd_archive.url != '' and _etcd_archive.path is not exists and not ansible_check_mode
-
-    - name: Send the archive
-      quorum.etcd.etcd_send:
-        src: "{{ _etcd_archive.path }}"
-        dest: "{{ _etcd_archive_copy }}"
-      when: _etcd_release.release.unpacks and not ansible_check_mode
-      # The copy is removed again.
-      changed_when: false
-
-    - name: Unpack the archive
-      quorum.etcd.etcd_release:
-        <<: *release
-        state: "{{ _etcd_release_state }}"
-  always:
-    - name: Remove the copy of the archive
-      quorum.etcd.etcd_send:
-        dest: "{{ _etcd_archive_copy }}"
-        state: absent
-      when: _etcd_release.release.unpacks and not ansible_check_mode
-      changed_when: false
+- name: Install the release archive
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: install_archive.yml
+    rolespec_validate: false
+    public: false
+  when: inventory_hostname in _etcd_step.hosts

@@ -1,19 +1,61 @@
 ---
-- name: Join the running cluster, one host of each at a time
-  ansible.builtin.include_tasks: join_host.yml
-  loop: "{{ _etcd_plan.join_waves }}"
-  loop_control:
-    loop_var: _etcd_wave
+# As a learner first, because a learner has no vote that the cluster could miss before it serves.
+- name: Join the running cluster
+  when: inventory_hostname in _etcd_step.hosts
+  block:
+    - name: Add the member to its cluster
+      quorum.etcd.etcd_member:
+        state: announced
+      delegate_to: "{{ _etcd_join_delegate }}"
+      when: _etcd_this.joins.starts
+      register: _etcd_announced
 
-- name: Configure the new members like all others
-  ansible.builtin.include_tasks: configure.yml
-  vars:
-    _etcd_made: true
-  # In check mode the file does not exist yet, so the plan shows whether it would be changed.
-  when:
-    - _etcd_this.starts_late
-    - not ansible_check_mode or _etcd_this.initial_cluster != _etcd_peers.initial_cluster
+    # If another member has joined or left in the meantime.
+    - name: Configure it with the current members
+      quorum.etcd.etcd_conf:
+        config: {initial-cluster: "{{ _etcd_announced.initial_cluster }}"}
+        merge: true
+        group: etcd
+      when:
+        - _etcd_this.joins.starts and not ansible_check_mode
+        - _etcd_announced.initial_cluster.split(',') | symmetric_difference(_etcd_this.initial_cluster.split(',')) | length > 0
 
-- name: Add the new members to the files of members not in this run
-  ansible.builtin.include_tasks: other_members.yml
-  when: _etcd_plan.neighbours | length > 0
+    - name: Run the member and wait until it serves
+      quorum.etcd.etcd_service:
+        state: started
+      when: _etcd_this.joins.starts
+
+    # While it is a learner, by which the next run knows that it has not finished joining.
+    - name: Install the scheduled jobs that the other members have
+      quorum.etcd.etcd_conf:
+        directories: "{{ _etcd_this.schedules.directories }}"
+        files: "{{ _etcd_this.schedules.files }}"
+        units: "{{ _etcd_this.schedules.units }}"
+      when: _etcd_this.schedules is truthy
+
+    - name: Promote the member once it is in sync
+      quorum.etcd.etcd_member:
+        state: present
+      delegate_to: "{{ _etcd_join_delegate }}"
+  rescue:
+    # A member that has never started would block the next one. One that has started is kept, because it may vote.
+    - name: Remove it again if it has never started
+      quorum.etcd.etcd_member:
+        state: withdrawn
+      delegate_to: "{{ _etcd_join_delegate }}"
+      when: not ansible_check_mode
+      register: _etcd_withdrawn
+
+    - name: Stop the removed member
+      quorum.etcd.etcd_service:
+        state: stopped
+        enabled: false
+        force: true
+      when: _etcd_withdrawn.actions | default([]) | length > 0
+
+    - name: Report why it could not join
+      ansible.builtin.fail:
+        msg: >-
+          {{ inventory_hostname }} has not joined cluster {{ _etcd_parsed_cluster }}: {{ ansible_failed_result.msg | default('see above') }}.
+          {{ 'It was removed from the member list again, and stopped.' if _etcd_withdrawn.actions | default([]) | length > 0
+          else 'Its previous steps are kept.' }} The next run continues from there

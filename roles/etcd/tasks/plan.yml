@@ -4,7 +4,9 @@
     state: start
     clusters: "{{ _etcd_inventory.clusters }}"
     steps: "{{ _etcd_inventory.steps }}"
-    starts: "{{ _etcd_starts }}"
+    starts: "{{ _etcd_inventory.steps.starts }}"
+    inspected: "{{ _etcd_inspected | default(false) }}"
+    forks: "{{ ansible_forks }}"
     read: {observed: _etcd_info, outside: _etcd_asked}
     batched: "{{ ansible_play_hosts | difference(ansible_play_batch) }}"
   delegate_to: localhost

@@ -1,11 +1,9 @@
 ---
-- name: Read the inventory
-  ansible.builtin.import_tasks: members.yml
+- name: Check whether the hosts of new members are ready for etcd
+  ansible.builtin.include_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: preflight.yml
+    rolespec_validate: false
   vars:
-    _etcd_configures: true
-
-- name: Inspect the host
-  ansible.builtin.import_tasks: look.yml
-
-- name: Plan
-  ansible.builtin.import_tasks: plan.yml
+    _etcd_preflight_reaction: "{{ _etcd_parsed_preflight }}"
+  when: inventory_hostname in _etcd_step.hosts

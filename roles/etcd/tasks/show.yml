@@ -1,6 +1,5 @@
 ---
 - name: Show the plan
   ansible.builtin.debug:
-    msg: "{{ _etcd_plan.table }}"
-  when: ansible_check_mode and _etcd_plan.table | length > 0
+    msg: "{{ _etcd_step.lines }}"
   run_once: true

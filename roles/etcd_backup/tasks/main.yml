@@ -4,9 +4,10 @@
   block:
     - name: Read the inventory
       ansible.builtin.import_role:
-        name: quorum.etcd.etcd
-        tasks_from: members.yml
+        name: quorum.etcd.etcd_common
+        tasks_from: inventory.yml
         rolespec_validate: false
+        public: true
       vars:
         _etcd_role: etcd_backup
       tags: [always]

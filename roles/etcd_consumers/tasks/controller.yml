@@ -2,7 +2,7 @@
 # For applications on hosts that Ansible does not manage. They get the files in another way.
 - name: Certify the consumer
   ansible.builtin.include_role:
-    name: quorum.etcd.etcd
+    name: quorum.etcd.etcd_common
     tasks_from: certify.yml
     rolespec_validate: false
     apply:

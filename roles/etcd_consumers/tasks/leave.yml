@@ -19,20 +19,18 @@
 
 - name: Create or change their users and roles
   ansible.builtin.include_role:
-    name: quorum.etcd.etcd
-    tasks_from: auth.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: update_users.yml
     rolespec_validate: false
     apply:
-      delegate_to: "{{ _etcd_consumers_speaker }}"
-  vars:
-    _etcd_speaker: "{{ _etcd_first }}"
-  when: inventory_hostname == _etcd_first and _etcd_consumers_speaker | length > 0 and not ansible_check_mode
+      delegate_to: "{{ _etcd_consumers_delegate }}"
+  when: inventory_hostname == _etcd_first and _etcd_consumers_delegate | length > 0 and not ansible_check_mode
 
 # Only of clusters that lose members in this run: the others have no member to create users with.
 - name: Update the consumers
   ansible.builtin.import_tasks: update.yml
   vars: *remaining
-  when: _etcd_consumers_speaker | length > 0
+  when: _etcd_consumers_delegate | length > 0
 
 - name: Keep an endpoint for each application
   ansible.builtin.import_tasks: wait.yml
@@ -41,4 +39,4 @@
     _etcd_consumers_remaining: "{{ _etcd_consumers_endpoints | select('in', _etcd_consumers_serving) | default(_etcd_consumers_endpoints, true) }}"
     _etcd_consumers_skipped: "{{ _etcd_consumers_missed }}"
     _etcd_consumers_advice: no member was removed. Correct that, and run the same command again
-  when: _etcd_consumers_speaker | length > 0
+  when: _etcd_consumers_delegate | length > 0

@@ -1,9 +1,10 @@
 ---
 - name: Read the inventory
   ansible.builtin.import_role:
-    name: quorum.etcd.etcd
-    tasks_from: members.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
     rolespec_validate: false
+    public: true
   tags: [always, etcd_consumers]
 
 - name: Refresh the applications that use etcd

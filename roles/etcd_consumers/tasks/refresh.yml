@@ -10,13 +10,11 @@
 # First, because the files get the names of the users. In check mode, the cluster may not exist yet. Authentication that is off stays off.
 - name: Create or change their users and roles
   ansible.builtin.include_role:
-    name: quorum.etcd.etcd
-    tasks_from: auth.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: update_users.yml
     rolespec_validate: false
     apply:
       tags: [etcd_auth, etcd_consumers]
-  vars:
-    _etcd_speaker: "{{ _etcd_first }}"
   when: >-
     inventory_hostname == _etcd_first and not ansible_check_mode
     and ((_etcd_consumers_cluster.etcd | default({})).cluster | default({}, true)).auth | default('on') != 'off'

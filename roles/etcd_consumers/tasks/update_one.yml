@@ -1,7 +1,7 @@
 ---
 - name: Certify the consumer
   ansible.builtin.include_role:
-    name: quorum.etcd.etcd
+    name: quorum.etcd.etcd_common
     tasks_from: certify.yml
     rolespec_validate: false
     apply:

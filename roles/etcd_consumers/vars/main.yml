@@ -32,4 +32,4 @@ _etcd_consumers_behind: >-
   | map(attribute='item.name') | list }}
 
 # A member that remains when others leave.
-_etcd_consumers_speaker: "{{ _etcd_remove_plan.leaving | map(attribute='speaker') | select('in', _etcd_peers.hosts) | first | default('') }}"
+_etcd_consumers_delegate: "{{ _etcd_remove_plan.leaving | map(attribute='speaker') | select('in', _etcd_peers.hosts) | first | default('') }}"

@@ -1,9 +1,10 @@
 ---
 - name: Read the inventory
   ansible.builtin.import_role:
-    name: quorum.etcd.etcd
-    tasks_from: members.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
     rolespec_validate: false
+    public: true
   tags: [always]
 
 # The plan decides what the tags of the run ask for, so all of them select all tasks.

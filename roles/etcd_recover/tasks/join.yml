@@ -28,4 +28,5 @@
       vars:
         # Only this host's variables say that it joins, not those of the play.
         _etcd_play: []
+        _etcd_summarizes: false
       when: _etcd_recover_this.joins

@@ -40,10 +40,10 @@
       quorum.etcd.etcd_service:
         state: started
 
-# Timers and etcdctl log in with it.
-- name: Write the new root password to all members
-  quorum.etcd.etcd_conf:
-    root_password: "{{ _etcd_authentication.root_password }}"
-    files: [{path: "{{ _etcd_member.password_file }}", content: '@root_password@', group: etcd, mode: '0640', sensitive: true, create: false}]
-  loop: "{{ _etcd_peers.hosts if _etcd_recover_this.resets_password else [] }}"
-  delegate_to: "{{ item }}"
+- name: Write the new root password
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: write_password.yml
+    rolespec_validate: false
+    public: false
+  when: _etcd_recover_this.resets_password

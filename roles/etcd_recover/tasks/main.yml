@@ -2,9 +2,10 @@
 # Inspects, reports, repairs, and inspects again, until it can repair no more.
 - name: Read the inventory
   ansible.builtin.import_role:
-    name: quorum.etcd.etcd
-    tasks_from: members.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
     rolespec_validate: false
+    public: true
   vars:
     _etcd_role: etcd_recover
 

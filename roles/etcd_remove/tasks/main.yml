@@ -2,9 +2,10 @@
 # Each step has its own file and tag. safeguard.yml checks what is safe.
 - name: Read the inventory
   ansible.builtin.import_role:
-    name: quorum.etcd.etcd
-    tasks_from: members.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
     rolespec_validate: false
+    public: true
   vars:
     _etcd_removes: true
   tags: [always, etcd_safeguard]

@@ -10,9 +10,10 @@
 
 - name: Query the cluster from the remaining members
   ansible.builtin.import_role:
-    name: quorum.etcd.etcd
-    tasks_from: outside.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: inspect_others.yml
     rolespec_validate: false
+    public: false
   vars:
     _etcd_ask: "{{ _etcd_inventory.removal.ask }}"
 

@@ -3,9 +3,10 @@
 # until all hosts are done, whatever happens to them or to this run.
 - name: Read the inventory
   ansible.builtin.import_role:
-    name: quorum.etcd.etcd
-    tasks_from: members.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
     rolespec_validate: false
+    public: true
   vars:
     _etcd_role: etcd_restore
     _etcd_reads: "{{ _etcd_restore_names if _etcd_restore_reads else {} }}"

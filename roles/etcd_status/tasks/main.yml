@@ -1,9 +1,10 @@
 ---
 - name: Read the inventory
   ansible.builtin.import_role:
-    name: quorum.etcd.etcd
-    tasks_from: members.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
     rolespec_validate: false
+    public: true
   tags: [always]
 
 - name: Report how the clusters are
@@ -19,5 +20,15 @@
   tags: [never, etcd_perf]
 
 - name: Check whether the hosts are ready for etcd
-  ansible.builtin.import_tasks: preflight.yml
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: preflight.yml
+    rolespec_validate: false
+    public: false
+  tags: [never, etcd_preflight]
+
+- name: Show whether the hosts are ready for etcd
+  ansible.builtin.debug:
+    msg: "{{ _etcd_status_preflight_plan.report }}"
+  run_once: true
   tags: [never, etcd_preflight]

@@ -2,9 +2,10 @@
 # One step after the other: plan it, carry it out, and plan again, which also checks the result.
 - name: Read the inventory
   ansible.builtin.import_role:
-    name: quorum.etcd.etcd
-    tasks_from: members.yml
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
     rolespec_validate: false
+    public: true
   vars:
     _etcd_role: etcd_upgrade
   tags: [always, etcd_upgrade_plan]

@@ -2,7 +2,7 @@
 # Nothing stops before all hosts have the release, and each cluster is saved.
 - name: Unpack the release on all hosts
   ansible.builtin.include_role:
-    name: quorum.etcd.etcd
+    name: quorum.etcd.etcd_common
     tasks_from: install_archive.yml
     rolespec_validate: false
   vars:

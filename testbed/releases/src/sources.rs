@@ -59,7 +59,8 @@ impl Sources<'_> {
     }
 
     fn roles(&self, interface: &mut Interface) -> Result<()> {
-        for directory in entries(self.roles)? {
+        // The internal role is no part of the interface.
+        for directory in entries(self.roles)?.into_iter().filter(|path| !path.ends_with("etcd_common")) {
             let role = stem(&directory);
             interface.add(format!("role {role}"));
             let specification = yaml(&directory.join("meta/argument_specs.yml"))?;

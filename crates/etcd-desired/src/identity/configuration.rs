@@ -1,6 +1,5 @@
 //! The options of `etcd_conf` and `etcd_cert` for a member that serves.
 
-use super::authority::renews;
 use super::member::url;
 use ansible_protocol::Object;
 use etcd_facts::{Cluster, Force, Member, Steps};
@@ -130,7 +129,7 @@ impl<'a> Certificate<'a> {
         member: &'a Member,
         authority: Option<&'a Authority>,
     ) -> Self {
-        let renews = authority.is_some_and(|authority| renews(variables, authority));
+        let renews = member.renews_ca;
         Self {
             common_name: &member.name,
             subject_alt_names: &member.cert_names,

@@ -25,7 +25,7 @@ pub(crate) struct Restriction {
     pub(super) begins: bool,
     pub(super) ends: bool,
     /// The hosts that have to install their new certificates before that.
-    awaits: Vec<String>,
+    pub(super) awaits: Vec<String>,
 }
 
 impl Observed {

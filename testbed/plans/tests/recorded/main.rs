@@ -19,9 +19,9 @@ mod maintain;
 mod members;
 /// Hosts with other addresses.
 mod moved;
-/// The calls that each playbook makes.
 /// Inventories as people type them.
 mod notations;
+/// The calls that each playbook makes.
 mod playbooks;
 /// Reads recordings.
 mod recording;
@@ -33,6 +33,8 @@ mod remove;
 mod restore;
 /// The inventory and the command line of a run.
 mod run;
+/// The steps of `etcd.yml`.
+mod steps;
 /// `etcd-upgrade.yml`.
 mod upgrade;
 /// Assertions on results.

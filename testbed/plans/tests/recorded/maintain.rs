@@ -62,7 +62,7 @@ fn nospace_is_disarmed_or_named(quota: u64, disarms: bool) {
         }
     });
     let plan = run.set(json!({ "etcd_quota_backend_bytes": quota * 1000 })).converge().accepted();
-    assert_eq!(plan["hosts"][FIRST]["disarms"], disarms);
+    assert_eq!(crate::steps::of(&plan["steps"], FIRST).contains(&"disarm"), disarms);
     assert_eq!(plan["warnings"].to_string().contains("NOSPACE, and accepts no writes"), !disarms);
 }
 

@@ -27,7 +27,7 @@ fn renumbered(hosts: &[&str]) -> Run {
 #[test]
 fn the_only_member_moves_with_its_data() {
     let run = renumbered(&[FIRST]);
-    assert_eq!(run.converge().accepted()["hosts"][FIRST]["moves"], true);
+    assert!(crate::steps::of(&run.converge().accepted()["steps"], FIRST).contains(&"move_member"));
     says(&run.status().accepted()["report"], &["was at https://192.0.2.11:2380", "./etcd.yml -l etcd moves it there"]);
 }
 

@@ -28,7 +28,8 @@ impl Run {
         }
         let mut outcome = plan(&inventory, observed, &options)?;
         if steps["starts"] == true && outcome.values["safe_to_start"] == false && outcome.values["cleans"] == false {
-            let outside = json!({ "outside": self.registered(&names(&outcome.values["ask"]), "member") });
+            let outside =
+                json!({ "inspected": true, "outside": self.registered(&names(&outcome.values["ask"]), "member") });
             outcome = plan(&inventory, self.registered(&hosts, "cluster"), &merged(options, &outside))?;
         }
         outcome.warnings.extend(warnings);

@@ -21,7 +21,7 @@ fn the_file_is_kept_while_the_new_password_does_not_work(tags: &[&str], enabled:
     let clusters = named(three()).unwrap();
     let plan =
         run(json!({ "state": "start", "steps": steps(tags), "clusters": clusters, "observed": observed })).unwrap();
-    assert_eq!(plan.values["hosts"][HOSTS[1]]["keeps_password"], kept);
+    assert_eq!(plan.values["hosts"][HOSTS[1]]["keeps"], json!(Vec::from_iter(kept.then_some("/etc/etcd/etcd.pass"))));
     assert_eq!(plan.warnings.iter().any(|warning| warning.contains("etcd_root_password_previous")), kept);
 }
 

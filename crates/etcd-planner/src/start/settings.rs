@@ -1,0 +1,115 @@
+//! The values that the steps on a host pass to modules.
+
+use super::{ClusterStart, Scope, passwords, peers, schedules};
+use crate::files::File;
+use crate::hosts;
+use crate::joining::Entry;
+use crate::observed::Observed;
+use ansible_protocol::Object;
+use etcd_facts::{DataState, Force, Member};
+use serde::Serialize;
+
+/// The record of the host's member.
+const RECORD: &str = "/etc/etcd/member.json";
+const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
+
+/// The values for one host.
+#[derive(Debug, Serialize)]
+pub(crate) struct Settings {
+    /// The bootstrap settings for its first start.
+    initial_cluster_state: &'static str,
+    initial_cluster: String,
+    token: String,
+    /// The version that the configuration is written for. `None` if only the host can tell, after the installation.
+    version: Option<String>,
+    /// Paths that stay as they are: directories on a missing disk, and a password that the cluster does not have.
+    keeps: Vec<String>,
+    /// The record of its former member.
+    deletes: Vec<File>,
+    /// Whether its member accepts only members on its peer port.
+    restriction: peers::Restriction,
+    /// The units of other etcd instances that are stopped and disabled first.
+    replaces: Vec<String>,
+    /// Whether it is an initial member of a new cluster.
+    #[serde(rename = "founds")]
+    bootstraps: bool,
+    /// Whether an earlier step reports its start.
+    starts_early: bool,
+    /// Whether it is started, or restarted, without a check of the other members.
+    forces_start: bool,
+    forces_restart: bool,
+    /// How it joins the running cluster, and the scheduled jobs that it gets then.
+    pub(super) joins: Option<Entry>,
+    schedules: Option<schedules::Schedules>,
+    /// The client URLs of its cluster that go away.
+    ending_urls: Vec<String>,
+    #[serde(flatten)]
+    released: Object,
+}
+
+impl ClusterStart<'_> {
+    pub(super) fn bootstraps(&self, member: &Member, seen: &Observed) -> bool {
+        seen.data.state == DataState::Absent && !member.joins
+    }
+
+    /// Whether it is started only after it was added to the running cluster.
+    pub(super) fn starts_late(&self, member: &Member) -> bool {
+        self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts)
+    }
+
+    /// Whether it was a member, whose data may be on a missing disk.
+    fn has_lost_data(&self, member: &Member, seen: &Observed) -> bool {
+        self.bootstraps(member, seen) && seen.was_member().is_some() && !member.is_forced(Force::Bootstrap)
+    }
+
+    /// Whether it is configured for a new cluster. Without a query, the data of others may belong to a running one.
+    fn is_new(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> bool {
+        self.bootstraps(member, seen) && !self.has_lost_data(member, seen) && (scope.starts || !self.was_in_use())
+    }
+
+    /// Whether its record is deleted, because it becomes another member.
+    pub(super) fn forgets(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> bool {
+        seen.note.is_some() && (self.is_new(member, seen, scope) || self.starts_late(member))
+    }
+
+    pub(super) fn settings(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Settings {
+        let has_place = seen.data.unmounted.is_none() && !self.has_lost_data(member, seen);
+        let directories = std::iter::once(&member.data_dir).chain(&member.wal_dir).filter(|_| !has_place).cloned();
+        let (installs, certifies) = (self.installs(member, seen), self.certifies(seen));
+        let (forgets, peers_serve) = (self.forgets(member, seen, scope), self.seen.values().all(|seen| seen.serving));
+        // The roles do not read these. Earlier releases returned them instead of the steps.
+        let released = [
+            ("starts_first", self.starts_first() == Some(member)),
+            ("starts_late", self.starts_late(member)),
+            ("has_place", has_place),
+            ("forgets", forgets),
+            ("installs", installs),
+            ("certifies", certifies),
+            ("decrypts", certifies && member.ca_vaulted),
+            ("settled", self.is_settled(member, seen, scope)),
+            ("serves", seen.serving),
+            ("peers_serve", peers_serve),
+        ];
+        let installed = seen.version.clone().filter(|_| !(installs && scope.steps.install));
+        Settings {
+            initial_cluster_state: if self.is_new(member, seen, scope) { "new" } else { "existing" },
+            initial_cluster: self.initial_cluster(member),
+            token: self.token.clone(),
+            version: installed.or_else(|| member.version.clone().filter(|_| scope.check_mode || !scope.steps.install)),
+            keeps: directories.chain(passwords::is_kept(seen, scope).then(|| PASSWORD_FILE.to_owned())).collect(),
+            deletes: Vec::from_iter(forgets.then(|| File::absent(RECORD))),
+            restriction: self.restriction(member, seen, scope),
+            replaces: hosts::replaced(member, seen),
+            bootstraps: self.bootstraps(member, seen),
+            starts_early: self.early_start(member, seen, scope).is_some(),
+            // The only member may still run at an address that its host has lost.
+            forces_start: self.moves(member) || member.is_forced(Force::Restart),
+            // Check mode has not started the members that would serve by then.
+            forces_restart: scope.check_mode && !peers_serve,
+            joins: self.joining.entries.get(&member.host).cloned(),
+            schedules: self.schedules(member, seen),
+            ending_urls: self.ending_urls(),
+            released: released.into_iter().map(|(name, value)| (name.to_owned(), value.into())).collect(),
+        }
+    }
+}

@@ -1,0 +1,281 @@
+//! The steps that bring the members of a cluster to their desired state.
+
+use super::{ClusterStart, Scope};
+use crate::hosts;
+use crate::joining::Entry;
+use crate::observed::{Observed, runs};
+use crate::status::size;
+use crate::steps::{Action, StepList};
+use etcd_facts::{DataState, Fact, Member};
+
+impl ClusterStart<'_> {
+    /// Adds the steps of all its hosts. `queries` is whether the run has to query the clusters first.
+    pub(super) fn steps(&self, scope: Scope<'_>, queries: bool, steps: &mut StepList) {
+        for (member, seen) in self.members_seen() {
+            if !scope.inspected {
+                self.prepare(member, seen, scope, queries, steps);
+            }
+            self.install(member, seen, scope, steps);
+            self.certify(member, seen, scope, steps);
+            self.configure(member, seen, scope, steps);
+            self.authenticate(member, seen, scope, steps);
+            match self.joining.entries.get(&member.host).filter(|entry| entry.starts) {
+                None if scope.steps.launch => self.launch(member, seen, scope, steps),
+                _ => {}
+            }
+            if let Some(entry) = self.joining.entries.get(&member.host).filter(|_| scope.steps.member) {
+                self.join(member, seen, entry, scope, steps);
+            }
+            self.serve_clients(member, scope, steps);
+        }
+        for host in self.joining.other_members.iter().filter(|_| scope.steps.member) {
+            let step = steps.add(Action::UpdateOthers, host);
+            // Otherwise, only an interrupted run would have left something to do.
+            if !self.joining.entries.is_empty() {
+                step.changes("list the new members in its file", "it is not in this run");
+            }
+        }
+    }
+
+    /// What precedes the final plan.
+    fn prepare(&self, member: &Member, seen: &Observed, scope: Scope<'_>, queries: bool, steps: &mut StepList) {
+        let host = &member.host;
+        if member.preflight && seen.data.state == DataState::Absent {
+            steps.add(Action::Preflight, host);
+        }
+        // A host without a certificate gets one only after the installation, which is too late to find a wrong key.
+        if scope.steps.certify && member.ca_vaulted && self.certifies(seen) {
+            steps.add(Action::DecryptCaKey, host);
+        }
+        if !queries {
+            return;
+        }
+        if self.cleans() {
+            steps.add(Action::Clean, host);
+        }
+        let units = hosts::replaced(member, seen);
+        if !units.is_empty() {
+            let why = "it is another instance of etcd, and etcd_force has foreign";
+            steps.add(Action::StopForeign, host).changes(format!("stop {}", units.join(", ")), why);
+        }
+        steps.add(Action::Inspect, host);
+        steps.add(Action::PlanAgain, host);
+    }
+
+    fn install(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
+        if !(scope.steps.install && self.installs(member, seen)) {
+            return;
+        }
+        let (action, source) = match member.install_method.as_str() {
+            "package" => (Action::InstallPackages, "the distribution's packages"),
+            "archive" => (Action::InstallArchive, "a release archive"),
+            _ => return,
+        };
+        let why = match (&seen.version, &member.version) {
+            (Some(installed), Some(wanted)) => format!("{installed} is installed, and etcd_version is {wanted}"),
+            _ => "it is not installed".to_owned(),
+        };
+        steps.add(action, &member.host).changes("install etcd", why).announce(format!("installing etcd from {source}"));
+    }
+
+    /// Whether its certificate or the files next to it change.
+    pub(super) fn certifies(&self, seen: &Observed) -> bool {
+        seen.certificate_request.as_ref().is_none_or(|request| request.needed) || self.cleans()
+    }
+
+    fn certify(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
+        if !(scope.steps.certify && self.certifies(seen)) {
+            return;
+        }
+        let host = &member.host;
+        steps.add(Action::RequestCertificate, host);
+        if member.authority.is_none() {
+            steps.add(Action::CreateCa, host);
+        } else if member.renews_ca {
+            steps.add(Action::RenewCa, host).changes("renew its CA", "it has expired, or expires soon");
+        }
+        let why = if seen.certificate.is_none() {
+            "it has none"
+        } else {
+            "it expires soon, or has other names or another CA"
+        };
+        steps.add(Action::InstallCertificate, host).changes("issue its certificate", why);
+    }
+
+    fn configure(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
+        let host = &member.host;
+        if scope.steps.partial {
+            steps.add(Action::WriteDirectories, host);
+        }
+        // The host has compared its files, except for what only the plan knows.
+        let changes = seen.configuration_changes.as_ref();
+        let token = seen.configured.as_ref().and_then(Fact::known).and_then(|file| file.initial_cluster_token.as_ref());
+        let restriction = self.restriction(member, seen, scope);
+        let is_current = changes.is_some_and(Vec::is_empty)
+            && token == Some(&self.token)
+            && !(restriction.begins || restriction.ends || self.forgets(member, seen, scope))
+            && !(self.bootstraps(member, seen)
+                || self.starts_late(member)
+                || scope.steps.install && self.installs(member, seen));
+        if !scope.steps.conf || is_current {
+            return;
+        }
+        let step = steps.add(Action::Configure, host);
+        // All files of a new member are new.
+        if seen.data.state == DataState::Member {
+            if let Some(changes) = changes.filter(|changes| !changes.is_empty()) {
+                step.changes("write its files", format!("changes in {}", changes.join(", ")));
+            }
+            if restriction.begins {
+                step.changes("restrict its peer port to members", "it accepts every certificate of the CA");
+            }
+        }
+        if !restriction.awaits.is_empty() && !scope.check_mode {
+            steps.add(Action::RestrictPeers, host);
+        }
+    }
+
+    fn authenticate(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
+        // One host has compared users, roles and permissions.
+        let is_current = self.seen.values().any(|seen| seen.authentication_changes.as_ref().is_some_and(Vec::is_empty));
+        let leaves_files = self.cluster.changes_password && (!scope.steps.conf || self.outside().next().is_some());
+        if !scope.steps.auth || is_current && !leaves_files {
+            return;
+        }
+        let (authenticate, write) = match self.delegate(scope.starts) {
+            Some(delegate) if delegate == member.host => (Action::Authenticate, Action::WritePassword),
+            // Check mode starts no member that it could ask. Any host may fail before the step, so all have it.
+            None if scope.steps.launch && (!scope.check_mode || self.bootstraps(member, seen)) => {
+                (Action::AuthenticateStarted, Action::WritePasswordStarted)
+            }
+            _ => return,
+        };
+        let step = steps.add(authenticate, &member.host);
+        let mut changes = self.seen.values().filter_map(|seen| seen.authentication_changes.as_ref());
+        if let Some(changes) = changes.find(|changes| !changes.is_empty()) {
+            step.changes("change users, roles or permissions", changes.join(", "));
+        }
+        if leaves_files {
+            steps.add(write, &member.host);
+        }
+    }
+
+    /// Whether its member serves as configured, and the run has nothing else to do with it.
+    pub(super) fn is_settled(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> bool {
+        seen.is_settled(member) && !self.moves(member) && self.disarms(scope).is_none()
+    }
+
+    /// The step that starts its member without waiting. A member may serve only once others run.
+    pub(super) fn early_start(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Option<Action> {
+        let first = (self.starts_first() == Some(member)).then_some(Action::StartFirst);
+        first.or((scope.in_turns && !seen.serving).then_some(Action::StartAll)).filter(|_| !scope.check_mode)
+    }
+
+    fn launch(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
+        let (name, host) = (&self.cluster.name, &member.host);
+        let has_news = steps.has(Action::Configure, host) || steps.has(Action::InstallCertificate, host);
+        if self.is_settled(member, seen, scope) && !has_news {
+            return;
+        }
+        if let Some(action) = self.early_start(member, seen, scope) {
+            steps.add(action, host);
+        }
+        let bootstraps = self.bootstraps(member, seen);
+        let start = steps.add(Action::Start, host);
+        if self.cleans() {
+            start.changes(format!("create cluster {name} again"), "etcd_clean is true");
+        } else if bootstraps {
+            start.changes(format!("create cluster {name}"), "no host has data of this cluster");
+        } else if !seen.serving && !self.joining.entries.contains_key(host) {
+            let (unit, state) = (&seen.unit.name, &seen.unit.active_state);
+            let why = if state == "active" { "it does not serve".to_owned() } else { format!("{unit} is {state}") };
+            start.changes("start its member", why);
+        }
+        // Only the host knows which of the changes need a restart.
+        if runs(seen) {
+            steps.add(Action::PlanRestarts, host);
+        }
+        if bootstraps {
+            steps.add(Action::FinishBootstrap, host);
+        }
+        let or_predicted = |action| if scope.check_mode { Action::Predict } else { action };
+        if self.moves(member) {
+            steps
+                .add(or_predicted(Action::MoveMember), host)
+                .changes("move its member", format!("to {}", member.peer_url));
+        }
+        if self.disarms(scope) == Some(member) {
+            steps.add(or_predicted(Action::Disarm), host).changes("disarm NOSPACE", "the quota leaves room for writes");
+        }
+    }
+
+    fn join(&self, member: &Member, seen: &Observed, entry: &Entry, scope: Scope<'_>, steps: &mut StepList) {
+        let host = &member.host;
+        if entry.stale {
+            steps.add(Action::RenameStaleData, host);
+        }
+        let step = steps.add(Action::Join { wave: entry.wave }, host);
+        if entry.starts {
+            let why = if entry.stale {
+                "its member was removed; its data is kept under another name"
+            } else {
+                "it is not a member yet"
+            };
+            let members = self.live.iter().flat_map(|live| &live.members);
+            let database = members.filter_map(|listed| Some(listed.status.as_ref()?.db_size)).max().unwrap_or(0);
+            step.changes(format!("join cluster {}", self.cluster.name), why)
+                .announce(format!("joining, with a copy of a database of {}", size(database)));
+        } else {
+            step.changes("promote its member", "it is a learner, and etcd_learner is false");
+        }
+        if let Some(schedules) = self.schedules(member, seen) {
+            step.changes(format!("install {}", schedules.units.join(", ")), "the other members have them");
+        }
+        // In check mode the file does not exist yet, so only the plan knows whether it would change.
+        if entry.starts && (!scope.check_mode || entry.initial_cluster != self.cluster.initial_cluster) {
+            steps.add(Action::FinishJoin, host);
+        }
+    }
+
+    /// The client URLs on which members of the run listen until they restart.
+    pub(super) fn ending_urls(&self) -> Vec<String> {
+        let urls = self.seen.values().flat_map(|seen| &seen.client_urls);
+        urls.filter(|url| !self.cluster.endpoints.contains(url)).cloned().collect()
+    }
+
+    /// Applications and monitoring hosts, whose files only their own steps compare.
+    fn serve_clients(&self, member: &Member, scope: Scope<'_>, steps: &mut StepList) {
+        if self.cluster.has_consumers && scope.starts && !self.ending_urls().is_empty() {
+            steps.add(Action::KeepConsumers, &member.host);
+        }
+        if scope.steps.register {
+            steps.add(Action::Register, &member.host);
+        }
+        if self.cluster.has_consumers && scope.steps.consumers {
+            steps.add(Action::RefreshConsumers, &member.host);
+        }
+    }
+
+    /// The end of a run: its changes, and how to use the cluster. Empty without changes.
+    pub(super) fn summary(&self, steps: &StepList) -> Vec<String> {
+        let mut lines = steps.summary(&self.cluster.hosts);
+        let is_outdated =
+            |(host, seen): &(&&str, &Observed)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host);
+        let outdated: Vec<&str> = self.seen.iter().filter(is_outdated).map(|(host, _)| *host).collect();
+        if !outdated.is_empty() {
+            lines.push(format!("restart for earlier changes: {}", ansible_protocol::listed(&outdated)));
+        }
+        if lines.is_empty() {
+            return lines;
+        }
+        let members: Vec<&str> = self.cluster.members.iter().map(|member| member.name.as_str()).collect();
+        let name = &self.cluster.name;
+        let done = lines.into_iter().map(|line| format!("done - {line}"));
+        done.chain([
+            format!("members of cluster {name} - {}", members.join(", ")),
+            format!("endpoints - {}", self.cluster.endpoints.join(",")),
+            "to connect, on a member's host - sudo -i etcdctl endpoint status -w table".to_owned(),
+        ])
+        .collect()
+    }
+}

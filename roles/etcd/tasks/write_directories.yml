@@ -1,0 +1,6 @@
+---
+- name: Write directories and environment
+  quorum.etcd.etcd_conf:
+    directories: "{{ _etcd_directories }}"
+    files: "{{ _etcd_member.configuration.files }}"
+  when: inventory_hostname in _etcd_step.hosts

@@ -1,0 +1,11 @@
+---
+- name: Create the certificate authority
+  quorum.etcd.etcd_cert:
+    state: authority
+    ca_dirs: "{{ _etcd_inventory.missing_authorities }}"
+    trusted: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='_etcd_request.trusted', default=[]) | flatten }}"
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+  register: _etcd_authority  # noqa: var-naming[no-role-prefix]

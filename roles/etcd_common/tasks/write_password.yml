@@ -1,0 +1,8 @@
+---
+# Timers and etcdctl log in with it. A loop on one host, because with run_once an unreachable host would end the run for all.
+- name: Write the new root password to the members
+  quorum.etcd.etcd_conf:
+    root_password: "{{ _etcd_authentication.root_password }}"
+    files: [{path: "{{ _etcd_member.password_file }}", content: '@root_password@', group: etcd, mode: '0640', sensitive: true, create: false}]
+  loop: "{{ _etcd_password_hosts | default(_etcd_peers.hosts) }}"
+  delegate_to: "{{ item }}"

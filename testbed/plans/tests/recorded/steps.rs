@@ -1,0 +1,77 @@
+//! The steps of `etcd.yml`.
+
+use crate::run::Run;
+use crate::verdict::{Verdict, says};
+use crate::{FIRST, SECOND, THIRD};
+use serde_json::{Value, json};
+use std::path::Path;
+use test_case::test_case;
+
+/// The names of a host's steps. The role has a file for each step.
+pub(crate) fn of<'a>(steps: &'a Value, host: &str) -> Vec<&'a str> {
+    let tasks = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles/etcd/tasks");
+    let mut names = Vec::new();
+    for step in steps.as_array().unwrap() {
+        let name = step["name"].as_str().unwrap();
+        assert!(tasks.join(name).with_extension("yml").is_file(), "{name}");
+        names.extend(step["hosts"].as_array().unwrap().contains(&json!(host)).then_some(name));
+    }
+    names
+}
+
+#[test]
+fn a_run_without_changes_has_no_steps() {
+    assert_eq!(Run::on("healthy").converge().accepted()["steps"], json!([]));
+}
+
+#[test]
+fn a_new_cluster_gets_only_its_steps_and_a_summary() {
+    let steps = &Run::on("fresh").converge().accepted()["steps"];
+    let all = [
+        "configure",
+        "request_certificate",
+        "install_certificate",
+        "start_first",
+        "start",
+        "finish_bootstrap",
+        "authenticate",
+    ];
+    assert_eq!(of(steps, FIRST), all);
+    assert_eq!(of(steps, SECOND), Vec::from_iter(all.into_iter().filter(|name| *name != "start_first")));
+    let last = steps.as_array().unwrap().last().unwrap();
+    assert_eq!(last["name"], "summarize");
+    says(
+        &last["lines"],
+        &[
+            "create cluster etcd: 192.0.2.11, 192.0.2.12, 192.0.2.13",
+            "etcd-1, etcd-2, etcd-3",
+            "https://192.0.2.13:2379",
+        ],
+    );
+}
+
+#[test_case(&["etcd_conf"], &["configure"])]
+#[test_case(&["etcd_env"], &["write_directories"])]
+#[test_case(&["etcd_cert"], &["write_directories", "request_certificate", "install_certificate"])]
+#[test_case(&["of_another_role"], &[])]
+fn tags_select_steps(tags: &[&str], wanted: &[&str]) {
+    let plan = Run::on("fresh").tags(tags).with(json!({ "selected": false })).converge().accepted();
+    assert_eq!(of(&plan["steps"], SECOND), wanted);
+}
+
+#[test]
+fn only_the_member_that_is_down_is_started() {
+    let steps = &Run::on("member_down").converge().accepted()["steps"];
+    assert_eq!([FIRST, SECOND, THIRD].map(|host| of(steps, host)), [vec![], vec![], vec!["start"]]);
+}
+
+#[test]
+fn a_join_is_announced_with_the_size_of_the_database() {
+    let run = Run::on("removed").set(json!({ "etcd_init": "existing" })).limit(&[THIRD]);
+    let steps = &run.converge().accepted()["steps"];
+    assert_eq!(of(steps, THIRD).first(), Some(&"rename_stale_data"));
+    assert_eq!(of(steps, FIRST), ["update_others"]);
+    let steps = steps.as_array().unwrap();
+    let join = steps.iter().position(|step| step["name"] == "join").unwrap();
+    says(&steps[join - 1]["lines"], &["192.0.2.13: joining, with a copy of a database of"]);
+}
