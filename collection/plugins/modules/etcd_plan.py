@@ -27,7 +27,8 @@ options:
         has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one
         step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for;
         V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(backup),
-        whether backups can be set up; V(fetch), to choose the newest undamaged snapshot of each cluster.
+        whether backups can be set up; V(consumers), the endpoints and updates of applications; V(fetch), to
+        choose the newest undamaged snapshot of each cluster.
     type: str
     required: true
     choices:
@@ -44,6 +45,7 @@ options:
       - perf
       - preflight
       - backup
+      - consumers
       - fetch
   clusters:
     description:
@@ -122,7 +124,7 @@ options:
     description:
       - >
         What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With
-        O(state=status).
+        O(state=status) and O(state=consumers).
     type: dict
     default: {}
   local_consumers:
@@ -290,8 +292,8 @@ options:
   applications:
     description:
       - >
-        What M(quorum.etcd.etcd_consumer) returned for the applications of each cluster. With
-        O(state=upgrade).
+        What M(quorum.etcd.etcd_consumer) returned for the applications of each cluster, with
+        O(state=upgrade); the applications as M(quorum.etcd.etcd_inventory) returned them, with O(state=consumers).
     type: dict
     default: {}
   previous:
@@ -371,6 +373,12 @@ steps:
   type: list
   returned: O(state=start) or O(state=restart)
   elements: str
+consumers:
+  description: >
+    For each cluster, the C(endpoints) that its applications get, the applications that are C(due) for
+    an update, and those that are C(behind) and keep the users of old passwords.
+  type: dict
+  returned: O(state=consumers)
 delegates:
   description: For each cluster, a host whose member serves. It may be outside of the run.
   type: dict
@@ -608,6 +616,7 @@ def main():
                     "perf",
                     "preflight",
                     "backup",
+                    "consumers",
                     "fetch",
                 ],
             },
@@ -806,6 +815,7 @@ def main():
             ["state", "maintain", ["clusters"]],
             ["state", "perf", ["clusters"]],
             ["state", "preflight", ["clusters"]],
+            ["state", "consumers", ["clusters"]],
             ["state", "fetch", ["clusters"]],
         ],
         supports_check_mode=True,

@@ -9,6 +9,8 @@ mod answers;
 mod authorities;
 /// Whether backups can be set up.
 mod backups;
+/// Applications that use a cluster.
+mod consumers;
 /// The newest snapshot of each cluster.
 mod fetching;
 /// Files in the format of `etcd_conf`.
@@ -183,6 +185,11 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             backups::check(&request, &mut findings);
             findings.report(ErrorKind::Conflict)?;
             Outcome::new(false)
+        }
+        Params::Consumers(request) => {
+            let plans = consumers::plan(&request, context.check_mode, &mut findings);
+            findings.report(ErrorKind::Conflict)?;
+            Outcome::new(false).with("consumers", plans)
         }
         Params::Fetch(fetch) => {
             let plan = fetching::choose(&fetch.clusters, &fetch.listed, context.check_mode, &mut findings);

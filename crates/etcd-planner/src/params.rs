@@ -1,7 +1,9 @@
 //! The parameters of each `state`.
 
 use crate::answers::Answers;
-use crate::{backups, fetching, maintenance, perf, preflight, recovery, removal, restoring, status, upgrade};
+use crate::{
+    backups, consumers, fetching, maintenance, perf, preflight, recovery, removal, restoring, status, upgrade,
+};
 use ansible_protocol::Object;
 use etcd_facts::{Cluster, Steps};
 use serde::{Deserialize, Deserializer};
@@ -40,6 +42,8 @@ pub enum Params {
     Preflight(preflight::Input),
     /// Check that backups can be set up.
     Backup(backups::Request),
+    /// Plan the updates of applications.
+    Consumers(consumers::Request),
     /// Choose the newest snapshots, to fetch them or to run drills.
     Fetch(Fetch),
 }

@@ -116,7 +116,7 @@ impl Step {
 
     /// Has the run print this before the step.
     pub(crate) fn announce(&mut self, size: String) {
-        self.size = Some(format!("{}: {size}", self.host));
+        self.size = Some(format!("{} is {size}", self.host));
     }
 }
 
@@ -152,7 +152,7 @@ impl StepList {
                 kinds.entry((step.action, &change.step)).or_default().push(&step.host);
             }
         }
-        kinds.into_iter().map(|((_, what), hosts)| format!("{what}: {}", ansible_protocol::listed(&hosts))).collect()
+        kinds.into_iter().map(|((_, what), hosts)| format!("{what} ({})", ansible_protocol::listed(&hosts))).collect()
     }
 
     /// The tasks of the role. Check mode begins with the table. Other runs announce long steps.

@@ -12,9 +12,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("state", Kind::Str, &[
-            "What to plan: V(start), to bring members to their desired state; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(backup), whether backups can be set up; V(fetch), to choose the newest undamaged snapshot of each cluster.",
+            "What to plan: V(start), to bring members to their desired state; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of applications; V(fetch), to choose the newest undamaged snapshot of each cluster.",
         ])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "backup", "fetch"])
+        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "backup", "consumers", "fetch"])
         .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -33,7 +33,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("restarts", Kind::Dict, &["What M(quorum.etcd.etcd_service) returned on each host. With O(state=restart)."]).default(Default::EmptyDict),
         Opt::new("hosts", Kind::List(&Kind::Str), &["The hosts of the run. With O(state=remove), O(state=restore), O(state=recover) and O(state=maintain)."])
             .default(Default::Strs(&[])),
-        Opt::new("consumers", Kind::Dict, &["What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With O(state=status)."]).default(Default::EmptyDict),
+        Opt::new("consumers", Kind::Dict, &["What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With O(state=status) and O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("local_consumers", Kind::Dict, &["The same for applications whose files are on the controller."]).default(Default::EmptyDict),
         Opt::new("page", Kind::Bool, &["Whether to return RV(page). With O(state=status)."]).default(Default::Bool(false)),
         Opt::new("tags", Kind::List(&Kind::Str), &["The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact), C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain)."])
@@ -71,7 +71,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Strs(&[])),
         Opt::new("configurations", Kind::Dict, &["The configuration of each host, as for M(quorum.etcd.etcd_conf). Without it, its keys are not checked. With O(state=upgrade)."])
             .default(Default::EmptyDict),
-        Opt::new("applications", Kind::Dict, &["What M(quorum.etcd.etcd_consumer) returned for the applications of each cluster. With O(state=upgrade)."]).default(Default::EmptyDict),
+        Opt::new("applications", Kind::Dict, &["What M(quorum.etcd.etcd_consumer) returned for the applications of each cluster, with O(state=upgrade); the applications as M(quorum.etcd.etcd_inventory) returned them, with O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("previous", Kind::Dict, &["The result of the last call in this run; unset in the first call. With O(state=upgrade)."]),
         Opt::new("measured", Kind::Dict, &["The result of M(quorum.etcd.etcd_perf) on each host. With O(state=perf)."]).default(Default::EmptyDict),
         Opt::new("written", Kind::Dict, &["The same with C(mode=active), from before. With O(state=perf)."]).default(Default::EmptyDict),
@@ -91,6 +91,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredIf("state", "maintain", &["clusters"]),
         Rule::RequiredIf("state", "perf", &["clusters"]),
         Rule::RequiredIf("state", "preflight", &["clusters"]),
+        Rule::RequiredIf("state", "consumers", &["clusters"]),
         Rule::RequiredIf("state", "fetch", &["clusters"]),
     ],
     check_mode: Support::Full,
@@ -133,6 +134,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
 "#,
     returns: &[
         Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it prints. Empty if there is nothing to do.").when("O(state=start) or O(state=restart)"),
+        Ret::new("consumers", "dict", "For each cluster, the C(endpoints) that its applications get, the applications that are C(due) for an update, and those that are C(behind) and keep the users of old passwords.").when("O(state=consumers)"),
         Ret::new("delegates", "dict", "For each cluster, a host whose member serves. It may be outside of the run.").when("O(state=start)"),
         Ret::new("other_members", "list", "Members outside of the run whose files must list new members: C(host) and C(cluster).").when("O(state=start)"),
         Ret::new("hosts", "dict", "The steps on each host, as booleans and with their data, such as files for M(quorum.etcd.etcd_conf). With O(state=start): C(founds), whether the host helps to create a new cluster; C(starts_first), whether it starts before the others do; C(initial_cluster_state), C(initial_cluster) and C(token); C(installs); C(certifies), whether its certificate or the files beside it change; C(decrypts), whether that needs the encrypted key of the authority; C(settled), whether its member serves as configured; C(serves), whether it serves at all; C(peers_serve), whether all members of its cluster in this run do; C(has_place), whether the directories of its data can be created; C(replaces), the units of other etcd instances that are stopped and disabled first; C(forgets), whether the record of its old member is deleted; C(starts_late), whether it starts only after it was added to the cluster; and C(joins), if it joins a running cluster: C(wave), C(starts), C(stale). With O(state=upgrade): C(upgrades), whether its member is upgraded in this step; C(installs), whether the version has to be unpacked there before; C(outage), whether that happens while all members of its cluster are stopped; C(unguarded), whether it restarts without a check of the other members; C(from) and C(to), its version before and after the step; C(checks_v2_store), whether its data has to be checked for content of the v2 store once the member is stopped; C(translated), how keys of its configuration change. With O(state=maintain): C(saves), whether it saves a snapshot of its cluster first; C(stops); C(starts)."),

@@ -3,6 +3,9 @@
 - name: Query the cluster
   ansible.builtin.import_tasks: query.yml
 
+- name: Plan the endpoints
+  ansible.builtin.import_tasks: plan.yml
+
 - name: Refuse if the cluster serves, and its endpoints are unknown
   ansible.builtin.fail:
     msg: >-
@@ -22,10 +25,10 @@
 - name: Keep an endpoint for each application
   ansible.builtin.import_tasks: wait.yml
   vars:
-    _etcd_consumers_remaining: "{{ _etcd_consumers_serving | reject('in', _etcd_ending_urls) }}"
+    _etcd_consumers_remaining: "{{ _etcd_consumers_plan.serving | reject('in', _etcd_ending_urls) }}"
     _etcd_consumers_advice: >-
       no member was changed. The members of cluster {{ _etcd_parsed_cluster }} would stop listening on {{ _etcd_ending_urls | join(', ') }}:
       {{ 'correct that, and run the same command again' if _etcd_consumers_remaining | length > 0
-      else 'change one member first, with ./etcd.yml -l ' ~ inventory_hostname ~ ', and then run the same command again' if _etcd_consumers_serving | length > 1
+      else 'change one member first, with ./etcd.yml -l ' ~ inventory_hostname ~ ', and then run the same command again' if _etcd_consumers_plan.serving | length > 1
       else 'add a second member with the new port first, or stop the applications during the change' }}
-  when: _etcd_consumers_serving | length > 0
+  when: inventory_hostname == _etcd_first and _etcd_consumers_plan.serving | length > 0

@@ -7,7 +7,10 @@
   ansible.builtin.include_tasks: query.yml
   when: inventory_hostname == _etcd_first and _etcd_consumers_cluster is skipped
 
-# First, because the files get the names of the users. In check mode, the cluster may not exist yet. Authentication that is off stays off.
+- name: Plan the endpoints
+  ansible.builtin.import_tasks: plan.yml
+
+# First, because the files get the names of the users.
 - name: Create or change their users and roles
   ansible.builtin.include_role:
     name: quorum.etcd.etcd_common
@@ -15,13 +18,14 @@
     rolespec_validate: false
     apply:
       tags: [etcd_auth, etcd_consumers]
-  when: >-
-    inventory_hostname == _etcd_first and not ansible_check_mode
-    and ((_etcd_consumers_cluster.etcd | default({})).cluster | default({}, true)).auth | default('on') != 'off'
+  when: inventory_hostname == _etcd_first and _etcd_consumers_plan.creates_users
   tags: [etcd_auth, etcd_consumers]
 
 - name: Inspect the consumers
   ansible.builtin.import_tasks: inspect.yml
+
+- name: Plan the updates
+  ansible.builtin.import_tasks: plan.yml
 
 - name: Update the consumers
   ansible.builtin.import_tasks: update.yml
@@ -32,19 +36,17 @@
     root_password: "{{ _etcd_authentication.root_password }}"
     users: "{{ _etcd_authentication.users }}"
     roles: "{{ _etcd_authentication.roles }}"
-    consumers: "{{ _etcd_authentication.consumers | rejectattr('name', 'in', _etcd_consumers_behind) | list }}"
+    consumers: "{{ _etcd_authentication.consumers | rejectattr('name', 'in', _etcd_consumers_plan.behind) | list }}"
     numbered_users: true
     retire: true
-  when: >-
-    inventory_hostname == _etcd_first and _etcd_consumers_cluster is not skipped
-    and (not ansible_check_mode or (_etcd_consumers_cluster.etcd.cluster | default({}, true)).auth | default('') == 'on')
+  when: inventory_hostname == _etcd_first and _etcd_consumers_cluster is not skipped and _etcd_consumers_plan.deletes_users
   tags: [etcd_auth, etcd_consumers]
 
 # Later plays on these hosts can use them.
 - name: Tell the hosts of applications what other roles may want to know
   ansible.builtin.set_fact:
-    etcd_consumers_endpoints: "{{ _etcd_consumers_endpoints }}"
-    etcd_consumers_changed: "{{ item in _etcd_consumers_due | map(attribute='item.host') }}"
+    etcd_consumers_endpoints: "{{ _etcd_consumers_plan.endpoints }}"
+    etcd_consumers_changed: "{{ item in _etcd_consumers_plan.due | map(attribute='item.host') }}"
   loop: "{{ _etcd_consumers_own.hosts | map(attribute='host') | unique if inventory_hostname == _etcd_first else [] }}"
   delegate_to: "{{ item }}"
   delegate_facts: true
@@ -52,6 +54,6 @@
 - name: Report applications that were left out
   ansible.builtin.fail:
     msg: >-
-      the applications on {{ _etcd_consumers_failed | unique | join(', ') }} were left as they are, for the reasons above; all others are up to
+      the applications on {{ _etcd_consumers_plan.failed | join(', ') }} were left as they are, for the reasons above; all others are up to
       date: correct that, and run ansible-playbook quorum.etcd.etcd_consumers
-  when: _etcd_consumers_failed | length > 0
+  when: inventory_hostname == _etcd_first and _etcd_consumers_plan.failed | length > 0

@@ -1,12 +1,15 @@
 ---
 # For role etcd_status. It changes nothing.
+- name: Plan the endpoints
+  ansible.builtin.import_tasks: plan.yml
+
 - name: Inspect the consumers on hosts
   ansible.builtin.import_tasks: inspect.yml
 
 - name: Inspect the consumers whose files are on the controller
   quorum.etcd.etcd_consumer:
     consumer: "{{ _etcd_parsed_consumers[item.index] }}"
-    endpoints: "{{ _etcd_consumers_endpoints }}"
+    endpoints: "{{ _etcd_consumers_plan.endpoints }}"
     username: "{{ _etcd_consumers_users[item.name] | default('') }}"
     certificate: "{{ _etcd_consumers_own.certificates[item.number] | default(omit, true) }}"
   check_mode: true

@@ -21,7 +21,7 @@
     tasks_from: status.yml
     rolespec_validate: false
   vars:
-    _etcd_consumers_views: ["{{ _etcd_status_observed }}"]
+    _etcd_consumers_observed: _etcd_status_observed
   when: _etcd_inventory.consumers[_etcd_parsed_cluster] is defined
 
 - name: Find out what the clusters need

@@ -44,12 +44,10 @@
     - name: Inspect the applications that use the cluster
       ansible.builtin.include_role:
         name: quorum.etcd.etcd_consumers
-        tasks_from: inspect.yml
+        tasks_from: upgrade.yml
         rolespec_validate: false
         apply:
           tags: [always, etcd_upgrade_plan]
-      vars:
-        _etcd_consumers_views: []
       when: _etcd_inventory.consumers | length > 0
       tags: [always, etcd_upgrade_plan]
 

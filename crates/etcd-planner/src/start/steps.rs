@@ -272,9 +272,9 @@ impl ClusterStart<'_> {
         let name = &self.cluster.name;
         let done = lines.into_iter().map(|line| format!("done - {line}"));
         done.chain([
-            format!("members of cluster {name} - {}", members.join(", ")),
-            format!("endpoints - {}", self.cluster.endpoints.join(",")),
-            "to connect, on a member's host - sudo -i etcdctl endpoint status -w table".to_owned(),
+            format!("cluster {name} has the members {}", members.join(", ")),
+            format!("its endpoints are {}", self.cluster.endpoints.join(",")),
+            "on their hosts, etcdctl connects from a login shell of root, as in sudo -i etcdctl member list".to_owned(),
         ])
         .collect()
     }

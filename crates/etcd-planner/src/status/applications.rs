@@ -1,46 +1,14 @@
 //! The applications of `etcd_consumers`: their certificates and their files.
 
 use super::SOON;
+pub(crate) use crate::consumers::Inspections;
+use crate::consumers::{Inspected, inspected};
 use crate::report::{Finding, Urgency};
 use etcd_facts::Cluster;
-use serde::Deserialize;
-use std::collections::BTreeMap;
-
-/// What a loop over applications has registered, by the member's host that ran it.
-pub(crate) type Inspections = BTreeMap<String, Loop>;
-
-/// The result of a loop, which may have been skipped.
-#[derive(Debug, Deserialize)]
-pub(crate) struct Loop {
-    #[serde(default)]
-    results: Vec<Inspected>,
-}
-
-/// The result of `etcd_consumer` in check mode. Failures have only a message.
-#[derive(Debug, Default, Deserialize)]
-#[serde(default)]
-struct Inspected {
-    item: Place,
-    failed: bool,
-    unreachable: bool,
-    msg: String,
-    certify: bool,
-    certificate_days: Option<i64>,
-    actions: Vec<String>,
-    outdated: bool,
-}
-
-/// An application on a host.
-#[derive(Debug, Default, Deserialize)]
-struct Place {
-    name: String,
-    host: String,
-}
 
 /// The findings about the applications of a cluster.
 pub(super) fn findings(cluster: &Cluster, inspections: &Inspections) -> Vec<Finding> {
-    let loops = cluster.hosts.iter().filter_map(|host| inspections.get(host));
-    loops.flat_map(|of_host| &of_host.results).filter_map(|inspected| inspected.finding(&cluster.name)).collect()
+    inspected(cluster, inspections).iter().filter_map(|inspected| inspected.finding(&cluster.name)).collect()
 }
 
 impl Inspected {

@@ -7,6 +7,8 @@
 mod authorities;
 /// The configuration of etcd.
 mod configuration;
+/// Applications.
+mod consumers;
 /// Creating and joining clusters.
 mod founding;
 /// Other instances, and other problems of hosts.

@@ -43,7 +43,7 @@ fn a_new_cluster_gets_only_its_steps_and_a_summary() {
     says(
         &last["lines"],
         &[
-            "create cluster etcd: 192.0.2.11, 192.0.2.12, 192.0.2.13",
+            "create cluster etcd (192.0.2.11, 192.0.2.12, 192.0.2.13)",
             "etcd-1, etcd-2, etcd-3",
             "https://192.0.2.13:2379",
         ],
@@ -73,5 +73,5 @@ fn a_join_is_announced_with_the_size_of_the_database() {
     assert_eq!(of(steps, FIRST), ["update_others"]);
     let steps = steps.as_array().unwrap();
     let join = steps.iter().position(|step| step["name"] == "join").unwrap();
-    says(&steps[join - 1]["lines"], &["192.0.2.13: joining, with a copy of a database of"]);
+    says(&steps[join - 1]["lines"], &["192.0.2.13 is joining, with a copy of a database of"]);
 }
