@@ -19,11 +19,12 @@ import os
 import shlex
 import subprocess
 
-from ansible import template
+from ansible import constants, context, template
 from ansible.module_utils.json_utils import _filter_non_json_lines
 from ansible.plugins.action import ActionBase
 
-BIN_DIR = os.path.join(os.path.dirname(os.path.dirname(os.path.abspath(__file__))), "plugin_utils", "_bin")
+PLUGINS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
+BIN_DIR = os.path.join(PLUGINS, "plugin_utils", "_bin")
 ANSWER_RC = 99  # The scripts end with it when they answer themselves; the executable ends with 0 or 1.
 
 # After a removal, the executable deletes the directory that is $c here: `uninstall` in crates/quorum-etcd knows its name.
@@ -79,6 +80,18 @@ def is_mitogen(connection: object) -> bool:
     return hasattr(connection, "get_chain")
 
 
+def command_line() -> dict[str, object]:
+    """How the user has started the run, so that messages suggest commands that can be pasted: `Invocation` in crates/etcd-advice."""
+    inventories = list(context.CLIARGS.get("inventory") or ())
+    # Without -i, Ansible puts the configured inventories there, which the next run finds by itself.
+    if inventories == list(constants.DEFAULT_HOST_LIST or ()):
+        inventories = []
+    here = os.path.join(os.getcwd(), "") if inventories else ""  # Ansible has made the paths absolute.
+    return {"installed": not os.path.exists("etcd-recover.yml"),
+            "inventories": [path.removeprefix(here) for path in inventories],
+            "scripts": os.path.join(os.path.dirname(PLUGINS), "scripts")}
+
+
 class Refusal(Exception):
     """The module cannot be run; the text is for the user, and the kind one of those that modules have."""
 
@@ -122,6 +135,7 @@ class ActionModule(ActionBase):
                                            for name in (self._templar.template(group) if isinstance(group, str) else group)]
         # Elsewhere, messages name the module's options instead of the variables of the roles.
         args["_ansible_in_role"] = self._task._role is not None and "_etcd_variables" in task_vars
+        args["_ansible_command_line"] = command_line()
         self.args = json.dumps(args, default=lambda value: rare().plain(value)).encode()
         own_vars = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to) or task_vars
         cache_dir = own_vars.get("quorum_etcd_cache_dir")
@@ -201,11 +215,8 @@ class ActionModule(ActionBase):
         raise Refusal(f"cannot run {self.module} on {self.host}: {reason}", kind)
 
     def _result(self, done):
-        text = done["stdout"]
-        if "./etcd" in text or " bin/etcd-" in text:
-            text = rare().runnable(text)
         try:
-            result = json.loads(_filter_non_json_lines(text, objects_only=True)[0])
+            result = json.loads(_filter_non_json_lines(done["stdout"], objects_only=True)[0])
         except ValueError:
             rare().refuse_output(self, done)
         # Nothing a target says may steer the controller: no internal keys, no templates.

@@ -21,7 +21,6 @@ except ImportError:
     plain = AnsibleJSONEncoder(vault_to_text=True).default
 
 ANSWER_RC = 99  # As in the plugin.
-SCRIPTS = os.path.join(os.path.dirname(os.path.dirname(os.path.dirname(os.path.abspath(__file__)))), "scripts")
 
 # Follows COMMON, and reads the executable from standard input. In a directory that was open to others, they may still hold
 # any file open for writing: all executables there go. The two newest other digests stay otherwise, so that two controllers
@@ -58,14 +57,6 @@ REASONS = {
               "find what alters files in the cache directory, or " + ELSEWHERE,
     "noexec": "the stored executable may not be started ({detail}), as on a file system mounted noexec; " + ELSEWHERE,
 }
-
-
-def runnable(text):
-    """Messages name our playbooks as in a checkout. Elsewhere, the user runs those of the installed collection."""
-    if os.path.exists("etcd-recover.yml"):
-        return text
-    text = re.sub(r"\./(etcd[a-z-]*)\.yml", lambda match: "ansible-playbook quorum.etcd." + match[1].replace("-", "_"), text)
-    return text.replace(" bin/etcd-", f" {SCRIPTS}/etcd-")
 
 
 def use_sources(action, bin_dir):

@@ -44,7 +44,7 @@ pub use mask::Masker;
 pub use preview::{Preview, parameters};
 pub use result::{Diff, ErrorKind, Failure, Outcome};
 pub use table::{Context, Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
-pub use task::Reword;
+pub use task::Hooks;
 
 /// The JSON object type of arguments and results.
 pub type Object = serde_json::Map<String, serde_json::Value>;

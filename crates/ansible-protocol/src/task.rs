@@ -4,8 +4,14 @@
 use crate::{Entry, ModuleSpec, Object};
 use serde_json::Value;
 
-/// Rewrites a message of this module.
-pub type Reword = fn(&ModuleSpec, &str) -> String;
+/// What the collection adds to each call.
+#[derive(Clone, Copy, Debug)]
+pub struct Hooks {
+    /// Gets the arguments, including those that start with `_ansible_`, before the module runs.
+    pub prepare: fn(&Object),
+    /// Adapts a message of this module to a task outside of the collection's roles.
+    pub reword: fn(&ModuleSpec, &str) -> String,
+}
 
 /// Removes the group's defaults that are for its other modules. Ansible passes all of them to each module. One that no module has stays,
 /// and is reported as unknown.
@@ -25,7 +31,7 @@ pub(crate) fn is_outside_of_roles(given: &Object) -> bool {
 }
 
 /// Rewrites the message and the warnings of a result.
-pub(crate) fn reword_messages(spec: &ModuleSpec, reword: Reword, result: &mut Object) {
+pub(crate) fn reword_messages(spec: &ModuleSpec, hooks: Hooks, result: &mut Object) {
     for (_, value) in result.iter_mut().filter(|(name, _)| ["msg", "warnings"].contains(&name.as_str())) {
         let messages = match value {
             Value::Array(items) => items.as_mut_slice(),
@@ -33,7 +39,7 @@ pub(crate) fn reword_messages(spec: &ModuleSpec, reword: Reword, result: &mut Ob
         };
         for message in messages {
             if let Value::String(text) = message {
-                *text = reword(spec, text);
+                *text = (hooks.reword)(spec, text);
             }
         }
     }

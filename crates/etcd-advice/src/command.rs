@@ -6,6 +6,9 @@ use serde::Serialize;
 use serde_json::{Map, Value, json};
 use std::fmt::{self, Display, Formatter};
 
+/// Where `ansible-galaxy` installs the scripts by default.
+const USUAL_SCRIPTS: &str = "~/.ansible/collections/ansible_collections/quorum/etcd/scripts";
+
 /// The playbooks, by their names in the collection.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names say it")]
@@ -30,7 +33,7 @@ pub enum Playbook {
     Upgrade,
 }
 
-/// A run of a playbook.
+/// A run of a playbook, or of the script `etcd-rm`.
 #[derive(Clone, Debug, Default, Serialize, PartialEq, Eq)]
 pub struct Command {
     /// `None` stands for the user's last command, with the options below added.
@@ -43,6 +46,9 @@ pub struct Command {
     pub variables: Map<String, Value>,
     /// The values of `etcd_force`.
     pub force: Vec<Force>,
+    /// The address that the script `etcd-rm` is run with, instead of a playbook.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub member: Option<String>,
 }
 
 impl Playbook {
@@ -58,6 +64,18 @@ impl Command {
     #[must_use]
     pub fn again() -> Self {
         Self::default()
+    }
+
+    /// Removes the member with this address. Unlike the playbook, the script finds out whether the inventory has its host.
+    #[must_use]
+    pub fn remove_member(address: impl Display) -> Self {
+        Self { member: Some(address.to_string()), ..Self::default() }
+    }
+
+    /// Whether the text contains a command that runs a playbook or script, in any form.
+    #[must_use]
+    pub fn occurs_in(text: &str) -> bool {
+        ["./etcd", "ansible-playbook quorum.etcd.", "/etcd-rm"].iter().any(|part| text.contains(part))
     }
 
     /// Limits it to these hosts or groups, separated by commas.
@@ -91,7 +109,14 @@ impl Command {
     #[must_use]
     pub fn render(&self, invocation: &Invocation) -> String {
         let mut words = Vec::new();
-        if let Some(name) = json!(self.playbook).as_str() {
+        if let Some(address) = &self.member {
+            let scripts = match &invocation.scripts {
+                _ if !invocation.installed => "bin".to_owned(),
+                Some(directory) => quoted(directory),
+                None => USUAL_SCRIPTS.to_owned(),
+            };
+            words.push(format!("{scripts}/etcd-rm {}", quoted(address)));
+        } else if let Some(name) = json!(self.playbook).as_str() {
             words.push(if invocation.installed {
                 format!("ansible-playbook quorum.etcd.{name}")
             } else {
@@ -103,7 +128,7 @@ impl Command {
         let tags = (!self.tags.is_empty()).then(|| ("-t", self.tags.join(",")));
         let variables = self.variables.iter().map(|(name, value)| ("-e", assignment(name, value)));
         let force = (!force.is_empty()).then(|| ("-e", format!("etcd_force={}", force.join(","))));
-        let inventories = invocation.inventories.iter().filter(|_| self.playbook.is_some());
+        let inventories = invocation.inventories.iter().filter(|_| self.playbook.is_some() || self.member.is_some());
         let options =
             limit.chain(tags).chain(variables).chain(force).chain(inventories.map(|path| ("-i", path.clone())));
         words.extend(options.map(|(option, value)| format!("{option} {}", quoted(&value))));
@@ -163,12 +188,21 @@ mod tests {
         let command = Playbook::Remove.run().limit("a,b").tag("etcd_data").force(Force::Bootstrap);
         let options = "-l a,b -t etcd_data -e etcd_force=bootstrap";
         assert_eq!(command.render(&Invocation::default()), format!("./etcd-rm.yml {options}"));
-        let installed = Invocation { installed: true, inventories: vec!["my hosts.yml".into(), "prod".into()] };
+        let installed = Invocation { inventories: vec!["my hosts.yml".into(), "prod".into()], ..Invocation::unknown() };
         assert_eq!(
             command.render(&installed),
             format!("ansible-playbook quorum.etcd.etcd_rm {options} -i 'my hosts.yml' -i prod")
         );
         assert_eq!(Command::from(Force::InUse).render(&installed), "-e etcd_force=in_use");
+    }
+
+    #[test]
+    fn the_script_is_named_by_its_path() {
+        let command = Command::remove_member("fd00::1");
+        assert_eq!(command.render(&Invocation::default()), "bin/etcd-rm fd00::1");
+        assert_eq!(command.render(&Invocation::unknown()), format!("{USUAL_SCRIPTS}/etcd-rm fd00::1"));
+        let installed = Invocation { installed: true, inventories: vec!["prod".into()], scripts: Some("/a b".into()) };
+        assert_eq!(command.render(&installed), "'/a b'/etcd-rm fd00::1 -i prod");
     }
 
     #[test]

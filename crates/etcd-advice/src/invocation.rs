@@ -13,9 +13,17 @@ pub struct Invocation {
     pub installed: bool,
     /// The values of `-i`.
     pub inventories: Vec<String>,
+    /// The directory `scripts` of the installed collection, if it is known.
+    pub scripts: Option<String>,
 }
 
 impl Invocation {
+    /// For a process that no playbook has started. The collection's names of playbooks work in a checkout too.
+    #[must_use]
+    pub fn unknown() -> Self {
+        Self { installed: true, ..Self::default() }
+    }
+
     /// Makes it that of this process. Only the first call before any message counts.
     pub fn set(self) {
         let _ = CURRENT.set(self);

@@ -5,6 +5,7 @@ use crate::keys::{self, Claim, LOOK, text, time};
 use crate::turn::{Me, Patience, Seen, Step, Waited, decide};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::leader;
@@ -236,10 +237,11 @@ async fn next(
 /// Why no member takes the snapshot, and the next step.
 fn nobody(member: &str, trouble: &str, failed: Option<&str>) -> String {
     let next = match failed {
-        _ if trouble.contains("CORRUPT") => {
+        _ if trouble.contains("CORRUPT") => &format!(
             "a cluster with this alarm refuses to write, so its members cannot agree on a backup; save the data of a member \
-             that has the right data with etcd_snapshot, from: first and force: true, then repair the cluster with ./etcd-recover.yml"
-        }
+             that has the right data with etcd_snapshot, from: first and force: true, then repair the cluster with {}",
+            Playbook::Recover
+        ),
         Some(failed) => failed,
         None => "check that etcd-backup.timer is enabled on the other members",
     };

@@ -6,6 +6,7 @@
 //! compare, because the host is about to create or join a cluster.
 
 use clap::{Arg, Command, value_parser};
+use etcd_advice::Playbook;
 use etcd_config::file;
 use etcd_host::datadir;
 use etcd_host::own::{self, Contradiction, MARK};
@@ -59,12 +60,19 @@ fn check(config_file: &Path) -> Result<(), String> {
     let config = file::parse(&text).map_err(|error| format!("{}: {error}", config_file.display()))?;
     let place = |key: &str| config.get(key).and_then(|value| value.as_str()).map(PathBuf::from);
     let Some(data_dir) = place("data-dir") else {
-        return Err(format!("{} has no data-dir: run ./etcd.yml, which writes it again", config_file.display()));
+        return Err(format!(
+            "{} has no data-dir: run {apply}, which writes it again",
+            config_file.display(),
+            apply = Playbook::Etcd
+        ));
     };
     let wal_dir = place("wal-dir").filter(|directory| !directory.as_os_str().is_empty());
     // An unreadable record may belong to a member whose disk is missing.
     let record = own::read(&own::path(config_file)).map_err(|error| {
-        format!("cannot read this host's record of its member ({error}): to write it again: ./etcd.yml -l HOST")
+        format!(
+            "cannot read this host's record of its member ({error}): to write it again: {}",
+            Playbook::Etcd.run().limit("HOST")
+        )
     })?;
     let Some(record) = record else { return Ok(()) };
     let data = datadir::observe(&data_dir, wal_dir.as_deref());
@@ -72,8 +80,10 @@ fn check(config_file: &Path) -> Result<(), String> {
     let next = match &found {
         Contradiction::Unmounted(point) => format!("mount {}, and etcd starts by itself", point.display()),
         Contradiction::Absent(_) => {
-            "mount the disk with its data, and etcd starts by itself; if the data is lost: ./etcd-recover.yml"
-                .to_owned()
+            format!(
+                "mount the disk with its data, and etcd starts by itself; if the data is lost: {}",
+                Playbook::Recover
+            )
         }
         Contradiction::Other(..) => {
             format!(

@@ -1,6 +1,7 @@
 //! Classifies the errors of a member, and adds the cause and the next step to their messages.
 
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_client::Error;
 use tonic::{Code, Status};
 
@@ -48,8 +49,10 @@ pub(crate) fn is_refused(status: &Status) -> bool {
 pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failure {
     let message = status.message();
     let has = |part: &str| message.contains(part);
+    let auth_is_off =
+        format!("; authentication is off on this cluster: enable it with {}", Playbook::Etcd.run().tag("etcd_auth"));
     let (kind, hint) = if has("authentication is not enabled") {
-        (ErrorKind::Conflict, "; authentication is off on this cluster: enable it with ./etcd.yml -t etcd_auth")
+        (ErrorKind::Conflict, auth_is_off.as_str())
     } else if has("invalid user ID or password") {
         (ErrorKind::Auth, "; the password differs from the cluster's: correct etcd_root_password")
     } else if wants_login(status) || status.code() == Code::Unauthenticated {
@@ -101,9 +104,15 @@ pub(crate) fn transport_failure(endpoint: &str, error: &dyn std::error::Error) -
     let (kind, cause) = if has("UnknownIssuer") || has("BadSignature") {
         (ErrorKind::Tls, "its certificate was issued by an authority that ca_cert lacks".to_owned())
     } else if has("certificate expired") || has("Expired") {
-        (ErrorKind::Tls, "a certificate has expired: renew it with ./etcd.yml -t etcd_cert".to_owned())
+        (ErrorKind::Tls, format!("a certificate has expired: renew it with {}", Playbook::Etcd.run().tag("etcd_cert")))
     } else if has("NotValidForName") || has("not valid for name") {
-        (ErrorKind::Tls, "its certificate does not name this address: renew it with ./etcd.yml -t etcd_cert".to_owned())
+        (
+            ErrorKind::Tls,
+            format!(
+                "its certificate does not name this address: renew it with {}",
+                Playbook::Etcd.run().tag("etcd_cert")
+            ),
+        )
     } else if has("CertificateRequired") || has("BadCertificate") || has("UnknownCA") || has("CertificateUnknown") {
         (ErrorKind::Tls, format!("it rejects the client certificate ({root})"))
     } else if has("KeyMismatch") {

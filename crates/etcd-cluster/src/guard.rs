@@ -2,6 +2,7 @@
 
 use crate::view::{ClusterView, Health, MemberView};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 
 /// The quorum of a cluster with this number of voters.
 #[must_use]
@@ -20,7 +21,8 @@ pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Failure> {
     if let Some(alarm) = view.corruption() {
         let who = view.member(id).map_or_else(|| crate::hex(id), MemberView::label);
         let msg = format!(
-            "member {who} is not restarted: {alarm}; run ./etcd-recover.yml first, which finds out whose data is right, then run the same command again"
+            "member {who} is not restarted: {alarm}; run {} first, which finds out whose data is right, then run the same command again",
+            Playbook::Recover
         );
         return Err(Failure::new(ErrorKind::QuorumRisk, msg));
     }

@@ -8,6 +8,7 @@ use crate::connection::Session;
 use crate::view::{self, ClusterView, MemberView, Status};
 use crate::{alarms, block_on, claim, leader};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_client::Txn;
 use etcd_facts::perf::Load;
 use serde::Deserialize;
@@ -165,21 +166,28 @@ async fn write_often(
 /// Why a cluster does not get a load that takes this many bytes of its database.
 fn problem(view: &ClusterView, quota: u64, bytes: u64) -> Option<String> {
     if view.leader.is_none() {
-        return Some("it has no leader: run ./etcd-recover.yml to find the cause".to_owned());
+        return Some(format!("it has no leader: run {} to find the cause", Playbook::Recover));
     }
     if let Some(member) = view.members.iter().find(|member| !member.health.is_healthy()) {
-        return Some(format!("{} does not serve: bring it back first; ./etcd-status.yml says how", member.label()));
+        return Some(format!(
+            "{} does not serve: bring it back first; {status} says how",
+            member.label(),
+            status = Playbook::Status
+        ));
     }
     if let Some(alarm) = view.alarms().first() {
-        return Some(format!("it has the alarm {}: end it first with ./etcd-recover.yml", alarm.kind));
+        return Some(format!(
+            "it has the alarm {}: end it first with {recover}",
+            alarm.kind,
+            recover = Playbook::Recover
+        ));
     }
     let size = |member: &MemberView| u64::try_from(member.status.as_ref()?.db_size).ok();
     let full = view.members.iter().filter_map(size).max().unwrap_or(0) + bytes;
     (quota > 0 && full > quota / 2).then(|| {
         format!(
-            "its database would take {} % of its quota, and more than half is refused: write less with -e etcd_perf_load=s, or defragment it first with ./etcd-maintain.yml",
-            full.saturating_mul(100) / quota
-        )
+            "its database would take {} % of its quota, and more than half is refused: write less with -e etcd_perf_load=s, or defragment it first with {maintain}",
+            full.saturating_mul(100) / quota, maintain = Playbook::Maintain)
     })
 }
 

@@ -78,7 +78,7 @@ impl Peer {
         self.peer_urls.iter().any(|url| address::same_url(url, peer_url))
     }
 
-    /// The host of the first peer URL. bin/etcd-rm accepts it, even if the inventory has another name for the host.
+    /// The host of the first peer URL. The script `etcd-rm` accepts it, even if the inventory has another name for the host.
     #[must_use]
     pub fn address(&self) -> String {
         self.peer_urls.iter().find_map(|url| address::host(url)).unwrap_or_else(|| hex(self.id))

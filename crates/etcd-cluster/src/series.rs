@@ -7,8 +7,10 @@ use crate::client::MemberClient;
 use crate::connection::Session;
 use crate::view;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_client::ResponseHeader;
 use etcd_config::version::Version;
+use etcd_facts::Force;
 
 /// The first series that sends hashes of passwords to the other members.
 const HASHES: Version = Version::new(3, 5, 0);
@@ -23,9 +25,10 @@ pub fn loses_passwords(version: Version) -> bool {
 #[must_use]
 pub fn refusal(old: &[String], new: &[String], newest: Version) -> String {
     format!(
-        "no password can be set while etcd 3.4 ({}) and a newer etcd ({}) run together, because members with 3.4 would accept an empty password instead: first upgrade all members with ./etcd-upgrade.yml -e etcd_version={newest} -e etcd_force=outage",
+        "no password can be set while etcd 3.4 ({}) and a newer etcd ({}) run together, because members with 3.4 would accept an empty password instead: first upgrade all members with {upgrade}",
         old.join(", "),
-        new.join(", ")
+        new.join(", "),
+        upgrade = Playbook::Upgrade.run().set("etcd_version", newest.to_string()).force(Force::Outage)
     )
 }
 

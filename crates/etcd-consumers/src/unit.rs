@@ -4,6 +4,7 @@ use crate::consumer::{Consumer, Reaction};
 use crate::patroni::{self, Discovery, Reloaded, Timing};
 use crate::{changed_at, failure, history, probe};
 use ansible_protocol::Failure;
+use etcd_advice::Playbook;
 use etcd_host::files::{parent, write_atomic};
 use etcd_host::programs;
 use etcd_host::systemd::{self, Unit, systemctl};
@@ -166,8 +167,9 @@ impl<'a> Application<'a> {
         while let Some(trouble) = trouble(self.consumer, unit, check.as_deref())? {
             if Instant::now() >= deadline {
                 let msg = format!(
-                    "{unit}, which uses etcd as {}, does not work {timeout} s after its {verb}: {trouble}; the hosts after this one were left as they are: correct that, then run ./etcd-consumers.yml",
-                    self.consumer.name
+                    "{unit}, which uses etcd as {}, does not work {timeout} s after its {verb}: {trouble}; the hosts after this one were left as they are: correct that, then run {consumers}",
+                    self.consumer.name,
+                    consumers = Playbook::Consumers
                 );
                 return Err(failure(msg));
             }
@@ -203,7 +205,8 @@ impl<'a> Application<'a> {
         }
         let (name, unit) = (&consumer.name, consumer.unit().unwrap_or_default());
         Err(failure(format!(
-            "Patroni of {name} has not read the cluster since its reload: journalctl -u {unit} has the reason; if it knows none of the members, systemctl restart {unit}; then run ./etcd-consumers.yml"
+            "Patroni of {name} has not read the cluster since its reload: journalctl -u {unit} has the reason; if it knows none of the members, systemctl restart {unit}; then run {}",
+            Playbook::Consumers
         )))
     }
 }

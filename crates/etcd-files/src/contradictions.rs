@@ -5,6 +5,7 @@
 use crate::url::Url;
 use crate::values::{text, urls};
 use ansible_protocol::Object;
+use etcd_advice::Playbook;
 use etcd_config::catalogue::{Kind, Problem, coerce};
 use serde_json::Value;
 use std::path::Path;
@@ -246,7 +247,10 @@ impl Found<'_> {
         if force == Some(true) {
             self.refuse(
                 "force-new-cluster",
-                "must not be in the file, because the member would leave its cluster at every start; use ./etcd-recover.yml",
+                format!(
+                    "must not be in the file, because the member would leave its cluster at every start; use {}",
+                    Playbook::Recover
+                ),
             );
         }
         if no_fsync == Some(true) {

@@ -4,6 +4,7 @@ use crate::desired::Desired;
 use crate::disk::open;
 use crate::params::Findings;
 use ansible_protocol::{Failure, Object};
+use etcd_advice::Playbook;
 use etcd_config::catalogue::{Kind, find, normalise};
 use etcd_config::file::parse;
 use etcd_config::version::Version;
@@ -45,13 +46,13 @@ fn read(path: &Path) -> Result<(String, Object), String> {
         Ok(_) => {}
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             let path = path.display();
-            let next = "write the whole file first: ./etcd.yml -t etcd_conf";
+            let next = format!("write the whole file first: {}", Playbook::Etcd.run().tag("etcd_conf"));
             return Err(format!("cannot merge config into {path}, which does not exist; {next}"));
         }
         Err(error) => return Err(format!("cannot merge config into {}: {error}", path.display())),
     }
     let config = parse(&text).map_err(|error| {
-        let next = "write the whole file again: ./etcd.yml -t etcd_conf";
+        let next = format!("write the whole file again: {}", Playbook::Etcd.run().tag("etcd_conf"));
         format!("cannot merge config into {}, because it is {error}; {next}", path.display())
     })?;
     Ok((text, config))

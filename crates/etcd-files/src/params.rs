@@ -3,6 +3,7 @@
 use crate::content::Content;
 use crate::update;
 use ansible_protocol::Object;
+use etcd_advice::Playbook;
 use etcd_config::file;
 use etcd_host::files::{read_mode, resolve_owner};
 use etcd_host::programs;
@@ -256,7 +257,11 @@ impl Reader<'_> {
         });
         update::keys(String::from_utf8_lossy(&present).into_owned(), values).map(String::into_bytes).unwrap_or_else(
             |error| {
-                let next = "run the playbook that wrote it, ./etcd-backup.yml or ./etcd-maintain.yml";
+                let next = format!(
+                    "run the playbook that wrote it, {backup} or {maintain}",
+                    backup = Playbook::Backup,
+                    maintain = Playbook::Maintain
+                );
                 self.findings
                     .warnings
                     .push(format!("{path} is not updated, because it is no JSON object ({error}): {next}"));

@@ -8,6 +8,7 @@
 use crate::url::Url;
 use crate::values::{text, urls};
 use ansible_protocol::{ErrorKind, Failure, Object};
+use etcd_advice::Playbook;
 use etcd_config::file;
 use etcd_host::beside::{self, Beside};
 use etcd_host::programs;
@@ -94,7 +95,10 @@ fn cause(config: &Object, changed: &[String], etcd: &Path, owner: (u32, u32)) ->
     }
     let about_tls = |key: &String| TLS.iter().any(|tls| key.starts_with(tls));
     Ok(changed.iter().any(about_tls).then(|| {
-        format!("{said}; it starts without the TLS files, so if one of them is damaged, replace it first: ./etcd.yml -t etcd_cert")
+        format!(
+            "{said}; it starts without the TLS files, so if one of them is damaged, replace it first: {}",
+            Playbook::Etcd.run().tag("etcd_cert")
+        )
     }))
 }
 

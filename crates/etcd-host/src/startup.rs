@@ -13,6 +13,7 @@ pub use damage::is_damaged;
 pub use words::{complaint, loading};
 
 use crate::own;
+use etcd_advice::{Command, Playbook};
 use serde_json::Value;
 
 /// The first message of each start.
@@ -21,9 +22,6 @@ const START: &str = "loaded server configuration";
 /// The messages of a member that has got its data from the leader, and that has then announced itself to the cluster.
 const RECEIVED: &str = "\"applied snapshot\"";
 const ANNOUNCED: &str = "\"published local member to cluster";
-
-const JOIN: &str = "./etcd.yml -l HOST -e etcd_init=existing";
-const REMOVE: &str = "./etcd-rm.yml -l HOST";
 
 /// etcd logs this only at level info.
 const LOCKED: &str = "db file is flocked by another process";
@@ -57,10 +55,10 @@ pub fn is_unannounced(lines: &[String]) -> bool {
     last.is_some_and(|line| line.contains(RECEIVED))
 }
 
-/// A known reason: the strings that identify it, and the message. `HOST` in the message is replaced by the member's host.
+/// A known reason: the strings that identify it, and the message for a line of the log and the member's host.
 struct Reason {
     marks: &'static [&'static str],
-    sentence: fn(&Value) -> String,
+    sentence: fn(&Value, &str) -> String,
 }
 
 /// Reasons for an exit come first, because they may cause the others.
@@ -68,41 +66,49 @@ const REASONS: &[Reason] = &[
     Reason { marks: &[own::MARK], sentence: not_its_data },
     Reason {
         marks: &["the member has been permanently removed", "data-dir used by this member must be removed"],
-        sentence: |_| {
+        sentence: |_, host| {
             format!(
-                "it was removed from its cluster, and its data is no longer used: clean up the host with {REMOVE}, then let it join again with {JOIN}"
+                "it was removed from its cluster, and its data is no longer used: clean up the host with {remove}, then let it join again with {join}",
+                remove = Playbook::Remove.run().limit(host),
+                join = join(host)
             )
         },
     },
     Reason {
         marks: &["member count is unequal"],
-        sentence: |_| {
+        sentence: |_, host| {
             format!(
-                "its initial-cluster has other members than the cluster, because this host was not added, or the list is old: let it join with {JOIN}"
+                "its initial-cluster has other members than the cluster, because this host was not added, or the list is old: let it join with {}",
+                join(host)
             )
         },
     },
     Reason {
         marks: &["no match found for existing member", "unmatched member while checking PeerURLs"],
-        sentence: |_| {
+        sentence: |_, host| {
             format!(
-                "the cluster has a member with other peer URLs than its initial-cluster: remove that member by its address, which etcdctl member list prints, with bin/etcd-rm, then let this one join with {JOIN}"
+                "the cluster has a member with other peer URLs than its initial-cluster: remove that member by its address, which etcdctl member list prints, with {remove}, then let this one join with {join}",
+                remove = Command::remove_member("ADDRESS"),
+                join = join(host)
             )
         },
     },
     Reason {
         marks: &["has already been bootstrapped"],
-        sentence: |_| {
+        sentence: |_, host| {
             format!(
-                "the cluster has this member already, but its data is missing: remove the old member with {REMOVE}, then let it join with {JOIN}"
+                "the cluster has this member already, but its data is missing: remove the old member with {remove}, then let it join with {join}",
+                remove = Playbook::Remove.run().limit(host),
+                join = join(host)
             )
         },
     },
     Reason {
         marks: &["cannot fetch cluster info from peer urls", "could not retrieve cluster information"],
-        sentence: |_| {
+        sentence: |_, host| {
             format!(
-                "none of the other members in its initial-cluster returns the member list: start them, or correct their peer URLs, then run {JOIN}"
+                "none of the other members in its initial-cluster returns the member list: start them, or correct their peer URLs, then run {}",
+                join(host)
             )
         },
     },
@@ -113,75 +119,90 @@ const REASONS: &[Reason] = &[
     Reason { marks: &["Failed to validate schema"], sentence: newer_data },
     Reason {
         marks: &["incompatible with current running cluster"],
-        sentence: |_| {
-            "its version of etcd is incompatible with the cluster: install the version that the other members run, ./etcd.yml -l HOST -t etcd_install".to_owned()
+        sentence: |_, host| {
+            format!(
+                "its version of etcd is incompatible with the cluster: install the version that the other members run, {}",
+                Playbook::Etcd.run().limit(host).tag("etcd_install")
+            )
         },
     },
     Reason {
         marks: &["address already in use"],
-        sentence: |line| {
+        sentence: |line, host| {
             let address = between(line, "listen tcp ", ": bind").unwrap_or_else(|| "one of its addresses".into());
             format!(
-                "{address} is in use by another process: find it with ss -ltnp, stop it, then run ./etcd.yml -l HOST -t etcd_launch"
+                "{address} is in use by another process: find it with ss -ltnp, stop it, then run {}",
+                Playbook::Etcd.run().limit(host).tag("etcd_launch")
             )
         },
     },
     Reason {
         marks: &["bind: permission denied"],
-        sentence: |line| {
+        sentence: |line, _| {
             let address = between(line, "listen tcp ", ": bind").unwrap_or_else(|| "one of its addresses".into());
             format!(
-                "it may not listen on {address}, because ports below 1024 need root: use another port, then run ./etcd.yml again"
+                "it may not listen on {address}, because ports below 1024 need root: use another port, then run {} again",
+                Playbook::Etcd
             )
         },
     },
     // etcd creates the WAL in a temporary directory, and renames it.
     Reason {
         marks: &[".tmp: permission denied"],
-        sentence: |line| {
+        sentence: |line, _| {
             let path = between(line, "mkdir ", ".tmp: permission denied").unwrap_or_else(|| "wal-dir".into());
             format!(
-                "it cannot create {path} in a directory that it may not write to: set wal-dir to a subdirectory of one that belongs to etcd (install -d -o etcd -g etcd -m 700 DIRECTORY), then run ./etcd.yml again"
+                "it cannot create {path} in a directory that it may not write to: set wal-dir to a subdirectory of one that belongs to etcd (install -d -o etcd -g etcd -m 700 DIRECTORY), then run {} again",
+                Playbook::Etcd
             )
         },
     },
     Reason {
         marks: &["permission denied"],
-        sentence: |line| {
+        sentence: |line, host| {
             let path = between(line, "open ", ": permission denied")
                 .or_else(|| between(line, "mkdir ", ": permission denied"));
             let path = path.unwrap_or_else(|| "one of its files".into());
             format!(
-                "it has no access to {path}: correct owners and modes with ./etcd.yml -l HOST -t etcd_dir,etcd_config,etcd_launch"
+                "it has no access to {path}: correct owners and modes with {}",
+                Playbook::Etcd.run().limit(host).tag("etcd_dir").tag("etcd_config").tag("etcd_launch")
             )
         },
     },
     Reason {
         marks: &["couldn't find local name"],
-        sentence: |_| {
-            "its initial-cluster lacks its own name: correct that with ./etcd.yml -l HOST -t etcd_conf".to_owned()
+        sentence: |_, host| {
+            format!(
+                "its initial-cluster lacks its own name: correct that with {}",
+                Playbook::Etcd.run().limit(host).tag("etcd_conf")
+            )
         },
     },
     Reason {
         marks: &["due to cluster ID mismatch", "cluster ID mismatch"],
-        sentence: |_| {
+        sentence: |_, host| {
             format!(
-                "it and its peers belong to different clusters, by their data or by initial-cluster-token: if this host is the wrong one, clean it up with {REMOVE}, then let it join with {JOIN}"
+                "it and its peers belong to different clusters, by their data or by initial-cluster-token: if this host is the wrong one, clean it up with {remove}, then let it join with {join}",
+                remove = Playbook::Remove.run().limit(host),
+                join = join(host)
             )
         },
     },
     Reason {
         marks: &[LOCKED],
-        sentence: |_| {
+        sentence: |_, _| {
             "another process has its database open: find it with fuser -v DATA_DIR/member/snap/db, and stop it"
                 .to_owned()
         },
     },
     Reason {
         marks: &["found data inconsistency"],
-        sentence: |_| {
-            "its data differs from that of another member, and the check at its start (initial-corrupt-check) does not show whose is right: start it without that check, ./etcd.yml -l HOST, then compare the members with ./etcd-recover.yml"
-                .to_owned()
+        sentence: |_, host| {
+            format!(
+                "its data differs from that of another member, and the check at its start (initial-corrupt-check) does not show whose is right: start it without that check, {apply}, then compare the members with {recover}",
+                apply = Playbook::Etcd.run().limit(host),
+                recover = Playbook::Recover
+            )
         },
     },
     Reason { marks: MACHINE, sentence: machine },
@@ -197,8 +218,7 @@ pub fn explain<S: AsRef<str>>(lines: &[S], host: &str) -> Option<String> {
         let named = |line: &&&str| reason.marks.iter().any(|mark| line.contains(mark));
         // A panic repeats the message of the previous line without its fields, so JSON lines are preferred.
         let line = lines.iter().rev().filter(named).min_by_key(|line| !line.starts_with('{'))?;
-        let sentence = (reason.sentence)(&serde_json::from_str(line).unwrap_or_else(|_| Value::from(*line)));
-        Some(sentence.replace("-l HOST", &format!("-l {host}")))
+        Some((reason.sentence)(&serde_json::from_str(line).unwrap_or_else(|_| Value::from(*line)), host))
     })
 }
 
@@ -207,35 +227,47 @@ fn is_grave(line: &str) -> bool {
     (!line.contains("\"level\":\"info\"") || line.contains(LOCKED)) && !line.contains("etcdserver: permission denied")
 }
 
-/// The complete message of the check before the start.
-fn not_its_data(line: &Value) -> String {
-    let said = line.as_str().and_then(|line| line.split_once(own::MARK));
-    said.map_or_else(String::new, |(_, problem)| format!("it does not start, because {problem}"))
+/// Adds the host to its running cluster.
+fn join(host: &str) -> Command {
+    Playbook::Etcd.run().limit(host).set("etcd_init", "existing")
 }
 
-fn machine(line: &Value) -> String {
+/// The complete message of the check before the start.
+fn not_its_data(line: &Value, host: &str) -> String {
+    let said = line.as_str().and_then(|line| line.split_once(own::MARK));
+    // The check does not know the host's name in the inventory.
+    let limit = |hosts: &str| Command::again().limit(hosts).to_string();
+    said.map_or_else(String::new, |(_, problem)| {
+        format!("it does not start, because {}", problem.replace(&limit("HOST"), &limit(host)))
+    })
+}
+
+fn machine(line: &Value, host: &str) -> String {
     let text = line.as_str().map_or_else(|| line.to_string(), ToOwned::to_owned);
     let cause = MACHINE.iter().find(|mark| text.contains(**mark)).copied().unwrap_or_default();
     format!(
-        "its host prevents access to its data ({cause}), which may be undamaged: correct that first, then start it with ./etcd.yml -l HOST -t etcd_launch"
+        "its host prevents access to its data ({cause}), which may be undamaged: correct that first, then start it with {}",
+        Playbook::Etcd.run().limit(host).tag("etcd_launch")
     )
 }
 
-fn older(line: &Value) -> String {
+fn older(line: &Value, host: &str) -> String {
     let text = |name: &str| line[name].as_str().map(|version| format!(" {version}")).unwrap_or_default();
     let cluster = text("determined-cluster-version");
     format!(
         "etcd{} is too old for its cluster, which has etcd{cluster}: install the version that the other members run, \
-         ./etcd.yml -l HOST -t etcd_install",
-        text("current-server-version")
+         {install}",
+        text("current-server-version"),
+        install = Playbook::Etcd.run().limit(host).tag("etcd_install")
     )
 }
 
-fn newer_data(line: &Value) -> String {
+fn newer_data(line: &Value, host: &str) -> String {
     let version = between(line, "version \"", "\" is not supported").map(|version| format!(" {version}"));
     format!(
-        "its data was written by etcd{}, which is newer than the installed version: install that version, ./etcd.yml -l HOST -t etcd_install",
-        version.unwrap_or_default()
+        "its data was written by etcd{}, which is newer than the installed version: install that version, {install}",
+        version.unwrap_or_default(),
+        install = Playbook::Etcd.run().limit(host).tag("etcd_install")
     )
 }
 

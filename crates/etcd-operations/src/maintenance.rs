@@ -13,6 +13,7 @@ mod plan;
 mod room;
 
 use ansible_protocol::{Context, Failure, Outcome};
+use etcd_advice::Playbook;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, hex, leader};
 use metrics::Metrics;
@@ -92,7 +93,11 @@ async fn find_leader(
     let client = led.client.ok_or_else(|| {
         Failure::new(
             ansible_protocol::ErrorKind::NoLeader,
-            format!("cluster {} has no leader: run ./etcd-recover.yml to find the cause", hex(led.view.id)),
+            format!(
+                "cluster {} has no leader: run {recover} to find the cause",
+                hex(led.view.id),
+                recover = Playbook::Recover
+            ),
         )
     })?;
     Ok((led.view, client))

@@ -30,6 +30,7 @@ pub mod upgrade;
 pub mod wait;
 
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use etcd_advice::Playbook;
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::turn::{Asked, Turn};
@@ -294,8 +295,10 @@ fn missing_unit(params: &Params, plan: &Plan, context: &Context, outcome: Outcom
         return Ok(outcome);
     }
     let msg = format!(
-        "cannot start the unit {}: systemd reports it as {}; write it with ./etcd.yml -t etcd_conf, or unmask it",
-        plan.unit.name, plan.unit.load_state
+        "cannot start the unit {}: systemd reports it as {}; write it with {write}, or unmask it",
+        plan.unit.name,
+        plan.unit.load_state,
+        write = Playbook::Etcd.run().tag("etcd_conf")
     );
     Err(Failure::new(ErrorKind::Io, msg))
 }

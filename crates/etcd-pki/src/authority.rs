@@ -4,6 +4,8 @@ use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::{chain, issue, pem, renewal};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
+use etcd_advice::Playbook;
+use etcd_facts::Force;
 use etcd_host::files;
 use jiff::Timestamp;
 use serde_json::json;
@@ -152,7 +154,8 @@ pub(crate) fn refuse_expired(dir: &Path, certificate: &Certificate, now: Timesta
     };
     let (dir, end) = (dir.display(), certificate.not_after);
     let msg = format!(
-        "cannot use the CA in {dir}: {CERTIFICATE} expired at {end}, so members accept no new connections; {next} ./etcd.yml -e etcd_force=renew_ca,restart"
+        "cannot use the CA in {dir}: {CERTIFICATE} expired at {end}, so members accept no new connections; {next} {}",
+        Playbook::Etcd.run().force(Force::RenewCa).force(Force::Restart)
     );
     Err(Failure::new(ErrorKind::Conflict, msg))
 }
@@ -323,7 +326,11 @@ fn warnings(dir: &Path, authority: &Authority, now: Timestamp) -> Vec<String> {
     let certificate = &authority.certificate;
     if certificate.remaining_days(now) < ENDS_SOON_DAYS {
         let (path, end) = (dir.join(CERTIFICATE), certificate.not_after);
-        warnings.push(format!("the CA {} and its certificates expire at {end}; renew it with ./etcd.yml -e etcd_force=renew_ca, or plan its rotation", path.display()));
+        warnings.push(format!(
+            "the CA {} and its certificates expire at {end}; renew it with {renew}, or plan its rotation",
+            path.display(),
+            renew = Playbook::Etcd.run().force(Force::RenewCa)
+        ));
     }
     warnings
 }

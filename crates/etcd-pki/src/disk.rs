@@ -5,6 +5,7 @@ use crate::decide::{Found, Observed};
 use crate::key::Key;
 use crate::pem;
 use ansible_protocol::{Diff, Failure};
+use etcd_advice::Playbook;
 use etcd_host::files;
 use jiff::Timestamp;
 use std::io;
@@ -106,7 +107,8 @@ impl Files {
         (mode & 0o007 & !self.key_mode != 0).then(|| {
             format!(
                 "every user could access {path} (mode {mode:04o}); to replace the key, delete it and run \
-                 ./etcd.yml -t etcd_cert"
+                 {}",
+                Playbook::Etcd.run().tag("etcd_cert")
             )
         })
     }

@@ -6,6 +6,7 @@ use crate::disk::{self, Files};
 use crate::pem;
 use crate::requested::{refuse_foreign, remove_pending_key};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use etcd_advice::Playbook;
 use etcd_host::files;
 use jiff::Timestamp;
 use std::path::PathBuf;
@@ -100,7 +101,10 @@ fn verify(chain: &[Certificate], wanted: &Wanted, host: &Files, now: Timestamp) 
         return Ok(());
     }
     let path = host.certificate.display();
-    let advice = "check this host's clock and the CA directory, then run ./etcd.yml -t etcd_cert again";
+    let advice = format!(
+        "check this host's clock and the CA directory, then run {} again",
+        Playbook::Etcd.run().tag("etcd_cert")
+    );
     Err(Failure::new(
         ErrorKind::Tls,
         format!("cannot install the certificate in {path}: {}; {advice}", problems.join("; ")),
@@ -127,8 +131,9 @@ fn key_write(chain: &[Certificate], host: &Files, context: &Context) -> Result<O
         ErrorKind::Conflict,
         format!(
             "cannot install the certificate: neither {key} nor {} contains its private key{check}; \
-             run ./etcd.yml -t etcd_cert again",
-            pending.display()
+             run {renew} again",
+            pending.display(),
+            renew = Playbook::Etcd.run().tag("etcd_cert")
         ),
     ))
 }
@@ -179,9 +184,10 @@ fn nothing_given(reasons: &[crate::decide::Reason], host: &Files) -> Failure {
     Failure::new(
         ErrorKind::Tls,
         format!(
-            "cannot install only the CA file, because {} must be replaced too: {}; run ./etcd.yml -t etcd_cert to issue a certificate",
+            "cannot install only the CA file, because {} must be replaced too: {}; run {renew} to issue a certificate",
             host.certificate.display(),
-            reasons.join("; ")
+            reasons.join("; "),
+            renew = Playbook::Etcd.run().tag("etcd_cert")
         ),
     )
 }

@@ -8,6 +8,8 @@ use crate::issue::{self, Subject};
 use crate::key::Key;
 use crate::pem;
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use etcd_advice::Playbook;
+use etcd_facts::Force;
 use etcd_host::files;
 use jiff::Timestamp;
 use serde_json::json;
@@ -62,7 +64,10 @@ pub(crate) fn run(
         && leaf.remaining_days(now) < wanted.renew_before_days
     {
         let (path, end) = (host.certificate.display(), leaf.not_after);
-        outcome.warn(format!("the certificate in {path} and its CA expire at {end}; rotate the CA before that, or renew it: ./etcd.yml -e etcd_force=renew_ca"));
+        outcome.warn(format!(
+            "the certificate in {path} and its CA expire at {end}; rotate the CA before that, or renew it: {}",
+            Playbook::Etcd.run().force(Force::RenewCa)
+        ));
     }
     Ok(outcome
         .with("needed", needed)

@@ -5,6 +5,7 @@ use crate::chain;
 use crate::issue::{self, Subject};
 use crate::names::Name;
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_advice::Playbook;
 use jiff::Timestamp;
 use std::net::IpAddr;
 use std::path::Path;
@@ -39,8 +40,11 @@ pub(crate) fn run(
         (_, Some(found)) if context.check_mode && now > found.certificate.not_after => return predicted(),
         (None, _) => return Err(Failure::invalid_option("csr is required when state is signed")),
         (Some(_), None) => {
-            let msg =
-                format!("cannot sign: there is no CA in {}; run ./etcd.yml -t etcd_cert to create one", dir.display());
+            let msg = format!(
+                "cannot sign: there is no CA in {}; run {renew} to create one",
+                dir.display(),
+                renew = Playbook::Etcd.run().tag("etcd_cert")
+            );
             return Err(Failure::new(ErrorKind::Conflict, msg));
         }
         (Some(csr), Some(authority)) => (csr, authority),
@@ -65,9 +69,10 @@ pub(crate) fn run(
             ErrorKind::Tls,
             format!(
                 "cannot sign the request for \"{}\" with the CA in {}: {problem}; \
-                 run ./etcd.yml -t etcd_cert again",
+                 run {renew} again",
                 subject.common_name,
-                dir.display()
+                dir.display(),
+                renew = Playbook::Etcd.run().tag("etcd_cert")
             ),
         )
     })?;

@@ -4,9 +4,11 @@ use crate::model::{Credential, Current, Desired, LoginMethod, ROOT, User, new_ro
 use crate::params::Params;
 use crate::range::{Access, Range};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_client::{Permission, PermissionType};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
+use etcd_facts::Force;
 use secrecy::SecretString;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -167,8 +169,8 @@ fn refusal(endpoint: &str, params: &Params) -> String {
             };
             format!(
                 "{start} root cannot log in with {tried}; nothing was changed; correct etcd_root_password, or set \
-                 etcd_root_password_previous to the current password to have it changed; if that is lost: ./etcd-recover.yml \
-                 -e etcd_force=root_password"
+                 etcd_root_password_previous to the current password to have it changed; if that is lost: {}",
+                Playbook::Recover.run().force(Force::RootPassword)
             )
         }
     }

@@ -2,6 +2,7 @@
 
 use crate::plan::{Playbook, Run};
 use crate::request::Request;
+use etcd_advice::Invocation;
 use etcd_host::programs::quoted;
 use std::ffi::OsStr;
 use std::os::unix::fs::PermissionsExt;
@@ -51,6 +52,11 @@ impl Installation {
             (Ok(playbook), Ok(inventory)) => Ok(Self { checkout, config, here, playbook, inventory }),
             (playbook, inventory) => Err([playbook.err(), inventory.err()].into_iter().flatten().collect()),
         }
+    }
+
+    /// How the user runs playbooks, for the commands in messages.
+    pub(crate) fn invocation(&self, request: &Request) -> Invocation {
+        Invocation { installed: !self.is_here(), inventories: request.inventories.clone(), scripts: None }
     }
 
     /// The call that shows the inventory as JSON.

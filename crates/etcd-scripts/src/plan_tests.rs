@@ -150,7 +150,7 @@ fn every_problem_is_in_one_message() {
 fn a_host_without_a_cluster_is_reported_with_the_next_step() {
     refused(&one(), &request(Action::Remove, None, &["web"]), &["web is in the inventory, but in no etcd cluster"]);
     let by_address = request(Action::Remove, None, &["10.10.10.80"]);
-    refused(&one(), &by_address, &[r#"run etcd-rm.yml -l etcd -e '{"etcd_rm_members": ["10.10.10.80"]}'"#]);
+    refused(&one(), &by_address, &[r#"run ./etcd-rm.yml -l etcd -e '{"etcd_rm_members": ["10.10.10.80"]}'"#]);
 }
 
 #[test]

@@ -23,6 +23,7 @@ const MEMBERS: u32 = 3;
 /// All problems with the arguments, the inventory or the installation. Nothing was run then.
 pub(crate) fn run(request: &Request) -> Result<u8, Vec<String>> {
     let installation = Installation::find()?;
+    installation.invocation(request).set();
     if request.action == Action::Status {
         return status(&installation, request);
     }

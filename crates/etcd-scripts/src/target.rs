@@ -5,6 +5,7 @@ use crate::address;
 use crate::inventory::{Cluster, Inventory, Member};
 use crate::request::Request;
 use ansible_protocol::nearest;
+use etcd_advice::Playbook;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
@@ -130,7 +131,8 @@ fn outsider(inventory: &Inventory, host: &str, address: Option<IpAddr>) -> Strin
     let address = address.map_or_else(|| "its address".to_owned(), |address| address.to_string());
     let cluster = inventory.only_cluster().map_or("CLUSTER", |cluster| &cluster.name);
     format!(
-        "{host} is in the inventory, but in no etcd cluster: to remove its etcd, add it to the group of its cluster again; to remove only the member from the cluster, run etcd-rm.yml -l {cluster} -e '{{\"etcd_rm_members\": [\"{address}\"]}}'"
+        "{host} is in the inventory, but in no etcd cluster: to remove its etcd, add it to the group of its cluster again; to remove only the member from the cluster, run {}",
+        Playbook::Remove.run().limit(cluster).set("etcd_rm_members", [address])
     )
 }
 

@@ -3,6 +3,7 @@
 use crate::choose::{From, choose};
 use crate::params::Params;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_client::{ResponseHeader, StatusResponse};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
@@ -66,8 +67,9 @@ impl Source {
         });
         let corruption = self.corruption.as_ref().map(|alarm| {
             format!(
-                "{alarm}: the data of {} may be wrong; check it with ./etcd-recover.yml, then take another snapshot",
-                self.label()
+                "{alarm}: the data of {} may be wrong; check it with {recover}, then take another snapshot",
+                self.label(),
+                recover = Playbook::Recover
             )
         });
         version.into_iter().chain(corruption).collect()

@@ -1,7 +1,11 @@
-//! Advice for a task outside of the roles. Messages name the variables of the roles, which have no effect on such a task: it gets the
-//! options of its module instead.
+//! Adapts advice to the caller. Commands are written as the user runs playbooks. Messages name the variables of the roles, which have no
+//! effect on a task outside of them: such a task gets the options of its module instead.
 
-use ansible_protocol::ModuleSpec;
+use ansible_protocol::{Hooks, ModuleSpec, Object};
+use etcd_advice::{Command, Invocation};
+
+/// Both adaptations, for each call of a module.
+pub const HOOKS: Hooks = Hooks { prepare: set_invocation, reword: for_module };
 
 /// What a message says, an option, and what it says for a module that has that option. Earlier rows are applied first.
 const OPTIONS: &[(&str, &str, &str)] = &[
@@ -30,15 +34,20 @@ const OPTIONS: &[(&str, &str, &str)] = &[
     ("etcd_quota_backend_bytes", "config_state", "quota-backend-bytes"),
 ];
 
+/// The action plugin reports how the run was started. A call by hand does not.
+fn set_invocation(given: &Object) {
+    let reported = given.get("_ansible_command_line").and_then(|value| serde_json::from_value(value.clone()).ok());
+    reported.unwrap_or_else(Invocation::unknown).set();
+}
+
 /// The message with the module's options for the variables. Advice to run a playbook keeps them, and so do messages about an inventory.
-#[must_use]
-pub fn for_module(spec: &ModuleSpec, message: &str) -> String {
+fn for_module(spec: &ModuleSpec, message: &str) -> String {
     let has = |name: &str| spec.all_options().any(|option| option.name == name);
     if has("clusters") {
         return message.to_owned();
     }
     let reword = |clause: &str| {
-        let rows = OPTIONS.iter().filter(|(_, option, _)| has(option) && !clause.contains("./etcd"));
+        let rows = OPTIONS.iter().filter(|(_, option, _)| has(option) && !Command::occurs_in(clause));
         rows.fold(clause.to_owned(), |clause, (variable, _, advice)| clause.replace(variable, advice))
     };
     message.split("; ").map(reword).collect::<Vec<_>>().join("; ")
@@ -70,6 +79,11 @@ mod tests {
         "etcd_service",
         "first ./etcd-upgrade.yml -e etcd_version=3.5",
         "first ./etcd-upgrade.yml -e etcd_version=3.5"
+    )]
+    #[test_case(
+        "etcd_service",
+        "first ansible-playbook quorum.etcd.etcd_upgrade -e etcd_version=3.5",
+        "first ansible-playbook quorum.etcd.etcd_upgrade -e etcd_version=3.5"
     )]
     #[test_case("etcd_conf", "correct etcd_binary", "correct etcd_binary")]
     #[test_case("etcd_plan", "correct etcd_root_password", "correct etcd_root_password")]

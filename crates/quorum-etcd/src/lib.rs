@@ -1,6 +1,6 @@
 //! The modules of the collection.
 
-/// Advice for tasks outside of the roles.
+/// Adapts advice to the caller.
 pub mod advice;
 /// The deprecated options of `etcd_inventory`.
 mod deprecated;

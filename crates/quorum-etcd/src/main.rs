@@ -1,5 +1,6 @@
 //! The multi-call executable: dispatches on the name of the module, script or program. After the last module of a removal, it deletes itself.
 
+use etcd_advice::Invocation;
 use quorum_etcd::{MODULES, advice};
 use std::ffi::OsStr;
 use std::path::Path;
@@ -14,11 +15,17 @@ fn main() -> ExitCode {
     let mut words = std::env::args_os().skip(1);
     let name = words.next();
     match name.as_deref().and_then(OsStr::to_str) {
-        Some(etcd_backup_program::NAME) => etcd_backup_program::main(words),
-        Some(etcd_check::NAME) => etcd_check::main(words),
+        Some(etcd_backup_program::NAME) => {
+            Invocation::unknown().set();
+            etcd_backup_program::main(words)
+        }
+        Some(etcd_check::NAME) => {
+            Invocation::unknown().set();
+            etcd_check::main(words)
+        }
         Some(name) if etcd_scripts::SCRIPTS.contains(&name) => etcd_scripts::main(name, words),
         _ => {
-            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, advice::for_module);
+            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, advice::HOOKS);
             if std::env::var_os("QUORUM_ETCD_UNINSTALL").is_some() {
                 uninstall();
             }

@@ -7,6 +7,7 @@
 mod spec;
 
 use ansible_protocol::{Context, ErrorKind, Failure, Module, ModuleSpec, Outcome};
+use etcd_advice::Playbook;
 use etcd_backup_program::{Config, backup_status, check_destinations, drill_status, list};
 use etcd_facts::backup::{Backup, Status};
 use etcd_host::systemd;
@@ -79,9 +80,10 @@ fn read(path: &Path) -> Result<Config, Failure> {
         return Config::read(path);
     }
     let msg = format!(
-        "there is no {}: backups are not set up on this host (./etcd-backup.yml does that), or its member was removed, which \
+        "there is no {}: backups are not set up on this host ({backup} does that), or its member was removed, which \
          leaves its snapshots in etcd_backup_dir",
-        path.display()
+        path.display(),
+        backup = Playbook::Backup
     );
     Err(Failure::new(ErrorKind::Conflict, msg))
 }

@@ -3,6 +3,7 @@
 use super::{Peer, Roster, Standing};
 use crate::{guard, hex};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::{Command, Playbook};
 use etcd_config::version::Version;
 
 impl Roster {
@@ -23,9 +24,9 @@ impl Roster {
                 ErrorKind::Conflict,
                 format!(
                     "a learner cannot be added, because {} {state}, and etcd allows one learner at a time: wait until it is \
-                     promoted, or remove it: bin/etcd-rm {}",
+                     promoted, or remove it: {}",
                     other.label,
-                    other.address()
+                    Command::remove_member(other.address())
                 ),
             ));
         }
@@ -118,7 +119,8 @@ impl Roster {
         if peer.voter && self.voters().count() == 1 {
             let msg = format!(
                 "{what}: it is the only voter, and its removal would delete the cluster with its data; to remove the whole \
-                 cluster: ./etcd-rm.yml"
+                 cluster: {}",
+                Playbook::Remove
             );
             return Err(Failure::new(ErrorKind::QuorumRisk, msg));
         }
@@ -144,11 +146,11 @@ impl Roster {
         let troubles: Vec<String> = down.iter().map(|peer| peer.trouble()).collect();
         let msg = format!(
             "cannot remove member {}: {}, and the cluster could not lose another member during the removal: {}, or remove that one \
-             first: bin/etcd-rm {}; to remove {} anyway: -e etcd_force=remove",
+             first: {}; to remove {} anyway: -e etcd_force=remove",
             target.label,
             troubles.join("; "),
             way_back(first),
-            first.address(),
+            Command::remove_member(first.address()),
             target.label,
         );
         Err(Failure::new(ErrorKind::QuorumRisk, msg))

@@ -3,6 +3,7 @@
 use super::observe::{Place, Seen};
 use crate::datadir::{DataDir, Identity};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_cluster::hex;
 use serde::Deserialize;
 use std::collections::BTreeSet;
@@ -120,7 +121,8 @@ fn proved(asked: &Asked, seen: &Seen) -> Result<Option<Identity>, Failure> {
         DataDir::Unreadable { reason } => {
             return refused(format!(
                 "{data_dir} was not changed, because the owner of its data is unknown: {reason}; if its log is in another directory, \
-                 set wal-dir in etcd_config_extra; to remove everything else: ./etcd-rm.yml -e etcd_rm_data=false"
+                 set wal-dir in etcd_config_extra; to remove everything else: {}",
+                Playbook::Remove.run().set("etcd_rm_data", false)
             ));
         }
     };

@@ -4,6 +4,7 @@ use crate::maintenance::find_leader;
 use crate::maintenance::plan::{self, Alarm, Quotas, Wanted};
 use crate::maintenance::room::Disks;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions, GetOptions, ResponseHeader};
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
@@ -293,7 +294,7 @@ impl<'a> Work<'a> {
         if self.wanted.disarm.is_empty() || self.raised().await?.is_empty() {
             return Ok(());
         }
-        let msg = "the alarm was raised again at once: check the members with ./etcd-recover.yml".to_owned();
+        let msg = format!("the alarm was raised again at once: check the members with {}", Playbook::Recover);
         Err(Failure::new(ErrorKind::Conflict, msg))
     }
 

@@ -1,6 +1,7 @@
 //! Decides what is allowed, and in which order. Pure.
 
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_client::AlarmType;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_facts::Space;
@@ -92,10 +93,10 @@ pub(crate) fn may_begin(view: &ClusterView, backup: Option<&str>) -> Result<(), 
     let statuses = view.members.iter().filter_map(|member| member.status.as_ref());
     let versions: BTreeSet<&str> = statuses.map(|status| status.version.as_str()).collect();
     let reason = if let Some(alarm) = view.alarms().first() {
-        format!("it has the alarm {}: ./etcd-recover.yml repairs it", alarm.kind)
+        format!("it has the alarm {}: {recover} repairs it", alarm.kind, recover = Playbook::Recover)
     } else if versions.len() > 1 {
         let versions = Vec::from_iter(versions).join(" and ");
-        format!("its members have etcd {versions}: finish the upgrade first with ./etcd-upgrade.yml")
+        format!("its members have etcd {versions}: finish the upgrade first with {}", Playbook::Upgrade)
     } else if let Some(member) = backup {
         format!("{member} takes a backup, which would be interrupted: run it again when that has ended")
     } else {
@@ -177,8 +178,9 @@ pub(crate) fn has_room(view: &ClusterView, quotas: &Quotas) -> Result<(), Failur
     }
     let msg = format!(
         "cannot disarm NOSPACE, because databases are larger than the quota that the members run with: {}; raise \
-         etcd_quota_backend_bytes and apply it with ./etcd.yml -t etcd_config,etcd_launch, or delete keys, then run it again",
-        full.join("; ")
+         etcd_quota_backend_bytes and apply it with {apply}, or delete keys, then run it again",
+        full.join("; "),
+        apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch")
     );
     Err(Failure::new(ErrorKind::Conflict, msg))
 }
@@ -189,8 +191,9 @@ pub(crate) fn nearly_full(view: &ClusterView, quotas: &Quotas) -> Option<String>
     let (member, size, quota) = quotas.sizes(view).find(nearly)?;
     Some(format!(
         "the database of {} uses {size} of the {quota} bytes of its quota: raise etcd_quota_backend_bytes and apply it with \
-         ./etcd.yml -t etcd_config,etcd_launch, or delete keys, before the alarm is raised again",
-        member.label()
+         {apply}, or delete keys, before the alarm is raised again",
+        member.label(),
+        apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch")
     ))
 }
 

@@ -2,6 +2,7 @@
 
 use crate::member::params::{Desired, State};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::{Command, Playbook};
 use etcd_cluster::membership::{Roster, address};
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{guard, hex};
@@ -78,22 +79,20 @@ pub(crate) fn target<'a>(view: &'a ClusterView, desired: &Desired) -> Result<Opt
     if let Some(name) = desired.name.as_ref().filter(|_| !named(member) && !member.name.is_empty()) {
         let peer = etcd_cluster::membership::Peer::from(*member);
         return conflict(format!(
-            "the peer URL {} belongs to {}, not to {name}: correct name or peer_urls, or remove that member first: \
-             bin/etcd-rm {}",
+            "the peer URL {} belongs to {}, not to {name}: correct name or peer_urls, or remove that member first: {}",
             member.peer_urls.join(","),
             member.label(),
-            peer.address()
+            Command::remove_member(peer.address())
         ));
     }
     let elsewhere = !desired.peer_urls.is_empty() && !shares(member);
     if elsewhere && desired.state == State::Announced && member.health != Health::Unstarted {
         return conflict(format!(
-            "{} is at {}, not at {}, and has data there, so another host cannot replace it; if it is lost, remove it first: \
-             ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
+            "{} is at {}, not at {}, and has data there, so another host cannot replace it; if it is lost, remove it first: {}",
             member.label(),
             member.peer_urls.join(","),
             desired.peer_urls.join(","),
-            hex(member.id),
+            Playbook::Remove.run().set("etcd_rm_members", [hex(member.id)]),
         ));
     }
     if elsewhere && (member.health.is_healthy() || desired.state == State::Absent) {

@@ -11,6 +11,7 @@ mod checks;
 use crate::service::transient::{self, Transient};
 use crate::service::{Params, Step, predicted};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
+use etcd_advice::Playbook;
 use etcd_client::{AlarmAction, AlarmType, Client, Member};
 use etcd_cluster::connection::Session;
 use etcd_cluster::{block_on, hex, view};
@@ -39,7 +40,11 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     };
     checks::no_restore(&unit.name)?;
     let etcd = programs::etcd(&params.binary).ok_or_else(|| {
-        let msg = format!("{} is not installed: install it, then run ./etcd-recover.yml again", params.binary);
+        let msg = format!(
+            "{} is not installed: install it, then run {recover} again",
+            params.binary,
+            recover = Playbook::Recover
+        );
         Failure::new(ErrorKind::Io, msg)
     })?;
     // Of a running process, the log on disk is always behind, so the check is possible only after it was stopped.
@@ -144,6 +149,7 @@ fn isolate(config: &mut Object, peer: u16) {
 /// The end of messages after etcd may have removed the other members.
 fn next_steps(host: &str) -> String {
     format!(
-        "the data may already belong to a separate cluster, so do not start it together with the other members; correct the cause and run ./etcd-recover.yml -e etcd_recover_from={host}, or choose another host there, or restore a snapshot with -e etcd_snapshot"
+        "the data may already belong to a separate cluster, so do not start it together with the other members; correct the cause and run {}, or choose another host there, or restore a snapshot with -e etcd_snapshot",
+        Playbook::Recover.run().set("etcd_recover_from", host)
     )
 }

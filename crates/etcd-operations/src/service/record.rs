@@ -1,6 +1,7 @@
 //! The record of the host's member, which is compared with the data before the next start.
 
 use crate::service::Params;
+use etcd_advice::Playbook;
 use etcd_host::systemd::Unit;
 use etcd_host::{datadir, own};
 
@@ -18,8 +19,8 @@ pub(crate) fn write(params: &Params) -> Option<String> {
     let error = written.err()?;
     let path = own::path(&params.config_file);
     Some(format!(
-        "cannot write {} ({error}): without it, etcd could start at boot while its disk is missing; correct that, then run ./etcd.yml -l {} again",
+        "cannot write {} ({error}): without it, etcd could start at boot while its disk is missing; correct that, then run {} again",
         path.display(),
-        params.host
+        Playbook::Etcd.run().limit(&params.host)
     ))
 }

@@ -7,6 +7,7 @@
 
 use crate::service::{Params, Step, own_id, restart};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::guard::quorum;
 use etcd_cluster::view::ClusterView;
@@ -103,11 +104,12 @@ async fn without_answers(
         format!(
             "{} on {} is not restarted, because {} was replaced, but the certificate of {endpoint} was issued by the previous CA, \
              so members would reject each other after a restart ({}); issue certificates for all members first: \
-             ./etcd.yml -t etcd_cert",
+             {renew}",
             params.name,
             params.host,
             params.ca_file.display(),
-            failure.msg
+            failure.msg,
+            renew = Playbook::Etcd.run().tag("etcd_cert")
         ),
     ))
 }

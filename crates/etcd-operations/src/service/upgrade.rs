@@ -20,6 +20,7 @@ use crate::service::restart::{self, Guarded};
 use crate::service::wait::{self, Run};
 use crate::service::{Params, start};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use etcd_advice::Playbook;
 use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
@@ -286,7 +287,7 @@ impl<'a, C: Control> Upgrade<'a, C> {
             }
             Some(from)
         } else {
-            let msg = format!("{directory} has no etcd {to}: run ./etcd-upgrade.yml, which installs it there first");
+            let msg = format!("{directory} has no etcd {to}: run {}, which installs it there first", Playbook::Upgrade);
             return Err(Failure::new(ErrorKind::Conflict, msg));
         };
         let upgrade = Self { params, control, releases, from, to, package };

@@ -94,7 +94,7 @@ pub(crate) fn readme(title: &str, hosts: &[Host<'_>]) -> (String, Vec<String>) {
             Urgency::Warning => "WARNING",
             Urgency::Note => "NOTE",
         };
-        let line = format!("{urgency}: {}. Next: {}", pattern.meaning, pattern.next);
+        let line = format!("{urgency}: {}. Next: {}", pattern.meaning, (pattern.next)());
         text.extend([line.as_str(), "\n"]);
         for (host, finding) in found {
             let word = |name: &str| finding[name].as_str().unwrap_or_default();

@@ -2,6 +2,7 @@
 
 use super::wanted::Wanted;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use serde_json::Value;
 use std::path::Path;
 
@@ -20,9 +21,10 @@ pub(crate) fn check(note: Option<&Path>, wanted: &Wanted) -> Result<(), Failure>
     };
     let msg = format!(
         "cannot restore to {}: {name} {what}, not phase restoring of restore {}, so another run has undone or finished it; \
-         nothing was changed; to restore anyway, run ./etcd-restore.yml again",
+         nothing was changed; to restore anyway, run {restore} again",
         wanted.data_dir.display(),
-        wanted.token
+        wanted.token,
+        restore = Playbook::Restore
     );
     Err(Failure::new(ErrorKind::Conflict, msg))
 }

@@ -2,6 +2,8 @@
 
 #![expect(clippy::unwrap_used, reason = "helpers of tests")]
 
+/// The commands that messages suggest.
+mod advice;
 /// As Ansible calls it: option files, control arguments, results.
 mod ansible;
 /// By hand: help, documentation, mistakes on the command line.

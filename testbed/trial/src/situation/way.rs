@@ -32,8 +32,9 @@ pub fn ways(output: &str) -> Vec<Way> {
 #[must_use]
 pub fn ways_with(output: &str, accepted: &[&str]) -> Vec<Way> {
     // Ansible does not break lines inside a message, but escapes quotes as in JSON.
-    let plain = output.replace("\\n", "\n").replace(['"', '`', '\\'], " ");
-    let mut found: Vec<Way> = plain.lines().filter(|line| is_message(line)).flat_map(of_line).collect();
+    let plain = output.replace("\\n", "\n").replace("\\\"", "\"");
+    let messages = plain.lines().filter(|line| is_message(line));
+    let mut found: Vec<Way> = messages.flat_map(|line| of_line(line).into_iter().chain(playbooks(line))).collect();
     found.retain(|way| !matches!(way, Way::Force(word) if !accepted.contains(&word.as_str())));
     found.sort();
     found.dedup();
@@ -45,7 +46,9 @@ fn is_message(line: &str) -> bool {
     !(line.starts_with("TASK") || line.starts_with("PLAY") || line.starts_with("ok:") || line.starts_with("skipping:"))
 }
 
+/// The suggestions other than playbooks.
 fn of_line(line: &str) -> Vec<Way> {
+    let line = line.replace(['"', '`', '\\'], " ");
     let words: Vec<&str> = line.split_whitespace().collect();
     let mut found = Vec::new();
     for (index, word) in words.iter().enumerate() {
@@ -59,7 +62,6 @@ fn of_line(line: &str) -> Vec<Way> {
                     found.push(Way::MemberUpdate((*id).to_owned(), bare(urls).to_owned()));
                 }
             }
-            name if name.starts_with("./etcd") => found.extend(playbook(name, rest)),
             force => found.extend(force.strip_prefix("etcd_force=").map(|word| Way::Force(word.to_owned()))),
         }
     }
@@ -72,28 +74,52 @@ fn systemctl(rest: &[&str]) -> Option<Way> {
     WORDS.contains(&word).then(|| Way::Systemctl(word.to_owned(), bare(unit).trim_end_matches(".service").to_owned()))
 }
 
-/// The playbook and the options after it.
-fn playbook(name: &str, rest: &[&str]) -> Option<Way> {
-    let name = name.trim_start_matches("./");
-    if !name.ends_with(".yml") || name == "etcd-rm.yml" && rest.is_empty() {
-        return None;
-    }
+/// The playbooks, as files of a checkout or by their names in the collection, with their options.
+fn playbooks(line: &str) -> Vec<Way> {
+    // In a quoted string of YAML, quotes are doubled.
+    let line = if line.contains(" ''") { line.replace("''", "'") } else { line.to_owned() };
+    let after = |start: &'static str| line.match_indices(start).map(|(at, start)| &line[at + start.len()..]);
+    let files = after("./etcd").filter_map(|rest| rest.split_once(".yml"));
+    let names = after("ansible-playbook quorum.etcd.etcd")
+        .map(|rest| rest.split_at(rest.find(|letter| !is_in_name(letter)).unwrap_or(rest.len())));
+    files
+        .chain(names)
+        .filter(|(suffix, _)| suffix.chars().all(is_in_name))
+        .filter_map(|(suffix, rest)| playbook(format!("etcd{}.yml", suffix.replace('_', "-")), rest))
+        .collect()
+}
+
+fn is_in_name(letter: char) -> bool {
+    letter.is_ascii_lowercase() || matches!(letter, '-' | '_')
+}
+
+/// The playbook with the options at the start of `rest`, except for `-i`: a campaign passes its own inventory.
+fn playbook(name: String, mut rest: &str) -> Option<Way> {
     let mut words: Vec<String> = Vec::new();
-    let mut index = 0;
-    // An argument at the end of a sentence, or before a colon, is the last one.
-    while let [option, value, ..] = &rest[index..] {
-        if !matches!(*option, "-l" | "-e" | "-t") {
-            break;
-        }
-        words.extend([(*option).to_owned(), bare(value).to_owned()]);
-        index += 2;
-        if *value != bare(value) {
-            break;
+    while let Some(option) = [" -l ", " -e ", " -t ", " -i "].into_iter().find(|option| rest.starts_with(option)) {
+        let value;
+        (value, rest) = argument(&rest[option.len()..]);
+        if option != " -i " {
+            words.extend([option.trim().to_owned(), value]);
         }
     }
     // Values that the user must replace are in capitals.
     let open = |word: &String| word.chars().any(|letter| letter.is_ascii_uppercase());
-    (!words.iter().any(open)).then(|| Way::Play(name.to_owned(), words))
+    let removes_everything = name == "etcd-rm.yml" && words.is_empty();
+    (!removes_everything && !words.iter().any(open)).then_some(Way::Play(name, words))
+}
+
+/// The first word as a shell would pass it, and the text after it, which starts with the punctuation of the sentence.
+fn argument(text: &str) -> (String, &str) {
+    let Some((value, rest)) = text.strip_prefix('\'').and_then(|quoted| quoted.split_once('\'')) else {
+        let word = text.split([' ', '"', '`', '\'', '\\']).next().unwrap_or_default();
+        let (value, rest) = text.split_at(word.trim_end_matches([',', ';', ':', '.', ')']).len());
+        return (value.to_owned(), rest);
+    };
+    match rest.strip_prefix(r"\'").map(argument) {
+        Some((more, rest)) => (format!("{value}'{more}"), rest),
+        None => (value.to_owned(), rest),
+    }
 }
 
 fn bare(word: &str) -> &str {
@@ -124,6 +150,23 @@ mod tests {
         found.sort_by_key(|way| !matches!(way, Way::Play(name, _) if name == "etcd-rm.yml"));
         assert_eq!(found, wanted);
         assert_eq!(ways("msg: run `systemctl unmask etcd.service`"), [Way::Systemctl("unmask".into(), "etcd".into())]);
+    }
+
+    #[test]
+    fn inventories_are_dropped_and_quoted_words_are_kept() {
+        let text = "./etcd.yml -l a -e etcd_force=bootstrap -i /tmp/A/hosts.yml -i 'My hosts', -t other";
+        assert_eq!(ways(text), [play("etcd.yml", &["-l", "a", "-e", "etcd_force=bootstrap"])]);
+        assert_eq!(ways("anyway: -e etcd_force=bootstrap"), []);
+        assert_eq!(ways("the whole cluster: ./etcd-rm.yml -i hosts.yml; or wait"), []);
+        let wanted = [play("etcd-rm.yml", &["-e", r#"{"etcd_rm_members": ["1a"]}"#, "-t", "x"])];
+        for text in [
+            r#"[ERROR]: run ./etcd-rm.yml -e '{"etcd_rm_members": ["1a"]}' -t x -i hosts.yml."#,
+            r#"{"msg": "run ./etcd-rm.yml -e '{\"etcd_rm_members\": [\"1a\"]}' -t x"}"#,
+            r#"msg: 'first: ansible-playbook quorum.etcd.etcd_rm -e ''{"etcd_rm_members": ["1a"]}'' -t x'"#,
+        ] {
+            assert_eq!(ways(text), wanted, "{text}");
+        }
+        assert_eq!(ways(r"./etcd.yml -l 'it'\''s' -t x"), [play("etcd.yml", &["-l", "it's", "-t", "x"])]);
     }
 
     #[test]

@@ -17,6 +17,7 @@ import time
 from types import SimpleNamespace
 
 import pytest
+from ansible import constants, context
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.vault import VaultLib, VaultSecret
 from ansible.playbook.play_context import PlayContext
@@ -300,13 +301,27 @@ def test_results_are_no_templates_and_carry_no_internal_keys(target):
     assert template.template(result["text"]) == "{{ 1 + 1 }}"
 
 
-def test_messages_name_commands_that_the_user_can_run(target, tmp_path, monkeypatch):
+def test_results_are_not_rewritten(target, tmp_path, monkeypatch) -> None:
     target.build("""#!/bin/sh\ncat >/dev/null; echo '{"msg": "run ./etcd-rm.yml -l a, or bin/etcd-rm a"}'\n""")
     monkeypatch.chdir(tmp_path)
-    installed = target.run()["msg"]
-    assert installed.startswith("run ansible-playbook quorum.etcd.etcd_rm -l a, or /") and installed.endswith("/scripts/etcd-rm a")
-    (tmp_path / "etcd-recover.yml").touch()
     assert target.run()["msg"] == "run ./etcd-rm.yml -l a, or bin/etcd-rm a"
+
+
+def test_a_module_learns_whether_it_runs_in_a_checkout(target, tmp_path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    reported = target.run()["args"]["_ansible_command_line"]
+    assert reported["installed"] and reported["scripts"].endswith("/scripts")
+    (tmp_path / "etcd-recover.yml").touch()
+    assert not target.run()["args"]["_ansible_command_line"]["installed"]
+
+
+def test_a_module_learns_only_the_inventories_of_the_command_line(target, tmp_path, monkeypatch) -> None:
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setattr(constants, "DEFAULT_HOST_LIST", ["/configured"])
+    monkeypatch.setattr(context, "CLIARGS", {"inventory": ("/configured",)})
+    assert target.run()["args"]["_ansible_command_line"]["inventories"] == []
+    monkeypatch.setattr(context, "CLIARGS", {"inventory": (f"{tmp_path}/hosts.yml", "/configured", "a,b")})
+    assert target.run()["args"]["_ansible_command_line"]["inventories"] == ["hosts.yml", "/configured", "a,b"]
 
 
 def test_vaulted_values_are_decrypted(target):

@@ -2,7 +2,9 @@
 
 use crate::service::Params;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Playbook;
 use etcd_config::version::Version;
+use etcd_facts::Force;
 use etcd_facts::Log;
 use etcd_host::datadir;
 use etcd_host::programs;
@@ -19,10 +21,9 @@ const UNITS: &str = "/etc/systemd/system";
 pub(super) fn no_restore(unit: &str) -> Result<(), Failure> {
     fenced_in(Path::new(UNITS), unit).map_or(Ok(()), |fence| {
         let msg = format!(
-            "a restore is in progress on this host, and {} keeps {unit} from starting: first finish it with ./etcd-restore.yml, or \
-             undo it with ./etcd-restore.yml -t etcd_rollback",
-            fence.display()
-        );
+            "a restore is in progress on this host, and {} keeps {unit} from starting: first finish it with {restore}, or \
+             undo it with {rollback}",
+            fence.display(), restore = Playbook::Restore, rollback = Playbook::Restore.run().tag("etcd_rollback"));
         Err(Failure::new(ErrorKind::Conflict, msg))
     })
 }
@@ -46,7 +47,11 @@ pub(super) fn no_loss(params: &Params) -> Result<(), Failure> {
     let (host, data_dir) = (&params.host, params.data_dir.display());
     let msg = format!(
         "cannot use force-new-cluster on {data_dir}: {loss}; restore its database instead, which is complete: \
-         ./etcd-recover.yml -e etcd_snapshot={host}:{data_dir}/member/snap/db -e etcd_force=unhashed"
+         {}",
+        Playbook::Recover
+            .run()
+            .set("etcd_snapshot", format!("{host}:{data_dir}/member/snap/db"))
+            .force(Force::Unhashed)
     );
     Err(Failure::new(ErrorKind::Conflict, msg))
 }

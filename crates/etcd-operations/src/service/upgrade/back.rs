@@ -3,6 +3,7 @@
 use super::{Control, Upgrade, is_loading, reported};
 use crate::service::wait::Run;
 use ansible_protocol::Failure;
+use etcd_advice::Playbook;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
 use etcd_host::snapshot;
@@ -32,8 +33,10 @@ impl<C: Control> Upgrade<'_, C> {
                     self.copied()
                 ),
                 Err(failure) => format!(
-                    "{host} does not serve with etcd {to} ({}), nor with etcd {from}, which is installed again ({}): correct that, then run ./etcd-recover.yml",
-                    cause.msg, failure.msg
+                    "{host} does not serve with etcd {to} ({}), nor with etcd {from}, which is installed again ({}): correct that, then run {recover}",
+                    cause.msg,
+                    failure.msg,
+                    recover = Playbook::Recover
                 ),
             },
         };
@@ -58,8 +61,11 @@ impl<C: Control> Upgrade<'_, C> {
         }
         let (major, minor) = cluster.series();
         format!(
-            "{} does not serve with etcd {} ({}); etcd {from} was not put back, because it does not start in a cluster that uses version {major}.{minor} already: correct that, then run ./etcd-recover.yml",
-            self.params.host, self.to, cause.msg
+            "{} does not serve with etcd {} ({}); etcd {from} was not put back, because it does not start in a cluster that uses version {major}.{minor} already: correct that, then run {recover}",
+            self.params.host,
+            self.to,
+            cause.msg,
+            recover = Playbook::Recover
         )
     }
 

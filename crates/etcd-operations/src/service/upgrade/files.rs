@@ -1,6 +1,7 @@
 //! The files that change with the release: the member's configuration, and the command in its unit.
 
 use ansible_protocol::{ErrorKind, Failure, Object};
+use etcd_advice::Playbook;
 use etcd_config::catalogue::{Severity, check, normalise, translate};
 use etcd_config::file;
 use etcd_config::version::Version;
@@ -27,7 +28,11 @@ impl UnitFile {
         let command = text.lines().find_map(|line| line.strip_prefix(COMMAND));
         let etcd = command.and_then(|command| command.split_whitespace().next()).map(PathBuf::from);
         let etcd = etcd.ok_or_else(|| {
-            let msg = format!("{} starts no etcd: write it again with ./etcd.yml -t etcd_conf", path.display());
+            let msg = format!(
+                "{} starts no etcd: write it again with {write}",
+                path.display(),
+                write = Playbook::Etcd.run().tag("etcd_conf")
+            );
             Failure::new(ErrorKind::Conflict, msg)
         })?;
         Ok(Self { path, text, etcd })
@@ -56,7 +61,11 @@ impl<'a> Configuration<'a> {
     pub(super) fn of(path: &'a Path, version: Version) -> Result<Self, Failure> {
         let text = read(path)?;
         let failed = |problem: &dyn std::fmt::Display| {
-            let msg = format!("{} is {problem}: write it again with ./etcd.yml -t etcd_conf", path.display());
+            let msg = format!(
+                "{} is {problem}: write it again with {write}",
+                path.display(),
+                write = Playbook::Etcd.run().tag("etcd_conf")
+            );
             Failure::new(ErrorKind::Conflict, msg)
         };
         let (config, changes) = translate(version, &file::parse(&text).map_err(|error| failed(&error))?);

@@ -5,11 +5,13 @@ use super::reported;
 use crate::service::transient::Transient;
 use crate::service::{Params, own_id};
 use ansible_protocol::{ErrorKind, Failure, clock};
+use etcd_advice::Playbook;
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::{ClusterView, status};
 use etcd_config::file;
 use etcd_config::version::Version;
+use etcd_facts::Force;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -24,8 +26,9 @@ pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> 
         return Ok(());
     }
     let msg = format!(
-        "cannot check whether {} has data of the v2 store, with which etcd {to} does not start: its etcd has no etcdutl; install the newest 3.5 first, with ./etcd-upgrade.yml -e etcd_version=3.5",
-        params.host
+        "cannot check whether {} has data of the v2 store, with which etcd {to} does not start: its etcd has no etcdutl; install the newest 3.5 first, with {upgrade}",
+        params.host,
+        upgrade = Playbook::Upgrade.run().set("etcd_version", "3.5")
     );
     Err(Failure::new(ErrorKind::Conflict, msg))
 }
@@ -40,8 +43,9 @@ pub(super) fn refuse_server(params: &Params, to: Version) -> Result<(), Failure>
         return Ok(());
     }
     let msg = format!(
-        "{} still serves the v2 API, and members with etcd {to} would stop at what its clients write: remove enable-v2 from etcd_config_extra, run ./etcd.yml, then upgrade",
-        params.host
+        "{} still serves the v2 API, and members with etcd {to} would stop at what its clients write: remove enable-v2 from etcd_config_extra, run {apply}, then upgrade",
+        params.host,
+        apply = Playbook::Etcd
     );
     Err(Failure::new(ErrorKind::Conflict, msg))
 }
@@ -264,17 +268,17 @@ fn newest_snapshot(data_dir: &Path) -> Option<u64> {
 fn refusal(content: &Content, obstacle: Option<Obstacle>, to: Version) -> Failure {
     let Content { said, stored } = content;
     let remedy = match obstacle {
-        Some(Obstacle::Stopped) => "start the cluster with ./etcd.yml, then upgrade it without etcd_force=outage",
-        Some(Obstacle::Learner) => "promote the member first: set etcd_learner to false, and run ./etcd.yml",
+        Some(Obstacle::Stopped) => format!("start the cluster with {}, then upgrade it without etcd_force=outage", Playbook::Etcd),
+        Some(Obstacle::Learner) => format!("promote the member first: set etcd_learner to false, and run {}", Playbook::Etcd),
         Some(Obstacle::Newer) if *stored => {
-            "another member would stop if it was deleted now: go back to the old version first, with ./etcd-upgrade.yml -e etcd_force=downgrade"
+            format!("another member would stop if it was deleted now: go back to the old version first, with {}", Playbook::Upgrade.run().force(Force::Downgrade))
         }
-        Some(Obstacle::NotAllowed) if *stored => "to delete it, in the whole cluster: -e etcd_force=v2_store",
+        Some(Obstacle::NotAllowed) if *stored => "to delete it, in the whole cluster: -e etcd_force=v2_store".to_owned(),
         None if *stored => {
-            "its keys were deleted, so it has users or roles of the v2 API: remove them with ETCDCTL_API=2 etcdctl user remove, and role remove"
+            "its keys were deleted, so it has users or roles of the v2 API: remove them with ETCDCTL_API=2 etcdctl user remove, and role remove".to_owned()
         }
         _ => {
-            "to remove it from the log, set snapshot-count to 1 in etcd_config_extra, run ./etcd.yml, unset it again, and run ./etcd.yml"
+            format!("to remove it from the log, set snapshot-count to 1 in etcd_config_extra, run {apply}, unset it again, and run {apply}", apply = Playbook::Etcd)
         }
     };
     let msg = format!(
