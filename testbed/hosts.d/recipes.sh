@@ -1,0 +1,144 @@
+# shellcheck shell=bash
+# What the images contain.
+
+: "${here:?}" "${cache:?}"
+
+# Downloads and unpacks Debian, and configures it for a fast boot.
+# An image is named after a hash of this function and the next, and is built
+# again when they change.
+build_base() {
+  local flavour=$1 root=$2 suite packages
+  packages=systemd,systemd-sysv,dbus,openssh-server,iproute2,sudo,procps,ca-certificates
+  case $flavour in
+    debian-12) suite=bookworm packages+=,python3 ;;
+    debian-13) suite=trixie ;;
+  esac
+  debootstrap --variant=minbase --include="$packages" "$suite" "$root" "$(mirror)"
+  if [[ $flavour == debian-13 ]] && compgen -G "$root/usr/bin/python*" >/dev/null; then
+    die "something pulled Python into the image of $flavour, which must have none"
+  fi
+
+  chroot "$root" useradd --create-home --shell /bin/bash --password '*' admin
+  echo 'admin ALL=(ALL:ALL) NOPASSWD: ALL' >"$root/etc/sudoers.d/admin"
+  chmod 0440 "$root/etc/sudoers.d/admin"
+
+  # No PAM session, no reverse look-up, no banner: each takes time for every one
+  # of Ansible's many connections.  And high limits.
+  cat >"$root/etc/ssh/sshd_config" <<'SSHD'
+HostKey /etc/ssh/ssh_host_ed25519_key
+PermitRootLogin prohibit-password
+PasswordAuthentication no
+KbdInteractiveAuthentication no
+UsePAM no
+UseDNS no
+PrintMotd no
+PrintLastLog no
+MaxStartups 200:30:400
+MaxSessions 200
+AcceptEnv LANG LC_*
+Subsystem sftp internal-sftp
+SSHD
+  if [[ $flavour == debian-13 ]]; then
+    echo 'PerSourcePenalties no' >>"$root/etc/ssh/sshd_config"
+  fi
+  # The keys belong to a host, not to the image.
+  rm -f "$root"/etc/ssh/ssh_host_*
+  : >"$root/etc/resolv.conf"
+  rm -rf "$root/etc/motd" "$root/etc/machine-id" "$root/var/cache/apt/archives"/*.deb
+
+  # Units that these hosts never need, and that would delay the boot or fail:
+  # logins on a console, name servers, the clock, package upkeep.
+  local unit
+  for unit in console-getty.service container-getty@.service getty@.service getty.target \
+    systemd-networkd.service systemd-networkd.socket systemd-resolved.service \
+    systemd-timesyncd.service systemd-logind.service systemd-udevd.service \
+    systemd-update-utmp.service systemd-update-utmp-runlevel.service \
+    systemd-hwdb-update.service systemd-firstboot.service systemd-pcrphase.service \
+    systemd-ask-password-wall.path systemd-ask-password-console.path \
+    apt-daily.timer apt-daily-upgrade.timer dpkg-db-backup.timer e2scrub_all.timer \
+    e2scrub_reap.service fstrim.timer systemd-tmpfiles-clean.timer \
+    dev-hugepages.mount dev-mqueue.mount sys-kernel-debug.mount sys-kernel-tracing.mount \
+    sys-fs-fuse-connections.mount modprobe@.service kmod-static-nodes.service; do
+    ln -sf /dev/null "$root/etc/systemd/system/$unit"
+  done
+  ln -sf multi-user.target "$root/etc/systemd/system/default.target"
+  # It would offer ssh on sockets of the virtual machine that may run this.
+  mkdir -p "$root/etc/systemd/system-generators"
+  ln -sf /dev/null "$root/etc/systemd/system-generators/systemd-ssh-generator"
+}
+
+# Adds an apt repository with Debian's packages of etcd to a mounted host.  The
+# host's apt has not read it yet.
+build_repository() {
+  local root=$1
+  mount -t proc proc "$root/proc"
+  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
+  mkdir -p "$root/srv/packages/partial"
+  chroot "$root" apt-get -q update
+  chroot "$root" apt-get -q install -y --no-install-recommends --download-only \
+    -o Dir::Cache::archives=/srv/packages etcd-server etcd-client
+  umount "$root/etc/resolv.conf" "$root/proc"
+  rm -rf "$root"/srv/packages/{partial,lock} "$root"/var/lib/apt/lists/* "$root"/etc/apt/sources.list*
+  (cd "$root/srv/packages" && dpkg-scanpackages --multiversion . >Packages)
+  echo 'deb [trusted=yes] file:/srv/packages ./' >"$root/etc/apt/sources.list"
+}
+
+# Adds applications that use etcd to a mounted host.
+build_clients() {
+  local root=$1
+  mount -t proc proc "$root/proc"
+  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
+  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
+  chmod +x "$root/usr/sbin/policy-rc.d"
+  chroot "$root" apt-get -q update
+  # Patroni makes its own cluster.
+  mkdir -p "$root/etc/postgresql-common"
+  echo 'create_main_cluster = false' >"$root/etc/postgresql-common/createcluster.conf"
+  DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get -q install -y --no-install-recommends \
+    patroni postgresql python3-etcd haproxy
+  chroot "$root" systemctl disable postgresql.service patroni.service haproxy.service
+  chroot "$root" apt-get clean
+  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/*
+  umount "$root/etc/resolv.conf" "$root/proc"
+  # Its other dependencies are those of Debian's.
+  "$here/../.venv/bin/pip" install --quiet --no-deps --target "$root/opt/patroni" patroni==4.1.5
+}
+
+# Adds etcd to a mounted host.
+build_layer() {
+  local etcd=$1 root=$2
+  case $etcd in
+    package)
+      mount -t proc proc "$root/proc"
+      mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
+      printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
+      chmod +x "$root/usr/sbin/policy-rc.d"
+      chroot "$root" apt-get -q update
+      DEBIAN_FRONTEND=noninteractive chroot "$root" \
+        apt-get -q install -y --no-install-recommends etcd-server etcd-client
+      chroot "$root" systemctl disable etcd.service
+      chroot "$root" apt-get clean
+      rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/* "$root"/var/lib/etcd/*
+      umount "$root/etc/resolv.conf" "$root/proc"
+      ;;
+    *)
+      install -m 755 -t "$root/usr/bin" "$cache/etcd/$etcd"/{etcd,etcdctl,etcdutl}
+      chroot "$root" useradd --system --user-group --home-dir /var/lib/etcd \
+        --no-create-home --shell /usr/sbin/nologin etcd
+      ;;
+  esac
+}
+
+# The Debian mirror of this machine: the one from which apt gets a whole release
+# (unlike the sources for updates and security fixes).
+mirror() {
+  local uri release found=${QUORUM_ETCD_MIRROR:-}
+  if [[ -z $found ]]; then
+    # shellcheck disable=SC2016  # these are apt's variables
+    while read -r uri release; do
+      [[ $release == *-* ]] || found=${found:-$uri}
+    done < <(apt-get indextargets --format '$(REPO_URI) $(RELEASE)' 'Created-By: Packages' 'Component: main' 'Origin: Debian')
+  fi
+  [[ -n $found ]] || die "apt knows no Debian mirror; name one with QUORUM_ETCD_MIRROR"
+  echo "$found"
+}
