@@ -258,6 +258,7 @@ mod tests {
     use super::*;
     use crate::consumer::read;
     use proptest::prelude::*;
+    use sha2::{Digest, Sha256};
     use test_case::test_case;
 
     const MEMBERS: [&str; 2] = ["https://10.0.0.1:2379", "https://10.0.0.2:2379"];
@@ -282,12 +283,48 @@ mod tests {
 
     #[test_case("a {endpoints} {x}\n", "a https://10.0.0.1:2379,https://10.0.0.2:2379 {x}\n"; "a list, and other braces")]
     #[test_case("server {host}\n", "server 10.0.0.1:2379\nserver 10.0.0.2:2379\n"; "a line for each member")]
+    #[test_case("{host}={\"endpoint\"};", "10.0.0.1:2379=\"https://10.0.0.1:2379\";10.0.0.2:2379=\"https://10.0.0.2:2379\";"; "the same member")]
     #[test_case("nodes = [{\"hosts\"}]", "nodes = [\"10.0.0.1:2379\", \"10.0.0.2:2379\"]"; "a quoted list")]
     #[test_case("a\nuser={username}\nb\n", "a\nb\n"; "a value that does not exist")]
+    #[test_case("a\r\n{host} {'ca_file'}\r\n\r\n", "a\r\n\r\n"; "a missing value in a repeated line")]
     #[test_case("{{host", "{{host"; "braces that stay open")]
+    #[test_case("{{hosts}}", "{10.0.0.1:2379,10.0.0.2:2379}"; "braces around a value")]
+    #[test_case("{ hosts } {\"hosts'} {'} {HOSTS}", "{ hosts } {\"hosts'} {'} {HOSTS}"; "almost a name")]
+    #[test_case(" {{ hosts }} {%- endraw %} {# a #}\\n\t\0\n\n", " {{ hosts }} {%- endraw %} {# a #}\\n\t\0\n\n"; "jinja is text")]
+    #[test_case("", ""; "nothing")]
     fn templates(template: &str, wanted: &str) {
-        let file = json!({ "path": "/x", "format": "template", "content": template });
-        assert_eq!(text(render(&file, None)), wanted);
+        assert_eq!(filled(template, None), wanted);
+    }
+
+    #[test_case("{password}", "<a&'\"\\{host}{{ 1 }}"; "bare")]
+    #[test_case("{\"password\"}", r#""<a&'\"\\{host}{{ 1 }}""#; "for json")]
+    #[test_case("{'password'}", r#"'<a&'\''"\{host}{{ 1 }}'"#; "for a shell")]
+    #[test_case("{username} {ca_file} {cert_file} {key_file}", "app-00001 /etc/app/ca.crt /etc/app/client.crt /etc/app/client.key"; "the others")]
+    fn values_are_only_quoted_as_asked(template: &str, wanted: &str) {
+        assert_eq!(filled(template, Some("<a&'\"\\{host}{{ 1 }}")), wanted);
+    }
+
+    fn filled(template: &str, password: Option<&str>) -> String {
+        text(render(&json!({ "path": "/x", "format": "template", "content": template }), password))
+    }
+
+    /// The digest of the output for all templates of up to three of these pieces. Other output would
+    /// rewrite users' files, and restart their applications.
+    #[test]
+    fn the_output_of_templates_never_changes() {
+        let texts = ["", "\n", "\r\n", " ä", "{", "}", "{%", "#}", "\"", "'", "\\", "host"];
+        let names =
+            ["{endpoints}", "{'hosts'}", "{\"hosts\"}", "{endpoint}", "{'host'}", "{key_file}", "{\"password\"}"];
+        let pieces = [&texts[..], &names].concat();
+        let longer = |starts: Vec<String>| -> Vec<String> {
+            starts.iter().flat_map(|start| pieces.iter().map(move |piece| format!("{start}{piece}"))).collect()
+        };
+        let mut digest = Sha256::new();
+        for template in longer(longer(longer(vec![String::new()]))) {
+            digest.update(format!("{}\0{}\0", filled(&template, None), filled(&template, Some("a 'b\""))));
+        }
+        let digest: String = digest.finalize().iter().map(|byte| format!("{byte:02x}")).collect();
+        assert_eq!(digest, "7703db4a21de1c887405b45dc74111edadb8b46b289c685de1a00fd33d5f5377");
     }
 
     #[test]
