@@ -1,0 +1,1 @@
+//! The URLs of members, and a client for HTTP/1.
