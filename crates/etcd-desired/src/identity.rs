@@ -12,7 +12,7 @@ mod jobs;
 mod member;
 
 pub(crate) use authority::Authorities;
-pub(crate) use configuration::{PROXIES, environment};
+pub(crate) use configuration::environment;
 
 use crate::archive::Archive;
 use crate::parsing::is_set_by_play;

@@ -41,7 +41,7 @@ mod variables;
 use ansible_protocol::{Context, ErrorKind, Failure, Findings, Object, Outcome};
 use archive::Archive;
 use etcd_variables::{Read, named};
-use identity::{Authorities, Inventory, PROXIES, environment};
+use identity::{Authorities, Inventory, environment};
 pub use options::TABLE;
 use secrets::Secrets;
 use serde::Deserialize;
@@ -183,7 +183,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         .with("files", files)
         .with("targets", targets::files(&clusters, &params.targets_dir))
         .with("environments", environments)
-        .with("proxies", PROXIES)
+        .with("proxies", etcd_files::templates::PROXIES)
         .with("consumers", consumers)
         .with("steps", steps);
     Ok(Outcome { warnings: findings.warnings, ..outcome })

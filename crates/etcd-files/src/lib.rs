@@ -37,6 +37,7 @@ mod report;
 mod sandbox;
 /// The steps of a plan.
 mod steps;
+pub mod templates;
 #[cfg(test)]
 mod tests;
 /// Tests a configuration with etcd before it replaces the current one.

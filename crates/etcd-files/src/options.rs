@@ -81,8 +81,10 @@ const OPTIONS: &[Opt] = &[
         Opt::new("state", Kind::Str, &["With V(absent), the file is removed, and only O(files[].path) is required."])
             .choices(STATES)
             .default(Default::Str("present")),
-        Opt::new("content", Kind::Str, &["The content. Required unless O(files[].executable), O(files[].update) or O(files[].state=absent). V(@etcd_binary@) stands for the full path of O(etcd_binary), V(@root_password@) for O(root_password), and V(@sandbox@) for the directives that sandbox etcd's unit, as far as O(config) and the host allow."])
+        Opt::new("content", Kind::Str, &["The content. Required unless O(files[].executable), O(files[].template), O(files[].update) or O(files[].state=absent). V(@etcd_binary@) stands for the full path of O(etcd_binary), V(@root_password@) for O(root_password), and V(@sandbox@) for the directives that sandbox etcd's unit, as far as O(config) and the host allow."])
             .no_log_if("sensitive"),
+        Opt::new("template", Kind::Str, &["A template of this collection, instead of O(files[].content). For its roles."]).choices(crate::templates::NAMES),
+        Opt::new("template_values", Kind::Dict, &["The values for O(files[].template)."]),
         Opt::new("update", Kind::Dict, &["For a JSON object: new values for those of its keys that it has. They apply to O(files[].content), or without that to the existing file."]),
         Opt::new("create", Kind::Bool, &["With V(false), a file that does not exist is skipped."]).default(Default::Bool(true)),
         Opt::new("executable", Kind::Bool, &["Write the executable of this collection instead of O(files[].content)."])

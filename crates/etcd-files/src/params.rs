@@ -1,7 +1,7 @@
 //! The module's options, and their conversion to the desired state.
 
 use crate::content::Content;
-use crate::update;
+use crate::{templates, update};
 use ansible_protocol::Object;
 use etcd_advice::Playbook;
 use etcd_config::file;
@@ -73,6 +73,8 @@ pub(crate) struct File {
     path: PathBuf,
     state: State,
     content: Option<String>,
+    template: Option<String>,
+    template_values: Option<Value>,
     update: Option<Object>,
     create: bool,
     executable: bool,
@@ -226,6 +228,13 @@ impl Reader<'_> {
     fn content(&mut self, file: &File, params: &Params) -> Content {
         if let Some(values) = &file.update {
             return self.updated(file, values).into();
+        }
+        if let Some(name) = &file.template {
+            if file.content.is_some() || file.executable {
+                self.problem(format!("{}: template excludes content and executable", file.path.display()));
+            }
+            let rendered = templates::render(name, file.template_values.as_ref().unwrap_or(&Value::Null));
+            return rendered.map_err(|problem| self.problem(problem)).unwrap_or_default().into_bytes().into();
         }
         match (&file.content, file.executable) {
             (None, true) => return Content::Executable,

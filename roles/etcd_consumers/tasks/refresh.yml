@@ -18,7 +18,8 @@
     rolespec_validate: false
     apply:
       tags: [etcd_auth, etcd_consumers]
-  when: inventory_hostname == _etcd_first and _etcd_consumers_plan.creates_users
+  # The tag etcd_auth alone makes no plan.
+  when: inventory_hostname == _etcd_first and _etcd_consumers_plan.creates_users | default(not ansible_check_mode)
   tags: [etcd_auth, etcd_consumers]
 
 - name: Inspect the consumers
@@ -39,7 +40,9 @@
     consumers: "{{ _etcd_authentication.consumers | rejectattr('name', 'in', _etcd_consumers_plan.behind) | list }}"
     numbered_users: true
     retire: true
-  when: inventory_hostname == _etcd_first and _etcd_consumers_cluster is not skipped and _etcd_consumers_plan.deletes_users
+  when:
+    - inventory_hostname == _etcd_first and _etcd_consumers_plan.deletes_users | default(false)
+    - _etcd_consumers_cluster is not skipped
   tags: [etcd_auth, etcd_consumers]
 
 # Later plays on these hosts can use them.

@@ -35,30 +35,12 @@ _etcd_maintain_files:
     content: "{{ (_etcd_maintain_arguments | to_nice_json(indent=2) ~ '\n') | string }}"
   - path: /etc/systemd/system/etcd-defrag.service
     state: "{{ _etcd_maintain_scheduled }}"
-    content: |
-      # Managed by quorum.etcd: the next run overwrites changes.
-      [Unit]
-      Description=Defragmentation of etcd cluster {{ _etcd_parsed_cluster }}
-      After=network-online.target etcd.service
-
-      [Service]
-      Type=oneshot
-      # After three failures it waits for the next date, and systemctl --failed lists it. systemd makes one dollar of two.
-      ExecStart=/bin/sh -c 'export ETCDCTL_PASSWORD="$$(cat /etc/etcd/etcd.pass)"; \
-        for pause in 600 600 0; do /usr/local/bin/quorum-etcd etcd_maintenance /etc/etcd/defrag.json && exit; sleep $$pause; done; exit 1'
-      TimeoutStartSec=4h
-      UnsetEnvironment={{ _etcd_inventory.proxies }}
+    template: etcd-defrag.service
+    template_values:
+      cluster: "{{ _etcd_parsed_cluster }}"
   - path: /etc/systemd/system/etcd-defrag.timer
     state: "{{ _etcd_maintain_scheduled }}"
-    content: |
-      # Managed by quorum.etcd: the next run overwrites changes.
-      [Unit]
-      Description=Defragmentation of etcd cluster {{ _etcd_parsed_cluster }}
-
-      # Each host defragments its own member. They take turns if their times overlap.
-      [Timer]
-      OnCalendar={{ _etcd_parsed_defrag_schedule }}
-      RandomizedDelaySec=1h
-
-      [Install]
-      WantedBy=timers.target
+    template: etcd-defrag.timer
+    template_values:
+      cluster: "{{ _etcd_parsed_cluster }}"
+      schedule: "{{ _etcd_parsed_defrag_schedule }}"

@@ -9,9 +9,6 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use std::net::{IpAddr, Ipv4Addr};
 
-/// The variables that name a proxy. Go sends requests between members, and those of some clients, through any of them.
-pub(crate) const PROXIES: &str = "http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY";
-
 /// The password of root, with which timers and etcdctl log in.
 pub(super) const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
 
@@ -35,8 +32,10 @@ pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Memb
 
 /// The unit with the files that it needs.
 fn unit(variables: &Object, member: &Member) -> Vec<Value> {
-    let unit = include_str!("files/etcd.service").replace("{name}", &member.name).replace("{proxies}", PROXIES);
-    let unit = if flag(variables, "etcd_sandbox") == Some(false) { unit.replace("@sandbox@\n", "") } else { unit };
+    let unit = rendered(
+        "etcd.service",
+        &json!({ "name": member.name, "sandbox": flag(variables, "etcd_sandbox") != Some(false) }),
+    );
     vec![
         // Before each start, it checks that the data belongs to the member.
         json!({ "path": "/usr/local/bin/quorum-etcd", "mode": "0755", "executable": true }),
@@ -47,8 +46,13 @@ fn unit(variables: &Object, member: &Member) -> Vec<Value> {
 
 /// The environment of `etcdctl` in a shell.
 pub(crate) fn environment(cluster: &Cluster) -> Value {
-    let content = include_str!("files/etcdctl.sh").replace("{endpoints}", &cluster.endpoints.join(","));
+    let content = rendered("etcdctl.sh", &json!({ "endpoints": cluster.endpoints.join(",") }));
     json!({ "path": "/etc/profile.d/etcdctl.sh", "mode": "0755", "content": content })
+}
+
+/// `None` if the template has a defect, for which `etcd_conf` then refuses the file.
+fn rendered(name: &str, values: &Value) -> Option<String> {
+    etcd_files::templates::render(name, values).ok()
 }
 
 /// etcd's configuration file. A member that does not serve yet needs other `initial-` keys, which the plan has.

@@ -1,0 +1,10 @@
+---
+minor_changes:
+  - etcd - runs only the steps of its plan, announces installations and joins, and ends a run that has changed something with a summary.
+  - etcd_plan - returns ``steps``, and has ``state=consumers``. ``delegates`` and ``other_members`` are the new names of the returns
+    ``voices`` and ``neighbours``, which stay.
+  - etcd_conf - files can have a ``template`` of the collection.
+  - "``etcd_force=bootstrap`` is the new name of ``etcd_force=found``, which stays."
+bugfixes:
+  - etcd - the plan of check mode names the renewal of a CA, and check mode no longer warns of a new CA that it has not created.
+  - etcd_status - with an expired CA, it no longer advises ``-t etcd_cert``, which is refused then.
