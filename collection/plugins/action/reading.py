@@ -36,9 +36,8 @@ class ActionModule(Native):
                 if value not in (None, "", {}):
                     module_args[option] = value
         if read.pop("selected", False):
-            # The block around the task has only the tags of the play.
-            run, skip = task_vars["ansible_run_tags"], task_vars["ansible_skip_tags"]
-            module_args["selected"] = "all" in run or bool(self._task._parent.evaluate_tags(set(run), set(skip), task_vars))
+            run = set(task_vars["ansible_run_tags"])
+            module_args["selected"] = "all" in run or not self._inherited_tags().isdisjoint(run | {"always"})
         if "own" in read:
             found = task_vars[read["own"]]
             # The task was skipped. The variable's default says so.
@@ -49,6 +48,11 @@ class ActionModule(Native):
             self._read_variables(read, module_args, task_vars)
         else:
             self._read_results(read, module_args, task_vars)
+
+    def _inherited_tags(self) -> set[str]:
+        """Those of the play, the role and imports. The block's attribute `tags` has only its own by now."""
+        tags = self._task._parent._get_parent_attribute("tags")
+        return set(tags) if isinstance(tags, list) else set()
 
     def _read_results(self, read, module_args, task_vars):
         found = {host: task_vars["hostvars"].raw_get(host) for host in task_vars["ansible_play_batch"]} if read else {}

@@ -135,10 +135,28 @@ options:
       content:
         description:
           - >
-            The content. Required unless O(files[].executable), O(files[].update) or O(files[].state=absent).
-            V(@etcd_binary@) stands for the full path of O(etcd_binary), V(@root_password@) for O(root_password),
-            and V(@sandbox@) for the directives that sandbox etcd's unit, as far as O(config) and the host allow.
+            The content. Required unless O(files[].executable), O(files[].template), O(files[].update) or
+            O(files[].state=absent). V(@etcd_binary@) stands for the full path of O(etcd_binary), V(@root_password@)
+            for O(root_password), and V(@sandbox@) for the directives that sandbox etcd's unit, as far as
+            O(config) and the host allow.
         type: str
+      template:
+        description:
+          - A template of this collection, instead of O(files[].content). For its roles.
+        type: str
+        choices:
+          - etcd.service
+          - etcdctl.sh
+          - etcd-backup.service
+          - etcd-backup.timer
+          - etcd-drill.service
+          - etcd-drill.timer
+          - etcd-defrag.service
+          - etcd-defrag.timer
+      template_values:
+        description:
+          - The values for O(files[].template).
+        type: dict
       update:
         description:
           - >
@@ -456,6 +474,22 @@ def main():
                     },
                     "content": {
                         "type": "str",
+                    },
+                    "template": {
+                        "type": "str",
+                        "choices": [
+                            "etcd.service",
+                            "etcdctl.sh",
+                            "etcd-backup.service",
+                            "etcd-backup.timer",
+                            "etcd-drill.service",
+                            "etcd-drill.timer",
+                            "etcd-defrag.service",
+                            "etcd-defrag.timer",
+                        ],
+                    },
+                    "template_values": {
+                        "type": "dict",
                     },
                     "update": {
                         "type": "dict",
