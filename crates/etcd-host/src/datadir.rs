@@ -1,11 +1,11 @@
 //! Reads the member ID and the cluster ID from a data directory. They are in the first record of its write-ahead log.
 
 /// The marker for an unfinished force-new-cluster.
-mod alone;
+mod force_new_cluster;
 /// The format of the write-ahead log.
 mod log;
 
-pub use alone::{is_marked_alone, mark_alone, unmark_alone};
+pub use force_new_cluster::{is_marked_force_new_cluster, mark_force_new_cluster, unmark_force_new_cluster};
 pub use log::{applied, log_end};
 
 use log::{Entry, Metadata, Snapshot, read_record, segments};

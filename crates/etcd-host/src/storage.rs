@@ -4,14 +4,14 @@
 
 /// Applying a plan.
 mod apply;
-/// Putting renamed data back.
-mod back;
 /// The current data on the disk.
 mod observe;
 /// Planning the steps.
 mod plan;
 /// Finding processes by their open files.
 mod processes;
+/// Giving renamed data its name again.
+mod restore;
 #[cfg(test)]
 mod tests;
 /// Processes that use the data.
@@ -20,8 +20,8 @@ mod users;
 mod work;
 
 pub use apply::apply;
-pub use back::{Former, back};
 pub use observe::{Place, Seen};
 pub use plan::{Asked, Plan, State, Step, plan};
+pub use restore::{Former, restore};
 pub use users::Guard;
 pub use work::{RESTORE_MARK, refuse_restore_at_work, restores_beside};

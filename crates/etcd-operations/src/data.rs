@@ -20,7 +20,7 @@ pub struct Params {
     data_dir: PathBuf,
     wal_dir: Option<PathBuf>,
     state: Become,
-    aside_time: Option<String>,
+    rename_time: Option<String>,
     member_id: Option<String>,
     cluster_id: Option<String>,
     unit: String,
@@ -34,8 +34,10 @@ pub struct Params {
 #[serde(rename_all = "snake_case")]
 enum Become {
     Absent,
-    Aside,
-    Back,
+    #[serde(alias = "aside")]
+    Renamed,
+    #[serde(alias = "back")]
+    Restored,
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -52,10 +54,10 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         let asked = |state| Asked { state, member_id, cluster_id, force: params.force };
         match params.state {
             Become::Absent => storage::plan(&asked(State::Absent), seen, &now),
-            Become::Aside => storage::plan(&asked(State::Aside), seen, &now),
-            Become::Back => {
-                let time = params.aside_time.clone().unwrap_or_default();
-                storage::back(&Former { member_id, time }, seen, &now)
+            Become::Renamed => storage::plan(&asked(State::Renamed), seen, &now),
+            Become::Restored => {
+                let time = params.rename_time.clone().unwrap_or_default();
+                storage::restore(&Former { member_id, time }, seen, &now)
             }
         }
     };
@@ -124,11 +126,12 @@ fn outcome(state: Become, seen: &Seen, plan: &Plan) -> Outcome {
         DataDir::Member(identity) => Some(identity),
         DataDir::Absent | DataDir::Unreadable { .. } => None,
     };
+    // Results keep the names that they were released with.
     let state = match (plan.has_data, state) {
-        (_, Become::Back) => "back",
+        (_, Become::Restored) => "back",
         (false, _) => "absent",
         (true, Become::Absent) => "removed",
-        (true, Become::Aside) => "aside",
+        (true, Become::Renamed) => "aside",
     };
     let mut outcome = Outcome::new(!plan.steps.is_empty()).with(
         "data",

@@ -4,8 +4,8 @@
 //! configuration, only while all other voters serve, and only after its leadership is transferred. A member that does
 //! not serve and that the others do not need is restarted without this check.
 
-/// The state `alone`: one start with `force-new-cluster`.
-mod alone;
+/// The state `force_new_cluster`: one start with `force-new-cluster`.
+mod force_new_cluster;
 /// The state `password_reset`: root's password is set without the current one.
 mod password_reset;
 /// Predicted results of earlier tasks, in check mode.
@@ -50,7 +50,8 @@ enum State {
     Started,
     Restarted,
     Stopped,
-    Alone,
+    #[serde(alias = "alone")]
+    ForceNewCluster,
     Upgraded,
     PasswordReset,
 }
@@ -137,7 +138,7 @@ pub(crate) enum Step {
     RestartNotServing,
     Stop,
     Reset,
-    Alone,
+    ForceNewCluster,
     Unmark,
     Note,
 }
@@ -151,7 +152,7 @@ impl Step {
             Self::Restart | Self::RestartNotServing => "restart",
             Self::Stop => "stop",
             Self::Reset => "reset",
-            Self::Alone => "alone",
+            Self::ForceNewCluster => "alone",
             Self::Unmark => "unmark",
             Self::Note => "note",
         }
@@ -183,8 +184,8 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 /// Brings the unit to the desired state.
 #[doc(hidden)] // Public for tests/live.
 pub fn converge(params: &Params, unit: Unit, context: &Context) -> Result<Outcome, Failure> {
-    if params.state == State::Alone {
-        return alone::run(params, &unit, context);
+    if params.state == State::ForceNewCluster {
+        return force_new_cluster::run(params, &unit, context);
     }
     if params.state == State::PasswordReset {
         return password_reset::run(params, &unit, context);
@@ -256,7 +257,7 @@ async fn plan(params: &Params, unit: Unit, context: &Context) -> Result<Plan, Fa
     };
     let mut steps = start::steps(request, &unit, !pending.is_empty(), quorum_role);
     // Once the member serves, the mark of force-new-cluster is no longer needed.
-    steps.extend((params.wait && datadir::is_marked_alone(&params.data_dir)).then_some(Step::Unmark));
+    steps.extend((params.wait && datadir::is_marked_force_new_cluster(&params.data_dir)).then_some(Step::Unmark));
     steps.extend((params.wait && record::is_due(params, &unit)).then_some(Step::Note));
     Ok(Plan { unit, pending, steps, quorum_role })
 }
@@ -277,7 +278,7 @@ fn diff(plan: &Plan) -> Option<Diff> {
             Step::Start => then.0 = true,
             Step::Stop => then.0 = false,
             Step::Reset => remark = "no longer failed\n".into(),
-            Step::Alone | Step::Unmark | Step::Note => {}
+            Step::ForceNewCluster | Step::Unmark | Step::Note => {}
             Step::Restart | Step::RestartNotServing if plan.pending.is_empty() => remark = "restarted\n".into(),
             Step::Restart | Step::RestartNotServing => remark = format!("restarted for: {}\n", plan.pending.join(", ")),
         }
@@ -357,7 +358,7 @@ async fn carry_out(
     }
     let (view, id) = until_serving(params, &plan, &session).await?;
     if plan.has(Step::Unmark) {
-        datadir::unmark_alone(&params.data_dir)
+        datadir::unmark_force_new_cluster(&params.data_dir)
             .map_err(|error| Failure::io(format!("unmark {}", params.data_dir.display()), error))?;
     }
     upgrade::finish(params, view.member(id));
@@ -432,7 +433,7 @@ mod tests {
                 Step::Disable => state.1 = false,
                 Step::Start | Step::Restart | Step::RestartNotServing => state.0 = true,
                 Step::Stop => state.0 = false,
-                Step::Reset | Step::Alone | Step::Unmark | Step::Note => {}
+                Step::Reset | Step::ForceNewCluster | Step::Unmark | Step::Note => {}
             }
         }
         self::unit(state.0, state.1)

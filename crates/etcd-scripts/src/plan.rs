@@ -192,7 +192,12 @@ fn gone(
 fn change_problems(action: Action, change: &Change) -> Vec<String> {
     let mut problems = Vec::new();
     if action == Action::Add && change.is_whole() {
-        problems.push(format!("the arguments are all members of cluster {}, so there is no running cluster to join: use only the new ones, or run {} to create the cluster", change.cluster, etcd_advice::Playbook::Etcd));
+        problems.push(format!(
+            "the arguments are all members of cluster {}, so there is no running cluster to join: use only the new ones, \
+             or run {} to create the cluster",
+            change.cluster,
+            etcd_advice::Playbook::Etcd
+        ));
     }
     for member in &change.chosen {
         let plain = |letter: char| letter.is_ascii_alphanumeric() || "_.-".contains(letter);

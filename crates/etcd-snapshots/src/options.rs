@@ -101,12 +101,13 @@ const OPTIONS: &[Opt] = &[
     Opt::new("owner", Kind::Str, &["The owner of the data, as a name or number. Defaults to the owner of O(data_dir), or the current user."]),
     Opt::new("group", Kind::Str, &["The group of the data, as a name or number."]),
     Opt::new(
-        "aside_time",
+        "rename_time",
         Kind::Str,
         &[
             "With O(state=restored), the time in the new name of existing data, such as V(20260102T030405Z). Defaults to the current time. Set it so that M(quorum.etcd.etcd_data) can find the data after an interrupted run.",
         ],
-    ),
+    )
+    .aliases(&["aside_time"]),
     Opt::new(
         "predicted",
         Kind::List(&Kind::Dict),
@@ -123,20 +124,22 @@ const OPTIONS: &[Opt] = &[
     Opt::new("binary", Kind::Str, &["The etcd executable that will run with the restored data. A name without a path is looked up in the member's unit, and then in the usual directories."])
         .default(Default::Str("etcd")),
     Opt::new(
-        "note",
+        "restore_record",
         Kind::Path,
         &[
             "With O(state=restored), a JSON file on the host that has C(\"phase\": \"restoring\") and O(initial_cluster_token) as C(token) while this restore is in progress.",
             "If it has other values right before the data is replaced, another run has undone the restore, and the task fails.",
         ],
-    ),
+    )
+    .aliases(&["note"]),
     Opt::new(
-        "rehearsal",
+        "strict_check",
         Kind::Bool,
         &[
             "In check mode with O(state=restored), whether only the tasks in O(predicted) will change the host before the real run. A missing user O(owner) is then an error. Otherwise, an earlier task might create it.",
         ],
     )
+    .aliases(&["rehearsal"])
     .default(Default::Bool(false)),
 ];
 

@@ -33,12 +33,12 @@ pub struct Params {
     pub(crate) bump_revision: i64,
     pub(crate) owner: Option<String>,
     pub(crate) group: Option<String>,
-    pub(crate) aside_time: Option<String>,
+    pub(crate) rename_time: Option<String>,
     pub(crate) predicted: Vec<Value>,
     pub(crate) tool: Option<PathBuf>,
     pub(crate) binary: String,
-    pub(crate) note: Option<PathBuf>,
-    pub(crate) rehearsal: bool,
+    pub(crate) restore_record: Option<PathBuf>,
+    pub(crate) strict_check: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]

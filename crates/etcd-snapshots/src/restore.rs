@@ -5,10 +5,10 @@
 //! data, but never a mix. A separate write-ahead log is renamed last: etcd creates a new log for a restored database,
 //! but would create an empty database for an existing log (both observed).
 
-/// The note of the restore on the host.
-mod note;
 /// The target directories, and how the new data gets there.
 mod place;
+/// The record of the restore on the host.
+mod record;
 /// The temporary directory of a restore.
 mod stage;
 /// The host's tool that restores.
@@ -39,7 +39,7 @@ use wanted::Wanted;
 pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Failure> {
     let begin = Instant::now();
     // In check mode, an earlier task may only have predicted the installation of the package that creates the user.
-    let wanted = Wanted::read(params, context.check_mode && !params.rehearsal)?;
+    let wanted = Wanted::read(params, context.check_mode && !params.strict_check)?;
     let path = params.file();
     let (snapshot, comes) = match context.check_mode.then(|| predicted_snapshot(params)).flatten() {
         Some(snapshot) if !path.exists() => (snapshot, true),
@@ -73,12 +73,13 @@ pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Fai
     let tool = Tool::of(params)?;
     check_version(&tool, &snapshot, path)?;
     target.check_room(&wanted.data_dir, snapshot.size, comes.then_some(path))?;
-    let time = params.aside_time.clone().unwrap_or_else(|| clock::compact(clock::now()));
+    let time = params.rename_time.clone().unwrap_or_else(|| clock::compact(clock::now()));
     if clock::read_compact(&time).is_none() {
-        let msg = format!("aside_time must be a time in UTC such as 20260102T030405Z, got {time}; nothing was changed");
+        let msg =
+            format!("rename_time must be a time in UTC such as 20260102T030405Z, got {time}; nothing was changed");
         return Err(Failure::invalid_option(msg));
     }
-    let plan = aside(&seen, &time)?;
+    let plan = plan_rename(&seen, &time)?;
     let bump = tool.bump(&wanted);
     if bump < wanted.bump {
         outcome.warn(format!(
@@ -105,15 +106,15 @@ pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Fai
         Ok(_) if context.check_mode => {}
         // The lock is held until the end, because etcd waits for it before it opens the old database.
         Ok(_guard) => {
-            note::check(params.note.as_deref(), &wanted)?;
+            record::check(params.restore_record.as_deref(), &wanted)?;
             if now(&seen) != seen.identity {
                 let data_dir = wanted.data_dir.display();
                 let msg = format!("{data_dir} has just been changed by another run: run it again");
                 return Err(Failure::new(ErrorKind::Conflict, msg));
             }
             let made = target.make(&wanted, &tool, path, snapshot.sealed)?;
-            // A rollback changes the note before it checks for running restores, so it cannot be missed here.
-            note::check(params.note.as_deref(), &wanted)?;
+            // A rollback changes the record before it checks for running restores, so it cannot be missed here.
+            record::check(params.restore_record.as_deref(), &wanted)?;
             storage::apply(&plan.steps)?;
             made.put(&target).and_then(|()| check(&wanted, &seen)).map_err(|error| failed(&wanted, &plan, &error))?;
             restored.revision = Some(made.revision);
@@ -233,9 +234,9 @@ fn check_version(tool: &Tool, snapshot: &Snapshot, path: &Path) -> Result<(), Fa
 }
 
 /// Plans how to rename the existing data. Empty directories are kept, because the new data will use them.
-fn aside(seen: &Seen, time: &str) -> Result<Plan, Failure> {
+fn plan_rename(seen: &Seen, time: &str) -> Result<Plan, Failure> {
     // Renaming loses nothing, so it does not matter to which member the data belongs.
-    let asked = Asked { state: State::Aside, member_id: None, cluster_id: None, force: true };
+    let asked = Asked { state: State::Renamed, member_id: None, cluster_id: None, force: true };
     let mut plan = storage::plan(&asked, seen, time)?;
     plan.steps.retain(|step| !matches!(step, Step::RemoveEmpty(_)));
     Ok(plan)

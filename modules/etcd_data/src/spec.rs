@@ -18,15 +18,17 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             Kind::Str,
             &[
                 "With V(absent), the data and its directory are deleted. The directory is kept if it is a mount point or a symbolic link, or contains other files.",
-                "With V(aside), the directory is renamed to C(DATA_DIR.MEMBER_ID.TIME). If it cannot be renamed, because it is a mount point for example, its subdirectory C(member) is renamed to C(member.MEMBER_ID.TIME). The same applies to O(wal_dir).",
-                "With V(back), the data of O(member_id), or of an C(unknown) member, that was renamed at O(aside_time) gets its name back, and the current data is renamed. Nothing changes if it was never renamed, or is already back.",
+                "With V(renamed), the directory is renamed to C(DATA_DIR.MEMBER_ID.TIME). If it cannot be renamed, because it is a mount point for example, its subdirectory C(member) is renamed to C(member.MEMBER_ID.TIME). The same applies to O(wal_dir).",
+                "With V(restored), the data of O(member_id), or of an C(unknown) member, that was renamed at O(rename_time) gets its name back, and the current data is renamed. Nothing changes if it was never renamed, or is already back.",
+                "V(aside) is an alias of V(renamed), and V(back) of V(restored).",
             ],
         )
-        .choices(&["absent", "aside", "back"])
+        .choices(&["absent", "renamed", "restored", "aside", "back"])
         .required(),
         Opt::new("member_id", Kind::Str, &["The ID of the member, in hexadecimal. The task fails if the data belongs to another member."]),
         Opt::new("cluster_id", Kind::Str, &["The ID of the cluster, in hexadecimal. The task fails if the data belongs to another cluster."]),
-        Opt::new("aside_time", Kind::Str, &["With O(state=back), the time in the name of the renamed data, such as V(20260102T030405Z)."]),
+        Opt::new("rename_time", Kind::Str, &["With O(state=restored), the time in the name of the renamed data, such as V(20260102T030405Z)."])
+            .aliases(&["aside_time"]),
         Opt::new("unit", Kind::Str, &["The systemd unit that must not run."]).default(Default::Str("etcd")),
         Opt::new("force", Kind::Bool, &["Continue if it is unknown to which member the data belongs. Data that is in use, or belongs to another member or cluster, is still refused."])
             .default(Default::Bool(false)),
@@ -34,7 +36,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Strs(&[])),
     ],
     fragments: &[],
-    rules: &[Rule::RequiredIf("state", "back", &["aside_time"])],
+    rules: &[Rule::RequiredIf("state", "restored", &["rename_time"]), Rule::RequiredIf("state", "back", &["rename_time"])],
     check_mode: Support::Full,
     diff_mode: Support::Full,
     notes: &[
@@ -46,7 +48,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   quorum.etcd.etcd_data:
     data_dir: /data/etcd
     cluster_id: "{{ cluster_id }}"
-    state: aside
+    state: renamed
 
 - name: Delete the data of a stopped member that has left its cluster
   quorum.etcd.etcd_data:

@@ -14,22 +14,23 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("name", Kind::Str, &["The name of the unit."]).default(Default::Str("etcd")),
-        Opt::new("binary", Kind::Str, &["The etcd executable for O(state=alone) and O(state=upgraded). A name without a path is looked up in the member's unit, and then in the usual directories."]).default(Default::Str("etcd")),
+        Opt::new("binary", Kind::Str, &["The etcd executable for O(state=force_new_cluster) and O(state=upgraded). A name without a path is looked up in the member's unit, and then in the usual directories."]).default(Default::Str("etcd")),
         Opt::new("host", Kind::Str, &["The host's name in the inventory, for commands in messages."])
             .default(Default::Str("HOST")),
         Opt::new(
             "state",
             Kind::Str,
             &[
-                "With V(started), the member is started if necessary. If it runs with an older configuration, it is only reported, unless the member has no leader and is not needed by the others: then it is restarted at once. The mark of V(alone) is removed.",
+                "With V(started), the member is started if necessary. If it runs with an older configuration, it is only reported, unless the member has no leader and is not needed by the others: then it is restarted at once. The mark of V(force_new_cluster) is removed.",
                 "With V(restarted), the member is also restarted, depending on O(restart_when).",
                 "With V(stopped), the member is stopped, after the same checks as before a restart. O(force) skips the checks, accepts a missing unit, and resets a failed one, which is meant for members that have left their cluster.",
-                "With V(alone), the member keeps its data and becomes the only one of its cluster. Use it only if the quorum is lost for good, and no other member can run any more. The unit must be stopped, and stays stopped. etcd runs once with C(force-new-cluster), on loopback and with a temporary copy of its configuration, until it has committed a write. The file F(member/alone) marks the data until the unit serves: do not start it together with the other members. The task fails during a restore, and if etcd would lose applied entries, which happens with the data of a killed member and etcd before 3.5.22 or 3.6.1.",
+                "With V(force_new_cluster), the member keeps its data and becomes the only one of its cluster. Use it only if the quorum is lost for good, and no other member can run any more. The unit must be stopped, and stays stopped. etcd runs once with C(force-new-cluster), on loopback and with a temporary copy of its configuration, until it has committed a write. The file F(member/alone) marks the data until the unit serves: do not start it together with the other members. The task fails during a restore, and if etcd would lose applied entries, which happens with the data of a killed member and etcd before 3.5.22 or 3.6.1.",
+                "V(alone) is an alias of V(force_new_cluster).",
                 "With V(password_reset), root's password in the whole cluster becomes O(login_password), whatever it was. The unit must be stopped, and stays so. The member runs once with a temporary certificate for root, for clients on loopback only, and needs its cluster's quorum for that.",
                 "With V(upgraded), the member is restarted with the release O(version), after the same checks as before a restart. M(quorum.etcd.etcd_release) must have unpacked it before. Keys of the configuration that the release has under other names are translated. If the member does not serve with it, the old release and configuration are put back, unless the cluster has outgrown them, and the task fails. A member with a newer release is refused. After an interruption, the next call continues. Once all members have the version, it waits until the cluster uses it.",
             ],
         )
-        .choices(&["started", "restarted", "stopped", "alone", "upgraded", "password_reset"])
+        .choices(&["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "alone"])
         .default(Default::Str("started")),
         Opt::new(
             "restart_when",
@@ -96,7 +97,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   throttle: 1
 "#,
     returns: &[
-        Ret::new("actions", "list", "What was done to the unit: V(enable), V(disable), V(start), V(restart), V(stop), V(reset), V(alone), V(unmark), V(note), V(upgrade)."),
+        Ret::new("actions", "list", "What was done to the unit: V(enable), V(disable), V(start), V(restart), V(stop), V(reset), V(alone) for O(state=force_new_cluster), V(unmark), V(note), V(upgrade)."),
         Ret::new("restart_needed", "list", "What a restart would pick up that has not been picked up."),
         Ret::new("member", "dict", "The member as the cluster lists it, with its health.").when("the member serves"),
         Ret::new("is_leader", "bool", "Whether the member leads; V(false) where it was not waited for."),

@@ -24,7 +24,7 @@ pub enum State {
     /// The data is deleted.
     Absent,
     /// The data is kept under another name.
-    Aside,
+    Renamed,
 }
 
 /// The request.
@@ -97,8 +97,8 @@ pub fn plan(asked: &Asked, seen: &Seen, now: &str) -> Result<Plan, Failure> {
     let identity = proved(asked, seen)?;
     let name = match (asked.state, identity) {
         (State::Absent, _) => "removed".to_owned(),
-        (State::Aside, Some(identity)) => hex(identity.member_id),
-        (State::Aside, None) => "unknown".to_owned(),
+        (State::Renamed, Some(identity)) => hex(identity.member_id),
+        (State::Renamed, None) => "unknown".to_owned(),
     };
     let mut plan = Plan::default();
     let suffix = format!("{name}.{now}");
@@ -153,7 +153,7 @@ impl Plan {
         let log = seen.wal.as_ref().and_then(|wal| wal.path.strip_prefix(&data.path).ok()?.iter().next()?.to_str());
         let fixed_log = log.is_some() && seen.wal.as_ref().is_some_and(|wal| wal.fixed);
         let foreign = data.names.iter().any(|name| !is_etcds(name, MEMBER) && Some(name.as_str()) != log);
-        if state == State::Aside && !data.fixed && !foreign && !fixed_log {
+        if state == State::Renamed && !data.fixed && !foreign && !fixed_log {
             let to = free(data.path.parent(), &data.beside, &with_suffix(&data.path, suffix));
             self.steps.extend(leftovers(data, MEMBER).map(Step::Delete));
             self.steps.push(Step::Move { from: data.path.clone(), to: to.clone() });
@@ -162,7 +162,7 @@ impl Plan {
         }
         let to = free(Some(&data.path), &data.names, &format!("{MEMBER}.{suffix}"));
         self.steps.push(Step::Move { from: data.path.join(MEMBER), to: to.clone() });
-        if state == State::Aside {
+        if state == State::Renamed {
             self.moved_to = Some(to);
         }
         false
@@ -176,7 +176,7 @@ impl Plan {
         }
         self.has_data = true;
         let foreign = wal.names.iter().any(|name| !is_log(name) && !is_etcds(name, "wal"));
-        let to = if state == State::Aside && !wal.fixed && !foreign {
+        let to = if state == State::Renamed && !wal.fixed && !foreign {
             let to = free(wal.path.parent(), &wal.beside, &with_suffix(&wal.path, suffix));
             self.steps.extend(leftovers(wal, "wal").map(Step::Delete));
             self.steps.push(Step::Move { from: wal.path.clone(), to: to.clone() });
@@ -186,7 +186,7 @@ impl Plan {
             self.steps.push(Step::Gather { directory: wal.path.clone(), names, into: into.clone() });
             into
         };
-        if state == State::Aside {
+        if state == State::Renamed {
             self.wal_moved_to = Some(to);
         }
     }
@@ -213,13 +213,13 @@ impl Plan {
                 self.steps.extend(fixtures.then(|| Step::Delete(place.path.join(FIXTURES))));
             }
             let staying = self.staying(place);
-            let keeps_renamed = state == State::Aside && renamed.is_some();
+            let keeps_renamed = state == State::Renamed && renamed.is_some();
             if staying.is_empty() && !place.fixed && !keeps_renamed {
                 self.steps.push(Step::RemoveEmpty(place.path.clone()));
             }
             let known = |name: &str| {
-                let kept_aside = state == State::Aside && (name == FIXTURES || is_renamed(name, kind));
-                kept_aside || (place.fixed && name == LOST_AND_FOUND)
+                let is_kept = state == State::Renamed && (name == FIXTURES || is_renamed(name, kind));
+                is_kept || (place.fixed && name == LOST_AND_FOUND)
             };
             let foreign: Vec<&str> = staying.into_iter().filter(|name| !known(name)).collect();
             if !foreign.is_empty() {

@@ -1,9 +1,9 @@
 //! Tests planning and applying on real directories.
 
 use super::apply::apply;
-use super::back::{Former, back};
 use super::observe::Seen;
 use super::plan::{Asked, State, Step, plan};
+use super::restore::{Former, restore};
 use super::users::Guard;
 use crate::datadir::{DataDir, observe, observe_log};
 use ansible_protocol::ErrorKind;
@@ -123,11 +123,11 @@ proptest! {
     /// After an interruption, either all data is left, or nothing that looks like a member, and the next run finishes.
     /// Other files never change, renamed data is never lost, and a further run has nothing to do.
     #[test]
-    fn every_interruption_can_be_continued(scene in scenes(), aside: bool, stop in 0..12_usize) {
+    fn every_interruption_can_be_continued(scene in scenes(), renaming: bool, stop in 0..12_usize) {
         let root = tempfile::tempdir().unwrap();
         let (data, wal) = make(root.path(), &scene);
         let wal = wal.as_deref();
-        let state = if aside { State::Aside } else { State::Absent };
+        let state = if renaming { State::Renamed } else { State::Absent };
         let mine = with_content(root.path(), "mine");
         let before = observe(&data, wal);
         prop_assert_eq!(matches!(before, DataDir::Member(_)), scene.member, "{:?}", before);
@@ -142,9 +142,9 @@ proptest! {
         prop_assert_eq!(observe(&data, wal), DataDir::Absent);
         prop_assert_eq!(wal.map_or(DataDir::Absent, observe_log), DataDir::Absent);
         prop_assert_eq!(with_content(root.path(), "mine"), mine);
-        let kept = usize::from(scene.member && aside);
+        let kept = usize::from(scene.member && renaming);
         prop_assert_eq!(with_content(root.path(), "members: the data"), kept);
-        if !scene.linked && !scene.foreign && !(aside && (scene.fixtures || wal.is_some())) {
+        if !scene.linked && !scene.foreign && !(renaming && (scene.fixtures || wal.is_some())) {
             prop_assert!(!data.exists());
         }
         prop_assert_eq!(steps(&data, wal, state, "20260104T000000Z"), vec![]);
@@ -161,14 +161,14 @@ proptest! {
         let mine = with_content(root.path(), "mine");
         let before = observe(&data, wal);
         let former = Former { member_id: Some(0xa), time: "20260102T000000Z".into() };
-        let steps_back = |now: &str| back(&former, &Seen::observe(&data, wal).unwrap(), now).unwrap().steps;
+        let steps_back = |now: &str| restore(&former, &Seen::observe(&data, wal).unwrap(), now).unwrap().steps;
         prop_assert_eq!(steps_back("20260102T000000Z"), vec![]);
 
         // A restore does not remove the directories.
-        let mut aside = steps(&data, wal, State::Aside, "20260102T000000Z");
-        aside.retain(|step| !matches!(step, Step::RemoveEmpty(_)));
-        let whole = first >= aside.len();
-        apply(&aside[..first.min(aside.len())]).unwrap();
+        let mut renaming = steps(&data, wal, State::Renamed, "20260102T000000Z");
+        renaming.retain(|step| !matches!(step, Step::RemoveEmpty(_)));
+        let whole = first >= renaming.len();
+        apply(&renaming[..first.min(renaming.len())]).unwrap();
         let real = if scene.linked { root.path().join("disk/data") } else { data.clone() };
         let restored = whole && between;
         if restored {
@@ -192,11 +192,11 @@ proptest! {
 
     /// Data of another member than requested is left unchanged, and so is data with an unknown owner. Messages contain both IDs.
     #[test]
-    fn data_of_another_member_is_never_changed(scene in scenes(), member in 1..20_u64, cluster in 1..20_u64, aside: bool) {
+    fn data_of_another_member_is_never_changed(scene in scenes(), member in 1..20_u64, cluster in 1..20_u64, renaming: bool) {
         let root = tempfile::tempdir().unwrap();
         let (data, wal) = make(root.path(), &scene);
         let seen = Seen::observe(&data, wal.as_deref()).unwrap();
-        let state = if aside { State::Aside } else { State::Absent };
+        let state = if renaming { State::Renamed } else { State::Absent };
         let asked = Asked { member_id: Some(member), cluster_id: Some(cluster), force: true, ..asked(state) };
         let planned = plan(&asked, &seen, "20260102T000000Z");
         prop_assert_eq!(planned.is_ok(), !scene.member || (member, cluster) == (0xa, 0xc));
@@ -228,7 +228,7 @@ fn data_without_a_known_owner_needs_force() {
     ] {
         assert!(refused.contains(part), "{part}: {refused}");
     }
-    let forced = Asked { force: true, ..asked(State::Aside) };
+    let forced = Asked { force: true, ..asked(State::Renamed) };
     let planned = plan(&forced, &Seen::observe(root.path(), None).unwrap(), "20260102T000000Z").unwrap();
     assert!(planned.moved_to.unwrap().to_string_lossy().ends_with(".unknown.20260102T000000Z"));
     // The empty directories of a failed start can be deleted.
@@ -280,7 +280,7 @@ fn an_existing_name_is_not_overwritten() {
     write_log(&path("data/member/wal"));
     fs::create_dir(path("data.a.20260102T000000Z")).unwrap();
     fs::write(path("data.a.20260102T000000Z/older"), "mine").unwrap();
-    apply(&steps(&path("data"), None, State::Aside, "20260102T000000Z")).unwrap();
+    apply(&steps(&path("data"), None, State::Renamed, "20260102T000000Z")).unwrap();
     assert!(path("data.a.20260102T000000Z.1/member/wal").join(SEGMENT).exists());
     assert!(path("data.a.20260102T000000Z/older").exists());
     // This also applies if the name is taken after planning.

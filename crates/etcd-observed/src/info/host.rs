@@ -28,7 +28,7 @@ pub(crate) struct Host {
     restore: Option<Value>,
     log: Option<Log>,
     left_wal: bool,
-    alone: bool,
+    force_new_cluster: bool,
     unmounted: Option<PathBuf>,
     own: Own,
     pub(crate) facts: etcd_facts::Host,
@@ -50,7 +50,7 @@ pub(crate) fn observe(params: &Params) -> Host {
     let restore = noted(&params.restore_file);
     let log = params.log.then(|| datadir::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
     let left_wal = datadir::left_log(&params.data_dir, params.wal_dir.as_deref());
-    let alone = datadir::is_marked_alone(&params.data_dir);
+    let force_new_cluster = datadir::is_marked_force_new_cluster(&params.data_dir);
     let unmounted = [Some(&params.data_dir), params.wal_dir.as_ref()].into_iter().flatten();
     let unmounted = unmounted.filter_map(|directory| mounts::unmounted(directory)).next();
     let wanted = Wanted {
@@ -63,7 +63,21 @@ pub(crate) fn observe(params: &Params) -> Host {
     let (data, own) = (params.data(), Own::observe(params));
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
     let client_urls = Started::read(&files).client_urls;
-    Host { binary, unit, data, pending, certificate, restore, log, left_wal, alone, unmounted, own, facts, client_urls }
+    Host {
+        binary,
+        unit,
+        data,
+        pending,
+        certificate,
+        restore,
+        log,
+        left_wal,
+        force_new_cluster,
+        unmounted,
+        own,
+        facts,
+        client_urls,
+    }
 }
 
 impl Host {
@@ -124,12 +138,15 @@ impl Host {
                 cluster_id: Some(hex(identity.cluster_id)),
                 had_leader: identity.had_leader,
                 log: self.log,
-                alone: self.alone,
+                alone: self.force_new_cluster,
                 ..none
             },
-            DataDir::Unreadable { reason } => {
-                Data { state: DataState::Unreadable, reason: Some(reason.clone()), alone: self.alone, ..none }
-            }
+            DataDir::Unreadable { reason } => Data {
+                state: DataState::Unreadable,
+                reason: Some(reason.clone()),
+                alone: self.force_new_cluster,
+                ..none
+            },
         }
     }
 

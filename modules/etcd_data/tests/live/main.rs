@@ -82,7 +82,7 @@ fn data_in_use_is_refused_with_the_name_of_the_process() {
         let cluster = Cluster::start(version, 1, Options::default());
         let member = cluster.member(0);
         let user = format!("it is in use by etcd (process {})", member.pid().unwrap());
-        for state in ["absent", "aside"] {
+        for state in ["absent", "renamed"] {
             for force in [false, true] {
                 let options = options(member, &json!({ "state": state, "force": force }));
                 // Does not compare the files, because their sizes change while etcd runs.
@@ -146,7 +146,7 @@ fn renamed_data_is_complete() {
         cluster.etcdctl(&["put", "key", "value"]);
         cluster.member(0).stop();
         let data_dir = cluster.member(0).data_dir();
-        let outcome = run_thrice(&options(cluster.member(0), &json!({ "state": "aside" })));
+        let outcome = run_thrice(&options(cluster.member(0), &json!({ "state": "renamed" })));
         let moved_to = outcome.values["data"]["moved_to"].as_str().unwrap();
         assert!(moved_to.starts_with(&format!("{}.{member_id}.2", data_dir.display())), "{moved_to}");
         assert!(!data_dir.exists());
@@ -158,7 +158,7 @@ fn renamed_data_is_complete() {
 
 #[test]
 fn a_separate_wal_directory_is_handled_too() {
-    for (version, state) in Version::ALL.into_iter().flat_map(|version| [(version, "absent"), (version, "aside")]) {
+    for (version, state) in Version::ALL.into_iter().flat_map(|version| [(version, "absent"), (version, "renamed")]) {
         let elsewhere = tempfile::tempdir().unwrap();
         let wal = elsewhere.path().join("wal");
         let config = vec![("wal-dir", format!("{wal:?}"))];
@@ -172,7 +172,7 @@ fn a_separate_wal_directory_is_handled_too() {
         let outcome = run_thrice(&options(cluster.member(0), &json!({ "wal_dir": wal, "state": state })));
         assert!(!cluster.member(0).data_dir().exists() && !wal.exists(), "{version:?}");
         let data = &outcome.values["data"];
-        if state == "aside" {
+        if state == "renamed" {
             fs::rename(data["moved_to"].as_str().unwrap(), cluster.member(0).data_dir()).unwrap();
             fs::rename(data["wal_moved_to"].as_str().unwrap(), &wal).unwrap();
             cluster.member(0).start();
@@ -204,7 +204,7 @@ impl Drop for Mount {
 
 #[test]
 fn a_mount_point_is_emptied_and_kept() {
-    for state in ["absent", "aside"] {
+    for state in ["absent", "renamed"] {
         let cluster = Cluster::start(Version::V3_6, 1, Options { only: Some(0), ..Options::default() });
         let data_dir = cluster.member(0).data_dir();
         let _mount = Mount::new(&data_dir);
@@ -214,7 +214,7 @@ fn a_mount_point_is_emptied_and_kept() {
         cluster.member(0).stop();
         let outcome = run_thrice(&options(cluster.member(0), &json!({ "state": state })));
         assert_eq!(outcome.warnings, Vec::<String>::new());
-        if state == "aside" {
+        if state == "renamed" {
             let moved_to = outcome.values["data"]["moved_to"].as_str().unwrap();
             assert!(moved_to.starts_with(&format!("{}/member.", data_dir.display())), "{moved_to}");
             fs::rename(moved_to, data_dir.join("member")).unwrap();
@@ -229,7 +229,7 @@ fn a_mount_point_is_emptied_and_kept() {
 
 #[test]
 fn other_files_are_kept_with_a_warning() {
-    for state in ["absent", "aside"] {
+    for state in ["absent", "renamed"] {
         let cluster = Cluster::start(Version::V3_6, 1, Options::default());
         cluster.member(0).stop();
         let data_dir = cluster.member(0).data_dir();
@@ -281,6 +281,7 @@ fn data_is_refused_while_a_restore_is_running() {
     let member = cluster.member(0);
     let (member_id, _) = ids(&cluster);
     member.stop();
+    // With the aliases of restored, rename_time and renamed.
     let changes = json!({ "state": "back", "member_id": member_id, "aside_time": "20260102T030405Z" });
     let (back, gone) = (options(member, &changes), options(member, &json!({ "state": "aside" })));
     assert!(!run(&back).unwrap().changed);

@@ -2,7 +2,7 @@
 
 #![expect(clippy::unwrap_used, reason = "test helpers")]
 
-mod alone;
+mod force_new_cluster;
 mod password_reset;
 mod quorum_role;
 mod restarting;

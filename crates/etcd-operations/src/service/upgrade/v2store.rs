@@ -267,18 +267,19 @@ fn newest_snapshot(data_dir: &Path) -> Option<u64> {
 /// The message about content that remains, and how to remove it.
 fn refusal(content: &Content, obstacle: Option<Obstacle>, to: Version) -> Failure {
     let Content { said, stored } = content;
+    let (apply, downgrade) = (Playbook::Etcd, Playbook::Upgrade.run().force(Force::Downgrade));
     let remedy = match obstacle {
-        Some(Obstacle::Stopped) => format!("start the cluster with {}, then upgrade it without etcd_force=outage", Playbook::Etcd),
-        Some(Obstacle::Learner) => format!("promote the member first: set etcd_learner to false, and run {}", Playbook::Etcd),
+        Some(Obstacle::Stopped) => format!("start the cluster with {apply}, then upgrade it without etcd_force=outage"),
+        Some(Obstacle::Learner) => format!("promote the member first: set etcd_learner to false, and run {apply}"),
         Some(Obstacle::Newer) if *stored => {
-            format!("another member would stop if it was deleted now: go back to the old version first, with {}", Playbook::Upgrade.run().force(Force::Downgrade))
+            format!("another member would stop if it was deleted now: go back to the old version first, with {downgrade}")
         }
         Some(Obstacle::NotAllowed) if *stored => "to delete it, in the whole cluster: -e etcd_force=v2_store".to_owned(),
         None if *stored => {
             "its keys were deleted, so it has users or roles of the v2 API: remove them with ETCDCTL_API=2 etcdctl user remove, and role remove".to_owned()
         }
         _ => {
-            format!("to remove it from the log, set snapshot-count to 1 in etcd_config_extra, run {apply}, unset it again, and run {apply}", apply = Playbook::Etcd)
+            format!("to remove it from the log, set snapshot-count to 1 in etcd_config_extra, run {apply}, unset it again, and run {apply}")
         }
     };
     let msg = format!(

@@ -174,7 +174,7 @@ fn a_restore_that_is_still_running_is_detected_and_can_be_undone() {
     let write_note = |phase: &str, token: &str| {
         fs::write(&note, json!({ "phase": phase, "token": token }).to_string()).unwrap();
     };
-    let options = with(&options(&cluster, member, &file), &json!({ "note": note }));
+    let options = with(&options(&cluster, member, &file), &json!({ "restore_record": note }));
     let is_detected = |child: &Child| {
         let refused = run(&options).unwrap_err();
         assert_eq!(refused.kind, ErrorKind::Conflict);

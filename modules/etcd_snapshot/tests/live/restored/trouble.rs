@@ -222,7 +222,7 @@ fn with_rehearsal_check_mode_refuses_a_missing_user() {
         with(&options(&cluster, cluster.member(0), &file), &json!({ "owner": "nobody-here", "group": "root" }));
     assert_eq!(run(&checked(&options)).unwrap()["changed"], true);
     let part = ["this host has no user nobody-here"];
-    refused(&with(&options, &json!({ "rehearsal": true })), ErrorKind::InvalidOption, &part);
+    refused(&with(&options, &json!({ "strict_check": true })), ErrorKind::InvalidOption, &part);
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The note on the host of the restore that this run belongs to.
+//! The record on the host of the restore that this run belongs to.
 
 use super::wanted::Wanted;
 use ansible_protocol::{ErrorKind, Failure};
@@ -6,17 +6,17 @@ use etcd_advice::Playbook;
 use serde_json::Value;
 use std::path::Path;
 
-/// Refuses if the note has another restore or phase. A module may still run after its playbook was interrupted and
+/// Refuses if the record has another restore or phase. A module may still run after its playbook was interrupted and
 /// another run has undone the restore.
-pub(crate) fn check(note: Option<&Path>, wanted: &Wanted) -> Result<(), Failure> {
-    let Some(path) = note else { return Ok(()) };
+pub(crate) fn check(record: Option<&Path>, wanted: &Wanted) -> Result<(), Failure> {
+    let Some(path) = record else { return Ok(()) };
     let name = path.display();
     let read = std::fs::read_to_string(path).map_err(|error| error.to_string());
     let found: Result<Value, String> =
         read.and_then(|text| serde_json::from_str(&text).map_err(|error| error.to_string()));
     let what = match found {
-        Ok(note) if note["phase"] == "restoring" && note["token"] == wanted.token => return Ok(()),
-        Ok(note) => format!("has phase {} of restore {}", note["phase"], note["token"]),
+        Ok(record) if record["phase"] == "restoring" && record["token"] == wanted.token => return Ok(()),
+        Ok(record) => format!("has phase {} of restore {}", record["phase"], record["token"]),
         Err(cause) => format!("cannot be read ({cause})"),
     };
     let msg = format!(

@@ -23,7 +23,10 @@ pub(super) fn no_restore(unit: &str) -> Result<(), Failure> {
         let msg = format!(
             "a restore is in progress on this host, and {} keeps {unit} from starting: first finish it with {restore}, or \
              undo it with {rollback}",
-            fence.display(), restore = Playbook::Restore, rollback = Playbook::Restore.run().tag("etcd_rollback"));
+            fence.display(),
+            restore = Playbook::Restore,
+            rollback = Playbook::Restore.run().tag("etcd_rollback")
+        );
         Err(Failure::new(ErrorKind::Conflict, msg))
     })
 }

@@ -38,7 +38,7 @@ impl Former {
 /// # Errors
 ///
 /// Fails with kind `conflict` if the data does not exist, or something in its place cannot be moved.
-pub fn back(former: &Former, seen: &Seen, now: &str) -> Result<Plan, Failure> {
+pub fn restore(former: &Former, seen: &Seen, now: &str) -> Result<Plan, Failure> {
     let data = &seen.data;
     let suffix = former.suffix();
     let whole = sibling(data, &suffix);
@@ -60,7 +60,7 @@ pub fn back(former: &Former, seen: &Seen, now: &str) -> Result<Plan, Failure> {
         }
         (true, false) => {}
     }
-    let asked = Asked { state: State::Aside, member_id: None, cluster_id: None, force: true };
+    let asked = Asked { state: State::Renamed, member_id: None, cluster_id: None, force: true };
     // An interrupted run may have moved the data, but not the WAL yet, which then is in the right place.
     let mut planned = if former.is_there(seen) { Plan::default() } else { plan(&asked, seen, now)? };
     let log = seen.wal.as_ref().filter(|_| !former.is_there(seen));

@@ -1,4 +1,4 @@
-//! The state `alone`: one start with etcd's `force-new-cluster`, which keeps the data and removes all other members.
+//! The state `force_new_cluster`: one start with etcd's `force-new-cluster`, which keeps the data and removes all other members.
 //!
 //! The flag is only in a temporary copy of the configuration, so no later start uses it. This module runs etcd with
 //! that copy on loopback, until it is the only member. The IDs of the cluster and the member do not change. If the run
@@ -52,7 +52,8 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     if !unit.is_running() && !to_be_stopped {
         checks::no_loss(params)?;
     }
-    let mut outcome = Outcome::new(true).with("actions", [Step::Alone.verb()]).with_fields(Restart::default());
+    let mut outcome =
+        Outcome::new(true).with("actions", [Step::ForceNewCluster.verb()]).with_fields(Restart::default());
     outcome.diff.push(Diff::of(
         params.data_dir.to_string_lossy(),
         "one of several members\n".to_owned(),
@@ -67,23 +68,23 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
         return Err(Failure::new(ErrorKind::Conflict, msg));
     }
     let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
-    datadir::mark_alone(&params.data_dir).map_err(marking)?;
-    let mut alone = Alone::start(params, &etcd)?;
-    let result = block_on(alone.until_alone(params, &identity));
-    alone.0.etcd.stop();
+    datadir::mark_force_new_cluster(&params.data_dir).map_err(marking)?;
+    let mut member = ForceNewCluster::start(params, &etcd)?;
+    let result = block_on(member.until_only_member(params, &identity));
+    member.0.etcd.stop();
     result?;
     Ok(outcome.with("cluster_id", hex(identity.cluster_id)))
 }
 
 /// etcd with `force-new-cluster`.
-struct Alone(Transient);
+struct ForceNewCluster(Transient);
 
-impl Alone {
+impl ForceNewCluster {
     fn start(params: &Params, etcd: &Path) -> Result<Self, Failure> {
         Transient::start(params, etcd, "alone", isolate).map(Self)
     }
 
-    async fn until_alone(&mut self, params: &Params, identity: &Identity) -> Result<(), Failure> {
+    async fn until_only_member(&mut self, params: &Params, identity: &Identity) -> Result<(), Failure> {
         let session = self.0.session(params)?;
         let mut poll = tokio::time::interval(Duration::from_millis(100));
         poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
@@ -116,7 +117,7 @@ impl Alone {
         }
     }
 
-    /// Whether the member is the leader, is alone in the member list, and commits writes. A request for alarms proves
+    /// Whether the member is the leader, is the only one in the member list, and commits writes. A request for alarms proves
     /// the latter, because etcd handles it like a write. Older versions keep lost members in the list, which are
     /// removed here.
     async fn attempt(&self, session: &Session, identity: &Identity) -> Result<bool, Failure> {

@@ -14,7 +14,7 @@ fn mark(data_dir: &Path) -> PathBuf {
 
 /// Whether force-new-cluster may have been interrupted on this data. A marker that cannot be read counts as present.
 #[must_use]
-pub fn is_marked_alone(data_dir: &Path) -> bool {
+pub fn is_marked_force_new_cluster(data_dir: &Path) -> bool {
     let found = std::fs::symlink_metadata(mark(data_dir));
     !found.is_err_and(|error| matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory))
 }
@@ -24,7 +24,7 @@ pub fn is_marked_alone(data_dir: &Path) -> bool {
 /// # Errors
 ///
 /// Fails if it cannot be written, for example because there is no data.
-pub fn mark_alone(data_dir: &Path) -> io::Result<()> {
+pub fn mark_force_new_cluster(data_dir: &Path) -> io::Result<()> {
     let path = mark(data_dir);
     // etcd's user can write to the directory, so a symbolic link is not followed. It counts as a marker too.
     match OpenOptions::new().write(true).create_new(true).open(&path) {
@@ -40,7 +40,7 @@ pub fn mark_alone(data_dir: &Path) -> io::Result<()> {
 /// # Errors
 ///
 /// Fails if it cannot be removed.
-pub fn unmark_alone(data_dir: &Path) -> io::Result<()> {
+pub fn unmark_force_new_cluster(data_dir: &Path) -> io::Result<()> {
     match std::fs::remove_file(mark(data_dir)) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
         removed => removed?,
@@ -55,20 +55,20 @@ mod tests {
     #[test]
     fn a_mark_is_there_until_it_is_taken_away() {
         let data = tempfile::tempdir().unwrap();
-        assert!(mark_alone(data.path()).is_err());
+        assert!(mark_force_new_cluster(data.path()).is_err());
         std::fs::create_dir(data.path().join("member")).unwrap();
         for _ in 0..2 {
-            assert!(!is_marked_alone(data.path()));
-            mark_alone(data.path()).unwrap();
-            mark_alone(data.path()).unwrap();
-            assert!(is_marked_alone(data.path()));
-            unmark_alone(data.path()).unwrap();
-            unmark_alone(data.path()).unwrap();
+            assert!(!is_marked_force_new_cluster(data.path()));
+            mark_force_new_cluster(data.path()).unwrap();
+            mark_force_new_cluster(data.path()).unwrap();
+            assert!(is_marked_force_new_cluster(data.path()));
+            unmark_force_new_cluster(data.path()).unwrap();
+            unmark_force_new_cluster(data.path()).unwrap();
         }
         // Any file type counts as a marker.
         std::os::unix::fs::symlink("/nonexistent", data.path().join("member/alone")).unwrap();
-        assert!(is_marked_alone(data.path()));
-        mark_alone(data.path()).unwrap();
+        assert!(is_marked_force_new_cluster(data.path()));
+        mark_force_new_cluster(data.path()).unwrap();
         assert!(!Path::new("/nonexistent").exists());
     }
 }

@@ -1,4 +1,4 @@
-//! The state `alone`, after a cluster has lost its quorum.
+//! The state `force_new_cluster`, after a cluster has lost its quorum.
 
 use super::run;
 use ansible_protocol::ErrorKind;
@@ -16,24 +16,24 @@ fn a_surviving_member_becomes_the_only_one() {
         cluster.etcdctl(&["put", "kept", "value"]);
         let survivor = cluster.member(0);
         let runtime = tempfile::tempdir().unwrap();
-        let alone = json!({
-            "state": "alone", "binary": version.executable("etcd"), "config_file": survivor.config_file(), "runtime_dir": runtime.path().join("etcd"),
+        let forced = json!({
+            "state": "force_new_cluster", "binary": version.executable("etcd"), "config_file": survivor.config_file(), "runtime_dir": runtime.path().join("etcd"),
             "login_user": "root", "login_password": "Secret.1",
         });
         // Refused while it runs.
-        let failure = run(&cluster, 0, &alone, false).unwrap_err();
+        let failure = run(&cluster, 0, &forced, false).unwrap_err();
         assert!(failure.msg.contains("stop it first"), "{failure}");
         let before = etcd_host::datadir::observe(&survivor.data_dir(), None);
-        let marked = || datadir::is_marked_alone(&survivor.data_dir());
+        let marked = || datadir::is_marked_force_new_cluster(&survivor.data_dir());
         assert!(!marked());
         // Stopped regularly, while the others still run.
         survivor.stop();
         cluster.members().iter().for_each(Member::kill);
-        assert!(run(&cluster, 0, &alone, true).unwrap().changed);
+        assert!(run(&cluster, 0, &forced, true).unwrap().changed);
         assert!(!marked());
         // After a failure, the data stays marked, because it must not be started with the other members.
         let with = |option: &str, value: &str| {
-            let mut options = alone.clone();
+            let mut options = forced.clone();
             options[option] = value.into();
             run(&cluster, 0, &options, false)
         };
@@ -47,7 +47,7 @@ fn a_surviving_member_becomes_the_only_one() {
             asked += 1;
         }
         assert!(marked());
-        assert!(run(&cluster, 0, &alone, false).unwrap().changed);
+        assert!(run(&cluster, 0, &forced, false).unwrap().changed);
         // The mark stays until the unit serves, in case the run is interrupted here.
         assert!(marked());
         // The flag is in no file.
@@ -72,7 +72,7 @@ fn a_surviving_member_becomes_the_only_one() {
         assert!(!marked() && !run(&cluster, 0, &serves, false).unwrap().changed);
         // It can be repeated, as after an interrupted run.
         survivor.stop();
-        assert!(run(&cluster, 0, &alone, false).unwrap().changed);
+        assert!(run(&cluster, 0, &forced, false).unwrap().changed);
     }
     assert!(asked > 0);
 }
@@ -102,25 +102,26 @@ fn a_surviving_member_that_was_killed_loses_no_writes() {
         // Sometimes the commit is already in the log, so this may need several attempts.
         let before = (0..20).map(killed_after).find(|end| end.commit < end.applied).unwrap();
         let runtime = tempfile::tempdir().unwrap();
-        let alone = json!({
+        let forced = json!({
+            // The alias of force_new_cluster.
             "state": "alone", "binary": version.executable("etcd"), "config_file": survivor.config_file(),
             "runtime_dir": runtime.path().join("etcd"), "host": "10.0.0.1",
         });
         // In check mode, a member that is yet to be stopped cannot be checked.
         let stopping = json!({ "predicted": [{ "actions": ["stop"] }] });
-        let mut predicted = alone.clone();
+        let mut predicted = forced.clone();
         predicted.as_object_mut().unwrap().extend(stopping.as_object().unwrap().clone());
         assert!(run(&cluster, index, &predicted, true).unwrap().changed, "{version:?}");
         if version == Version::V3_4 {
             for check_mode in [true, false] {
-                let failure = run(&cluster, index, &alone, check_mode).unwrap_err();
+                let failure = run(&cluster, index, &forced, check_mode).unwrap_err();
                 let way = format!("-e etcd_snapshot=10.0.0.1:{} -e etcd_force=unhashed", db.display());
                 assert!(failure.msg.contains("etcd 3.4.23 would drop") && failure.msg.contains(&way), "{failure}");
             }
             assert_eq!(end(), before);
             continue;
         }
-        assert!(run(&cluster, index, &alone, false).unwrap().changed, "{version:?}");
+        assert!(run(&cluster, index, &forced, false).unwrap().changed, "{version:?}");
         survivor.start();
         let endpoint = survivor.client_url();
         for number in 0..20 {
