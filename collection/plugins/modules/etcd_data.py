@@ -37,17 +37,20 @@ options:
         With V(absent), the data and its directory are deleted. The directory is kept if it is a mount
         point or a symbolic link, or contains other files.
       - >
-        With V(aside), the directory is renamed to C(DATA_DIR.MEMBER_ID.TIME). If it cannot be renamed,
+        With V(renamed), the directory is renamed to C(DATA_DIR.MEMBER_ID.TIME). If it cannot be renamed,
         because it is a mount point for example, its subdirectory C(member) is renamed to
         C(member.MEMBER_ID.TIME). The same applies to O(wal_dir).
       - >
-        With V(back), the data of O(member_id), or of an C(unknown) member, that was renamed at
-        O(aside_time) gets its name back, and the current data is renamed. Nothing changes if it was never renamed, or
-        is already back.
+        With V(restored), the data of O(member_id), or of an C(unknown) member, that was renamed at
+        O(rename_time) gets its name back, and the current data is renamed. Nothing changes if it was never renamed,
+        or is already back.
+      - V(aside) is an alias of V(renamed), and V(back) of V(restored).
     type: str
     required: true
     choices:
       - absent
+      - renamed
+      - restored
       - aside
       - back
   member_id:
@@ -58,10 +61,12 @@ options:
     description:
       - The ID of the cluster, in hexadecimal. The task fails if the data belongs to another cluster.
     type: str
-  aside_time:
+  rename_time:
     description:
-      - With O(state=back), the time in the name of the renamed data, such as V(20260102T030405Z).
+      - With O(state=restored), the time in the name of the renamed data, such as V(20260102T030405Z).
     type: str
+    aliases:
+      - aside_time
   unit:
     description:
       - The systemd unit that must not run.
@@ -107,7 +112,7 @@ EXAMPLES = r"""
   quorum.etcd.etcd_data:
     data_dir: /data/etcd
     cluster_id: "{{ cluster_id }}"
-    state: aside
+    state: renamed
 
 - name: Delete the data of a stopped member that has left its cluster
   quorum.etcd.etcd_data:
@@ -162,7 +167,7 @@ def main():
             "state": {
                 "type": "str",
                 "required": True,
-                "choices": ["absent", "aside", "back"],
+                "choices": ["absent", "renamed", "restored", "aside", "back"],
             },
             "member_id": {
                 "type": "str",
@@ -170,8 +175,9 @@ def main():
             "cluster_id": {
                 "type": "str",
             },
-            "aside_time": {
+            "rename_time": {
                 "type": "str",
+                "aliases": ["aside_time"],
             },
             "unit": {
                 "type": "str",
@@ -188,7 +194,8 @@ def main():
             },
         },
         required_if=[
-            ["state", "back", ["aside_time"]],
+            ["state", "restored", ["rename_time"]],
+            ["state", "back", ["rename_time"]],
         ],
         supports_check_mode=True,
     )

@@ -30,8 +30,8 @@ options:
   binary:
     description:
       - >
-        The etcd executable for O(state=alone) and O(state=upgraded). A name without a path is looked up in
-        the member's unit, and then in the usual directories.
+        The etcd executable for O(state=force_new_cluster) and O(state=upgraded). A name without a path is
+        looked up in the member's unit, and then in the usual directories.
     type: str
     default: etcd
   host:
@@ -44,20 +44,21 @@ options:
       - >
         With V(started), the member is started if necessary. If it runs with an older configuration, it is
         only reported, unless the member has no leader and is not needed by the others: then it is restarted
-        at once. The mark of V(alone) is removed.
+        at once. The mark of V(force_new_cluster) is removed.
       - With V(restarted), the member is also restarted, depending on O(restart_when).
       - >
         With V(stopped), the member is stopped, after the same checks as before a restart. O(force) skips
         the checks, accepts a missing unit, and resets a failed one, which is meant for members that have left
         their cluster.
       - >
-        With V(alone), the member keeps its data and becomes the only one of its cluster. Use it only if
-        the quorum is lost for good, and no other member can run any more. The unit must be stopped, and stays
-        stopped. etcd runs once with C(force-new-cluster), on loopback and with a temporary copy of its
-        configuration, until it has committed a write. The file F(member/alone) marks the data until the unit
-        serves: do not start it together with the other members. The task fails during a restore, and if etcd
-        would lose applied entries, which happens with the data of a killed member and etcd before 3.5.22 or
-        3.6.1.
+        With V(force_new_cluster), the member keeps its data and becomes the only one of its cluster. Use
+        it only if the quorum is lost for good, and no other member can run any more. The unit must be
+        stopped, and stays stopped. etcd runs once with C(force-new-cluster), on loopback and with a temporary copy
+        of its configuration, until it has committed a write. The file F(member/alone) marks the data until
+        the unit serves: do not start it together with the other members. The task fails during a restore, and
+        if etcd would lose applied entries, which happens with the data of a killed member and etcd before
+        3.5.22 or 3.6.1.
+      - V(alone) is an alias of V(force_new_cluster).
       - >
         With V(password_reset), root's password in the whole cluster becomes O(login_password), whatever it
         was. The unit must be stopped, and stays so. The member runs once with a temporary certificate for
@@ -75,9 +76,10 @@ options:
       - started
       - restarted
       - stopped
-      - alone
+      - force_new_cluster
       - upgraded
       - password_reset
+      - alone
   restart_when:
     description:
       - >
@@ -214,8 +216,8 @@ EXAMPLES = r"""
 RETURN = r"""
 actions:
   description: >
-    What was done to the unit: V(enable), V(disable), V(start), V(restart), V(stop), V(reset),
-    V(alone), V(unmark), V(note), V(upgrade).
+    What was done to the unit: V(enable), V(disable), V(start), V(restart), V(stop), V(reset), V(alone)
+    for O(state=force_new_cluster), V(unmark), V(note), V(upgrade).
   type: list
   returned: success
   elements: str
@@ -259,7 +261,7 @@ def main():
             "state": {
                 "type": "str",
                 "default": "started",
-                "choices": ["started", "restarted", "stopped", "alone", "upgraded", "password_reset"],
+                "choices": ["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "alone"],
             },
             "restart_when": {
                 "type": "str",

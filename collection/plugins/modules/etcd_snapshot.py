@@ -158,13 +158,15 @@ options:
     description:
       - The group of the data, as a name or number.
     type: str
-  aside_time:
+  rename_time:
     description:
       - >
         With O(state=restored), the time in the new name of existing data, such as V(20260102T030405Z).
         Defaults to the current time. Set it so that M(quorum.etcd.etcd_data) can find the data after an
         interrupted run.
     type: str
+    aliases:
+      - aside_time
   predicted:
     description:
       - >
@@ -186,7 +188,7 @@ options:
         member's unit, and then in the usual directories.
     type: str
     default: etcd
-  note:
+  restore_record:
     description:
       - >
         With O(state=restored), a JSON file on the host that has C("phase": "restoring") and
@@ -195,7 +197,9 @@ options:
         If it has other values right before the data is replaced, another run has undone the restore, and
         the task fails.
     type: path
-  rehearsal:
+    aliases:
+      - note
+  strict_check:
     description:
       - >
         In check mode with O(state=restored), whether only the tasks in O(predicted) will change the host
@@ -203,6 +207,8 @@ options:
         it.
     type: bool
     default: false
+    aliases:
+      - rehearsal
 extends_documentation_fragment:
   - quorum.etcd.connection
   - quorum.etcd.native
@@ -504,8 +510,9 @@ def main():
             "group": {
                 "type": "str",
             },
-            "aside_time": {
+            "rename_time": {
                 "type": "str",
+                "aliases": ["aside_time"],
             },
             "predicted": {
                 "type": "list",
@@ -519,12 +526,14 @@ def main():
                 "type": "str",
                 "default": "etcd",
             },
-            "note": {
+            "restore_record": {
                 "type": "path",
+                "aliases": ["note"],
             },
-            "rehearsal": {
+            "strict_check": {
                 "type": "bool",
                 "default": False,
+                "aliases": ["rehearsal"],
             },
             "endpoints": {
                 "type": "list",
