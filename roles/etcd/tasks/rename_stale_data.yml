@@ -11,7 +11,7 @@
 
 - name: Rename the data directory of the removed member
   quorum.etcd.etcd_data:
-    state: aside
+    state: renamed
     predicted: "{{ [_etcd_stopped] if ansible_check_mode else [] }}"
     wal_dir: "{{ _etcd_member.wal_dir if _etcd_member.has_wal_dir else omit }}"
     member_id: "{{ _etcd_info.etcd.data.member_id }}"

@@ -13,7 +13,7 @@
     # It has to serve before the data of any other member is changed.
     - name: Run force-new-cluster on the remaining member
       quorum.etcd.etcd_service:
-        state: alone
+        state: force_new_cluster
         binary: "{{ _etcd_parsed_binary }}"
       when: _etcd_recover_this.survives
 
@@ -24,7 +24,7 @@
 
     - name: Rename data directories that are no longer used
       quorum.etcd.etcd_data:
-        state: aside
+        state: renamed
         wal_dir: "{{ _etcd_member.wal_dir if _etcd_member.has_wal_dir else omit }}"
         member_id: "{{ _etcd_recover_this.data.member_id | default(omit, true) }}"
         cluster_id: "{{ _etcd_recover_this.data.cluster_id | default(omit, true) }}"

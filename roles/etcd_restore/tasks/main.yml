@@ -45,9 +45,9 @@
         quorum.etcd.etcd_data:
           data_dir: "{{ _etcd_parsed_data }}"
           wal_dir: "{{ _etcd_member.wal_dir if _etcd_member.has_wal_dir else omit }}"
-          state: back
+          state: restored
           member_id: "{{ _etcd_restore_this.former_member_id | default(omit, true) }}"
-          aside_time: "{{ _etcd_restore_this.time | default(omit, true) }}"
+          rename_time: "{{ _etcd_restore_this.time | default(omit, true) }}"
         quorum.etcd.etcd_snapshot:
           state: restored
           path: "{{ _etcd_restore_copy }}"
@@ -57,11 +57,11 @@
           initial_cluster: "{{ _etcd_restore_all.initial_cluster }}"
           initial_cluster_token: "{{ _etcd_restore_all.token }}"
           # Different on each host: if this restore replaces an interrupted one, the data that was moved then keeps its name.
-          aside_time: "{{ _etcd_restore_this.time | default(omit, true) }}"
+          rename_time: "{{ _etcd_restore_this.time | default(omit, true) }}"
           bump_revision: "{{ _etcd_restore_all.bump }}"
           without_hash: "{{ 'unhashed' in _etcd_member.forced }}"
           binary: "{{ _etcd_parsed_binary }}"
-          note: /var/lib/etcd-restore/restore.json
+          restore_record: /var/lib/etcd-restore/restore.json
           owner: etcd
           group: etcd
       tags: [etcd_restore, etcd_rollback]

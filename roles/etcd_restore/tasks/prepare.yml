@@ -4,7 +4,7 @@
 - name: Predict the restore
   quorum.etcd.etcd_snapshot:
     predicted: ["{{ _etcd_restore_verified }}", {actions: [stop]}]
-    rehearsal: true
+    strict_check: true
   check_mode: true
   changed_when: false
   ignore_errors: true

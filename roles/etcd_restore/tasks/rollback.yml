@@ -1,7 +1,7 @@
 ---
 - name: Rename the restored data of hosts that had none before
   quorum.etcd.etcd_data:
-    state: aside
+    state: renamed
     member_id: "{{ omit }}"
     force: true
     predicted: ["{{ _etcd_restore_stopped }}"]
