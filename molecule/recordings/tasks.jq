@@ -59,7 +59,7 @@ def tasks($password; $first):
       predict: ["etcd_snapshot", verify("good") + {
         state: "restored", data_dir, name, binary, owner: "etcd", group: "etcd",
         initial_cluster: .configuration.config["initial-cluster"], initial_cluster_token: "restored",
-        predicted: [{actions: ["stop"]}], rehearsal: true, _ansible_check_mode: true
+        predicted: [{actions: ["stop"]}], strict_check: true, _ansible_check_mode: true
       }]
     };
 
