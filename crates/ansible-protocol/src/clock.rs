@@ -5,6 +5,8 @@ use jiff::civil::DateTime;
 use jiff::tz::Offset;
 use std::time::{SystemTime, UNIX_EPOCH};
 
+const COMPACT: &str = "%Y%m%dT%H%M%SZ";
+
 /// The second that it is. A clock that was never set, and runs before 1970, says 1970.
 #[must_use]
 pub fn now() -> Timestamp {
@@ -15,31 +17,21 @@ pub fn now() -> Timestamp {
 /// The time as names of files hold it: `20261121T010447Z`.
 #[must_use]
 pub fn compact(time: Timestamp) -> String {
-    let at = Offset::UTC.to_datetime(time);
-    let (date, hour) = ((at.year(), at.month(), at.day()), (at.hour(), at.minute(), at.second()));
-    format!("{:04}{:02}{:02}T{:02}{:02}{:02}Z", date.0, date.1, date.2, hour.0, hour.1, hour.2)
+    time.strftime(COMPACT).to_string()
 }
 
 /// The time that [`compact`] wrote.
 #[must_use]
 pub fn read_compact(text: &str) -> Option<Timestamp> {
-    read(text, "00000000T000000Z")
+    let time = Offset::UTC.to_timestamp(DateTime::strptime(COMPACT, text).ok()?).ok()?;
+    // jiff also accepts signs, spaces and fewer digits. A file with such a name is not ours to delete.
+    (text.starts_with(|first: char| first.is_ascii_digit()) && compact(time) == text).then_some(time)
 }
 
-/// Parses a time such as `2026-11-21 01:04:47`. The pattern has a zero for each digit, and all other characters as they are.
+/// Parses a time in the format of RFC 3339, such as `2026-11-21T01:04:47Z`.
 #[must_use]
-pub fn read(text: &str, pattern: &str) -> Option<Timestamp> {
-    let fits = |(is, wanted): (u8, u8)| if wanted == b'0' { is.is_ascii_digit() } else { is == wanted };
-    if text.len() != pattern.len() || !text.bytes().zip(pattern.bytes()).all(fits) {
-        return None;
-    }
-    let digits: String = text.chars().filter(char::is_ascii_digit).collect();
-    let part = |from, to| digits.get(from..to)?.parse::<i8>().ok();
-    let year = digits.get(..4)?.parse().ok()?;
-    let (month, day) = (part(4, 6)?, part(6, 8)?);
-    let (hour, minute, second) = (part(8, 10)?, part(10, 12)?, part(12, 14)?);
-    let at = DateTime::new(year, month, day, hour, minute, second, 0).ok()?;
-    Offset::UTC.to_timestamp(at).ok()
+pub fn read(text: &str) -> Option<Timestamp> {
+    text.parse().ok()
 }
 
 #[cfg(test)]
@@ -53,10 +45,8 @@ mod tests {
         #[test]
         fn written_times_are_read(second in 0..=Timestamp::MAX.as_second()) {
             let time = Timestamp::from_second(second).unwrap();
-            prop_assert_eq!(compact(time), time.strftime("%Y%m%dT%H%M%SZ").to_string());
             prop_assert_eq!(read_compact(&compact(time)), Some(time));
-            let apart = time.strftime("%Y-%m-%d %H:%M:%S").to_string();
-            prop_assert_eq!(read(&apart, "0000-00-00 00:00:00"), Some(time));
+            prop_assert_eq!(read(&time.to_string()), Some(time));
         }
     }
 
@@ -67,8 +57,16 @@ mod tests {
     #[test_case("20260230T010447Z"; "no such day")]
     #[test_case("20261121T250447Z"; "no such hour")]
     #[test_case("20261121T-10447Z"; "a sign")]
+    #[test_case("-20261121T010447Z"; "a negative year")]
+    #[test_case("20261121T01044Z"; "fewer digits")]
+    #[test_case("20261121T010460Z"; "a leap second")]
     fn nothing_else_is_a_time(text: &str) {
         assert_eq!(read_compact(text), None);
+    }
+
+    #[test]
+    fn names_have_all_digits() {
+        assert_eq!(compact(read("2026-01-02T03:04:05.6Z").unwrap()), "20260102T030405Z");
     }
 
     #[test]

@@ -49,7 +49,7 @@ pub(crate) fn text<'a>(value: &'a Value, name: &str) -> &'a str {
 
 /// A time in a record, in seconds since 1970.
 pub(crate) fn time(record: &Value, name: &str) -> Option<i64> {
-    clock::read(text(record, name), "0000-00-00T00:00:00Z").map(Timestamp::as_second)
+    clock::read(text(record, name)).map(Timestamp::as_second)
 }
 
 fn key(name: &str) -> String {

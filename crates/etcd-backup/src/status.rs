@@ -139,7 +139,7 @@ pub(crate) fn labels<T>(status: &Status<T>) -> [(&str, &str); 2] {
 
 /// A time of a record, in seconds since 1970; 0 if it is not valid.
 pub(crate) fn seconds(time: &str) -> i64 {
-    clock::read(time, "0000-00-00T00:00:00Z").map_or(0, Timestamp::as_second)
+    clock::read(time).map_or(0, Timestamp::as_second)
 }
 
 #[cfg(test)]

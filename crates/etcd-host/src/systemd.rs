@@ -144,14 +144,13 @@ fn parse(text: &str) -> Unit {
 /// fraction comes from `estimate`, unless that is far from the second.
 fn started_at(text: &str, estimate: impl FnOnce() -> Option<u64>) -> u64 {
     let stamp = text.split_once(' ').map_or("", |(_, rest)| rest).trim_end_matches(" UTC").trim();
-    let (whole, fraction) = stamp.split_once('.').unwrap_or((stamp, ""));
-    let second = clock::read(whole, "0000-00-00 00:00:00").and_then(|time| u64::try_from(time.as_second()).ok());
-    let Some(start) = second.map(|second| second * SECOND) else { return 0 };
-    if fraction.is_empty() {
-        let near = estimate().filter(|time| (start..start + 2 * SECOND).contains(time));
-        return near.map_or(start, |time| time.min(start + SECOND - 1));
+    let time = clock::read(&format!("{stamp}Z")).and_then(|time| u64::try_from(time.as_microsecond()).ok());
+    let Some(start) = time else { return 0 };
+    if stamp.contains('.') {
+        return start;
     }
-    start + format!("{fraction:0<6.6}").parse().unwrap_or(0)
+    let near = estimate().filter(|time| (start..start + 2 * SECOND).contains(time));
+    near.map_or(start, |time| time.min(start + SECOND - 1))
 }
 
 /// The time of the boot, in microseconds since the Unix epoch. It is up to 10 ms late.

@@ -249,7 +249,7 @@ impl ClusterStatus<'_> {
             }
         }
         let newest = known().filter_map(|(_, seen, backups)| {
-            let taken = clock::read(backups.taken_at.as_ref()?, "0000-00-00T00:00:00Z")?;
+            let taken = clock::read(backups.taken_at.as_ref()?)?;
             Some((seen.clock - taken.as_second()) / 86_400)
         });
         messages.extend(newest.min().filter(|days| *days >= OLD).map(|days| {
