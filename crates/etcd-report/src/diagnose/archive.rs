@@ -4,8 +4,8 @@
 use crate::diagnose::readme::Host;
 use crate::diagnose::secrets::Secrets;
 use ansible_protocol::clock;
+use base64::prelude::{BASE64_STANDARD, Engine};
 use flate2::{Compression, write::GzEncoder};
-use pem::{EncodeConfig, LineEnding, Pem};
 use std::io::{self, Write};
 use tar::{EntryType, Header};
 
@@ -43,8 +43,7 @@ impl Archive {
 
     /// The files for the result of the module.
     pub(crate) fn encode(self) -> io::Result<String> {
-        let block = Pem::new("ARCHIVE", self.compress()?);
-        Ok(pem::encode_config(&block, EncodeConfig::new().set_line_ending(LineEnding::LF)))
+        Ok(BASE64_STANDARD.encode(self.compress()?))
     }
 }
 
@@ -59,8 +58,9 @@ pub(crate) fn join(readme: &str, hosts: &[Host<'_>], secrets: &Secrets) -> io::R
     }
     let mut all = first.compress()?;
     // Without an archive, the first file has the reason.
-    let archives = hosts.iter().filter_map(|host| pem::parse(host.collected["archive"].as_str()?).ok());
-    archives.for_each(|archive| all.extend(archive.contents()));
+    let archives = hosts.iter().filter_map(|host| host.collected["archive"].as_str());
+    // Line breaks keep passwords from being masked.
+    all.extend(archives.filter_map(|text| BASE64_STANDARD.decode(text.replace('\n', "")).ok()).flatten());
     all.extend(Archive { tar: vec![0; 2 * BLOCK] }.compress()?);
     Ok(all)
 }
@@ -79,7 +79,9 @@ mod tests {
             let mut archive = Archive::default();
             archive.add(&format!("{host}/empty"), "").unwrap();
             archive.add(&format!("{host}/{host}"), &long).unwrap();
-            json!({ "archive": archive.encode().unwrap() })
+            let mut encoded = archive.encode().unwrap();
+            encoded.insert(5, '\n');
+            json!({ "archive": encoded })
         });
         let observed = json!({ "metrics": "up 1\n" });
         let host = |name, collected| Host { name, member: "", collected, observed: &observed };
