@@ -1,7 +1,7 @@
 //! The connection options that modules share, and the TLS configuration they result in.
 
 use crate::channel::TokenCell;
-use crate::membership::address::parts;
+use crate::membership::address::{join, parts};
 use ansible_protocol::{Default, ErrorKind, Failure, Fragment, Kind, Opt};
 use secrecy::SecretString;
 use serde::Deserialize;
@@ -200,8 +200,7 @@ pub(crate) fn normalise(url: &str) -> Result<String, Failure> {
             "endpoint {url:?} {wrong}: use https://ADDRESS:2379, with an IPv6 address in brackets"
         ))
     })?;
-    let host = if host.contains(':') { format!("[{host}]") } else { host };
-    Ok(format!("{scheme}://{host}:{port}"))
+    Ok(join(&scheme, &host, port))
 }
 
 fn tls(connection: &Connection) -> Result<Tls, Failure> {

@@ -4,8 +4,6 @@
 //! cluster lose its last spare member. etcd accepts every change that they allow, except that it may need up to five
 //! seconds to count a peer as connected.
 
-/// Comparison of URLs and addresses.
-pub mod address;
 /// A model of etcd's own rules, for tests.
 #[cfg(test)]
 mod model;
@@ -16,6 +14,8 @@ mod rules;
 /// Tests of the rules against the model.
 #[cfg(test)]
 mod tests;
+
+pub use etcd_http::address;
 
 use crate::view::{ClusterView, Health, MemberView};
 use crate::{guard, hex};

@@ -3,6 +3,7 @@
 use crate::consumer::{Consumer, Endpoints, shown};
 use ansible_protocol::Object;
 use etcd_host::programs::quoted;
+use etcd_http::address::without_scheme;
 use secrecy::ExposeSecret;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -176,11 +177,6 @@ impl Values {
         }
         text
     }
-}
-
-/// The host and the port of a URL.
-pub(crate) fn without_scheme(url: &str) -> &str {
-    url.split_once("://").map_or(url, |(_, host)| host)
 }
 
 /// Whether each line of a text is a line of the template, with any values.

@@ -2,9 +2,9 @@
 
 use crate::changed_at;
 use crate::consumer::Consumer;
-use crate::format::without_scheme;
 use ansible_protocol::Failure;
 use etcd_host::files::{parent, write_atomic};
+use etcd_http::address::without_scheme;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;

@@ -140,7 +140,7 @@ impl Params {
             return Ok(outcome);
         }
         let adds = |word: &str| change.as_ref().is_some_and(|change| change.adds(word));
-        let is_new = |url: &String| adds(format::without_scheme(url));
+        let is_new = |url: &String| adds(etcd_http::address::without_scheme(url));
         let news = News {
             user: adds(&username),
             any_endpoint: self.endpoints.iter().any(is_new),

@@ -7,6 +7,7 @@ use crate::consumer::Consumer;
 use crate::probe;
 use ansible_protocol::Object;
 use etcd_config::file::parse;
+use http::Uri;
 use serde_json::Value;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
@@ -35,7 +36,8 @@ pub(crate) fn conflict(config: &Object) -> Option<String> {
 /// A URL of its REST API, which is where the consumer's check is.
 pub(crate) fn url(consumer: &Consumer, path: &str) -> String {
     let check = consumer.check.as_deref().filter(|check| probe::is_url(check)).unwrap_or(API);
-    format!("{}{path}", check.split('/').take(3).collect::<Vec<_>>().join("/"))
+    let server = check.parse::<Uri>().ok().and_then(|uri| Some(format!("{}://{}", uri.scheme()?, uri.authority()?)));
+    format!("{}{path}", server.as_deref().unwrap_or(check))
 }
 
 /// An answer of its REST API.

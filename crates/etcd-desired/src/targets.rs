@@ -27,7 +27,7 @@ pub(crate) fn files(clusters: &BTreeMap<String, Cluster>, directory: &Path) -> V
 
 /// The file's content. Prometheus' job uses `https`, so only members with metrics on `http` set the scheme.
 fn content(cluster: &str, member: &Member) -> String {
-    let (scheme, target) = member.metrics_url.split_once("://").unwrap_or(("https", &member.metrics_url));
+    let (scheme, target) = address::split(&member.metrics_url).unwrap_or(("https", &member.metrics_url));
     let scheme = if scheme == "http" { "        __scheme__: http\n" } else { "" };
     let host = address::host(&member.client_url).unwrap_or_default();
     format!(

@@ -1,6 +1,6 @@
 //! URLs in the format that etcd accepts.
 
-use etcd_cluster::membership::address::parts;
+use etcd_http::address::{parts, split};
 use std::net::IpAddr;
 
 /// A URL that etcd listens on or advertises.
@@ -20,7 +20,7 @@ impl Url {
     ///
     /// Returns the problem.
     pub(crate) fn parse(text: &str) -> Result<Self, String> {
-        if let Some((scheme @ ("unix" | "unixs"), _)) = text.split_once("://") {
+        if let Some((scheme @ ("unix" | "unixs"), _)) = split(text) {
             return Ok(Self { text: text.into(), scheme: scheme.into(), host: String::new(), port: 0 });
         }
         if text.ends_with('/') {

@@ -5,7 +5,7 @@
 
 use super::MemberClient;
 use crate::connection::{Session, Tls};
-use crate::membership::address::{parts, same_url};
+use crate::membership::address::{join, parts, same_url};
 use ansible_protocol::{Failure, Object};
 use etcd_client::Channel;
 use etcd_config::file;
@@ -148,11 +148,7 @@ fn urls_for(endpoint: &str, config: &Object) -> Vec<String> {
             _ if address.is_none_or(|address| address.is_loopback()) || listens == host => return None,
             _ => &host,
         };
-        Some(if host.contains(':') {
-            format!("{scheme}://[{host}]:{port}")
-        } else {
-            format!("{scheme}://{host}:{port}")
-        })
+        Some(join(&scheme, host, port))
     };
     list("listen-client-http-urls").filter_map(|url| parts(url).ok()).filter_map(reached).collect()
 }

@@ -2,6 +2,7 @@
 
 use crate::values::urls;
 use ansible_protocol::Object;
+use etcd_http::address::without_scheme;
 use serde_json::Value;
 use std::path::{Component, Path, PathBuf};
 
@@ -53,7 +54,7 @@ fn paths(value: &Value) -> Vec<&Path> {
     match value {
         Value::String(text) => {
             let parts = std::iter::once(text.as_str()).chain(text.split([',', '=']));
-            let parts = parts.map(|part| part.split_once("://").map_or(part, |(_, rest)| rest).trim());
+            let parts = parts.map(|part| without_scheme(part).trim());
             parts.map(Path::new).filter(|path| path.is_absolute()).collect()
         }
         Value::Array(values) => values.iter().flat_map(paths).collect(),

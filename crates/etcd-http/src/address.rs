@@ -1,6 +1,25 @@
 //! Compares URLs and addresses, independent of their spelling.
 
-use std::net::{IpAddr, Ipv6Addr};
+use std::net::IpAddr;
+use url::{ParseError, Url};
+
+/// The scheme of a URL and the rest, both as they are spelled.
+#[must_use]
+pub fn split(url: &str) -> Option<(&str, &str)> {
+    url.split_once("://")
+}
+
+/// What follows the scheme of a URL, as it is spelled. Without a scheme, the whole string.
+#[must_use]
+pub fn without_scheme(url: &str) -> &str {
+    split(url).map_or(url, |(_, rest)| rest)
+}
+
+/// The URL with these [`parts`].
+#[must_use]
+pub fn join(scheme: &str, host: &str, port: u16) -> String {
+    if host.contains(':') { format!("{scheme}://[{host}]:{port}") } else { format!("{scheme}://{host}:{port}") }
+}
 
 /// Splits the URL of a member into scheme, normalized host, and port.
 ///
@@ -8,24 +27,24 @@ use std::net::{IpAddr, Ipv6Addr};
 ///
 /// Returns the problem, as the rest of a sentence that starts with the URL.
 pub fn parts(url: &str) -> Result<(String, String, u16), &'static str> {
-    let (scheme, rest) = url.trim().split_once("://").ok_or("is not a URL")?;
+    let (scheme, rest) = split(url.trim()).ok_or("is not a URL")?;
     let scheme = scheme.to_ascii_lowercase();
     if !matches!(scheme.as_str(), "http" | "https") {
         return Err("starts with neither https:// nor http://");
     }
     let rest = rest.strip_suffix('/').unwrap_or(rest);
-    if rest.contains(['/', '?', '#', '@', ' ', ',', '=']) {
+    if rest.contains(['/', '?', '#', '@', ' ', ',', '=', '\t', '\r', '\n']) {
         return Err("has more than an address and a port");
     }
-    let (host, port) = rest.rsplit_once(':').ok_or("has no port")?;
-    let bracketed = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
-    let host = match bracketed {
-        Some(inner) if inner.split('%').next().unwrap_or_default().parse::<Ipv6Addr>().is_ok() => inner,
-        None if !host.is_empty() && !host.contains([':', '[', ']']) => host,
-        _ => return Err("has no valid address"),
-    };
-    let port = port.parse().map_err(|_| "has no valid port")?;
-    Ok((scheme, canonical(host), port))
+    // `url` rejects the zone of a link-local address.
+    let zone = rest.find('%').zip(rest.find(']')).and_then(|(start, end)| rest.get(start..end)).unwrap_or_default();
+    // With a scheme that it knows, `url` would drop the ports 80 and 443, and read 010.0.0.1 as 8.0.0.1. etcd does neither.
+    let parsed = Url::parse(&format!("etcd://{}", rest.replacen(zone, "", 1))).map_err(|error| match error {
+        ParseError::InvalidPort if rest.starts_with('[') || rest.matches(':').count() == 1 => "has no valid port",
+        _ => "has no valid address",
+    })?;
+    let (host, port) = parsed.host_str().zip(parsed.port()).ok_or("has no port")?;
+    Ok((scheme, canonical(host) + zone, port))
 }
 
 /// Like [`parts`], for a peer URL.
@@ -84,6 +103,7 @@ fn canonical(host: &str) -> String {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+    use std::net::Ipv6Addr;
     use test_case::test_case;
 
     #[test_case("https://10.0.0.1:2380", Some("10.0.0.1"))]
@@ -97,6 +117,28 @@ mod tests {
     #[test_case("10.0.0.1:2380", None; "no scheme")]
     fn hosts(url: &str, wanted: Option<&str>) {
         assert_eq!(host(url).as_deref(), wanted);
+    }
+
+    #[test_case("https://a:443", "https://a:443"; "the default port of https")]
+    #[test_case(" HTTP://A_b.:080/ ", "http://a_b.:80"; "the default port of http")]
+    #[test_case("https://010.0.0.1:1", "https://010.0.0.1:1"; "a leading zero")]
+    #[test_case("https://0x7f.1:0", "https://0x7f.1:0"; "numbers that are no address")]
+    #[test_case("https://[FE80::01%25Eth0]:1", "https://[fe80::1%25Eth0]:1"; "a zone")]
+    #[test_case("https://[::ffff:a00:1]:1", "https://[::ffff:10.0.0.1]:1"; "a mapped address")]
+    fn only_the_spelling_is_normalized(url: &str, wanted: &str) {
+        let (scheme, host, port) = parts(url).unwrap();
+        assert_eq!(join(&scheme, &host, port), wanted);
+    }
+
+    #[test_case("https://a", "has no port")]
+    #[test_case("https://a:x", "has no valid port")]
+    #[test_case("https://[::1]:65536", "has no valid port")]
+    #[test_case("https://fd00::1:2380", "has no valid address")]
+    #[test_case("https://[b]:1", "has no valid address")]
+    #[test_case("https://root@a:1", "has more than an address and a port")]
+    #[test_case("https://a\nb:1", "has more than an address and a port")]
+    fn problems(url: &str, wanted: &str) {
+        assert_eq!(parts(url), Err(wanted));
     }
 
     #[test]
