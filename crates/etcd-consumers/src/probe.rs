@@ -1,27 +1,26 @@
 //! Requests to an application's own HTTP or HTTPS server.
 
-use http::Uri;
+use etcd_http::{Client, Response, address};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
-use rustls::{ClientConfig, ClientConnection, DigitallySignedStruct, SignatureScheme, StreamOwned};
-use std::io::{Error, ErrorKind, Read, Result, Write};
-use std::net::{TcpStream, ToSocketAddrs};
+use rustls::{ClientConfig, DigitallySignedStruct, SignatureScheme};
+use std::io::{Error, Result};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
 const TIMEOUT: Duration = Duration::from_secs(2);
 /// The maximum length of an answer.
-const LIMIT: u64 = 1 << 16;
+const LIMIT: usize = 1 << 16;
 
 /// The files of a consumer's certificate: the authority, the certificate and its key.
 type Files = [PathBuf; 3];
 
 /// Whether a check is a URL, and not a command.
 pub(crate) fn is_url(check: &str) -> bool {
-    check.split_once("://").is_some_and(|(scheme, _)| ["http", "https"].contains(&scheme.to_lowercase().as_str()))
+    address::split(check).is_some_and(|(scheme, _)| ["http", "https"].contains(&scheme.to_lowercase().as_str()))
 }
 
 /// The body of the answer, if its status is 200. A server that refuses a client without a certificate is offered this one.
@@ -32,49 +31,14 @@ pub(crate) fn get(url: &str, certificate: Option<&Files>) -> std::result::Result
         _ => anonymous,
     };
     let answer = answer.map_err(|error| format!("{url}: {error}"))?;
-    let status = answer.lines().next().unwrap_or_default();
-    if status.split(' ').nth(1) != Some("200") {
-        return Err(format!("{url} answers {status:?}"));
+    if !answer.is_ok {
+        return Err(format!("{url} answers {:?}", answer.status_line));
     }
-    Ok(answer.split_once("\r\n\r\n").map(|(_, body)| body.to_owned()).unwrap_or_default())
+    Ok(String::from_utf8_lossy(&answer.body).into_owned())
 }
 
-fn request(url: &str, certificate: Option<&Files>) -> Result<String> {
-    let uri: Uri = url.parse().map_err(Error::other)?;
-    let authority = uri.authority().ok_or_else(|| Error::other("it has no host"))?;
-    let secure = uri.scheme_str().is_some_and(|scheme| scheme.eq_ignore_ascii_case("https"));
-    let host = authority.host().trim_matches(['[', ']']);
-    let stream = connect(host, uri.port_u16().unwrap_or(if secure { 443 } else { 80 }))?;
-    let query = uri.query().map(|query| format!("?{query}")).unwrap_or_default();
-    let request = format!("GET {}{query} HTTP/1.0\r\nHost: {authority}\r\n\r\n", uri.path());
-    if !secure {
-        return exchange(stream, &request);
-    }
-    let name = ServerName::try_from(host.to_owned()).map_err(Error::other)?;
-    let connection = ClientConnection::new(Arc::new(tls(certificate)?), name).map_err(Error::other)?;
-    exchange(StreamOwned::new(connection, stream), &request)
-}
-
-fn connect(host: &str, port: u16) -> Result<TcpStream> {
-    let mut stream = Err(Error::other("it has no address"));
-    for address in (host, port).to_socket_addrs()? {
-        stream = stream.or_else(|_| TcpStream::connect_timeout(&address, TIMEOUT));
-    }
-    let stream = stream?;
-    stream.set_read_timeout(Some(TIMEOUT))?;
-    Ok(stream)
-}
-
-fn exchange(mut stream: impl Read + Write, request: &str) -> Result<String> {
-    // In one piece: a server that answers after a part of it would reset the connection.
-    stream.write_all(request.as_bytes())?;
-    let mut answer = Vec::new();
-    // Servers may keep the connection open after their answer, or close it without ending TLS.
-    let read = stream.take(LIMIT).read_to_end(&mut answer);
-    if answer.is_empty() {
-        return Err(read.err().unwrap_or_else(|| ErrorKind::UnexpectedEof.into()));
-    }
-    Ok(String::from_utf8_lossy(&answer).into_owned())
+fn request(url: &str, certificate: Option<&Files>) -> Result<Response> {
+    Client { limit: LIMIT, tls: Some(Arc::new(tls(certificate)?)), ..Client::new(TIMEOUT, TIMEOUT) }.get_blocking(url)
 }
 
 fn tls(certificate: Option<&Files>) -> Result<ClientConfig> {
@@ -133,7 +97,9 @@ impl ServerCertVerifier for AnyServer {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use rustls::{ServerConfig, ServerConnection};
+    use rustls::server::WebPkiClientVerifier;
+    use rustls::{RootCertStore, ServerConfig, ServerConnection, StreamOwned};
+    use std::io::{Read, Write};
     use std::net::TcpListener;
     use test_case::test_case;
 
@@ -172,5 +138,36 @@ mod tests {
             });
             assert_eq!(get(&url, None).ok().as_deref(), works.then_some("body"));
         });
+    }
+
+    #[test]
+    fn a_server_that_requires_a_certificate_gets_it() {
+        let made = rcgen::generate_simple_self_signed(["app".to_owned()]).unwrap();
+        let directory = tempfile::tempdir().unwrap();
+        let files = ["ca.crt", "client.crt", "client.key"].map(|name| directory.path().join(name));
+        std::fs::write(&files[1], made.cert.pem()).unwrap();
+        std::fs::write(&files[2], made.signing_key.serialize_pem()).unwrap();
+        let mut roots = RootCertStore::empty();
+        roots.add(made.cert.der().clone()).unwrap();
+        let verifier = WebPkiClientVerifier::builder(roots.into()).build().unwrap();
+        let key = PrivateKeyDer::try_from(made.signing_key.serialize_der()).unwrap();
+        let config = ServerConfig::builder().with_client_cert_verifier(verifier);
+        let config = Arc::new(config.with_single_cert(vec![made.cert.into()], key).unwrap());
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = format!("https://{}", listener.local_addr().unwrap());
+        std::thread::spawn(move || {
+            let accept =
+                || StreamOwned::new(ServerConnection::new(config.clone()).unwrap(), listener.accept().unwrap().0);
+            // They stay open, because a reset could overtake the alert.
+            let _refused = [(); 2].map(|()| {
+                let mut stream = accept();
+                stream.read(&mut [0]).unwrap_err();
+                stream
+            });
+            answer(accept(), "", "200 OK");
+        });
+        let refusal = get(&url, None).unwrap_err();
+        assert!(refusal.contains("CertificateRequired"), "{refusal}");
+        assert_eq!(get(&url, Some(&files)).as_deref(), Ok("body"));
     }
 }

@@ -14,8 +14,8 @@ use etcd_host::programs;
 use nix::unistd::Uid;
 use serde_json::{Value, json};
 use std::fs::Permissions;
-use std::io::{self, Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::io::{self, Write};
+use std::net::TcpListener;
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, chown};
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -153,7 +153,7 @@ pub fn complaint(
 fn serves(etcd: &mut Beside, port: u16) -> bool {
     let until = Instant::now() + PATIENCE;
     while Instant::now() < until {
-        let healthy = is_healthy(port).is_ok_and(|healthy| healthy);
+        let healthy = is_healthy(port);
         if etcd.ended().is_some() {
             return false;
         }
@@ -166,13 +166,9 @@ fn serves(etcd: &mut Beside, port: u16) -> bool {
 }
 
 /// Whether etcd reports itself as healthy on its metrics URL, which needs no TLS.
-fn is_healthy(port: u16) -> io::Result<bool> {
-    let mut stream = TcpStream::connect(SocketAddr::from(([127, 0, 0, 1], port)))?;
-    stream.set_read_timeout(Some(Duration::from_secs(1)))?;
-    stream.write_all(b"GET /health HTTP/1.0\r\n\r\n")?;
-    let mut answer = [0; 12];
-    stream.read_exact(&mut answer)?;
-    Ok(answer.ends_with(b" 200"))
+fn is_healthy(port: u16) -> bool {
+    let client = etcd_http::Client::new(Duration::from_secs(1), Duration::from_secs(1));
+    client.get_blocking(&format!("http://127.0.0.1:{port}/health")).is_ok_and(|response| response.is_ok)
 }
 
 /// The configuration for a cluster with one member, on these ports for clients, peers and metrics. If a section's TLS

@@ -1,1 +1,8 @@
 //! The URLs of members, and a client for HTTP/1.
+
+/// Comparison of URLs and addresses.
+pub mod address;
+/// GET requests.
+mod client;
+
+pub use client::{Client, Response};

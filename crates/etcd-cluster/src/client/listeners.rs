@@ -13,8 +13,7 @@ use etcd_config::version::Version;
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt, Full};
 use prost::bytes::Bytes;
-use std::io::{Read, Write};
-use std::net::{IpAddr, TcpStream, ToSocketAddrs};
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -111,27 +110,16 @@ impl Listeners {
 
     async fn get(&self, url: &str, path: &str) -> Result<Bytes, BoxError> {
         let Some(tls) = self.tls.as_ref().filter(|_| url.starts_with("https://")) else {
-            let (url, path, timeout) = (url.to_owned(), path.to_owned(), self.dial_timeout);
-            return tokio::task::spawn_blocking(move || get_plain(&url, &path, timeout)).await?;
+            // Without TLS, etcd has no HTTP/2, which is all that the channel has.
+            let client = etcd_http::Client::new(self.dial_timeout / SHARE, self.dial_timeout);
+            let response = client.get(&format!("{url}{path}")).await?;
+            return if response.is_complete { Ok(response.body.into()) } else { Err("the body is incomplete".into()) };
         };
         let endpoint = Endpoint::from_shared(url.to_owned())?.tls_config(tls.config.clone())?;
         let channel = endpoint.connect_timeout(self.dial_timeout / SHARE).connect().await?;
         let answer = channel.oneshot(Request::get(format!("{url}{path}")).body(Body::empty())?).await?;
         Ok(answer.into_body().collect().await?.to_bytes())
     }
-}
-
-/// Without TLS, etcd has no HTTP/2, which is all that the channel has. An answer in HTTP/1.0 is not chunked.
-fn get_plain(url: &str, path: &str, timeout: Duration) -> Result<Bytes, BoxError> {
-    let authority = url.strip_prefix("http://").ok_or("it needs TLS")?;
-    let address = authority.to_socket_addrs()?.next().ok_or("it has no address")?;
-    let mut stream = TcpStream::connect_timeout(&address, timeout / SHARE)?;
-    stream.set_read_timeout(Some(timeout))?;
-    stream.write_all(format!("GET {path} HTTP/1.0\r\nHost: {authority}\r\n\r\n").as_bytes())?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer)?;
-    let (_, body) = answer.split_once("\r\n\r\n").ok_or("the answer has no body")?;
-    Ok(Bytes::from(body.to_owned()))
 }
 
 /// The HTTP URLs of the member with this client URL, according to the configuration of this host's member.
