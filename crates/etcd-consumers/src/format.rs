@@ -1,9 +1,10 @@
 //! The formats of the file that tells a consumer how to reach the cluster.
 
 use crate::consumer::{Consumer, Endpoints, shown};
-use ansible_protocol::Object;
-use etcd_host::programs::quoted;
+use crate::template;
+use ansible_protocol::{ErrorKind, Failure, Object};
 use etcd_http::address::without_scheme;
+use minijinja::context;
 use secrecy::ExposeSecret;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -100,7 +101,7 @@ impl Values {
     }
 
     /// The file in this format.
-    pub(crate) fn render(&self, file: &Endpoints) -> Content {
+    pub(crate) fn render(&self, file: &Endpoints) -> Result<Content, Failure> {
         let keys = |pairs: &[(&str, Value)]| {
             let given = pairs.iter().filter(|(_, value)| value.as_str() != Some(""));
             given.map(|(key, value)| ((*key).to_owned(), value.clone())).collect::<Object>()
@@ -118,13 +119,13 @@ impl Values {
                 ("password", password.clone()),
             ])
         };
-        match file.format {
-            Format::Env => Content::Text(self.fill(ENV)),
-            Format::List => Content::Text(self.fill("{endpoints}\n")),
+        Ok(match file.format {
+            Format::Env => self.fill(ENV)?,
+            Format::List => self.fill("{endpoints}\n")?,
             Format::Haproxy => Content::Text(self.haproxy()),
-            Format::Confd => Content::Text(self.fill(CONFD)),
-            Format::KubeApiserver => Content::Text(self.fill(KUBE_APISERVER)),
-            Format::Template => Content::Text(self.fill(file.content.as_deref().unwrap_or_default())),
+            Format::Confd => self.fill(CONFD)?,
+            Format::KubeApiserver => self.fill(KUBE_APISERVER)?,
+            Format::Template => self.fill(file.content.as_deref().unwrap_or_default())?,
             Format::Json => Content::Text(format!("{:#}\n", Value::Object(plain()))),
             Format::Yaml => Content::Keys(plain()),
             Format::Patroni => Content::Keys(keys(&[(
@@ -148,105 +149,22 @@ impl Values {
                 ("etcd-user", username),
                 ("etcd-password", password),
             ])),
-        }
+        })
     }
 
     /// Fills in a template, see the documentation of `content`.
-    fn fill(&self, template: &str) -> String {
+    fn fill(&self, template: &str) -> Result<Content, Failure> {
+        let list = |value: &String| Vec::from_iter(Some(value.clone()).filter(|value| !value.is_empty()));
         let hosts = self.hosts();
-        let mut text = String::new();
-        for line in template.split_inclusive('\n') {
-            let parts = parts(line);
-            let has = |word: &str| parts.iter().any(|part| matches!(part, Part::Value(_, found) if *found == word));
-            let members = if has("endpoint") || has("host") { self.endpoints.len() } else { 1 };
-            for member in 0..members {
-                let value = |word: &str| match word {
-                    "endpoints" => self.endpoints.clone(),
-                    "hosts" => hosts.clone(),
-                    "endpoint" => self.endpoints.get(member).into_iter().cloned().collect(),
-                    "host" => hosts.get(member).into_iter().cloned().collect(),
-                    "ca_file" => vec![self.ca_file.clone()],
-                    "cert_file" => vec![self.cert_file.clone()],
-                    "key_file" => vec![self.key_file.clone()],
-                    "username" => vec![self.username.clone()],
-                    _ => vec![self.password.clone()],
-                };
-                let filled: Option<String> = parts.iter().map(|part| part.fill(value)).collect();
-                text.extend(filled);
-            }
-        }
-        text
-    }
-}
-
-/// Whether each line of a text is a line of the template, with any values.
-pub(crate) fn follows(text: &str, template: &str) -> bool {
-    let fills = |line: &str, pattern: &str| {
-        let parts = parts(pattern);
-        let mut texts = parts.iter().filter_map(|part| if let Part::Text(text) = part { Some(*text) } else { None });
-        let Some(rest) = texts.next().and_then(|first| line.strip_prefix(first)) else { return false };
-        let Some(last) = texts.next_back() else { return rest.is_empty() };
-        let Some(rest) = rest.strip_suffix(last) else { return false };
-        // A line of nothing but a value would stand for any line.
-        let is_value = line.trim() != rest.trim() || !rest.contains([' ', '=']);
-        is_value && texts.try_fold(rest, |rest, text| Some(rest.split_once(text)?.1)).is_some()
-    };
-    text.lines().all(|line| line.trim().is_empty() || template.lines().any(|pattern| fills(line, pattern)))
-}
-
-/// The names that a template may use.
-const WORDS: [&str; 9] =
-    ["endpoints", "hosts", "endpoint", "host", "ca_file", "cert_file", "key_file", "username", "password"];
-
-enum Part<'a> {
-    Text(&'a str),
-    /// The quotes, and the name.
-    Value(Option<char>, &'a str),
-}
-
-impl Part<'_> {
-    /// `None` if the value does not exist.
-    fn fill(&self, value: impl Fn(&str) -> Vec<String>) -> Option<String> {
-        let (quote, word) = match self {
-            Self::Text(text) => return Some((*text).to_owned()),
-            Self::Value(quote, word) => (*quote, *word),
+        let members: Vec<_> = self.endpoints.iter().map(list).zip(hosts.iter().map(list)).collect();
+        let values = context! {
+            members, hosts, endpoints => &self.endpoints, username => list(&self.username), password => list(&self.password),
+            ca_file => list(&self.ca_file), cert_file => list(&self.cert_file), key_file => list(&self.key_file),
         };
-        let values = value(word);
-        if values.iter().all(String::is_empty) {
-            return None;
-        }
-        Some(match quote {
-            None => values.join(","),
-            // A string in JSON means the same in YAML and TOML.
-            Some('"') => values.iter().map(|value| json!(value).to_string()).collect::<Vec<_>>().join(", "),
-            Some(_) => quoted(&values.join(",")),
-        })
+        template::fill(template, &values)
+            .map(Content::Text)
+            .map_err(|error| Failure::new(ErrorKind::Internal, format!("cannot fill in the endpoints file: {error}")))
     }
-}
-
-/// Splits a line at the names in braces. Other braces are text.
-fn parts(line: &str) -> Vec<Part<'_>> {
-    let mut parts = Vec::new();
-    let mut rest = line;
-    let mut from = 0;
-    while let Some(open) = rest.get(from..).and_then(|text| text.find('{')).map(|at| at + from) {
-        let found = rest.get(open + 1..).and_then(|after| {
-            let inner = after.split_once('}')?.0;
-            let quote = inner.chars().next().filter(|first| "\"'".contains(*first));
-            let word = quote.map_or(Some(inner), |quote| inner.strip_prefix(quote)?.strip_suffix(quote))?;
-            WORDS.contains(&word).then_some((inner.len(), quote, word))
-        });
-        let Some((length, quote, word)) = found else {
-            from = open + 1;
-            continue;
-        };
-        parts.push(Part::Text(rest.get(..open).unwrap_or_default()));
-        parts.push(Part::Value(quote, word));
-        rest = rest.get(open + length + 2..).unwrap_or_default();
-        from = 0;
-    }
-    parts.push(Part::Text(rest));
-    parts
 }
 
 #[cfg(test)]
@@ -268,6 +186,7 @@ mod tests {
         let consumer = read(&consumer).unwrap();
         Values::of(&consumer, &MEMBERS.map(str::to_owned), "app-00001".to_owned())
             .render(consumer.endpoints.as_ref().unwrap())
+            .unwrap()
     }
 
     fn text(content: Content) -> String {
@@ -315,9 +234,12 @@ mod tests {
         let longer = |starts: Vec<String>| -> Vec<String> {
             starts.iter().flat_map(|start| pieces.iter().map(move |piece| format!("{start}{piece}"))).collect()
         };
+        let full = json!({ "name": "app", "hosts": ["a"], "user": { "password": "a 'b\"" }, "certificate": { "directory": "/etc/app" } });
+        let consumers = [json!({ "name": "app" }), full].map(|consumer| read(&consumer).unwrap());
+        let all = consumers.map(|consumer| Values::of(&consumer, &MEMBERS.map(str::to_owned), "app-00001".to_owned()));
         let mut digest = Sha256::new();
         for template in longer(longer(longer(vec![String::new()]))) {
-            digest.update(format!("{}\0{}\0", filled(&template, None), filled(&template, Some("a 'b\""))));
+            all.iter().for_each(|values| digest.update(text(values.fill(&template).unwrap()) + "\0"));
         }
         let digest: String = digest.finalize().iter().map(|byte| format!("{byte:02x}")).collect();
         assert_eq!(digest, "7703db4a21de1c887405b45dc74111edadb8b46b289c685de1a00fd33d5f5377");

@@ -22,6 +22,8 @@ mod ownership;
 mod patroni;
 /// Requests to the application.
 mod probe;
+/// Templates of endpoint files.
+mod template;
 /// The application's unit.
 mod unit;
 /// The names of its users.
@@ -110,7 +112,8 @@ impl Params {
         let application = Application::observe(consumer, &self.state_dir)?;
         let file = consumer.endpoints.as_ref();
         let username = self.username();
-        let content = file.map(|file| Values::of(consumer, &self.endpoints, username.clone()).render(file));
+        let content =
+            file.map(|file| Values::of(consumer, &self.endpoints, username.clone()).render(file)).transpose()?;
         let change = match file.zip(content) {
             Some((file, content)) => Change::of(file, content, &consumer.owner())?,
             None => None,

@@ -1,7 +1,7 @@
 //! Whether an existing file may be replaced or deleted, because it has nothing of others.
 
 use crate::consumer::Endpoints;
-use crate::format::{self, Format};
+use crate::format::Format;
 use etcd_config::file::parse;
 use std::path::{Path, PathBuf};
 
@@ -32,7 +32,7 @@ pub(crate) fn is_ours(file: &Endpoints, text: &str) -> bool {
         || text.starts_with("# Managed by quorum.etcd:")
         || text.trim().split(',').all(is_url)
         || marker(&file.path).exists()
-        || file.content.as_ref().is_some_and(|template| format::follows(text, template))
+        || file.content.as_ref().is_some_and(|template| crate::template::follows(text, template))
 }
 
 /// Whether the file has settings of others, or may have.
