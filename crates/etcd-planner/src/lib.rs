@@ -45,8 +45,6 @@ mod recovery;
 mod releases;
 /// Removals.
 mod removal;
-/// The plan as a table.
-mod report;
 /// Restores and rollbacks.
 mod restoring;
 /// Free space for a step.
@@ -61,6 +59,7 @@ mod upgrade;
 mod waves;
 
 use ansible_protocol::{Context, ErrorKind, Failure, Findings, Outcome, clock};
+use etcd_report::text as report;
 pub use params::Params;
 use params::{Restored, Start};
 use start::Scope;
@@ -144,7 +143,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Status(asked) => {
             let clusters = status::of(&asked, &mut findings);
             findings.warnings.append(&mut findings.problems);
-            let page = asked.page.then(|| status::page(&clusters));
+            let page = asked.page.then(|| status::page(&clusters)).transpose()?;
             Outcome::new(false)
                 .with("page", page)
                 .with("report", status::report(&clusters))

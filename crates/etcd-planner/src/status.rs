@@ -6,8 +6,6 @@ mod applications;
 mod disks;
 /// What a cluster needs.
 mod needs;
-/// The status as a web page.
-mod page;
 /// Units and timers.
 mod units;
 
@@ -15,14 +13,16 @@ use crate::answers::Answers;
 use crate::hosts;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
-use crate::report::{Finding, Urgency, columns};
 use ansible_protocol::Findings;
 use applications::Inspections;
 use etcd_facts::{Backups, Cluster, DataState, Fact, Member, Place};
-use serde::{Deserialize, Serialize};
+use etcd_report::status::{Role, Status};
+use serde::Deserialize;
 use std::collections::BTreeMap;
 
-pub(crate) use page::page;
+pub(crate) use etcd_report::page::page;
+pub(crate) use etcd_report::status::{MemberStatus, is_critical, report};
+pub(crate) use etcd_report::text::size;
 
 /// The share of the quota, in percent, from which the database needs attention.
 pub(crate) const FULL: i64 = 80;
@@ -47,53 +47,6 @@ pub struct Input {
     local_consumers: Inspections,
     /// Whether to return the status as a web page too.
     pub(crate) page: bool,
-}
-
-/// How a cluster is.
-#[derive(Debug, Serialize)]
-pub(crate) struct Status {
-    /// Whether it has a leader, and so accepts writes. None if it cannot be queried.
-    serves: Option<bool>,
-    /// When the last backup was taken, and when a snapshot was last restored on trial.
-    backup: Option<String>,
-    drill: Option<String>,
-    members: Vec<MemberStatus>,
-    findings: Vec<Finding>,
-}
-
-/// What a member does.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-enum Role {
-    Leader,
-    Follower,
-    Learner,
-    /// It does not serve.
-    Down,
-    /// The host is not in the member list, or no member list is known.
-    Unknown,
-}
-
-/// A host of the inventory, or a member that the inventory lacks.
-#[derive(Debug, Serialize)]
-pub(crate) struct MemberStatus {
-    pub(crate) name: String,
-    /// None if the inventory lacks it.
-    pub(crate) host: Option<String>,
-    role: Role,
-    version: Option<String>,
-    /// How many raft entries it has not applied yet.
-    behind: Option<u64>,
-    /// The size of its database, the part that is in use, and the quota, in bytes.
-    pub(crate) db_size: Option<i64>,
-    pub(crate) db_size_in_use: Option<i64>,
-    quota: Option<i64>,
-    /// Whether so much of the database is unused that it needs defragmentation.
-    pub(crate) fragmented: bool,
-    /// Days until its certificate expires.
-    certificate_days: Option<i64>,
-    /// The free bytes on the disk of its data directory.
-    disk_free: Option<u64>,
 }
 
 /// A cluster with the facts of its hosts.
@@ -125,85 +78,6 @@ pub(crate) fn of(asked: &Input, findings: &mut Findings) -> BTreeMap<String, Sta
         (name.clone(), Status { serves, backup, drill, members: planner.member_rows(), findings: needs })
     };
     asked.clusters.iter().map(status).collect()
-}
-
-/// Whether any finding is critical.
-pub(crate) fn is_critical(clusters: &BTreeMap<String, Status>) -> bool {
-    clusters.values().flat_map(|status| &status.findings).any(|finding| finding.urgency == Urgency::Critical)
-}
-
-/// The status as text.
-pub(crate) fn report(clusters: &BTreeMap<String, Status>) -> Vec<String> {
-    let mut lines = Vec::new();
-    for (name, status) in clusters {
-        lines.push(status.summary(name));
-        let heading = HEADING.map(str::to_owned).to_vec();
-        let rows = status.members.iter().map(|row| row.cells().to_vec());
-        lines.extend(columns(&std::iter::once(heading).chain(rows).collect::<Vec<_>>()));
-        lines.push(status.safety());
-        lines.extend(status.findings.iter().map(ToString::to_string));
-    }
-    lines
-}
-
-/// The columns of the table.
-const HEADING: [&str; 9] =
-    ["MEMBER", "HOST", "ROLE", "VERSION", "BEHIND", "DATABASE", "IN USE", "QUOTA", "CERTIFICATE"];
-
-impl Status {
-    fn summary(&self, name: &str) -> String {
-        let serving = self.members.iter().filter(|row| !matches!(row.role, Role::Down | Role::Unknown)).count();
-        match self.serves {
-            Some(true) => format!("cluster {name} serves, with {serving} of {} members", self.members.len()),
-            Some(false) => format!("cluster {name} does not serve"),
-            None => format!("cluster {name} cannot be queried"),
-        }
-    }
-
-    /// When its data was last saved, and when that was last proved to be of use.
-    fn safety(&self) -> String {
-        let time = |time: &Option<String>| time.clone().unwrap_or_else(|| "never".to_owned());
-        format!("last backup: {}, last restore drill: {}", time(&self.backup), time(&self.drill))
-    }
-}
-
-/// A size for people.
-pub(crate) fn size(bytes: i64) -> String {
-    match bytes {
-        ..1_000_000 => format!("{} kB", bytes / 1000),
-        1_000_000..10_000_000_000 => format!("{} MB", bytes / 1_000_000),
-        _ => format!("{} GB", bytes / 1_000_000_000),
-    }
-}
-
-impl MemberStatus {
-    fn cells(&self) -> [String; 9] {
-        let known = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
-        let role = match self.role {
-            Role::Leader => "leader",
-            Role::Follower => "follower",
-            Role::Learner => "learner",
-            Role::Down => "down",
-            Role::Unknown => "unknown",
-        };
-        [
-            self.name.clone(),
-            known(self.host.clone()),
-            role.to_owned(),
-            known(self.version.clone()),
-            known(self.behind.map(|entries| entries.to_string())),
-            known(self.db_size.map(size)),
-            known(self.db_size_in_use.map(size)),
-            known(self.share().map(|percent| format!("{percent} %"))),
-            known(self.certificate_days.map(|days| format!("{days} days"))),
-        ]
-    }
-
-    /// How much of the quota the database has taken, in percent. None if there is no quota.
-    fn share(&self) -> Option<i64> {
-        let quota = self.quota.filter(|quota| *quota > 0)?;
-        Some(self.db_size?.saturating_mul(100) / quota)
-    }
 }
 
 /// Whether etcd runs with the member's data, in its unit or not.

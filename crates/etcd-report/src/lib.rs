@@ -1,3 +1,6 @@
 //! Tables, pages and bundles for people.
 
 pub mod diagnose;
+pub mod page;
+pub mod status;
+pub mod text;

@@ -5,20 +5,26 @@ use std::fmt::{self, Display, Formatter};
 
 /// A step on a host, and its reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Row {
-    pub(crate) host: String,
-    pub(crate) step: String,
-    pub(crate) why: String,
+pub struct Row {
+    /// The host.
+    pub host: String,
+    /// What is done there.
+    pub step: String,
+    /// The reason.
+    pub why: String,
 }
 
 impl Row {
-    pub(crate) fn new(host: &str, step: impl Into<String>, why: impl Into<String>) -> Self {
+    /// A row with these cells.
+    #[must_use]
+    pub fn new(host: &str, step: impl Into<String>, why: impl Into<String>) -> Self {
         Self { host: host.to_owned(), step: step.into(), why: why.into() }
     }
 }
 
 /// Formats the rows as columns with a heading. Empty if there are no rows.
-pub(crate) fn table(rows: &[Row]) -> Vec<String> {
+#[must_use]
+pub fn table(rows: &[Row]) -> Vec<String> {
     if rows.is_empty() {
         return Vec::new();
     }
@@ -29,7 +35,8 @@ pub(crate) fn table(rows: &[Row]) -> Vec<String> {
 }
 
 /// Aligns the cells of all rows, except for the last ones.
-pub(crate) fn columns(rows: &[Vec<String>]) -> Vec<String> {
+#[must_use]
+pub fn columns(rows: &[Vec<String>]) -> Vec<String> {
     let width = |column: usize| rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.chars().count()).max();
     let line = |row: &Vec<String>| {
         let cells = row.iter().enumerate().map(|(column, cell)| {
@@ -42,17 +49,28 @@ pub(crate) fn columns(rows: &[Vec<String>]) -> Vec<String> {
 }
 
 /// A time in milliseconds, from microseconds.
-pub(crate) fn milliseconds(microseconds: u64) -> String {
+#[must_use]
+pub fn milliseconds(microseconds: u64) -> String {
     match microseconds {
         ..10_000 => format!("{}.{} ms", microseconds / 1000, microseconds % 1000 / 100),
         _ => format!("{} ms", microseconds / 1000),
     }
 }
 
+/// A size for people.
+#[must_use]
+pub fn size(bytes: i64) -> String {
+    match bytes {
+        ..1_000_000 => format!("{} kB", bytes / 1000),
+        1_000_000..10_000_000_000 => format!("{} MB", bytes / 1_000_000),
+        _ => format!("{} GB", bytes / 1_000_000_000),
+    }
+}
+
 /// How urgent a finding is.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(rename_all = "snake_case")]
-pub(crate) enum Urgency {
+pub enum Urgency {
     /// Clients suffer, or data may be lost.
     Critical,
     /// It may become critical.
@@ -63,13 +81,17 @@ pub(crate) enum Urgency {
 
 /// Something that a cluster needs: what, why, and the next step.
 #[derive(Clone, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Finding {
-    pub(crate) urgency: Urgency,
-    pub(crate) message: String,
+pub struct Finding {
+    /// How urgent it is.
+    pub urgency: Urgency,
+    /// The whole sentence.
+    pub message: String,
 }
 
 impl Urgency {
-    pub(crate) fn word(self) -> &'static str {
+    /// The label of a finding.
+    #[must_use]
+    pub fn word(self) -> &'static str {
         match self {
             Self::Critical => "CRITICAL",
             Self::Warning => "WARNING",

@@ -1,0 +1,85 @@
+//! The status as a web page in one file. It loads nothing, follows the colours of the system, and fits on a phone.
+
+use crate::status::{HEADING, Status};
+use crate::text::Urgency;
+use ansible_protocol::{ErrorKind, Failure, clock};
+use minijinja::Environment;
+use minijinja::value::Serde;
+use serde_json::json;
+use std::collections::BTreeMap;
+
+/// The page.
+///
+/// # Errors
+///
+/// Fails if the template has a defect.
+pub fn page(clusters: &BTreeMap<String, Status>) -> Result<String, Failure> {
+    let section = |(name, status): (&String, &Status)| {
+        let findings = status.findings.iter().map(|one| (one.urgency, one.urgency.word(), &one.message));
+        json!({
+            "summary": status.summary(name),
+            "colour": colour(status),
+            "findings": Vec::from_iter(findings),
+            "members": Vec::from_iter(status.members.iter().map(|row| (row.role, row.cells()))),
+            "safety": status.safety(),
+        })
+    };
+    let clusters = Vec::from_iter(clusters.iter().map(section));
+    let values = json!({ "now": clock::now().to_string(), "headings": HEADING, "clusters": clusters });
+    // The extension of the name turns on escaping.
+    let page = Environment::new().render_named_str("page.html", include_str!("page.html"), Serde(values));
+    let page = page.map_err(|error| Failure::new(ErrorKind::Internal, format!("cannot render the page: {error}")))?;
+    // Slashes need no escaping, and a search of the file should find paths and commands.
+    Ok(page.replace("&#x2f;", "/") + "\n")
+}
+
+/// The class of a cluster's headline, by its most urgent finding.
+fn colour(status: &Status) -> &'static str {
+    match status.findings.iter().map(|finding| finding.urgency).min() {
+        _ if status.serves != Some(true) => "bad",
+        Some(Urgency::Critical) => "bad",
+        Some(Urgency::Warning) => "warn",
+        Some(Urgency::Note) | None => "good",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::status::{MemberStatus, Role};
+    use crate::text::Finding;
+
+    fn clusters() -> BTreeMap<String, Status> {
+        let member = |name: &str, role| MemberStatus {
+            name: name.to_owned(),
+            host: Some("10.0.0.1".to_owned()),
+            role,
+            version: None,
+            behind: Some(0),
+            db_size: Some(5_000_000),
+            db_size_in_use: None,
+            quota: Some(10_000_000),
+            fragmented: false,
+            certificate_days: Some(30),
+            disk_free: None,
+        };
+        let members = vec![member("etcd-1", Role::Leader), member("<i>", Role::Down)];
+        let findings = vec![Finding { urgency: Urgency::Warning, message: "see </ul> & /var/log".to_owned() }];
+        BTreeMap::from([(
+            "<a>".to_owned(),
+            Status { serves: Some(true), backup: None, drill: None, members, findings },
+        )])
+    }
+
+    #[test]
+    fn names_and_messages_are_escaped() {
+        let page = page(&clusters()).unwrap();
+        for wanted in [
+            "<h2 class=\"warn\">cluster &lt;a&gt; serves, with 1 of 2 members</h2>",
+            "<li class=\"warning\"><b>WARNING</b> see &lt;/ul&gt; &amp; /var/log\n",
+            "<tr class=\"bad\"><td data-of=\"MEMBER\">&lt;i&gt;<td data-of=\"HOST\">10.0.0.1",
+        ] {
+            assert!(page.contains(wanted), "{wanted} is not in {page}");
+        }
+    }
+}

@@ -1,0 +1,136 @@
+//! The status of clusters, and how it reads as text.
+
+use crate::text::{Finding, Urgency, columns, size};
+use serde::Serialize;
+use std::collections::BTreeMap;
+
+/// How a cluster is.
+#[derive(Debug, Serialize)]
+pub struct Status {
+    /// Whether it has a leader, and so accepts writes. None if it cannot be queried.
+    pub serves: Option<bool>,
+    /// When the last backup was taken.
+    pub backup: Option<String>,
+    /// When the last restore drill ran.
+    pub drill: Option<String>,
+    /// The rows of the table.
+    pub members: Vec<MemberStatus>,
+    /// What it needs, the most urgent first.
+    pub findings: Vec<Finding>,
+}
+
+/// What a member does.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Role {
+    /// It leads the cluster.
+    Leader,
+    /// It votes.
+    Follower,
+    /// It does not vote yet.
+    Learner,
+    /// It does not serve.
+    Down,
+    /// The host is not in the member list, or no member list is known.
+    Unknown,
+}
+
+/// A host of the inventory, or a member that the inventory lacks.
+#[derive(Debug, Serialize)]
+pub struct MemberStatus {
+    /// The member's name.
+    pub name: String,
+    /// None if the inventory lacks it.
+    pub host: Option<String>,
+    /// What it does.
+    pub role: Role,
+    /// Its release of etcd.
+    pub version: Option<String>,
+    /// How many raft entries it has not applied yet.
+    pub behind: Option<u64>,
+    /// The size of its database, in bytes.
+    pub db_size: Option<i64>,
+    /// The bytes of the database that are in use.
+    pub db_size_in_use: Option<i64>,
+    /// The quota of the database, in bytes.
+    pub quota: Option<i64>,
+    /// Whether so much of the database is unused that it needs defragmentation.
+    pub fragmented: bool,
+    /// Days until its certificate expires.
+    pub certificate_days: Option<i64>,
+    /// The free bytes on the disk of its data directory.
+    pub disk_free: Option<u64>,
+}
+
+/// Whether any finding is critical.
+#[must_use]
+pub fn is_critical(clusters: &BTreeMap<String, Status>) -> bool {
+    clusters.values().flat_map(|status| &status.findings).any(|finding| finding.urgency == Urgency::Critical)
+}
+
+/// The status as text.
+#[must_use]
+pub fn report(clusters: &BTreeMap<String, Status>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (name, status) in clusters {
+        lines.push(status.summary(name));
+        let heading = HEADING.map(str::to_owned).to_vec();
+        let rows = status.members.iter().map(|row| row.cells().to_vec());
+        lines.extend(columns(&std::iter::once(heading).chain(rows).collect::<Vec<_>>()));
+        lines.push(status.safety());
+        lines.extend(status.findings.iter().map(ToString::to_string));
+    }
+    lines
+}
+
+/// The columns of the table.
+pub(crate) const HEADING: [&str; 9] =
+    ["MEMBER", "HOST", "ROLE", "VERSION", "BEHIND", "DATABASE", "IN USE", "QUOTA", "CERTIFICATE"];
+
+impl Status {
+    pub(crate) fn summary(&self, name: &str) -> String {
+        let serving = self.members.iter().filter(|row| !matches!(row.role, Role::Down | Role::Unknown)).count();
+        match self.serves {
+            Some(true) => format!("cluster {name} serves, with {serving} of {} members", self.members.len()),
+            Some(false) => format!("cluster {name} does not serve"),
+            None => format!("cluster {name} cannot be queried"),
+        }
+    }
+
+    /// When its data was last saved, and when that was last proved to be of use.
+    pub(crate) fn safety(&self) -> String {
+        let time = |time: &Option<String>| time.clone().unwrap_or_else(|| "never".to_owned());
+        format!("last backup: {}, last restore drill: {}", time(&self.backup), time(&self.drill))
+    }
+}
+
+impl MemberStatus {
+    pub(crate) fn cells(&self) -> [String; 9] {
+        let known = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
+        let role = match self.role {
+            Role::Leader => "leader",
+            Role::Follower => "follower",
+            Role::Learner => "learner",
+            Role::Down => "down",
+            Role::Unknown => "unknown",
+        };
+        [
+            self.name.clone(),
+            known(self.host.clone()),
+            role.to_owned(),
+            known(self.version.clone()),
+            known(self.behind.map(|entries| entries.to_string())),
+            known(self.db_size.map(size)),
+            known(self.db_size_in_use.map(size)),
+            known(self.share().map(|percent| format!("{percent} %"))),
+            known(self.certificate_days.map(|days| format!("{days} days"))),
+        ]
+    }
+
+    /// How much of the quota the database has taken, in percent. None if there is no quota.
+    #[must_use]
+    pub fn share(&self) -> Option<i64> {
+        let quota = self.quota.filter(|quota| *quota > 0)?;
+        Some(self.db_size?.saturating_mul(100) / quota)
+    }
+}
