@@ -28,7 +28,7 @@ cases:
       - which is missing
       - "./etcd-recover.yml"
       - "./etcd-restore.yml -e etcd_snapshot=FILE"
-      - "-e etcd_force=found"
+      - "-e etcd_force=bootstrap"
 
   - name: Check mode fails in the same way
     args: [--check]

@@ -5,8 +5,6 @@
 mod markup;
 /// The generated parts of the manual.
 mod reference;
-/// What is refused, and why.
-pub(crate) mod refusals;
 /// The tags of the roles.
 mod tags;
 /// The variables that the roles derive from those of users.

@@ -1,9 +1,9 @@
 //! Checks docs/refusal-tests.md: every refusal of the manual has a test there, every test named there exists, and `make test` runs one
 //! for each refusal.
 
-use crate::docs::refusals::REFUSALS;
 use crate::{files, root};
 use anyhow::{Context, Result, bail};
+use etcd_advice::Code;
 use std::fs::read_to_string;
 use std::path::Path;
 
@@ -14,8 +14,8 @@ const JOURNEYS: &str = "molecule/journeys";
 /// A row of docs/refusal-tests.md.
 #[derive(Debug, PartialEq)]
 struct Proof<'a> {
-    /// The start of the refusal, as the manual has it.
-    refusal: &'a str,
+    /// The code of the refusal.
+    code: &'a str,
     /// The tests: `molecule/SCENARIO: CASE` or `CRATE: FUNCTION`.
     tests: Vec<&'a str>,
 }
@@ -23,9 +23,9 @@ struct Proof<'a> {
 /// Fails with all refusals for which `make test` runs no test, and all tests that do not exist.
 pub(crate) fn check() -> Result<()> {
     let testing = read_to_string(root().join(TESTING)).context(TESTING)?;
-    let refusals: Vec<&str> = REFUSALS.iter().flat_map(|(_, group)| *group).map(|(situation, _)| *situation).collect();
+    let codes: Vec<String> = Code::SECTIONS.iter().flat_map(|(_, codes)| *codes).map(Code::to_string).collect();
     let proofs = proofs(&testing);
-    let mut problems = unproved(&refusals, &proofs);
+    let mut problems = unproved(&codes, &proofs);
     for proof in &proofs {
         let mut runs = proof.tests.is_empty();
         for test in &proof.tests {
@@ -35,7 +35,7 @@ pub(crate) fn check() -> Result<()> {
             }
         }
         if !runs {
-            problems.push(format!("`make test` runs none of the tests for: {}", proof.refusal));
+            problems.push(format!("`make test` runs none of the tests for {}", proof.code));
         }
     }
     if problems.is_empty() { Ok(()) } else { bail!("{TESTING}: {}", problems.join("\n  ")) }
@@ -46,34 +46,24 @@ fn rows<'a>(text: &'a str, heading: &str) -> impl Iterator<Item = Vec<&'a str>> 
     let section = text.lines().skip_while(move |line| !line.starts_with(heading)).skip(1);
     let rows = section.take_while(|line| !line.starts_with("## ")).filter_map(|line| line.strip_prefix("| "));
     let rows = rows.map(|row| row.trim_end_matches(" |").split(" | ").collect::<Vec<_>>());
-    rows.filter(|cells| !matches!(cells[0], "refusal" | "---"))
+    rows.filter(|cells| !matches!(cells[0], "code" | "---"))
 }
 
 fn proofs(testing: &str) -> Vec<Proof<'_>> {
     rows(testing, "## What proves each refusal")
         .map(|cells| Proof {
-            refusal: cells[0],
+            code: cells[0].trim_matches('`'),
             tests: cells[1..].iter().flat_map(|cell| cell.split('`').skip(1).step_by(2)).collect(),
         })
         .collect()
 }
 
-/// Refusals without a test, and rows for refusals that the manual does not have. Both texts have the same order.
-fn unproved(refusals: &[&str], proofs: &[Proof<'_>]) -> Vec<String> {
-    let mut problems = Vec::new();
-    let mut rest = proofs.iter().peekable();
-    for (index, refusal) in refusals.iter().enumerate() {
-        let known = |proof: &&Proof<'_>| refusals[index..].iter().any(|refusal| refusal.starts_with(proof.refusal));
-        while let Some(proof) = rest.next_if(|proof| !known(proof)) {
-            problems.push(format!("the manual has no refusal here that starts with: {}", proof.refusal));
-        }
-        let proof = rest.next_if(|proof| refusal.starts_with(proof.refusal));
-        if proof.is_none_or(|proof| proof.tests.is_empty()) {
-            problems.push(format!("no test for: {refusal}"));
-        }
-    }
-    problems.extend(rest.map(|proof| format!("the manual has no refusal here that starts with: {}", proof.refusal)));
-    problems
+/// Codes without a test, and rows for codes that do not exist.
+fn unproved(codes: &[String], proofs: &[Proof<'_>]) -> Vec<String> {
+    let is_proved = |code: &String| proofs.iter().any(|proof| proof.code == code && !proof.tests.is_empty());
+    let untested = codes.iter().filter(|code| !is_proved(code)).map(|code| format!("no test for {code}"));
+    let unknown = proofs.iter().filter(|proof| !codes.iter().any(|code| code == proof.code));
+    untested.chain(unknown.map(|proof| format!("there is no code {}", proof.code))).collect()
 }
 
 /// Whether `make test` runs this case or task of a scenario, or this function of a crate. `None` if there is no such test.
@@ -111,8 +101,8 @@ mod tests {
     use super::*;
 
     fn problems(rows: &str) -> Vec<String> {
-        let testing = format!("## What proves each refusal\n| refusal | tests |\n| --- | --- |\n{rows}");
-        unproved(&["a cluster that is gone, or `lost`", "a cluster that is used"], &proofs(&testing))
+        let testing = format!("## What proves each refusal\n| code | tests |\n| --- | --- |\n{rows}");
+        unproved(&["gone", "used"].map(String::from), &proofs(&testing))
     }
 
     #[test]
@@ -122,18 +112,14 @@ mod tests {
 
     #[test]
     fn each_refusal_has_a_row_with_a_test() {
-        let (gone, used) =
-            ("| a cluster that is gone | `one: a` <br> `two: b` |\n", "| a cluster that is used | `c: d` |\n");
+        let (gone, used) = ("| `gone` | `one: a` <br> `two: b` |\n", "| `used` | `c: d` |\n");
         assert_eq!(proofs(&format!("## What proves each refusal\n{gone}"))[0].tests, ["one: a", "two: b"]);
         assert_eq!(problems(&format!("{gone}{used}")), [""; 0]);
-        assert_eq!(problems(used), ["no test for: a cluster that is gone, or `lost`"]);
-        assert_eq!(
-            problems(&format!("{gone}| a cluster that is used | none |\n")),
-            ["no test for: a cluster that is used"]
-        );
-        let old = "the manual has no refusal here that starts with: what was";
-        assert_eq!(problems(&format!("{gone}| what was | `e: f` |\n{used}")), [old]);
-        assert_eq!(problems(&format!("{gone}{used}| what was | `e: f` |\n")), [old]);
+        assert_eq!(problems(used), ["no test for gone"]);
+        assert_eq!(problems(&format!("{gone}| `used` | none |\n")), ["no test for used"]);
+        let old = "there is no code former";
+        assert_eq!(problems(&format!("{gone}| `former` | `e: f` |\n{used}")), [old]);
+        assert_eq!(problems(&format!("{gone}{used}| `former` | `e: f` |\n")), [old]);
     }
 
     #[test]

@@ -17,8 +17,8 @@ pub mod clock;
 mod coerce;
 /// Documentation for users.
 pub mod doc;
-/// Problems and warnings of many hosts.
-mod findings;
+/// Lists of names in messages.
+mod listing;
 /// Masks secrets in the output.
 mod mask;
 /// Converts checked options to typed parameters.
@@ -39,7 +39,7 @@ mod yaml;
 pub use args::{Arguments, read_arguments};
 pub use cli::{main, misspelt, nearest};
 pub use coerce::boolean;
-pub use findings::{Findings, listed};
+pub use listing::listed;
 pub use mask::Masker;
 pub use preview::{Preview, parameters};
 pub use result::{Diff, ErrorKind, Failure, Outcome};

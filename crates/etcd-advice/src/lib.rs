@@ -1,9 +1,15 @@
 //! Refusals, and the commands that messages suggest.
 
+/// The table of refusals.
+mod code;
 /// Commands as data.
 mod command;
 /// How the user has started the run.
 mod invocation;
+/// Refusals as values, and their report.
+mod refusal;
 
+pub use code::Code;
 pub use command::{Command, Playbook};
 pub use invocation::Invocation;
+pub use refusal::{Findings, Refusal};

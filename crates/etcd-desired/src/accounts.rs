@@ -3,6 +3,7 @@
 use crate::consumers;
 use crate::secrets::{Secrets, USERS};
 use ansible_protocol::{Object, listed};
+use etcd_advice::{Refusal, refusal};
 use etcd_facts::Cluster;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -13,7 +14,7 @@ pub(crate) fn check(
     hosts: &BTreeMap<String, Object>,
     play_roles: Option<&Value>,
     secrets: &Secrets,
-) -> Vec<String> {
+) -> Vec<Refusal> {
     let mut found: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     for cluster in clusters.values_mut() {
         for host in &cluster.hosts {
@@ -40,7 +41,7 @@ pub(crate) fn check(
         } else {
             problem.replace(" of users[", " of etcd_users[")
         };
-        format!("{problem} (on {})", listed(&hosts))
+        refusal!(InvalidAccounts, hosts.join(","); "{problem} (on {})", listed(&hosts))
     };
     found.into_iter().map(line).collect()
 }

@@ -2,7 +2,8 @@
 
 use crate::identity::Host;
 use crate::secrets::Secrets;
-use ansible_protocol::{Findings, Object, listed};
+use ansible_protocol::{Object, listed};
+use etcd_advice::{Findings, Refusal, refusal};
 use etcd_consumers::{Consumer, State, certificate_options};
 use etcd_facts::{Cluster, Member};
 use serde::Serialize;
@@ -78,7 +79,8 @@ pub(crate) fn of(
             let consumer = match etcd_consumers::read(item) {
                 Ok(consumer) => consumer,
                 Err(failure) => {
-                    findings.problems.push(format!("{VARIABLE}[{index}] of cluster {name}: {}", failure.msg));
+                    findings.problems.push(refusal!(InvalidConsumer, name;
+                        "{VARIABLE}[{index}] of cluster {name}: {}", failure.msg));
                     continue;
                 }
             };
@@ -100,13 +102,14 @@ pub(crate) fn of(
                 ));
             }
             let is_patroni = one.consumer.state == State::Present && one.consumer.is_patroni();
-            if is_patroni && cluster.hosts.iter().filter_map(|host| hosts.get(host.as_str())).any(Host::lacks_gateway) {
-                problems.push(
-                    "Patroni needs etcd's HTTP gateway, which listen-client-http-urls takes off the client port: remove that key from etcd_config_extra".into(),
-                );
-            }
             let of = format!("{VARIABLE}[{index}] ({}) of cluster {name}", one.consumer.name);
-            findings.problems.extend(problems.into_iter().map(|problem| format!("{of}: {problem}")));
+            findings
+                .problems
+                .extend(problems.into_iter().map(|problem| refusal!(InvalidConsumer, name; "{of}: {problem}")));
+            if is_patroni && cluster.hosts.iter().filter_map(|host| hosts.get(host.as_str())).any(Host::lacks_gateway) {
+                findings.problems.push(refusal!(GatewayMissing, name;
+                    "{of}: Patroni needs etcd's HTTP gateway, which listen-client-http-urls takes off the client port: remove that key from etcd_config_extra"));
+            }
             for (host, certificate) in &one.certificates {
                 let list = if one.consumer.hosts.is_empty() { &mut controller } else { &mut places };
                 list.push(Place {
@@ -128,14 +131,18 @@ pub(crate) fn of(
 }
 
 /// The variable, which all hosts of a cluster must have in common.
-fn list<'a>(cluster: &Cluster, secrets: &'a Secrets) -> Result<&'a [Value], String> {
+fn list<'a>(cluster: &Cluster, secrets: &'a Secrets) -> Result<&'a [Value], Refusal> {
     let mut values = cluster.members.iter().map(|member| secrets.value(&member.host, VARIABLE));
     let Some(Some(value)) = values.next() else { return Ok(&[]) };
     if values.any(|other| other != Some(value)) {
         let hosts: Vec<&str> = cluster.hosts.iter().map(String::as_str).collect();
-        return Err(format!("{VARIABLE} differs between {}: set it for the whole cluster", listed(&hosts)));
+        return Err(refusal!(SettingsDiffer, cluster.name;
+            "{VARIABLE} differs between {}: set it for the whole cluster", listed(&hosts)));
     }
-    value.as_array().map(Vec::as_slice).ok_or_else(|| format!("{VARIABLE} of cluster {} is not a list", cluster.name))
+    value
+        .as_array()
+        .map(Vec::as_slice)
+        .ok_or_else(|| refusal!(InvalidConsumer, cluster.name; "{VARIABLE} of cluster {} is not a list", cluster.name))
 }
 
 /// The options of `etcd_cert` for a consumer's certificate.

@@ -1,5 +1,6 @@
 //! The location of a snapshot, from the user's `HOST:/FILE` or path on this machine.
 
+use etcd_advice::{Refusal, refusal};
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -30,26 +31,24 @@ impl Named {
     /// # Errors
     ///
     /// Returns the problem, and a valid alternative.
-    pub(crate) fn location(&self) -> Result<Location, String> {
+    pub(crate) fn location(&self) -> Result<Location, Refusal> {
         let named = &self.named;
         if named.rsplit('/').next().is_some_and(|file| file.starts_with(SENT)) {
-            return Err(format!(
-                "{named} is a temporary copy of an earlier restore, which the next one deletes: rename it first"
-            ));
+            return Err(refusal!(SnapshotLocation, "";
+                "{named} is a temporary copy of an earlier restore, which the next one deletes: rename it first"));
         }
         match named.split_once(":/") {
             Some((host, path)) if !host.is_empty() && !host.contains('/') => {
                 if !self.hosts.iter().any(|known| known == host) {
-                    return Err(format!(
-                        "{host} in etcd_snapshot is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"
-                    ));
+                    return Err(refusal!(SnapshotLocation, host;
+                        "{host} in etcd_snapshot is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"));
                 }
                 Ok(Location { host: host.to_owned(), path: PathBuf::from(format!("/{path}")) })
             }
             _ => match named.split_once(':') {
-                Some((host, path)) if self.hosts.iter().any(|known| known == host) => Err(format!(
-                    "{named} in etcd_snapshot has no absolute path: use {host}:/{path}, with the full path of the file"
-                )),
+                Some((host, path)) if self.hosts.iter().any(|known| known == host) => Err(refusal!(SnapshotLocation,
+                    host;
+                    "{named} in etcd_snapshot has no absolute path: use {host}:/{path}, with the full path of the file")),
                 _ => Ok(Location { host: String::new(), path: self.directory.join(named) }),
             },
         }
@@ -61,7 +60,7 @@ mod tests {
     use super::*;
     use test_case::test_case;
 
-    fn location(named: &str) -> Result<Location, String> {
+    fn location(named: &str) -> Result<Location, Refusal> {
         let hosts = ["10.0.0.1", "fe80::1", "etcd-1"].map(str::to_owned).to_vec();
         Named { named: named.to_owned(), hosts, directory: "/home/me".into() }.location()
     }
@@ -82,7 +81,7 @@ mod tests {
     #[test_case("etcd-1:/a/.quorum-restore-0123.db", "rename it first"; "the copy of a restore")]
     #[test_case(".quorum-restore-0123.db", "rename it first"; "the copy of a restore on this machine")]
     fn invalid_locations(named: &str, part: &str) {
-        let problem = location(named).unwrap_err();
+        let problem = location(named).unwrap_err().message;
         assert!(problem.contains(part), "{problem}");
     }
 }

@@ -17,9 +17,9 @@ pub(crate) use configuration::{PROXIES, environment};
 use crate::archive::Archive;
 use crate::parsing::is_set_by_play;
 use crate::variables;
-use ansible_protocol::Findings;
 use ansible_protocol::Object;
 use configuration::Certificate;
+use etcd_advice::{Findings, Refusal};
 use etcd_facts::{Cluster, Force, Member, Steps};
 use etcd_variables::{Read, default_of, named, text, text_or_default, value_or_default};
 use serde::Serialize;
@@ -194,7 +194,7 @@ pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<
 }
 
 /// Variables that have another value in the play.
-fn play_only(params: &Inventory) -> Vec<String> {
+fn play_only(params: &Inventory) -> Vec<Refusal> {
     let Some(host) = &params.play_host else { return Vec::new() };
     let empty = Object::new();
     variables::play_only(&params.play, host, params.hosts.get(host).unwrap_or(&empty))

@@ -38,8 +38,9 @@ mod unreadable;
 /// Checks of a host's variables.
 mod variables;
 
-use ansible_protocol::{Context, ErrorKind, Failure, Findings, Object, Outcome};
+use ansible_protocol::{Context, Failure, Object, Outcome};
 use archive::Archive;
+use etcd_advice::Findings;
 use etcd_variables::{Read, named};
 use identity::{Authorities, Inventory, PROXIES, environment};
 pub use options::TABLE;
@@ -104,7 +105,7 @@ pub struct Params {
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::default();
     findings.problems.extend(play::strategy(&context.strategy));
-    findings.report(ErrorKind::InvalidOption)?;
+    findings.report()?;
     let steps = steps::select(&params.run_tags, &params.skip_tags);
     let mut secrets = Secrets::read(&params.secrets)?;
     secrets.override_with(&Secrets::read(&params.play_secrets)?);
@@ -142,14 +143,14 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut clusters = identity::clusters(&inventory, &mut findings);
     let mut logins = secrets.problems();
     logins.extend(accounts::check(&mut clusters, &inventory.hosts, inventory.of_play("etcd_roles"), &secrets));
-    if params.configures { &mut findings.problems } else { &mut findings.warnings }.extend(logins);
+    findings.refuse_if(params.configures, logins);
     let monitored = inventory.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
     for cluster in clusters.values() {
         findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
     }
     let file =
         params.file.as_ref().and_then(|file| file.location().map_err(|problem| findings.problems.push(problem)).ok());
-    findings.report(ErrorKind::InvalidOption)?;
+    findings.report()?;
     let hosts = identity::hosts(&inventory, &clusters, &files.releases, steps);
     let names: Vec<Value> = hosts.values().map(identity::Host::names).collect();
     findings.problems.extend(
@@ -158,11 +159,11 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     if params.removes && !params.run_tags.iter().any(|tag| tag == "etcd_purge") {
         findings.problems.extend(removal::safeguard(&inventory));
     }
-    findings.report(ErrorKind::InvalidOption)?;
+    findings.report()?;
     let removes_hosts = params.removes && params.removed_members.is_none();
     let leaving = |host: &str| removes_hosts && inventory.play_hosts.iter().any(|other| other == host);
     let consumers = consumers::of(&clusters, &hosts, &inventory.groups, &secrets, leaving, &mut findings);
-    findings.report(ErrorKind::InvalidOption)?;
+    findings.report()?;
     let environments: BTreeMap<&str, Value> =
         clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();
     let scope = params.removes.then(|| removal::Scope::of(&inventory, &clusters));

@@ -1,6 +1,7 @@
 //! Parses every variable once, before anything else reads it.
 
-use ansible_protocol::{Findings, Object, boolean, listed};
+use ansible_protocol::{Object, boolean, listed};
+use etcd_advice::{Findings, refusal};
 use etcd_variables::{ROLES, Read, Variable, named};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -54,8 +55,8 @@ impl Parsed {
             parsed.corrections.insert(host.clone(), corrections);
         }
         for ((name, fails, text), hosts) in remarks {
-            let list = if fails { &mut findings.problems } else { &mut findings.warnings };
-            list.push(format!("{name} of {} {text}", listed(&hosts)));
+            findings
+                .refuse_if(fails, [refusal!(InvalidVariable, hosts.join(","); "{name} of {} {text}", listed(&hosts))]);
         }
         parsed
     }
@@ -113,7 +114,10 @@ mod tests {
     fn hosts_with_the_same_problem_are_reported_together() {
         let [wrong, right] = ["restrat", "restart"].map(|value| json!({ "etcd_force": value }));
         let problems = parsed(json!({ "a": wrong, "b": wrong, "c": right }), json!({}), "etcd").1.problems;
-        assert!(problems.len() == 1 && problems[0].starts_with("etcd_force of a, b is \"restrat\""), "{problems:?}");
+        assert!(
+            problems.len() == 1 && problems[0].message.starts_with("etcd_force of a, b is \"restrat\""),
+            "{problems:?}"
+        );
     }
 
     #[test]

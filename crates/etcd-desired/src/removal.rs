@@ -1,6 +1,7 @@
 //! The clusters and hosts of a run that removes members.
 
 use crate::identity::Inventory;
+use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_variables::flag;
 use serde::Serialize;
@@ -28,15 +29,13 @@ impl<'a> Scope<'a> {
 }
 
 /// Refuses to remove protected hosts.
-pub(crate) fn safeguard(inventory: &Inventory) -> Option<String> {
+pub(crate) fn safeguard(inventory: &Inventory) -> Option<Refusal> {
     let guarded = |host: &&String| {
         inventory.hosts.get(*host).is_some_and(|variables| flag(variables, "etcd_safeguard") == Some(true))
     };
     let hosts: Vec<&str> = inventory.play_hosts.iter().filter(guarded).map(String::as_str).collect();
     (!hosts.is_empty()).then(|| {
-        format!(
-            "etcd_safeguard is true on {}, so nothing is removed; to remove it anyway: -e etcd_safeguard=false",
-            hosts.join(", ")
-        )
+        refusal!(RemoveSafeguard, hosts.join(","), option = Command::again().set("etcd_safeguard", false);
+            "etcd_safeguard is true on {}, so nothing is removed; to remove it anyway: {option}", hosts.join(", "))
     })
 }

@@ -4,6 +4,7 @@
 use crate::parsing::is_set_by_play;
 use crate::unreadable::{self, Unreadable};
 use ansible_protocol::{ErrorKind, Failure, listed};
+use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::password;
 use etcd_variables::{default_of, named};
 use serde_json::{Map, Value};
@@ -108,16 +109,17 @@ impl Secrets {
 
     /// Refuses a root password that is part of other values. Ansible masks it everywhere in results, also in paths and
     /// names that later tasks read.
-    pub(crate) fn common(&self, hosts: &[String], values: &str) -> Option<String> {
+    pub(crate) fn common(&self, hosts: &[String], values: &str) -> Option<Refusal> {
         let hides = |root: &String| values.contains(root.as_str()) || WORDS.contains(root.as_str());
         hosts.iter().map(|host| self.root(host)).any(|root| hides(&root)).then(|| {
-            "the root password is empty, or so short or common that masking it would also hide parts of names, paths or certificates: choose another one".into()
+            refusal!(CommonPassword, "";
+                "the root password is empty, or so short or common that masking it would also hide parts of names, paths or certificates: choose another one")
         })
     }
 
     /// Passwords that etcd does not accept, or that other tools would read differently. Hosts with the same problem
     /// share a message.
-    pub(crate) fn problems(&self) -> Vec<String> {
+    pub(crate) fn problems(&self) -> Vec<Refusal> {
         let mut found: BTreeMap<(String, String), Vec<&str>> = BTreeMap::new();
         for (host, variables) in &self.hosts {
             let mut add = |what: String, problem: String| found.entry((what, problem)).or_default().push(host);
@@ -137,7 +139,10 @@ impl Secrets {
                 add(PREVIOUS.into(), problem);
             }
         }
-        let line = |((what, problem), hosts): (_, Vec<&str>)| format!("{what} of {} {problem}", listed(&hosts));
+        let line = |((what, problem), hosts): (_, Vec<&str>)| {
+            let code = if what == USERS { Code::InvalidAccounts } else { Code::InvalidPassword };
+            Refusal::new(code, hosts.join(","), format!("{what} of {} {problem}", listed(&hosts)))
+        };
         found.into_iter().map(line).collect()
     }
 }

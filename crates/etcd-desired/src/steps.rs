@@ -1,6 +1,7 @@
 //! The parts of the role that the tags select, so that one task can do several of them in one round trip.
 
 use ansible_protocol::nearest;
+use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Steps;
 
 /// The tags that remove members and clusters.
@@ -104,13 +105,12 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
 }
 
 /// Refuses to combine a tag that removes members with other tags, because the intention is unclear.
-pub(crate) fn mixed(run: &[String]) -> Option<String> {
+pub(crate) fn mixed(run: &[String]) -> Option<Refusal> {
     let removes = |tag: &&String| CLEAN.contains(&tag.as_str());
     let tag = run.iter().find(removes)?;
     let other = run.iter().find(|tag| !removes(tag))?;
-    Some(format!(
-        "the tag {tag} removes members and clusters, and cannot be combined with {other}: use it alone; to remove a cluster and create it again: -e etcd_clean=true"
-    ))
+    Some(refusal!(ConflictingTags, "", option = Command::again().set("etcd_clean", true);
+        "the tag {tag} removes members and clusters, and cannot be combined with {other}: use it alone; to remove a cluster and create it again: {option}"))
 }
 
 /// Warnings about tags that look mistyped, with which Ansible runs no task and reports success. They are not refused,

@@ -1,6 +1,7 @@
 //! Variables that could not be rendered.
 
 use ansible_protocol::listed;
+use etcd_advice::{Refusal, refusal};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
@@ -27,7 +28,7 @@ pub(crate) fn take(host: &str, variables: &mut Map<String, Value>) -> Vec<Unread
 }
 
 /// One message for each variable and cause, with all hosts.
-pub(crate) fn problems<'a>(unreadable: impl IntoIterator<Item = &'a Unreadable>) -> Vec<String> {
+pub(crate) fn problems<'a>(unreadable: impl IntoIterator<Item = &'a Unreadable>) -> Vec<Refusal> {
     let mut causes: BTreeMap<(&str, Option<&str>, &str), Vec<&str>> = BTreeMap::new();
     for one in unreadable {
         causes.entry((&one.name, one.template.as_deref(), &one.reason)).or_default().push(&one.host);
@@ -42,7 +43,8 @@ pub(crate) fn problems<'a>(unreadable: impl IntoIterator<Item = &'a Unreadable>)
                 }
                 _ => "",
             };
-            format!("{name}{what} of {} cannot be rendered: {reason}{next}", listed(&hosts))
+            refusal!(UnrenderedVariable, hosts.join(",");
+                "{name}{what} of {} cannot be rendered: {reason}{next}", listed(&hosts))
         })
         .collect()
 }
@@ -62,13 +64,16 @@ mod tests {
             all.extend(take(host, &mut variables));
             assert_eq!(variables.len(), 2);
         }
-        assert_eq!(problems(&all), ["etcd_address, {{ x }}, of a, b cannot be rendered: 'x' is undefined"]);
+        assert_eq!(
+            Vec::from_iter(problems(&all).into_iter().map(String::from)),
+            ["etcd_address, {{ x }}, of a, b cannot be rendered: 'x' is undefined"]
+        );
     }
 
     #[test]
     fn for_templates_with_facts_the_message_explains_how_to_gather_them() {
         let marker = json!({ "unreadable": "no attribute", "template": "{{ ansible_facts['e'] }}" });
         let mut variables = json!({ "etcd_address": marker }).as_object().cloned().unwrap();
-        assert!(problems(&take("a", &mut variables))[0].contains("gather facts in an earlier play"));
+        assert!(problems(&take("a", &mut variables))[0].message.contains("gather facts in an earlier play"));
     }
 }

@@ -1,6 +1,7 @@
 //! Checks of a host's variables that are possible before anything is changed.
 
 use ansible_protocol::{Object, listed};
+use etcd_advice::{Code, Refusal, refusal};
 use etcd_config::catalogue::{self, Severity};
 use etcd_config::version::Version;
 use etcd_facts::Force;
@@ -26,27 +27,32 @@ pub(crate) fn forced(variables: &Object) -> Vec<Force> {
 }
 
 /// Values that contradict each other or the role. Hosts with the same problem share a message.
-pub(crate) fn invalid<'a>(hosts: impl IntoIterator<Item = (&'a String, &'a Object)>) -> Vec<String> {
-    let mut found: BTreeMap<(&str, String), Vec<&str>> = BTreeMap::new();
+pub(crate) fn invalid<'a>(hosts: impl IntoIterator<Item = (&'a String, &'a Object)>) -> Vec<Refusal> {
+    let mut found: BTreeMap<(Problem, Code), Vec<&str>> = BTreeMap::new();
     for (host, variables) in hosts {
         for problem in contradictions(variables) {
             found.entry(problem).or_default().push(host);
         }
     }
-    found.into_iter().map(|((name, problem), hosts)| format!("{name} of {}{problem}", listed(&hosts))).collect()
+    let refusal = |(((name, problem), code), hosts): (_, Vec<&str>)| {
+        Refusal::new(code, hosts.join(","), format!("{name} of {}{problem}", listed(&hosts)))
+    };
+    found.into_iter().map(refusal).collect()
 }
 
 /// A variable, and what is wrong with it, to follow the names of the hosts.
 type Problem = (&'static str, String);
 
 /// Valid values that contradict each other or the role.
-fn contradictions(variables: &Object) -> impl Iterator<Item = Problem> {
-    let others = [renewal(variables), archive(variables), snapshot_dir(variables), quota(variables)];
-    others.into_iter().flatten().chain(config(variables))
+fn contradictions(variables: &Object) -> impl Iterator<Item = (Problem, Code)> {
+    let others = [renewal(variables), archive(variables), snapshot_dir(variables)];
+    let others = others.into_iter().flatten().map(|problem| (problem, Code::InvalidVariable));
+    let config = config(variables).into_iter().map(|problem| (problem, Code::InvalidConfig));
+    others.chain(quota(variables).zip(Some(Code::QuotaTooSmall))).chain(config)
 }
 
 /// Variables with another value in the play than in the inventory, from which the members are determined.
-pub(crate) fn play_only(play: &Object, host: &str, variables: &Object) -> Vec<String> {
+pub(crate) fn play_only(play: &Object, host: &str, variables: &Object) -> Vec<Refusal> {
     let mut problems = Vec::new();
     let names = play.keys().filter(|name| named(name).is_some_and(|variable| variable.read == Read::Play));
     for name in names.filter(|name| play.get(*name) != variables.get(*name)) {
@@ -54,10 +60,9 @@ pub(crate) fn play_only(play: &Object, host: &str, variables: &Object) -> Vec<St
         let seen = plain(play, name).unwrap_or_default();
         if !seen.is_empty() && seen != inventory {
             let inventory = if inventory.is_empty() { "not set" } else { &inventory };
-            problems.push(format!(
+            problems.push(refusal!(PlayVariable, host;
                 "{name} is {seen} for the play, and {inventory} in the inventory of {host}: set it in the inventory, or with -e, so \
-                 that it applies to all hosts",
-            ));
+                 that it applies to all hosts"));
         }
     }
     problems
@@ -139,7 +144,10 @@ mod tests {
     fn hosts_with_the_same_problem_are_reported_together() {
         let hosts = ["a", "b"].map(|host| (host.to_owned(), of("etcd_config_extra", json!({ "log-levle": "debug" }))));
         let problems = invalid(hosts.iter().map(|(host, variables)| (host, variables)));
-        assert!(problems.len() == 1 && problems[0].starts_with("etcd_config_extra of a, b: log-levle"), "{problems:?}");
+        assert!(
+            problems.len() == 1 && problems[0].message.starts_with("etcd_config_extra of a, b: log-levle"),
+            "{problems:?}"
+        );
     }
 
     #[test_case("etcd_install_method", json!("archive"), "set etcd_archive"; "no archive")]
@@ -148,7 +156,7 @@ mod tests {
     #[test_case("etcd_rm_snapshot_dir", json!("/data/etcd/backup"), "that is deleted"; "snapshot in the data directory")]
     fn contradictions_are_reported(name: &str, value: Value, part: &str) {
         let problems = invalid([(&"a".to_owned(), &of(name, value))]);
-        assert!(problems.len() == 1 && problems[0].contains(part), "{problems:?}");
+        assert!(problems.len() == 1 && problems[0].message.contains(part), "{problems:?}");
     }
 
     #[test]
@@ -165,7 +173,7 @@ mod tests {
             assert_eq!(contradictions(&variables).count(), 0, "{version}");
         }
         variables.insert("etcd_config_extra".into(), json!({"enable-v2": true}));
-        assert!(contradictions(&variables).any(|(_, problem)| problem.contains("enable-v2 was removed")));
+        assert!(contradictions(&variables).any(|((_, problem), _)| problem.contains("enable-v2 was removed")));
     }
 
     #[test_case(json!("restart, foreign_ca"), &["restart", "foreign_ca"]; "with a space")]

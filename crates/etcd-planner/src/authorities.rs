@@ -2,6 +2,7 @@
 
 use crate::observed::Observed;
 use ansible_protocol::listed;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Fact, Force, Installed, Issuer, Member};
 use std::collections::BTreeMap;
 
@@ -45,7 +46,7 @@ impl<'a> ForeignCertificates<'a> {
 
     /// What is wrong if they alone have to change: all hosts answer, and the members that serve have certificates of the CA that
     /// issues new ones, so they reject these.
-    pub(crate) fn rejected(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+    pub(crate) fn rejected(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
         let hosts = self.hosts();
         if !cluster.hosts.iter().all(|host| seen.contains_key(host.as_str())) {
             return None;
@@ -59,12 +60,10 @@ impl<'a> ForeignCertificates<'a> {
             Some(member.authority.as_ref()?.trusted.first()? == &issuer.fingerprint)
         };
         (!hosts.is_empty() && serving.all(|member| fits(member) == Some(true))).then(|| {
-            format!(
-                "the members that serve reject the certificate of {}, because another CA issued it, {}: replace it with ./etcd.yml -l {} -e etcd_force=foreign_ca",
-                listed(&hosts),
-                self.issuers(),
-                cluster.name
-            )
+            refusal!(ForeignCa, hosts.join(","),
+                converge = Playbook::Etcd.run().limit(&cluster.name).force(Force::ForeignCa);
+                "the members that serve reject the certificate of {}, because another CA issued it, {}: replace it with {converge}",
+                listed(&hosts), self.issuers())
         })
     }
 }

@@ -3,7 +3,8 @@
 use crate::answers::Answers;
 use crate::hosts::{self, Purpose};
 use crate::observed::{Observed, read, runs};
-use ansible_protocol::{Findings, listed};
+use ansible_protocol::listed;
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -28,7 +29,9 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
             continue;
         }
         if let Some(plain) = hosts::plain(cluster, &seen) {
-            findings.problems.push(format!("backups need TLS, and {plain}"));
+            findings
+                .problems
+                .push(refusal!(BackupImpossible, name; "backups need TLS, and {plain}").suggesting(plain.remedies));
             continue;
         }
         let is_bare = |seen: &Observed| seen.certificate.is_none();
@@ -36,17 +39,21 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
             new().filter(|(_, seen)| is_bare(seen)).map(|(host, seen)| (*host, seen.clone())).collect();
         let foreign = hosts::problems(cluster, &bare, Purpose::Repair);
         let problem = if !foreign.is_empty() {
-            foreign.join("; ")
+            refusal!(BackupImpossible, name; "{}", Refusal::join(&foreign))
+                .suggesting(foreign.into_iter().flat_map(|problem| problem.remedies))
         } else if !request.starts {
             continue;
         } else if !bare.is_empty() {
             let hosts: Vec<&str> = bare.into_keys().collect();
-            format!("it has no member on {}: run ./etcd.yml first", listed(&hosts))
+            refusal!(BackupImpossible, name, converge = Playbook::Etcd;
+                "it has no member on {}: run {converge} first", listed(&hosts))
         } else if seen.len() == cluster.members.len() && !seen.values().any(runs) {
-            "etcd.service runs on none of its hosts: start it with ./etcd.yml".to_owned()
+            refusal!(BackupImpossible, name, converge = Playbook::Etcd;
+                "etcd.service runs on none of its hosts: start it with {converge}")
         } else {
             continue;
         };
-        findings.problems.push(format!("cannot set up backups of cluster {name}, because {problem}"));
+        let message = format!("cannot set up backups of cluster {name}, because {problem}");
+        findings.problems.push(Refusal { message, ..problem });
     }
 }

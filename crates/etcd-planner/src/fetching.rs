@@ -1,6 +1,7 @@
 //! Chooses the newest snapshot of each cluster among all its hosts, and collects its problems.
 
-use ansible_protocol::{Findings, listed};
+use ansible_protocol::listed;
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Listing, Snapshot};
 use serde::{Deserialize, Serialize};
@@ -38,7 +39,8 @@ pub(crate) struct Plan {
     /// The problems of damaged snapshots, by host.
     damaged: BTreeMap<String, String>,
     /// Why clusters have no snapshot, if others have one.
-    missing: Vec<String>,
+    #[serde(serialize_with = "Refusal::serialize_messages")]
+    missing: Vec<Refusal>,
 }
 
 #[derive(Debug, Serialize)]
@@ -75,9 +77,8 @@ pub(crate) fn choose(
         plan.damaged.extend(damaged);
         let Some((host, snapshot)) = newest else {
             let cause = if doubts.is_empty() { doubts } else { format!(": {doubts}") };
-            plan.missing.push(format!(
-                "no host of cluster {name} has an undamaged snapshot{cause}; to take one now: ./etcd-backup.yml"
-            ));
+            plan.missing.push(refusal!(NoBackup, name, backup = Playbook::Backup;
+                "no host of cluster {name} has an undamaged snapshot{cause}; to take one now: {backup}"));
             continue;
         };
         let Snapshot { path, size, sha256, revision, taken_at, cluster_id } = snapshot;
@@ -96,10 +97,8 @@ pub(crate) fn choose(
         };
         plan.snapshots.insert(host.to_owned(), newest);
     }
-    if check_mode {
-        findings.warnings.append(&mut plan.missing);
-    } else if plan.snapshots.is_empty() {
-        findings.problems.append(&mut plan.missing);
+    if check_mode || plan.snapshots.is_empty() {
+        findings.refuse_if(!check_mode, plan.missing.drain(..));
     }
     plan
 }

@@ -2,6 +2,7 @@
 //! started with the others.
 
 use crate::observed::Observed;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Member};
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ impl Observed {
 
 /// Refuses to start hosts on which force-new-cluster was interrupted, unless their members serve. The suggested steps
 /// depend on whether the cluster is known to have a quorum.
-pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, quorum: bool) -> Option<String> {
+pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, quorum: bool) -> Option<Refusal> {
     let with = |wanted: &dyn Fn(&Observed) -> bool| -> Vec<&Member> {
         let found = |member: &&Member| seen.get(member.host.as_str()).is_some_and(wanted);
         cluster.members.iter().filter(found).collect()
@@ -24,23 +25,19 @@ pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, qu
     let doubtful = with(&|seen| seen.may_be_own_cluster() && !seen.serving);
     let first = doubtful.first()?;
     let others = with(&|seen| seen.data.state == DataState::Member && !seen.data.alone);
-    let ways = if quorum {
-        "to recreate it from the running members: ./etcd-recover.yml".to_owned()
-    } else {
-        let finish = format!("to finish it: ./etcd-recover.yml -e etcd_recover_from={}", names(&doubtful, " or "));
-        if others.is_empty() {
-            finish
-        } else {
-            let others = names(&others, " or ");
-            format!(
-                "{finish}; to continue with the data of another host and keep this one under another name: use {others} instead"
-            )
-        }
-    };
-    Some(format!(
-        "force-new-cluster was interrupted or failed on {} of cluster {}: the data in {} may belong to a cluster of its own, and is not started with the other members; {ways}",
-        names(&doubtful, " and "),
-        cluster.name,
-        first.data_dir,
-    ))
+    let refusal = refusal!(ForceNewClusterInterrupted, cluster.name;
+        "force-new-cluster was interrupted or failed on {} of cluster {}: the data in {} may belong to a cluster of its own, and is not started with the other members",
+        names(&doubtful, " and "), cluster.name, first.data_dir);
+    if quorum {
+        return Some(refusal.or("to recreate it from the running members:", Playbook::Recover));
+    }
+    let mut refusal = refusal.or("to finish it:", Playbook::Recover.run().set("etcd_recover_from", &first.host));
+    refusal.message.extend(doubtful.iter().skip(1).flat_map(|member| [" or ", &member.host]));
+    if !others.is_empty() {
+        let others = names(&others, " or ");
+        refusal.message = format!(
+            "{refusal}; to continue with the data of another host and keep this one under another name: use {others} instead"
+        );
+    }
+    Some(refusal)
 }

@@ -15,6 +15,7 @@ pub(crate) use foreign::replaced;
 
 use crate::observed::Observed;
 use ansible_protocol::listed;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Host, Machine, Member};
 use serde::Deserialize;
 use serde_json::Value;
@@ -53,7 +54,7 @@ struct HostCheck<'a> {
 }
 
 /// Finds the problems of a cluster's hosts.
-pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<String> {
+pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<Refusal> {
     let mut problems = Vec::new();
     for check in checks(cluster, seen) {
         if let Some(problem) = check.not_root() {
@@ -77,7 +78,7 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
 }
 
 /// The message about members that use http, with the way to TLS.
-pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     foreign::plain(cluster, &checks(cluster, seen).collect::<Vec<_>>())
 }
 
@@ -102,8 +103,9 @@ pub(crate) fn not_saved<'a>(
     let has = if without.len() == 1 { "has" } else { "have" };
     (!without.is_empty() && !with.is_empty()).then(|| {
         format!(
-            "{} {has} no scheduled backups, unlike the other hosts of cluster {name}: set them up with ./etcd-backup.yml -l {name} -t etcd_backup_conf",
-            listed(&without)
+            "{} {has} no scheduled backups, unlike the other hosts of cluster {name}: set them up with {backup}",
+            listed(&without),
+            backup = Playbook::Backup.run().limit(name).tag("etcd_backup_conf")
         )
     })
 }
@@ -125,19 +127,18 @@ fn checks<'a>(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> impl 
 }
 
 impl HostCheck<'_> {
-    fn not_root(&self) -> Option<String> {
+    fn not_root(&self) -> Option<Refusal> {
         let uid = self.facts.uid;
         (uid != 0).then(|| {
-            format!(
+            refusal!(NotRoot, self.member.host;
                 "{} was inspected as user {uid}, who can neither read nor change a member's files: run as root (ansible_become: true in the inventory, or become: true in a play of your own)",
-                self.member.host
-            )
+                self.member.host)
         })
     }
 }
 
 /// Finds hosts of the run that are the same machine.
-pub(crate) fn one_machine(observed: &BTreeMap<String, Value>) -> Vec<String> {
+pub(crate) fn one_machine(observed: &BTreeMap<String, Value>) -> Vec<Refusal> {
     let machine = |seen: &Value| Machine::deserialize(&seen["host"]["machine"]).ok();
     let machines: Vec<(&str, Machine)> =
         observed.iter().filter_map(|(host, seen)| Some((host.as_str(), machine(seen)?))).collect();
@@ -150,11 +151,9 @@ pub(crate) fn one_machine(observed: &BTreeMap<String, Value>) -> Vec<String> {
             continue;
         }
         named.extend(&names);
-        problems.push(format!(
+        problems.push(refusal!(SameMachine, names.join(",");
             "{} are the same machine (machine-id {}), which can have only one member: correct ansible_host, or give each member its own machine",
-            names.join(" and "),
-            machine.id.known().map_or("unknown", String::as_str)
-        ));
+            names.join(" and "), machine.id.known().map_or("unknown", String::as_str)));
     }
     problems
 }

@@ -60,7 +60,8 @@ mod upgrade;
 /// The order of restarts.
 mod waves;
 
-use ansible_protocol::{Context, ErrorKind, Failure, Findings, Outcome, clock};
+use ansible_protocol::{Context, Failure, Outcome, clock};
+use etcd_advice::{Findings, Refusal};
 pub use params::Params;
 use params::{Restored, Start};
 use start::Scope;
@@ -89,7 +90,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Remove(removal) => {
             let mut removal = removal::plan(&removal, &mut findings);
-            findings.report(ErrorKind::QuorumRisk)?;
+            findings.report()?;
             findings.warnings.append(&mut removal.remarks);
             Outcome::new(false)
                 .with("table", report::table(&removal.rows()))
@@ -100,7 +101,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Restore(restore) => {
             let plan = restoring::plan(restore, &mut findings);
-            findings.report(ErrorKind::Conflict)?;
+            findings.report()?;
             plan_restore(&plan, context)
         }
         Params::RestoreReady(ready) => {
@@ -116,12 +117,13 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Recover(recover) => {
             let mut recovery = recovery::plan(&recover, &mut findings);
-            findings.report(ErrorKind::QuorumRisk)?;
+            findings.report()?;
             recovery.leaving = leaving::in_turn(std::mem::take(&mut recovery.leaving), context);
             Outcome::new(false)
                 .with("hosts", recovery.tasks(&recover))
                 .with("report", recovery.report(&recover))
-                .with("remains", recovery.remains())
+                .with("remains", Refusal::join(&recovery.left))
+                .with("refusals", &recovery.left)
                 .with("recovery", &recovery)
         }
         Params::Upgrade(request) => {
@@ -143,7 +145,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Status(asked) => {
             let clusters = status::of(&asked, &mut findings);
-            findings.warnings.append(&mut findings.problems);
+            findings.only_warn();
             let page = asked.page.then(|| status::page(&clusters));
             Outcome::new(false)
                 .with("page", page)
@@ -153,7 +155,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Maintain(request) => {
             let maintenance = maintenance::plan(&request, &mut findings);
-            findings.report(ErrorKind::QuorumRisk)?;
+            findings.report()?;
             Outcome::new(false)
                 .with("table", report::table(&maintenance.rows))
                 .with("outage", maintenance.is_outage())
@@ -172,17 +174,17 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             report.react(&asked, &mut findings)?;
             Outcome::new(false)
                 .with("report", report.lines())
-                .with("problems", report.problems)
+                .with("problems", Refusal::messages(&report.problems))
                 .with("advice", report.advice)
         }
         Params::Backup(request) => {
             backups::check(&request, &mut findings);
-            findings.report(ErrorKind::Conflict)?;
+            findings.report()?;
             Outcome::new(false)
         }
         Params::Fetch(fetch) => {
             let plan = fetching::choose(&fetch.clusters, &fetch.listed, context.check_mode, &mut findings);
-            findings.report(ErrorKind::Conflict)?;
+            findings.report()?;
             Outcome::new(false).with("fetch", plan)
         }
     };
@@ -208,9 +210,9 @@ fn plan_start(start: &Start, context: &Context, findings: &mut Findings) -> Resu
     let only_writes = !start.starts && (writes_mistakes || !certificates.is_empty());
     if start.starts || plan.refuses || only_writes {
         findings.problems.extend(certificates);
-        findings.report(ErrorKind::Conflict)?;
+        findings.report()?;
     }
-    findings.warnings.append(&mut findings.problems);
+    findings.only_warn();
     let certifies = steps.certify && plan.hosts.values().any(|host| host.certifies);
     let decrypts = steps.certify && plan.hosts.values().any(|host| host.decrypts);
     let installs = plan.hosts.values().any(|host| host.installs);

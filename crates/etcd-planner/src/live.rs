@@ -1,6 +1,7 @@
 //! Queries on the view of a live cluster that several planners need.
 
 use crate::observed::Observed;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_facts::{Cluster, Live, LiveMember, Member};
 use std::cmp::Reverse;
@@ -59,7 +60,7 @@ pub(crate) fn tells_of(known: &LiveMember, kind: &str) -> bool {
 
 /// The host whose view has the most healthy members. `None` if no host knows a leader. Fails if the hosts belong to two
 /// running clusters.
-pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>) -> Result<Option<&'a str>, String> {
+pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>) -> Result<Option<&'a str>, Refusal> {
     let mut clusters: BTreeMap<&str, Vec<(&'a str, &Live)>> = BTreeMap::new();
     for (host, live) in seen.iter().filter_map(|(host, seen)| Some((*host, seen.cluster.as_ref()?))) {
         if live.leader.is_some() {
@@ -77,14 +78,10 @@ pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>)
         other.or_else(|| views.iter().find(|(_, other)| apart(other))).map(|other| ((host, live), other))
     });
     let Some(((host, live), (other_host, other))) = two else { return Ok(best.map(|(host, _)| *host)) };
-    Err(format!(
-        "the hosts of cluster {} belong to two running clusters: {host} to one (ID {}, leader {}), {other_host} to the other (ID {}, leader {}): decide which one to keep; on the hosts of the other one, stop etcd and move its data directory; then run ./etcd-recover.yml again",
-        cluster.name,
-        live.id,
-        live.leader.as_deref().unwrap_or_default(),
-        other.id,
-        other.leader.as_deref().unwrap_or_default(),
-    ))
+    Err(refusal!(SplitCluster, cluster.name, recover = Playbook::Recover;
+        "the hosts of cluster {} belong to two running clusters: {host} to one (ID {}, leader {}), {other_host} to the other (ID {}, leader {}): decide which one to keep; on the hosts of the other one, stop etcd and move its data directory; then run {recover} again",
+        cluster.name, live.id, live.leader.as_deref().unwrap_or_default(), other.id,
+        other.leader.as_deref().unwrap_or_default()))
 }
 
 /// Combines the view of this host with those of the others: a member is healthy if any host can reach it, such as its own.

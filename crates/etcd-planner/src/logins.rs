@@ -2,7 +2,8 @@
 
 use crate::observed::Observed;
 use crate::report::{Finding, Urgency};
-use etcd_facts::{Fact, Logins};
+use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_facts::{Fact, Force, Logins};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A problem, with the hosts whose members have it.
@@ -65,17 +66,16 @@ fn hosts(checked: &[(&str, &Logins)], has_problem: fn(&Logins) -> bool) -> Optio
 }
 
 /// The refusal of a change for which the cluster has to be queried, if it has rejected the login on one of these hosts.
-pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Observed>) -> Option<String> {
+pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Observed>) -> Option<Refusal> {
     let error = seen.find_map(|seen| seen.cluster_error.as_ref().filter(|error| error.kind == "auth"))?;
-    Some(format!(
-        "cluster {cluster} runs, but rejects the login ({}); if that password is meant to be a new one, run ./etcd.yml -l {cluster} -t etcd_auth with the old one as etcd_root_password_previous, and then the same command again",
-        error.reason
-    ))
+    Some(refusal!(LoginRejected, cluster, converge = Playbook::Etcd.run().limit(cluster).tag("etcd_auth");
+        "cluster {cluster} runs, but rejects the login ({}); if that password is meant to be a new one, run {converge} with the old one as etcd_root_password_previous, and then the same command again",
+        error.reason))
 }
 
 /// The problems for the status.
 pub(crate) fn findings(cluster: &str, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
-    let finding = |problem: Problem| Finding { urgency: problem.urgency(), message: problem.message(cluster) };
+    let finding = |problem: Problem| Finding { urgency: problem.urgency(), message: problem.refusal(cluster).message };
     problems(seen).into_iter().map(finding).collect()
 }
 
@@ -116,21 +116,27 @@ impl Problem {
     }
 
     /// What is wrong, and the next step.
-    pub(crate) fn message(&self, cluster: &str) -> String {
-        let next = match self {
-            Self::NotSetUp => format!("enable it with ./etcd.yml -l {cluster} -t etcd_auth"),
-            Self::Disabled => format!("enable it with ./etcd-recover.yml -l {cluster}"),
-            Self::PartlyDisabled(_) => format!(
-                "on one of these hosts at a time, stop etcd and move its data directory; ./etcd-recover.yml -l {cluster} then recreates the member"
-            ),
-            Self::Empty { .. } | Self::PartlyRejected(_) => {
-                format!("set the passwords again with ./etcd-recover.yml -l {cluster}")
+    pub(crate) fn refusal(&self, cluster: &str) -> Refusal {
+        let cause = self.cause(cluster);
+        match self {
+            Self::NotSetUp => refusal!(LoginsBroken, cluster,
+                converge = Playbook::Etcd.run().limit(cluster).tag("etcd_auth");
+                "{cause}: enable it with {converge}"),
+            Self::Disabled => refusal!(LoginsBroken, cluster, recover = Playbook::Recover.run().limit(cluster);
+                "{cause}: enable it with {recover}"),
+            Self::PartlyDisabled(_) => {
+                refusal!(LoginsBroken, cluster, recover = Playbook::Recover.run().limit(cluster);
+                    "{cause}: on one of these hosts at a time, stop etcd and move its data directory; {recover} then recreates the member")
             }
-            Self::Rejected => format!(
-                "correct it, or run ./etcd.yml -l {cluster} with the current password as etcd_root_password_previous; if that is lost: ./etcd-recover.yml -l {cluster} -e etcd_force=root_password"
-            ),
-            Self::Unchecked { .. } => "run it again; with many users, raise etcd_timeout".to_owned(),
-        };
-        format!("{}: {next}", self.cause(cluster))
+            Self::Empty { .. } | Self::PartlyRejected(_) => {
+                refusal!(LoginsBroken, cluster, recover = Playbook::Recover.run().limit(cluster);
+                    "{cause}: set the passwords again with {recover}")
+            }
+            Self::Rejected => refusal!(AccessDenied, cluster, converge = Playbook::Etcd.run().limit(cluster),
+                recover = Playbook::Recover.run().limit(cluster).force(Force::RootPassword);
+                "{cause}: correct it, or run {converge} with the current password as etcd_root_password_previous; if that is lost: {recover}"),
+            Self::Unchecked { host, .. } => refusal!(LoginsBroken, host;
+                "{cause}: run it again; with many users, raise etcd_timeout"),
+        }
     }
 }

@@ -9,7 +9,7 @@ use crate::observed::LiveMember;
 use crate::report::Row;
 use crate::room::{self, Spaces};
 use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
-use ansible_protocol::Findings;
+use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Force, Member};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -99,9 +99,8 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
     let operations = request.operations();
     let whole = operations.iter().find(|operation| matches!(operation, Operation::Stop | Operation::Start));
     if whole.is_some() && operations.len() > 1 {
-        findings
-            .problems
-            .push("etcd_stop and etcd_start cannot be combined with other tags: run one after the other".into());
+        findings.problems.push(refusal!(StopWithOtherTags, "";
+            "etcd_stop and etcd_start cannot be combined with other tags: run one after the other"));
         return maintenance;
     }
     for cluster in request.clusters.values() {
@@ -137,8 +136,7 @@ impl ClusterStatus<'_> {
         let outage = self.outage();
         let Some(host) = self.host.filter(|_| outage.is_empty()) else {
             // A cluster that is stopped, or does not exist yet, does not keep the others waiting.
-            let told = if self.rests() { &mut findings.warnings } else { &mut findings.problems };
-            told.extend(outage);
+            findings.refuse_if(!self.rests(), outage);
             return;
         };
         let name = &self.cluster.name;
@@ -202,8 +200,8 @@ impl ClusterStatus<'_> {
             let member = self.cluster.members.iter().find(|member| status.host.as_ref() == Some(&member.host));
             let Some(member) = member.filter(|member| self.seen.contains_key(member.host.as_str())) else {
                 findings.warnings.push(format!(
-                    "{} is not defragmented, because its host was not inspected, and its disk may be too full: run ./etcd-maintain.yml -l {} when all of its hosts answer",
-                    status.name, self.cluster.name
+                    "{} is not defragmented, because its host was not inspected, and its disk may be too full: run {maintain} when all of its hosts answer",
+                    status.name, maintain = Playbook::Maintain.run().limit(&self.cluster.name)
                 ));
                 continue;
             };
@@ -214,14 +212,13 @@ impl ClusterStatus<'_> {
     }
 
     /// Why a cluster is not compacted.
-    fn compacted_by(&self) -> Option<String> {
+    fn compacted_by(&self) -> Option<Refusal> {
         let clients = &self.live.as_ref()?.usage.as_ref()?.clients;
         let kubernetes = clients.iter().any(|client| client.starts_with("Kubernetes"));
         (kubernetes && !self.cluster.is_forced(Force::Compact)).then(|| {
-            format!(
-                "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes if its user has the role root, as with the preset kube_apiserver of etcd_consumers; to compact it now: -e etcd_force=compact",
-                self.cluster.name
-            )
+            refusal!(KubernetesCompacts, self.cluster.name, force = Force::Compact;
+                "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes if its user has the role root, as with the preset kube_apiserver of etcd_consumers; to compact it now: {force}",
+                self.cluster.name)
         })
     }
 
@@ -229,9 +226,8 @@ impl ClusterStatus<'_> {
         let Some(live) = &self.live else { return };
         let name = &self.cluster.name;
         if live.has_alarm("CORRUPT") {
-            findings.problems.push(format!(
-                "members of cluster {name} have different data: ./etcd-recover.yml replaces the damaged ones, and disarms CORRUPT then"
-            ));
+            findings.problems.push(refusal!(CorruptAlarm, name, recover = Playbook::Recover;
+                "members of cluster {name} have different data: {recover} replaces the damaged ones, and disarms CORRUPT then"));
         }
         if live.has_alarm("NOSPACE") {
             turn.disarm.push("NOSPACE");
@@ -244,7 +240,7 @@ impl ClusterStatus<'_> {
     }
 
     /// The member that should lead, if it does not yet. Without a wish, the most current one.
-    fn next_leader(&self) -> Result<Option<&LiveMember>, String> {
+    fn next_leader(&self) -> Result<Option<&LiveMember>, Refusal> {
         let Some(live) = &self.live else { return Ok(None) };
         let fits = |listed: &&LiveMember| listed.healthy && !listed.is_learner && !live.accuses(listed);
         let leads = |listed: &LiveMember| live.leader.as_ref() == Some(&listed.id);
@@ -258,48 +254,41 @@ impl ClusterStatus<'_> {
         let wished: Vec<&Member> = wishes.filter_map(of).collect();
         match wished.iter().filter_map(|member| self.listed(member)).find(fits) {
             Some(next) => Ok(Some(next).filter(|next| !leads(next))),
-            None if wished.is_empty() => Err(format!(
+            None if wished.is_empty() => Err(refusal!(LeaderUnavailable, self.cluster.name;
                 "etcd_leader_prefer is {prefers}, which names no member of cluster {}: use names of its hosts in the inventory",
-                self.cluster.name
-            )),
+                self.cluster.name)),
             None => {
                 let hosts: Vec<&str> = wished.iter().map(|member| member.host.as_str()).collect();
-                Err(format!(
-                    "{} cannot lead cluster {}, because no voting member serves there: bring it back, or name another one: -e etcd_leader_prefer=HOST",
-                    hosts.join(", "),
-                    self.cluster.name
-                ))
+                Err(refusal!(LeaderUnavailable, self.cluster.name,
+                    option = Command::again().set("etcd_leader_prefer", "HOST");
+                    "{} cannot lead cluster {}, because no voting member serves there: bring it back, or name another one: {option}",
+                    hosts.join(", "), self.cluster.name))
             }
         }
     }
 
     /// Why no member of a cluster that serves may be taken down.
-    fn obstacles(&self) -> Vec<String> {
+    fn obstacles(&self) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let Some(live) = &self.live else { return Vec::new() };
-        let mut obstacles: Vec<String> = self.mixed().into_iter().chain(self.alarms()).collect();
+        let mut obstacles: Vec<Refusal> = self.mixed().into_iter().chain(self.alarms()).collect();
         let down = live.members.iter().filter(|listed| !listed.healthy);
         obstacles.extend(down.map(|listed| {
-            format!(
-                "{} of cluster {name} does not serve, and a member is defragmented only while all others do: bring it back first; ./etcd-status.yml -l {name} says how",
-                listed.label()
-            )
+            refusal!(DefragUnsafe, name, status = Playbook::Status.run().limit(name);
+                "{} of cluster {name} does not serve, and a member is defragmented only while all others do: bring it back first; {status} says how",
+                listed.label())
         }));
         let joining = self.cluster.members.iter().filter(|member| !member.learns).filter_map(|member| {
             let listed = self.listed(member).filter(|listed| listed.healthy && listed.is_learner)?;
-            Some(format!(
-                "{} of cluster {name} is still a learner: promote it first: ./etcd.yml -l {}",
-                listed.label(),
-                member.host
-            ))
+            Some(refusal!(DefragUnsafe, member.host, converge = Playbook::Etcd.run().limit(&member.host);
+                "{} of cluster {name} is still a learner: promote it first: {converge}", listed.label()))
         });
         obstacles.extend(joining);
         obstacles.extend(self.unknown_members().filter(|listed| listed.is_learner).map(|listed| self.unknown(listed)));
         let voters = live.members.iter().filter(|listed| !listed.is_learner).count();
         if voters == 1 && !self.cluster.is_forced(Force::Restart) {
-            obstacles.push(format!(
-                "cluster {name} has only one voting member, and does not answer while that is defragmented: to do it anyway: -e etcd_force=restart"
-            ));
+            obstacles.push(refusal!(SingleVoter, name, force = Force::Restart;
+                "cluster {name} has only one voting member, and does not answer while that is defragmented: to do it anyway: {force}"));
         }
         obstacles
     }

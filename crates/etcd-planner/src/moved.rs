@@ -1,8 +1,9 @@
 //! Members whose address or peer port in the inventory differs from the one in their data.
 
 use crate::observed::Observed;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{Cluster, DataState, Member};
+use etcd_facts::{Cluster, DataState, Force, Member};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
@@ -38,50 +39,45 @@ impl<'a> Moved<'a> {
     }
 
     /// The cause and the next step if no member can start where the inventory has it.
-    pub(crate) fn all(&self) -> Option<String> {
+    pub(crate) fn all(&self) -> Option<Refusal> {
         self.while_down().filter(|_| self.members.len() == self.with_data.len())
     }
 
     /// The cause and the next step while the cluster is down.
-    pub(crate) fn while_down(&self) -> Option<String> {
+    pub(crate) fn while_down(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
         if let Some((member, seen)) = self.only_member() {
-            return Some(format!(
-                "the only member of cluster {name} was at {}, and the inventory puts it at {}: ./etcd.yml -l {name} moves it there, with its data",
-                old_urls(seen).join(","),
-                member.peer_url
-            ));
+            return Some(refusal!(AddressChanged, name, converge = Playbook::Etcd.run().limit(name);
+                "the only member of cluster {name} was at {}, and the inventory puts it at {}: {converge} moves it there, with its data",
+                old_urls(seen).join(","), member.peer_url));
         }
         // Among equal ones, the first.
         let newest = self.with_data.iter().rev().max_by_key(|(_, seen)| seen.newness());
         let (source, _) = newest.filter(|_| !self.members.is_empty())?;
         let places: Vec<String> =
             self.members.iter().map(|(member, _)| format!("{} to {}", member.host, member.peer_url)).collect();
-        Some(format!(
-            "the inventory moves members of cluster {name}, {}, while the cluster is down, so they would not find each other: use the old addresses, and move one member at a time while the others serve; if the old addresses are gone for good, stop etcd on all hosts, write the new ones, and restore the newest data: ./etcd.yml -l {name} -t etcd_config && ./etcd-restore.yml -e etcd_snapshot={}:{}/member/snap/db -e etcd_force=unhashed -l {name}",
-            places.join(", "),
-            source.host,
-            source.data_dir
-        ))
+        Some(refusal!(AddressChanged, name, converge = Playbook::Etcd.run().limit(name).tag("etcd_config"),
+            restore = Playbook::Restore.run().set("etcd_snapshot", format!("{}:{}/member/snap/db", source.host, source.data_dir)).force(Force::Unhashed).limit(name);
+            "the inventory moves members of cluster {name}, {}, while the cluster is down, so they would not find each other: use the old addresses, and move one member at a time while the others serve; if the old addresses are gone for good, stop etcd on all hosts, write the new ones, and restore the newest data: {converge} && {restore}",
+            places.join(", ")))
     }
 }
 
 /// Why a member with restored data would not serve with the host's configuration.
-pub(crate) fn unconfigured(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<String> {
+pub(crate) fn unconfigured(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {
     let (settings, host, name) = (seen.configured()?, &member.host, &cluster.name);
     let urls = &settings.advertise_peer_urls;
     if !urls.iter().any(|url| address::same_url(url, &member.peer_url)) {
-        return Some(format!(
-            "etcd on {host} is configured for {}, and the inventory puts it at {}: correct the inventory, or write the new address first: ./etcd.yml -l {name} -t etcd_config",
-            urls.join(","),
-            member.peer_url
-        ));
+        return Some(
+            refusal!(AddressNotConfigured, host, converge = Playbook::Etcd.run().limit(name).tag("etcd_config");
+                "etcd on {host} is configured for {}, and the inventory puts it at {}: correct the inventory, or write the new address first: {converge}",
+                urls.join(","), member.peer_url),
+        );
     }
     let mut listens = settings.listen_peer_urls.iter().chain(&settings.listen_client_urls);
     let url = listens.find(|url| lacks(seen, url))?;
-    Some(format!(
-        "etcd on {host} cannot listen on {url}, because no interface has that address: bring it back, or correct etcd_address and run ./etcd.yml -l {name} -t etcd_config"
-    ))
+    Some(refusal!(AddressNotConfigured, host, converge = Playbook::Etcd.run().limit(name).tag("etcd_config");
+        "etcd on {host} cannot listen on {url}, because no interface has that address: bring it back, or correct etcd_address and run {converge}"))
 }
 
 /// The peer URLs of the host's member in its database.

@@ -1,8 +1,8 @@
 //! The facts of the hosts and their clusters.
 
-use ansible_protocol::Findings;
+use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{Cluster, Fact, Facts, Listed, Member, Place, Settings};
+use etcd_facts::{Cluster, Fact, Facts, Force, Listed, Member, Place, Settings};
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
 use serde::Deserialize;
 use serde_json::Value;
@@ -85,16 +85,15 @@ impl Observed {
     }
 
     /// The message about a missing mount, if the member's data may be on it.
-    pub(crate) fn unmounted(&self, host: &str) -> Option<String> {
+    pub(crate) fn unmounted(&self, host: &str) -> Option<Refusal> {
         let path = self.data.unmounted.as_ref()?.display();
         let first = if self.contradicts("unmounted") {
             format!("remove it from /etc/fstab, and delete the host's record: rm /etc/etcd/member.json on {host}")
         } else {
             "remove it from /etc/fstab first".to_owned()
         };
-        Some(format!(
-            "{path} of {host} should be mounted and is not, so its member's data may be on a missing disk: mount it (mount {path}), then run the same command again; if the disk is gone for good, {first}"
-        ))
+        Some(refusal!(DiskNotMounted, host;
+            "{path} of {host} should be mounted and is not, so its member's data may be on a missing disk: mount it (mount {path}), then run the same command again; if the disk is gone for good, {first}"))
     }
 
     /// Why the host has no view of its cluster.
@@ -135,7 +134,8 @@ pub(crate) fn read<'a>(
         match serde_json::from_value(value.clone()) {
             Ok(of_host) => drop(seen.insert(member.host.as_str(), of_host)),
             Err(error) => {
-                findings.problems.push(format!("{} returned unexpected facts: {error}", member.host));
+                findings.problems.push(refusal!(UnexpectedFacts, member.host;
+                    "{} returned unexpected facts: {error}", member.host));
             }
         }
     }
@@ -153,15 +153,16 @@ pub(crate) fn most_common<'a>(seen: &'a BTreeMap<&str, Observed>, founding: &str
 }
 
 /// The message about the clients of a cluster. `act` is the operation that they prevent, such as `remove it`.
-pub(crate) fn in_use(name: &str, seen: &BTreeMap<&str, Observed>, act: &str) -> Option<String> {
+pub(crate) fn in_use(code: Code, name: &str, seen: &BTreeMap<&str, Observed>, act: &str) -> Option<Refusal> {
+    let anyway = |message| Refusal::new(code, name, message).or(&format!("to {act} anyway:"), Force::InUse);
     let Some(usage) = seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref()) else {
         // A stopped cluster has no clients, a running one may have some.
         let (host, seen) = seen.iter().find(|(_, seen)| seen.unit.active_state == "active")?;
         let failed = seen.cluster_error.as_ref().map(|error| error.reason.as_str());
         let reason = failed.or_else(|| seen.cluster_trouble()).unwrap_or("it does not answer");
-        return Some(format!(
-            "etcd runs on {host}, but the clients of cluster {name} are unknown ({reason}): correct that, or stop etcd first; to {act} anyway: -e etcd_force=in_use"
-        ));
+        return Some(anyway(format!(
+            "etcd runs on {host}, but the clients of cluster {name} are unknown ({reason}): correct that, or stop etcd first"
+        )));
     };
     let live = [(usage.leases.count as u64, "live lease"), (usage.watchers, "watcher"), (usage.writes, "recent write")];
     let live = live.into_iter().filter(|(count, _)| *count > 0);
@@ -171,8 +172,7 @@ pub(crate) fn in_use(name: &str, seen: &BTreeMap<&str, Observed>, act: &str) -> 
     let next =
         if live.is_empty() { "it has their keys, although no client is active now" } else { "stop its clients first" };
     let users = [usage.clients.clone(), live].concat().join(", ");
-    (!users.is_empty())
-        .then(|| format!("cluster {name} is in use by {users}: {next}; to {act} anyway: -e etcd_force=in_use"))
+    (!users.is_empty()).then(|| anyway(format!("cluster {name} is in use by {users}: {next}")))
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use crate::report::{Finding, Urgency, columns, milliseconds};
 use ansible_protocol::{Context, Object};
+use etcd_advice::Playbook;
 use etcd_facts::perf::{Load, Operation, Perf, Timing};
 use etcd_facts::{Cluster, Member};
 use serde::Deserialize;
@@ -78,9 +79,13 @@ pub(crate) fn of(asked: &Input, context: &Context) -> Speeds {
             }
             None if check.writes && !context.check_mode => Some(format!(
                 "the load on cluster {name} has no result: {}",
-                written()
-                    .find_map(|result| result["msg"].as_str())
-                    .map_or("the host of its leader is not in this run, which ./etcd-status.yml names", str::trim)
+                written().find_map(|result| result["msg"].as_str()).map_or_else(
+                    || format!(
+                        "the host of its leader is not in this run, which {status} names",
+                        status = Playbook::Status
+                    ),
+                    |msg| msg.trim().to_owned()
+                )
             )),
             None => None,
         };
@@ -142,7 +147,10 @@ impl Measurements<'_> {
             match perf {
                 Err(reason) => findings.push(Finding {
                     urgency: Urgency::Warning,
-                    message: format!("{label} was not measured ({reason}): ./etcd-status.yml says what it needs"),
+                    message: format!(
+                        "{label} was not measured ({reason}): {status} says what it needs",
+                        status = Playbook::Status
+                    ),
                 }),
                 Ok(perf) => {
                     let slow =
@@ -211,7 +219,8 @@ impl Measurements<'_> {
                 // No two places are further apart than that.
                 if needed <= 1000 {
                     next.push_str(&format!(
-                        "; if it is just far, set etcd_heartbeat_interval to {needed} and etcd_election_timeout to {needed}0, then run ./etcd.yml"
+                        "; if it is just far, set etcd_heartbeat_interval to {needed} and etcd_election_timeout to {needed}0, then run {converge}",
+                        converge = Playbook::Etcd
                     ));
                 }
                 // Half of the heartbeat, and a little more: a bucket of the histogram ends at 51.2 ms.

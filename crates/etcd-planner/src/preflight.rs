@@ -5,8 +5,9 @@ mod checks;
 
 use crate::answers::Answers;
 use crate::report::columns;
-use ansible_protocol::{ErrorKind, Failure, Findings};
+use ansible_protocol::Failure;
 use checks::Measured;
+use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Preflight};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -54,7 +55,7 @@ struct Check {
 #[derive(Debug, Default)]
 pub(crate) struct Report {
     rows: Vec<Vec<String>>,
-    pub(crate) problems: Vec<String>,
+    pub(crate) problems: Vec<Refusal>,
     pub(crate) advice: Vec<String>,
 }
 
@@ -65,7 +66,8 @@ pub(crate) fn check(asked: &Input, now: i64) -> Report {
     for (host, value) in &asked.observed.found {
         match serde_json::from_value::<Preflight>(value.clone()) {
             Ok(of_host) => measured.push((host.as_str(), of_host)),
-            Err(error) => report.problems.push(format!("{host} returned unexpected measurements: {error}")),
+            Err(error) => report.problems.push(refusal!(UnexpectedFacts, host;
+                "{host} returned unexpected measurements: {error}")),
         }
     }
     for cluster in asked.clusters.values() {
@@ -90,8 +92,9 @@ fn missing(host: &str, observed: &Answers) -> Check {
         limit: "-".into(),
         verdict: Verdict::Problem,
         message: format!(
-            "{host} {}: correct that, then check it again: ./etcd-status.yml -t etcd_preflight",
-            observed.why_unknown(host)
+            "{host} {}: correct that, then check it again: {status}",
+            observed.why_unknown(host),
+            status = Playbook::Status.run().tag("etcd_preflight")
         ),
     }
 }
@@ -107,7 +110,7 @@ impl Report {
         match check.verdict {
             Verdict::Ok => {}
             Verdict::Warning => self.advice.push(check.message),
-            Verdict::Problem => self.problems.push(check.message),
+            Verdict::Problem => self.problems.push(Refusal::new(Code::PreflightFailed, host, check.message)),
         }
     }
 
@@ -130,11 +133,7 @@ impl Report {
             return Ok(());
         }
         findings.warnings.extend_from_slice(&self.advice);
-        findings.problems.extend_from_slice(&self.problems);
-        if asked.preflight == Reaction::Refuse {
-            return findings.report(ErrorKind::Conflict);
-        }
-        findings.warnings.append(&mut findings.problems);
-        Ok(())
+        findings.refuse_if(asked.preflight == Reaction::Refuse, self.problems.clone());
+        findings.report()
     }
 }

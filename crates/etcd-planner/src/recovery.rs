@@ -27,8 +27,8 @@ use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
 use crate::restoring::under_way;
 use crate::room::Spaces;
-use ansible_protocol::Findings;
 use cluster::ClusterRecovery;
+use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::Tried;
 use etcd_facts::{Cluster, Force};
 pub(crate) use request::Input;
@@ -87,7 +87,8 @@ pub(crate) struct Recovery {
     /// Messages: the problems, the planned repairs, and the problems that only the user can solve.
     found: Vec<String>,
     intends: Vec<String>,
-    left: Vec<String>,
+    #[serde(serialize_with = "Refusal::serialize_messages")]
+    pub(crate) left: Vec<Refusal>,
     /// Whether there is anything to do.
     acts: bool,
     /// Clusters whose members' data has to be compared before anything else is planned.
@@ -156,19 +157,17 @@ fn diagnose(
     };
     let known = clusters.values().any(|cluster| cluster.hosts.contains(&request.from));
     if !request.from.is_empty() && !known {
-        findings.problems.push(format!(
+        findings.problems.push(refusal!(InvalidRecovery, request.from;
             "etcd_recover_from is {}, which is not a host of the run's clusters: use the host's name in the inventory",
-            request.from
-        ));
+            request.from));
     }
     let left_out = clusters.values().flat_map(|cluster| &cluster.hosts);
     let left_out: Vec<&str> = left_out.filter(|host| !request.hosts.contains(host)).map(String::as_str).collect();
     if !left_out.is_empty() {
         // A host that is left out may have the newest data.
-        findings.problems.push(format!(
+        findings.problems.push(refusal!(InvalidRecovery, left_out.join(",");
             "a recovery inspects all hosts of a cluster, and the run leaves {} out: run it without -l",
-            left_out.join(", ")
-        ));
+            left_out.join(", ")));
         return recovery;
     }
     findings.problems.extend(request.ambiguous(clusters));
@@ -213,10 +212,14 @@ fn diagnose(
     recovery.acts = recovery.does_something();
     // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.
     if request.passes > 0 || recovery.acts || !recovery.compare.is_empty() {
-        let alone = |name: &str| {
-            if clusters.len() > 1 { format!(" (to run only for cluster {name}: -l {name})") } else { String::new() }
-        };
-        recovery.left.extend(blocked.into_iter().map(|(name, problem)| format!("{problem}{}", alone(name))));
+        for (name, mut problem) in blocked {
+            if clusters.len() > 1 {
+                let only = Command::again().limit(name);
+                problem.message = format!("{problem} (to run only for cluster {name}: {only})");
+                problem.remedies.push(only);
+            }
+            recovery.left.push(problem);
+        }
     } else {
         findings.problems.extend(blocked.into_iter().map(|(_, problem)| problem));
     }
@@ -239,38 +242,35 @@ impl Recovery {
 
     /// Ends the run with a message about the remaining work.
     fn given_up(mut self) -> Self {
-        self.left.push(format!(
-            "problems remain after {PASSES} passes, the most that one run makes ({}); still to do: {}; run ./etcd-recover.yml again",
-            self.found.join("; "),
-            self.intends.join("; ")
-        ));
+        self.left.push(refusal!(RepairIncomplete, "", recover = Playbook::Recover;
+            "problems remain after {PASSES} passes, the most that one run makes ({}); still to do: {}; run {recover} again",
+            self.found.join("; "), self.intends.join("; ")));
         Self { found: self.found, left: self.left, complete: self.complete, ..Self::default() }
     }
 }
 
 impl Request {
     /// Refuses options that conflict, or may apply to only one cluster.
-    fn ambiguous(&self, clusters: &BTreeMap<String, Cluster>) -> Option<String> {
+    fn ambiguous(&self, clusters: &BTreeMap<String, Cluster>) -> Option<Refusal> {
         let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
         let several = names.len() > 1;
         let first = names.first().copied().unwrap_or("etcd");
         if !self.snapshot.is_empty() && !self.from.is_empty() {
-            return Some("etcd_snapshot restores a snapshot, and etcd_recover_from continues with the data of one member: set only one of them".into());
+            return Some(refusal!(InvalidRecovery, first;
+                "etcd_snapshot restores a snapshot, and etcd_recover_from continues with the data of one member: set only one of them"));
         }
         if several && !self.snapshot.is_empty() {
-            return Some(format!(
-                "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in ./etcd-recover.yml -l {first} -e etcd_snapshot={}",
-                names.join(" and "),
-                self.snapshot
-            ));
+            return Some(refusal!(InvalidRecovery, names.join(","),
+                restore = Playbook::Recover.run().limit(first).set("etcd_snapshot", &self.snapshot);
+                "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in {restore}",
+                names.join(" and ")));
         }
         let members = || clusters.values().flat_map(|cluster| &cluster.members);
         let word = FOR_ONE.into_iter().find(|word| members().all(|member| member.is_forced(*word)))?;
         several.then(|| {
-            format!(
-                "etcd_force={word} is set for clusters {}, and may apply to only one: select it with -l, as in ./etcd-recover.yml -l {first} -e etcd_force={word}, or set it only for the host in question",
-                names.join(" and ")
-            )
+            refusal!(InvalidRecovery, names.join(","), recover = Playbook::Recover.run().limit(first).force(word);
+                "etcd_force={word} is set for clusters {}, and may apply to only one: select it with -l, as in {recover}, or set it only for the host in question",
+                names.join(" and "))
         })
     }
 }

@@ -1,6 +1,7 @@
 //! The release of etcd on hosts that join a running cluster. It has to belong to a series that the cluster has.
 
 use crate::observed::{Live, Observed};
+use etcd_advice::{Command, Refusal, refusal};
 use etcd_config::version::Version;
 use etcd_facts::{Cluster, DataState, Member};
 use etcd_host::release;
@@ -32,7 +33,7 @@ pub(crate) fn other_series(
     live: &Live,
     archives: bool,
     (member, seen): (&Member, &Observed),
-) -> Option<String> {
+) -> Option<Refusal> {
     let reported = live.members.iter().filter_map(|listed| listed.status.as_ref()?.version.parse::<Version>().ok());
     let reported: BTreeSet<Version> = reported.collect();
     let newest = reported.last()?;
@@ -53,9 +54,9 @@ pub(crate) fn other_series(
         let archive = archive([seen]);
         let has = seen.version.as_ref().map_or_else(|| "no etcd".to_owned(), |version| format!("etcd {version}"));
         let wanted = wanted.map_or_else(|| "not set".to_owned(), |wanted| format!("{wanted:?}"));
-        format!(
-            "{} has {has}, and could not join cluster {} with another series than {}.{} (etcd_version is {wanted}): run the same command again with -e etcd_version={newest} -e etcd_install_method=archive -e etcd_archive={archive}, or better put these variables into the inventory",
-            member.host, cluster.name, newest.major, newest.minor
-        )
+        refusal!(SeriesMismatch, member.host,
+            option = Command::again().set("etcd_version", newest.to_string()).set("etcd_install_method", "archive").set("etcd_archive", archive);
+            "{} has {has}, and could not join cluster {} with another series than {}.{} (etcd_version is {wanted}): run the same command again with {option}, or better put these variables into the inventory",
+            member.host, cluster.name, newest.major, newest.minor)
     })
 }

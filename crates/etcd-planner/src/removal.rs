@@ -14,7 +14,7 @@ use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
 use crate::observed::{Observed, read};
 use crate::report::Row;
-use ansible_protocol::Findings;
+use etcd_advice::{Code, Command, Findings, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_facts::{Cluster, Member};
 use etcd_facts::{DataState, Force, Steps};
@@ -51,7 +51,7 @@ struct Target {
 }
 
 /// Parses `etcd_rm_members`: a list, or a comma-separated string from the command line.
-fn named(members: &Value) -> Result<Vec<String>, String> {
+fn named(members: &Value) -> Result<Vec<String>, Refusal> {
     let one = |name: &Value| match name {
         Value::String(name) => Some(name.trim().to_owned()),
         Value::Number(name) => Some(name.to_string()),
@@ -62,7 +62,8 @@ fn named(members: &Value) -> Result<Vec<String>, String> {
         names => one(names).map(|names| names.split(',').map(|name| name.trim().to_owned()).collect()),
     };
     names.ok_or_else(|| {
-        format!("etcd_rm_members is {members}: use a list of names, addresses or IDs, or a string with commas")
+        refusal!(InvalidMembers, "";
+            "etcd_rm_members is {members}: use a list of names, addresses or IDs, or a string with commas")
     })
 }
 
@@ -172,8 +173,9 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Removal {
     // Some may have left in an interrupted run. If it is all of them, a name is probably mistyped.
     let mistyped = members.is_some_and(|members| members.len() == unknown.len());
     let known = known.join("; ");
-    let unknown = unknown.iter().map(|name| format!("{name} is not a member, so there is nothing to remove: {known}"));
-    if mistyped { &mut findings.problems } else { &mut findings.warnings }.extend(unknown);
+    let refusal =
+        |name: &String| refusal!(NoSuchMember, name; "{name} is not a member, so there is nothing to remove: {known}");
+    findings.refuse_if(mistyped, unknown.iter().map(refusal));
     if !removal.hosts.is_empty() {
         // With `run_once`, an unreachable monitoring host would end the run for all hosts.
         let first = request.hosts.iter().find(|host| request.observed.asked(host));
@@ -222,7 +224,10 @@ impl<'a> ClusterRemoval<'a> {
         let view = views.map(|seen| &seen["cluster"]).find(|view| !view["leader"].is_null());
         let roster = view.and_then(|view| {
             let read = Roster::from_value(view);
-            read.map_err(|failure| findings.problems.push(failure.msg)).ok()
+            read.map_err(|failure| {
+                findings.problems.push(Refusal::new(Code::UnexpectedFacts, &cluster.name, failure.msg))
+            })
+            .ok()
         });
         let seen = read(cluster, observed, findings);
         let outside = read(cluster, outside, findings);
@@ -269,7 +274,7 @@ impl<'a> ClusterRemoval<'a> {
     }
 
     /// Refuses to delete unreadable data, and data of other clusters.
-    fn foreign_data(&self, own: Option<&str>) -> Vec<String> {
+    fn foreign_data(&self, own: Option<&str>) -> Vec<Refusal> {
         let deleted = self.going().filter(|member| self.request.deletes() && !member.keeps_data);
         let problems = deleted.filter_map(|member| {
             let seen = self.seen.get(member.host.as_str())?;
@@ -281,10 +286,9 @@ impl<'a> ClusterRemoval<'a> {
                 (DataState::Member, Some(id)) if Some(id) != own => format!("holds the data of another cluster ({id})"),
                 _ => return None,
             };
-            Some(format!(
-                "{data_dir} of {host} {cause}, and is not deleted: to remove everything else: -e etcd_rm_data=false; or {}",
-                seen.moving(data_dir)
-            ))
+            Some(refusal!(ForeignDataKept, host, option = Command::again().set("etcd_rm_data", false);
+                "{data_dir} of {host} {cause}, and is not deleted: to remove everything else: {option}; or {}",
+                seen.moving(data_dir)))
         });
         problems.collect()
     }

@@ -23,6 +23,7 @@ mod request;
 mod tasks;
 
 pub(crate) use checks::without;
+use etcd_advice::{Findings, Playbook, refusal};
 use note::Note;
 pub(crate) use note::under_way;
 pub(crate) use proof::{Moved, prove};
@@ -32,7 +33,6 @@ use request::Request;
 
 use crate::hosts::{self, Purpose};
 use crate::observed::{Live, Observed, read};
-use ansible_protocol::Findings;
 use etcd_facts::{Cluster, SavedMember};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -129,11 +129,10 @@ pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
     let observed = &observed.found;
     let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
     let [cluster] = clusters.values().collect::<Vec<_>>()[..] else {
-        findings.problems.push(format!(
-            "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in ./etcd-restore.yml -l {}",
-            names.join(" and "),
-            names.first().unwrap_or(&"etcd")
-        ));
+        findings.problems.push(refusal!(InvalidRestore, names.join(","),
+            restore = Playbook::Restore.run().limit(names.first().unwrap_or(&"etcd"));
+            "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in {restore}",
+            names.join(" and ")));
         return Plan::default();
     };
     let seen = read(cluster, observed, findings);
@@ -143,9 +142,8 @@ pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
     for (host, seen) in &seen {
         match note::read(seen.restore.as_ref()) {
             Ok(note) => notes.extend(note.map(|note| (*host, note))),
-            Err(problem) => findings.problems.push(format!(
-                "cannot read the record of a restore on {host} ({problem}): check /var/lib/etcd-restore/restore.json there, and delete it only if no restore was in progress"
-            )),
+            Err(problem) => findings.problems.push(refusal!(RestoreRecordUnreadable, host;
+                "cannot read the record of a restore on {host} ({problem}): check /var/lib/etcd-restore/restore.json there, and delete it only if no restore was in progress")),
         }
     }
     let planner = ClusterRestore { cluster, request: &request, seen, notes };

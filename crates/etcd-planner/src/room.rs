@@ -3,6 +3,7 @@
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
 use crate::status::size;
+use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Member, Space};
 use etcd_host::space::{self, WAL_RESERVE};
 use std::collections::BTreeMap;
@@ -31,22 +32,16 @@ pub(crate) fn spaces(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, live: &
 }
 
 /// Why a member cannot be defragmented.
-pub(crate) fn for_defragmentation(member: &Member, seen: &Observed, listed: &LiveMember) -> Option<String> {
+pub(crate) fn for_defragmentation(member: &Member, seen: &Observed, listed: &LiveMember) -> Option<Refusal> {
     let (space, in_use) = (seen.space?, listed.status.as_ref()?.db_size_in_use);
     let lacking = space::lacking(space, space::defragmented(in_use))?;
-    Some(format!(
+    Some(refusal!(NoSpace, member.host;
         "{} on {} has {} free, too little to defragment {}, which writes a second copy of the {} in use: free at least {} there",
-        member.data_dir,
-        member.host,
-        free(space.data),
-        member.name,
-        size(in_use),
-        at_least(lacking)
-    ))
+        member.data_dir, member.host, free(space.data), member.name, size(in_use), at_least(lacking)))
 }
 
 /// Why a host cannot become a member, which gets the largest database of the cluster and creates two WAL files.
-pub(crate) fn for_joining(member: &Member, seen: &Observed, live: &Live) -> Option<String> {
+pub(crate) fn for_joining(member: &Member, seen: &Observed, live: &Live) -> Option<Refusal> {
     let space = seen.space?;
     let database = live.members.iter().filter_map(|listed| Some(listed.status.as_ref()?.db_size)).max()?;
     let of_data = space::lacking(space, u64::try_from(database).ok()?).map(|lacking| (&member.data_dir, lacking));
@@ -55,10 +50,7 @@ pub(crate) fn for_joining(member: &Member, seen: &Observed, live: &Live) -> Opti
         Some((member.wal_dir.as_ref()?, lacking))
     };
     let (directory, lacking) = of_data.or_else(of_wal)?;
-    Some(format!(
+    Some(refusal!(NoSpace, member.host;
         "{directory} on {} has too little space for a new member, with a database of {} and its WAL: free at least {} there",
-        member.host,
-        size(database),
-        at_least(lacking)
-    ))
+        member.host, size(database), at_least(lacking)))
 }

@@ -33,7 +33,7 @@ use crate::releases;
 use crate::report::Row;
 use crate::restoring::under_way;
 use crate::room;
-use ansible_protocol::Findings;
+use etcd_advice::{Findings, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Fact, Force, Member, Steps};
 use serde::Serialize;
 use serde_json::Value;
@@ -122,7 +122,7 @@ pub(crate) struct Plan {
     /// For each cluster, a host whose member serves. It may be outside of the run.
     pub(crate) serving_hosts: BTreeMap<String, String>,
     /// Problems with issuing certificates.
-    pub(crate) certificates: Vec<String>,
+    pub(crate) certificates: Vec<Refusal>,
     /// Whether files may change, or users, roles and permissions.
     pub(crate) configures: bool,
     /// Whether members would get a wrong name or address, at the latest after the next boot.
@@ -397,8 +397,8 @@ impl<'a> ClusterStart<'a> {
     }
 
     /// Members with a wrong name or address in the inventory, or with wrong data.
-    fn misidentified(&self, starts: bool) -> Vec<String> {
-        let mut problems: Vec<String> = self.contradicted().collect();
+    fn misidentified(&self, starts: bool) -> Vec<Refusal> {
+        let mut problems: Vec<Refusal> = self.contradicted().collect();
         problems.extend(self.foreign_data());
         problems.extend(self.renamed());
         problems.extend(self.moved(starts));
@@ -406,9 +406,10 @@ impl<'a> ClusterStart<'a> {
         problems
     }
 
-    fn problems(&self, scope: Scope<'_>) -> Vec<String> {
+    fn problems(&self, scope: Scope<'_>) -> Vec<Refusal> {
         let starts = scope.starts;
-        let mut problems: Vec<String> = self.without_systemd().chain(self.unreadable()).chain(self.too_old()).collect();
+        let mut problems: Vec<Refusal> =
+            self.without_systemd().chain(self.unreadable()).chain(self.too_old()).collect();
         problems.extend(self.other_versions());
         problems.extend(self.other_releases());
         if scope.steps.install {
@@ -438,12 +439,11 @@ impl<'a> ClusterStart<'a> {
         problems
     }
 
-    fn without_systemd(&self) -> impl Iterator<Item = String> {
+    fn without_systemd(&self) -> impl Iterator<Item = Refusal> {
         self.seen.iter().filter_map(|(host, seen)| {
             let reason = seen.unit.error.as_deref()?;
-            Some(format!(
-                "{host} cannot run a member, because that needs systemd: {reason}; correct that, or leave the host out"
-            ))
+            Some(refusal!(NoSystemd, host;
+                "{host} cannot run a member, because that needs systemd: {reason}; correct that, or leave the host out"))
         })
     }
 }

@@ -16,8 +16,8 @@ use crate::hosts;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
 use crate::report::{Finding, Urgency, columns};
-use ansible_protocol::Findings;
 use applications::Inspections;
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Backups, Cluster, DataState, Fact, Member, Place};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -105,7 +105,7 @@ pub(crate) struct ClusterStatus<'a> {
     pub(crate) host: Option<&'a str>,
     pub(crate) live: Option<Live>,
     /// Why there is more than one running cluster.
-    two: Option<String>,
+    two: Option<Refusal>,
 }
 
 /// The status of all clusters.
@@ -289,17 +289,16 @@ impl<'a> ClusterStatus<'a> {
     }
 
     /// Why members that run are not those that the inventory describes.
-    fn unmanaged(&self) -> Option<String> {
+    fn unmanaged(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
         let plain = hosts::plain(self.cluster, &self.seen).filter(|_| self.seen.values().any(has_process));
         plain.or_else(|| {
             let others = self.seen.iter().filter(|(_, seen)| has_process(seen) && !runs(seen));
             let hosts: Vec<&str> = others.map(|(host, _)| *host).collect();
             (!hosts.is_empty() && !self.seen.values().any(runs)).then(|| {
-                format!(
-                    "cannot query cluster {name}, because etcd runs outside of etcd.service on {}: ./etcd.yml -l {name} --check says how to go on",
-                    hosts.join(", ")
-                )
+                refusal!(ForeignInstance, name, converge = Playbook::Etcd.run().limit(name);
+                    "cannot query cluster {name}, because etcd runs outside of etcd.service on {}: {converge} --check says how to go on",
+                    hosts.join(", "))
             })
         })
     }

@@ -19,7 +19,8 @@ use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
 use crate::report::{Row, table};
 use crate::restoring::under_way;
-use ansible_protocol::{ErrorKind, Failure, Findings, Object};
+use ansible_protocol::{Failure, Object};
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
 use etcd_facts::{Cluster, DataState, Force, Member};
 use route::Route;
@@ -182,14 +183,14 @@ impl Upgrade {
 impl Request {
     /// Fails if there are problems. After the first step, the message does not claim that nothing was changed.
     pub(crate) fn check(&self, findings: &Findings) -> Result<(), Failure> {
-        let checked = findings.report(ErrorKind::Conflict);
+        let checked = findings.report();
         if self.previous.is_none() {
             return checked;
         }
         checked.map_err(|failure| {
             let msg = format!(
                 "{}. Members were upgraded before that, and keep their versions: run the same command again to continue.",
-                findings.problems.join("; ")
+                Refusal::join(&findings.problems)
             );
             Failure { msg, ..failure }
         })
@@ -203,7 +204,7 @@ impl<'a> ClusterUpgrade<'a> {
         request: &'a Request,
         check_mode: bool,
         findings: &mut Findings,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, Refusal> {
         let seen = read(cluster, &request.observed.found, findings);
         let live = leading(cluster, &seen)?.and_then(|host| together(&seen, host));
         Ok(Self { cluster, request, seen, live, check_mode })
@@ -246,7 +247,7 @@ impl<'a> ClusterUpgrade<'a> {
     }
 
     /// Problems with the hosts themselves.
-    fn on_hosts(&self) -> Vec<String> {
+    fn on_hosts(&self) -> Vec<Refusal> {
         let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Upgrade);
         problems.extend(under_way(self.cluster, &self.seen));
         problems.extend(force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some()));
@@ -283,7 +284,7 @@ impl<'a> ClusterUpgrade<'a> {
     }
 
     /// The message about a cluster of which no host knows the leader.
-    fn unknown(&self) -> String {
+    fn unknown(&self) -> Refusal {
         let name = &self.cluster.name;
         if let Some(rejection) = crate::logins::rejection(name, self.seen.values()) {
             return rejection;
@@ -295,10 +296,9 @@ impl<'a> ClusterUpgrade<'a> {
                 None => format!("{host} {}", self.why_unseen(host)),
             });
         }
-        format!(
-            "cannot find out who leads cluster {name} ({}): bring it back first (./etcd.yml, or ./etcd-recover.yml); to upgrade a cluster that is stopped on all its hosts: -e etcd_force=outage",
-            reasons.join("; ")
-        )
+        refusal!(NoLeader, name, converge = Playbook::Etcd, recover = Playbook::Recover, force = Force::Outage;
+            "cannot find out who leads cluster {name} ({}): bring it back first ({converge}, or {recover}); to upgrade a cluster that is stopped on all its hosts: {force}",
+            reasons.join("; "))
     }
 
     /// Why there are no facts of a host, as the rest of a sentence that starts with its name.

@@ -46,6 +46,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("missing_authorities", "list", "The directories without a certificate authority."),
         Ret::new("steps", "dict", "The steps that the tags select: C(install), C(dirs), C(conf), C(env), C(certify), C(auth), C(member), C(creates), C(leave), C(data), C(snapshot), C(launch), C(starts), C(clean). C(known) is false if a tag is not one of the roles, and may select any step."),
         Ret::new("removal", "dict", "C(ends) has the clusters that the run removes completely, and C(ask) the other hosts of the remaining clusters, which are not part of the run.").when("O(removes)"),
+        Ret::new("refusals", "list", "What is refused: for each problem its stable C(code), its C(subject) (a cluster, hosts, or empty), its C(message), and the C(remedies) that this suggests. A remedy has a C(playbook) (null for the same command again), C(limit), C(tags), C(variables) and C(force).").when("when refused"),
     ],
     ..etcd_desired::TABLE
 };

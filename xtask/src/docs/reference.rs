@@ -1,11 +1,11 @@
 //! The generated parts of the manual: five pages of docs/reference, and the variables in the README of each role.
 
 use super::markup::{markdown, table, with_playbook_names};
-use super::refusals::REFUSALS;
 use super::tags::TAGS;
 use crate::root;
 use ansible_protocol::{Default, Opt};
 use anyhow::{Context, Result};
+use etcd_advice::Code;
 use etcd_facts::Force;
 use etcd_variables::{ROLES, Role, Unit};
 use quorum_etcd::MODULES;
@@ -21,7 +21,7 @@ pub(super) fn files() -> Result<Vec<(PathBuf, String)>> {
         ("variables", VARIABLES_SOURCE, sections(ROLES.iter().map(|role| (role.name, variables(role))))),
         ("modules", "the option tables in modules/", modules()),
         ("tags", "xtask/src/docs/tags.rs", tags()),
-        ("refusals", "xtask/src/docs/refusals.rs", refusals()),
+        ("refusals", "crates/etcd-advice/src/code.rs", refusals()),
         ("overrides", "crates/etcd-facts/src/force.rs", overrides()),
     ];
     let pages = pages.map(|(name, source, part)| (format!("docs/reference/{name}.md"), source, part));
@@ -80,9 +80,12 @@ fn tags() -> String {
 }
 
 fn refusals() -> String {
-    sections(REFUSALS.iter().map(|&(title, refusals)| {
-        let rows = refusals.iter().map(|&(situation, reason)| [situation, reason].map(with_playbook_names));
-        (title, table(["situation", "because"], rows))
+    sections(Code::SECTIONS.iter().map(|&(title, codes)| {
+        let rows = codes.iter().map(|code| {
+            let (situation, reason) = code.explanation();
+            [format!("`{code}`"), with_playbook_names(situation), with_playbook_names(reason)]
+        });
+        (title, table(["code", "situation", "because"], rows))
     }))
 }
 

@@ -1,6 +1,7 @@
 //! The certificate authorities of the clusters on the controller, and the names that they can certify.
 
 use ansible_protocol::Object;
+use etcd_advice::{Refusal, refusal};
 use etcd_config::peers;
 use etcd_facts::Force;
 use etcd_pki::ca::{self, Authority, CaDirectory};
@@ -56,16 +57,14 @@ impl Authorities {
     }
 
     /// Authorities that exist but are not usable, and those that would be lost as soon as they are created.
-    pub(crate) fn problems(&self) -> Vec<String> {
+    pub(crate) fn problems(&self) -> Vec<Refusal> {
         let job = std::env::var_os("AWX_PRIVATE_DATA_DIR");
         let problem = |(dir, found): (&PathBuf, &CaDirectory)| match found {
-            CaDirectory::Unusable(problem) => {
-                Some(format!("{problem}, or set etcd_pki_dir to a directory that has them in its subdirectory ca"))
-            }
-            CaDirectory::Empty if is_temporary(dir, job.as_deref().map(Path::new)) => Some(format!(
+            CaDirectory::Unusable(problem) => Some(refusal!(CaUnsuitable, "";
+                "{problem}, or set etcd_pki_dir to a directory that has them in its subdirectory ca")),
+            CaDirectory::Empty if is_temporary(dir, job.as_deref().map(Path::new)) => Some(refusal!(CaTemporary, "";
                 "there is no certificate authority in {}, and AWX would delete a new one with the container of this job: create one in the project, and set etcd_pki_dir to its directory there",
-                dir.display()
-            )),
+                dir.display())),
             CaDirectory::Empty | CaDirectory::Usable(_) => None,
         };
         self.found.iter().filter_map(problem).collect()
@@ -130,14 +129,13 @@ impl Names {
     }
 
     /// Why the authority cannot certify the member.
-    pub(crate) fn problem(&self, host: &str, authority: &Authority) -> Option<String> {
+    pub(crate) fn problem(&self, host: &str, authority: &Authority) -> Option<Refusal> {
         let excluded = self.needed.iter().filter_map(|name| Some(format!("{name} ({})", authority.excludes(name)?)));
         let excluded: Vec<String> = excluded.collect();
         (!excluded.is_empty()).then(|| {
-            format!(
+            refusal!(CaUnsuitable, host;
                 "the CA cannot certify {host} for {}: use other names or addresses, or another CA with etcd_pki_dir",
-                excluded.join(", ")
-            )
+                excluded.join(", "))
         })
     }
 }
@@ -148,14 +146,14 @@ fn further(variables: &Object) -> Vec<&Value> {
 }
 
 /// The problems of these names.
-pub(crate) fn name_problems(host: &str, variables: &Object) -> Vec<String> {
+pub(crate) fn name_problems(host: &str, variables: &Object) -> Vec<Refusal> {
     let problem = |name: &Value| match name.as_str().filter(|name| ca::is_name(name)) {
-        None => Some(format!("etcd_cert_names of {host} has {name}, which is neither an IP address nor a host name")),
+        None => Some(refusal!(InvalidVariable, host;
+            "etcd_cert_names of {host} has {name}, which is neither an IP address nor a host name")),
         Some(text) => peer::is_reserved(text).then(|| {
-            format!(
+            refusal!(ReservedCertName, host;
                 "etcd_cert_names of {host} has {name}, but names with {} identify the members of a cluster: remove it",
-                peer::RESERVED
-            )
+                peer::RESERVED)
         }),
     };
     further(variables).into_iter().filter_map(problem).collect()
@@ -178,7 +176,7 @@ mod tests {
     #[test]
     fn a_member_cannot_get_the_peer_name_of_another_cluster() {
         let variables = serde_json::json!({ "etcd_cert_names": ["quorum-peer-b"] });
-        assert!(name_problems("x", variables.as_object().unwrap())[0].contains("identify the members"));
+        assert!(name_problems("x", variables.as_object().unwrap())[0].code == etcd_advice::Code::ReservedCertName);
         let names = Names::of("quorum-peer-b", "a-1", [192, 0, 2, 1].into(), &Object::new(), Some("quorum-peer-a"));
         assert_eq!(names.allowed(None), ["192.0.2.1", "a-1", "localhost", "127.0.0.1", "::1", "quorum-peer-a"]);
     }

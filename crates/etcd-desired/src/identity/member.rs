@@ -4,11 +4,11 @@ use super::Inventory;
 use super::authority::{self, Names};
 use crate::archive::VERSION;
 use crate::variables;
-use ansible_protocol::Findings;
 use ansible_protocol::Object;
+use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::catalogue;
-use etcd_facts::{Member, Trust};
+use etcd_facts::{Force, Member, Trust};
 use etcd_pki::ca::Authority;
 use etcd_variables::{flag, text, text_or_default};
 use serde_json::Value;
@@ -24,7 +24,7 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
     let port = |name| text_or_default(variables, name).parse::<u16>().ok().filter(|port| *port > 0);
     let (client_port, peer_port) = (port("etcd_port"), port("etcd_peer_port"));
     // Variables that could not be rendered are already reported.
-    let mut good = |names: &[&str], problem: Option<&String>| {
+    let mut good = |names: &[&str], problem: Option<&Refusal>| {
         let unreadable = params.is_unreadable(host, names);
         findings.problems.extend(problem.filter(|_| !unreadable).cloned());
         problem.is_none() && !unreadable
@@ -39,9 +39,8 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
     }
     let (seq, address, client_port, peer_port) = (seq.ok()?, address.ok()?, client_port?, peer_port?);
     if client_port == peer_port {
-        findings
-            .problems
-            .push(format!("etcd_port and etcd_peer_port of {host} are both {client_port}: they must differ"));
+        findings.problems.push(refusal!(InvalidAddress, host;
+            "etcd_port and etcd_peer_port of {host} are both {client_port}: they must differ"));
         return None;
     }
     let name = format!("{cluster}-{seq}");
@@ -54,9 +53,13 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
     let expired =
         authority.filter(|found| !authority::renews(variables, found)).and_then(|found| found.expired.clone());
     // Other runs, such as the status, name it as the cause of their trouble. Hosts share their CA.
-    let list = if params.certifies { &mut findings.problems } else { &mut findings.warnings };
-    let expired = expired.filter(|problem| !list.contains(problem));
-    list.extend(expired);
+    if params.certifies {
+        let renew = Playbook::Etcd.run().force(Force::RenewCa).force(Force::Restart);
+        let expired = expired.map(|problem| Refusal::new(Code::CaExpired, "", problem).suggesting([renew]));
+        findings.problems.extend(expired.filter(|problem| !findings.problems.contains(problem)));
+    } else {
+        findings.warnings.extend(expired.filter(|problem| !findings.warnings.contains(problem)));
+    }
     let (client_url, peer_url) = (url(address, client_port), url(address, peer_port));
     Some(Member {
         host: host.to_owned(),
@@ -117,7 +120,7 @@ fn setting(variables: &Object, key: &str) -> Option<i64> {
 }
 
 /// The number of the member. An error suggests one that no other member of the cluster has or is suggested.
-fn sequence(params: &Inventory, cluster: &str, host: &str) -> Result<u32, String> {
+fn sequence(params: &Inventory, cluster: &str, host: &str) -> Result<u32, Refusal> {
     let number = |host: &str| -> Option<u32> {
         let given = text(params.hosts.get(host)?, "etcd_seq")?;
         given.parse().ok().filter(|seq| *seq > 0 || given == "0")
@@ -133,24 +136,23 @@ fn sequence(params: &Inventory, cluster: &str, host: &str) -> Result<u32, String
         || format!("etcd_seq is not set on {host}"),
         |given| format!("etcd_seq of {host} is {given:?}, not a whole number"),
     );
-    Err(format!("{problem}: write {host}: {{ etcd_seq: {} }}", highest + before + 1))
+    Err(refusal!(InvalidSeq, host; "{problem}: write {host}: {{ etcd_seq: {} }}", highest + before + 1))
 }
 
-fn address(host: &str, variables: &Object) -> Result<IpAddr, String> {
+fn address(host: &str, variables: &Object) -> Result<IpAddr, Refusal> {
     let sources = ["etcd_address", "ansible_host"].iter().filter_map(|name| Some((*name, text(variables, name)?)));
     let (source, given) = sources.into_iter().next().unwrap_or(("name", host.to_owned()));
     let parsed = given.trim_matches(['[', ']']).parse::<IpAddr>();
     match parsed {
-        Ok(address) if address.is_unspecified() || address.is_multicast() || address.is_loopback() => Err(format!(
-            "the address of {host} is {given}, which other members cannot reach: set etcd_address to the host's own address"
-        )),
-        Ok(address) => Ok(address),
-        Err(_) if source == "etcd_address" => {
-            Err(format!("etcd_address of {host} is {given:?}, but etcd listens only on IP addresses"))
+        Ok(address) if address.is_unspecified() || address.is_multicast() || address.is_loopback() => {
+            Err(refusal!(InvalidAddress, host;
+                "the address of {host} is {given}, which other members cannot reach: set etcd_address to the host's own address"))
         }
-        Err(_) => Err(format!(
-            "{host} has no usable address ({given:?} is not an IP address): set etcd_address to its IP address"
-        )),
+        Ok(address) => Ok(address),
+        Err(_) if source == "etcd_address" => Err(refusal!(InvalidAddress, host;
+            "etcd_address of {host} is {given:?}, but etcd listens only on IP addresses")),
+        Err(_) => Err(refusal!(InvalidAddress, host;
+            "{host} has no usable address ({given:?} is not an IP address): set etcd_address to its IP address")),
     }
 }
 

@@ -1,15 +1,18 @@
 //! Checks drop-ins of the unit. Those that change the command, the user or the environment are refused. Others are kept and reported.
 
 use super::{HostCheck, UNIT};
+use etcd_advice::{Refusal, refusal};
 use etcd_facts::{DropIn, Fact};
 use std::path::Path;
 
 impl HostCheck<'_> {
-    pub(super) fn changed_by_drop_ins(&self) -> Vec<String> {
+    pub(super) fn changed_by_drop_ins(&self) -> Vec<Refusal> {
         let host = &self.member.host;
         let drop_ins = match &self.facts.drop_ins {
             Fact::Known(drop_ins) => drop_ins,
-            Fact::Unknown(reason) => return vec![format!("the drop-ins of {UNIT} on {host} cannot be read: {reason}")],
+            Fact::Unknown(reason) => {
+                return vec![refusal!(DropIn, host; "the drop-ins of {UNIT} on {host} cannot be read: {reason}")];
+            }
         };
         let problem = |drop_in: &DropIn| {
             let path = drop_in.path.display();
@@ -27,9 +30,8 @@ impl HostCheck<'_> {
                 let (directory, name) = (format!("/etc/systemd/system/{UNIT}.d"), drop_in.path.file_name()?.display());
                 format!("mask it for etcd only (mkdir -p {directory} && ln -s /dev/null {directory}/{name}")
             };
-            Some(format!(
-                "{path} on {host} {cause}: {next} && systemctl daemon-reload), and set options of etcd in etcd_config_extra instead"
-            ))
+            Some(refusal!(DropIn, host;
+                "{path} on {host} {cause}: {next} && systemctl daemon-reload), and set options of etcd in etcd_config_extra instead"))
         };
         drop_ins.iter().filter_map(problem).collect()
     }

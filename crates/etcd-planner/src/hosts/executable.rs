@@ -1,10 +1,11 @@
 //! Checks that a member keeps its release. Only an upgrade may change that, because it checks the way and can go back.
 
 use crate::observed::Observed;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_config::version::Version;
 
 /// Refuses an `etcd_binary` with another release than that of the member.
-pub(crate) fn other_release(host: &str, seen: &Observed) -> Option<String> {
+pub(crate) fn other_release(host: &str, seen: &Observed) -> Option<Refusal> {
     let unit = seen.unit_etcd.as_ref()?;
     let [wanted, started, running, cluster] =
         [&seen.version, &unit.version, &unit.running, &unit.cluster].map(|text| text.as_ref()?.parse::<Version>().ok());
@@ -31,7 +32,6 @@ pub(crate) fn other_release(host: &str, seen: &Observed) -> Option<String> {
     } else {
         format!("put that release back at {path}, and set etcd_binary to it")
     };
-    Some(format!(
-        "the member of {host} has etcd {has}, and etcd_binary selects {selects}: {next}; only ./etcd-upgrade.yml changes the release of a member"
-    ))
+    Some(refusal!(ReleaseChanged, host, upgrade = Playbook::Upgrade;
+        "the member of {host} has etcd {has}, and etcd_binary selects {selects}: {next}; only {upgrade} changes the release of a member"))
 }

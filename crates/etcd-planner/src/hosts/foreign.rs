@@ -2,6 +2,7 @@
 
 use super::{HostCheck, Purpose, UNIT};
 use crate::observed::Observed;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_facts::{Cluster, Configured, DataState, EtcdProcess, Fact, Force, Holds, Member, Place, Settings};
 use std::path::Path;
@@ -20,7 +21,7 @@ pub(crate) fn replaced(member: &Member, seen: &Observed) -> Vec<String> {
 }
 
 /// Refuses clusters without TLS. Their members would lose contact with each other if they changed to TLS one by one.
-pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<String> {
+pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     let plain: Vec<&HostCheck<'_>> = checks.iter().filter(|check| check.uses_http()).collect();
     let first = plain.first()?;
     let hosts: Vec<&str> = plain.iter().map(|check| check.member.host.as_str()).collect();
@@ -32,24 +33,20 @@ pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Strin
     let own = first.plain().and_then(|process| process.settings.known()).or_else(|| first.seen.configured());
     let clients = own.and_then(endpoint);
     let data_dir = &first.member.data_dir;
-    Some(format!(
-        "the members of cluster {} on {} use http ({url}{}), and would lose each other while they move to TLS one by one, so they are left unchanged; to move their data, save a snapshot on {} while they run (ETCDCTL_API=3 etcdctl --endpoints {} snapshot save /root/http.db), stop all of them ({}), rename their data directories (mv {data_dir} {data_dir}.http), create the new cluster (./etcd.yml), and restore the snapshot: ./etcd-restore.yml -e etcd_snapshot={}:/root/http.db -e etcd_force=other_cluster",
-        cluster.name,
-        hosts.join(", "),
-        process.map(|process| format!(", {}", shown(process))).unwrap_or_default(),
-        first.member.host,
-        clients.unwrap_or("URL"),
-        process.map_or_else(|| "systemctl disable --now etcd".to_owned(), stopping),
-        first.member.host,
-    ))
+    Some(refusal!(PlainHttp, cluster.name, converge = Playbook::Etcd,
+        restore = Playbook::Restore.run().set("etcd_snapshot", format!("{}:/root/http.db", first.member.host)).force(Force::OtherCluster);
+        "the members of cluster {} on {} use http ({url}{}), and would lose each other while they move to TLS one by one, so they are left unchanged; to move their data, save a snapshot on {} while they run (ETCDCTL_API=3 etcdctl --endpoints {} snapshot save /root/http.db), stop all of them ({}), rename their data directories (mv {data_dir} {data_dir}.http), create the new cluster ({converge}), and restore the snapshot: {restore}",
+        cluster.name, hosts.join(", "), process.map(|process| format!(", {}", shown(process))).unwrap_or_default(),
+        first.member.host, clients.unwrap_or("URL"),
+        process.map_or_else(|| "systemctl disable --now etcd".to_owned(), stopping)))
 }
 
 impl HostCheck<'_> {
     /// Refuses other instances, each with the next step.
-    pub(super) fn foreign(&self, purpose: Purpose) -> Vec<String> {
+    pub(super) fn foreign(&self, purpose: Purpose) -> Vec<Refusal> {
         let host = &self.member.host;
         if let Fact::Unknown(reason) = &self.facts.processes {
-            return vec![format!("cannot list the processes of {host}: {reason}")];
+            return vec![refusal!(ForeignInstance, host; "cannot list the processes of {host}: {reason}")];
         }
         let mut problems = Vec::new();
         let replaced = if purpose == Purpose::Converge { replaced(self.member, self.seen) } else { Vec::new() };
@@ -113,7 +110,7 @@ impl HostCheck<'_> {
     }
 
     /// The message about another running instance.
-    fn another(&self, process: &EtcdProcess, purpose: Purpose) -> String {
+    fn another(&self, process: &EtcdProcess, purpose: Purpose) -> Refusal {
         let host = &self.member.host;
         let holds = match (&process.holds, &process.keys) {
             (Holds::Absent, _) => "no data".to_owned(),
@@ -146,38 +143,33 @@ impl HostCheck<'_> {
             }
             _ => String::new(),
         };
-        let forced = if purpose.writes() && process.unit.is_some() && is_without_keys(process) {
-            // A run that only writes files stops nothing.
-            let command = if purpose == Purpose::Configure { "./etcd.yml " } else { "" };
-            format!("; to stop and disable it with the next run, and keep its data: {command}-e etcd_force=foreign")
-        } else {
-            String::new()
-        };
-        format!(
-            "{found}: if it is the member, correct the inventory; otherwise use another host{keeps}; if it is not needed: {}{forced}",
-            stopping(process)
-        )
+        let refusal = refusal!(ForeignInstance, host;
+            "{found}: if it is the member, correct the inventory; otherwise use another host{keeps}; if it is not needed: {}",
+            stopping(process));
+        if !(purpose.writes() && process.unit.is_some() && is_without_keys(process)) {
+            return refusal;
+        }
+        let run = if purpose == Purpose::Configure { Playbook::Etcd.run() } else { Command::again() };
+        refusal.or("to stop and disable it with the next run, and keep its data:", run.force(Force::Foreign))
     }
 
     /// The message about the member's own process if its files are no longer in its data directory.
-    fn beneath(&self, process: &EtcdProcess) -> String {
+    fn beneath(&self, process: &EtcdProcess) -> Refusal {
         let mount = self.facts.data_mount.known().map(|mount| mount.display().to_string()).unwrap_or_default();
-        format!(
+        refusal!(DiskNotMounted, self.member.host;
             "etcd on {} (process {}) uses files that are no longer in {}, because {mount} was mounted over them, or the directory was moved: its data is lost when the process ends; if you need it, save a snapshot (ETCDCTL_ENDPOINTS={} etcdctl snapshot save FILE); then stop etcd (systemctl stop etcd), and run the same command again",
-            self.member.host, process.pid, self.member.data_dir, self.member.client_url
-        )
+            self.member.host, process.pid, self.member.data_dir, self.member.client_url)
     }
 
     /// The message about another configured instance that has data.
-    fn configured(&self) -> Option<String> {
+    fn configured(&self) -> Option<Refusal> {
         let host = &self.member.host;
         let own = self.seen.data.member_id.as_deref();
         let configured = match &self.facts.configured {
             Fact::Known(configured) => configured.as_ref()?,
             Fact::Unknown(reason) if self.seen.data.state == DataState::Absent => {
-                return Some(format!(
-                    "cannot read the etcd configuration of {host} ({reason}), so another instance with data may be configured there: correct the file, or rename it"
-                ));
+                return Some(refusal!(ForeignInstance, host;
+                    "cannot read the etcd configuration of {host} ({reason}), so another instance with data may be configured there: correct the file, or rename it"));
             }
             Fact::Unknown(_) => return None,
         };
@@ -186,13 +178,9 @@ impl HostCheck<'_> {
         let here = settings.data_dir.components().eq(Path::new(&self.member.data_dir).components());
         let elsewhere = !here && own != Some(member_id.as_str());
         (elsewhere || !self.is_same(settings)).then(|| {
-            format!(
-                "another etcd instance is configured on {host}: name {}, data directory {} (data of member {member_id} of cluster {cluster_id}), while the inventory says {}, {}: if it is the member, correct etcd_cluster, etcd_seq, etcd_data or etcd_address; to move its data, stop etcd and move the directory; if it is not needed, remove it with the inventory that created it: ./etcd-rm.yml",
-                settings.name,
-                settings.data_dir.display(),
-                self.member.name,
-                self.member.data_dir
-            )
+            refusal!(ForeignInstance, host, remove = Playbook::Remove;
+                "another etcd instance is configured on {host}: name {}, data directory {} (data of member {member_id} of cluster {cluster_id}), while the inventory says {}, {}: if it is the member, correct etcd_cluster, etcd_seq, etcd_data or etcd_address; to move its data, stop etcd and move the directory; if it is not needed, remove it with the inventory that created it: {remove}",
+                settings.name, settings.data_dir.display(), self.member.name, self.member.data_dir)
         })
     }
 }

@@ -6,7 +6,7 @@ use crate::observed::{in_use, runs};
 use crate::report::Row;
 use crate::restoring::under_way;
 use crate::status::ClusterStatus;
-use ansible_protocol::Findings;
+use etcd_advice::{Code, Command, Findings, Playbook, refusal};
 use etcd_facts::{DataState, Force};
 
 impl ClusterStatus<'_> {
@@ -19,19 +19,17 @@ impl ClusterStatus<'_> {
         let left_out: Vec<&str> =
             self.cluster.hosts.iter().filter(|host| !hosts.contains(host)).map(String::as_str).collect();
         if !left_out.is_empty() {
-            findings.problems.push(format!(
-                "cluster {name} is stopped as a whole, and {} would go on: use -l {name}; to stop a single member: systemctl stop etcd on its host",
-                left_out.join(", ")
-            ));
+            findings.problems.push(refusal!(PartialStop, name, option = Command::again().limit(name);
+                "cluster {name} is stopped as a whole, and {} would go on: use {option}; to stop a single member: systemctl stop etcd on its host",
+                left_out.join(", ")));
             return;
         }
         if !self.cluster.is_forced(Force::Unreachable) {
             let unseen = self.cluster.hosts.iter().filter(|host| !self.seen.contains_key(host.as_str()));
             findings.problems.extend(unseen.map(|host| {
-                format!(
-                    "{host} {}, so its member may go on: bring it back first; if it is down, stop the others with -e etcd_force=unreachable",
-                    self.observed.why_unknown(host)
-                )
+                refusal!(PartialStop, host, force = Force::Unreachable;
+                    "{host} {}, so its member may go on: bring it back first; if it is down, stop the others with {force}",
+                    self.observed.why_unknown(host))
             }));
         }
         // Otherwise, a cluster that serves would stop without a snapshot.
@@ -39,7 +37,7 @@ impl ClusterStatus<'_> {
         findings.problems.extend(under_way(self.cluster, &self.seen));
         // Without a leader, there is nobody whom it serves.
         if self.live.is_some() && !self.cluster.is_forced(Force::InUse) {
-            findings.problems.extend(in_use(name, &self.seen, "stop it"));
+            findings.problems.extend(in_use(Code::StopInUse, name, &self.seen, "stop it"));
         }
         let saves = self.host.filter(|_| self.live.is_some());
         if saves.is_none() {
@@ -58,7 +56,10 @@ impl ClusterStatus<'_> {
                 maintenance.rows.push(Row::new(
                     host,
                     "stop etcd",
-                    "until ./etcd-maintain.yml -t etcd_start, or the next boot",
+                    format!(
+                        "until {maintain}, or the next boot",
+                        maintain = Playbook::Maintain.run().tag("etcd_start")
+                    ),
                 ));
             }
         }
@@ -68,9 +69,8 @@ impl ClusterStatus<'_> {
     pub(super) fn start(&self, maintenance: &mut Maintenance, findings: &mut Findings) {
         let name = &self.cluster.name;
         if self.seen.is_empty() {
-            findings.problems.push(format!(
-                "cluster {name} cannot be started, because none of its hosts answers: bring them back first"
-            ));
+            findings.problems.push(refusal!(NoLeader, name;
+                "cluster {name} cannot be started, because none of its hosts answers: bring them back first"));
             return;
         }
         let unseen = self.cluster.hosts.iter().filter(|host| !self.seen.contains_key(host.as_str()));
@@ -86,9 +86,10 @@ impl ClusterStatus<'_> {
             if let Some(unmounted) = seen.unmounted(host) {
                 findings.problems.push(unmounted);
             } else if seen.data.state != DataState::Member {
-                findings
-                    .warnings
-                    .push(format!("{host} does not start, because it has no data that can be read: ./etcd-status.yml says what it needs"));
+                findings.warnings.push(format!(
+                    "{host} does not start, because it has no data that can be read: {status} says what it needs",
+                    status = Playbook::Status
+                ));
             } else if let Some(step) = maintenance.hosts.get_mut(*host) {
                 step.starts = true;
                 maintenance.rows.push(Row::new(host, "start etcd", "it does not run"));

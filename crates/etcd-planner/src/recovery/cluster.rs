@@ -3,7 +3,7 @@
 use super::{DataOwner, Request};
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read};
-use ansible_protocol::Findings;
+use etcd_advice::{Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, DataState, Member, Tried};
 use serde_json::Value;
 use std::cmp::Reverse;
@@ -28,7 +28,7 @@ impl<'a> ClusterRecovery<'a> {
         request: &'a Request,
         observed: &'a BTreeMap<String, Value>,
         findings: &mut Findings,
-    ) -> Result<Self, String> {
+    ) -> Result<Self, Refusal> {
         let seen = read(cluster, observed, findings);
         let leading = leading(cluster, &seen)?;
         let view = leading.and_then(|host| Some(&observed.get(host)?["cluster"]));
@@ -85,9 +85,9 @@ impl<'a> ClusterRecovery<'a> {
         self.cluster.members.iter().find(|member| member.host == self.request.from)
     }
 
-    pub(super) fn restore(&self) -> String {
+    pub(super) fn restore(&self) -> Command {
         let file = if self.request.snapshot.is_empty() { "FILE" } else { &self.request.snapshot };
-        format!("./etcd-restore.yml -e etcd_snapshot={file}")
+        Playbook::Restore.run().set("etcd_snapshot", file)
     }
 
     /// The owner of the host's data. `None` if there is no data.
@@ -101,7 +101,7 @@ impl<'a> ClusterRecovery<'a> {
     }
 
     /// The message about a missing mount, if the member's data may be on it.
-    pub(super) fn unmounted(&self, member: &Member) -> Option<String> {
+    pub(super) fn unmounted(&self, member: &Member) -> Option<Refusal> {
         self.seen(member)?.unmounted(&member.host)
     }
 

@@ -4,6 +4,7 @@ use super::cluster::ClusterRecovery;
 use super::{Delegation, Hashes, Recovery};
 use crate::live::{Listing, tells_of};
 use crate::observed::{Live, LiveMember};
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::Member;
 use std::collections::BTreeMap;
 
@@ -14,7 +15,7 @@ pub(super) enum Compared<'a> {
     /// The user has to solve a problem first.
     Wait,
     /// No majority has the same data.
-    Unclear(String),
+    Unclear(Refusal),
     /// The majority has the same data. Contains the members that differ.
     Known(Sameness<'a>),
 }
@@ -44,9 +45,8 @@ impl ClusterRecovery<'_> {
             return Compared::Known(Sameness::default());
         }
         let Some(delegate) = self.delegate(live, &|_| true) else {
-            recovery.left.push(format!(
-                "no host with a serving member of cluster {name} can be reached over SSH, so the members' data cannot be compared: bring one of these hosts back, then run ./etcd-recover.yml again"
-            ));
+            recovery.left.push(refusal!(NoDelegate, name, recover = Playbook::Recover;
+                "no host with a serving member of cluster {name} can be reached over SSH, so the members' data cannot be compared: bring one of these hosts back, then run {recover} again"));
             return Compared::Wait;
         };
         let hashes = match self.request.hashes.get(name) {
@@ -55,9 +55,8 @@ impl ClusterRecovery<'_> {
                 return Compared::Ask;
             }
             Some(None) => {
-                recovery.left.push(format!(
-                    "the data of the members of cluster {name} could not be compared, and until then no member is recreated: run ./etcd-recover.yml again"
-                ));
+                recovery.left.push(refusal!(NotCompared, name, recover = Playbook::Recover;
+                    "the data of the members of cluster {name} could not be compared, and until then no member is recreated: run {recover} again"));
                 return Compared::Wait;
             }
             Some(Some(hashes)) => hashes,
@@ -71,17 +70,14 @@ impl ClusterRecovery<'_> {
         }
         let right = counts.iter().find(|(_, count)| **count > voters().count() / 2).map(|(held, _)| *held);
         if right.is_none() && counts.len() > 1 {
-            return Compared::Unclear(format!(
-                "the members of cluster {name} hold different data, and no majority agrees ({each}), so nothing shows which data is right: restore a snapshot: {}",
-                self.restore()
-            ));
+            return Compared::Unclear(refusal!(NoMajority, name, restore = self.restore();
+                "the members of cluster {name} hold different data, and no majority agrees ({each}), so nothing shows which data is right: restore a snapshot: {restore}"));
         }
         // Recreated members copy the data of the leader.
         let leads = live.leader.as_deref().is_some_and(|leader| held.contains_key(leader));
         let Some(right) = right.filter(|_| leads) else {
-            recovery.left.push(format!(
-                "the data of too few members of cluster {name}, or not that of its leader, could be compared ({each}), and until then no member is recreated: run ./etcd-recover.yml again"
-            ));
+            recovery.left.push(refusal!(NotCompared, name, recover = Playbook::Recover;
+                "the data of too few members of cluster {name}, or not that of its leader, could be compared ({each}), and until then no member is recreated: run {recover} again"));
             return Compared::Wait;
         };
         let mut sameness = Sameness { hashes: each, ..Sameness::default() };
@@ -94,12 +90,11 @@ impl ClusterRecovery<'_> {
                 Some(member) => sameness.odd.push((member, listed)),
                 None => {
                     away = true;
-                    recovery.left.push(format!(
-                        "the data of {} of cluster {name} differs from that of the others, and its host {}: correct that, or remove the member: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'; until then no member is recreated, because it might copy this data",
+                    recovery.left.push(refusal!(DataDiffers, name,
+                        remove = Playbook::Remove.run().set("etcd_rm_members", [&listed.id]);
+                        "the data of {} of cluster {name} differs from that of the others, and its host {}: correct that, or remove the member: {remove}; until then no member is recreated, because it might copy this data",
                         listed.label(),
-                        owner.map_or_else(|| "is not in the inventory".into(), |member| self.why_unseen(&member.host)),
-                        listed.id
-                    ));
+                        owner.map_or_else(|| "is not in the inventory".into(), |member| self.why_unseen(&member.host))));
                 }
             }
         }
@@ -133,10 +128,13 @@ impl ClusterRecovery<'_> {
         let mut staying = live.members.iter().filter(|listed| stays(listed) && listed.started);
         let same = staying.all(|listed| sameness.right.contains(&listed.id.as_str()));
         let Some(delegate) = self.delegate(live, &stays).filter(|_| same) else {
-            let sentence = format!(
-                "cluster {name} has the alarm CORRUPT and rejects writes: it is disarmed once all members serve and have the same data"
-            );
-            if gone.is_empty() { &mut recovery.left } else { &mut recovery.found }.push(sentence);
+            let sentence = refusal!(RepairIncomplete, name;
+                "cluster {name} has the alarm CORRUPT and rejects writes: it is disarmed once all members serve and have the same data");
+            if gone.is_empty() {
+                recovery.left.push(sentence)
+            } else {
+                recovery.found.push(sentence.message)
+            }
             return;
         };
         if gone.is_empty() {

@@ -4,11 +4,12 @@ use super::Recovery;
 use super::cluster::ClusterRecovery;
 use super::remains::{Remains, with_logs};
 use crate::observed::Observed;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Force, Member};
 
 impl ClusterRecovery<'_> {
     /// The reasons why the cluster cannot continue with this host's data.
-    pub(super) fn force_problems(&self, from: &Member, remains: &Remains<'_>, unreachable: &[&str]) -> Vec<String> {
+    pub(super) fn force_problems(&self, from: &Member, remains: &Remains<'_>, unreachable: &[&str]) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let Some((_, own)) = remains.whole.iter().find(|(member, _)| member.host == from.host) else {
             return vec![self.unusable(from, remains)];
@@ -18,72 +19,59 @@ impl ClusterRecovery<'_> {
         let newer =
             remains.whole.iter().filter(|(_, seen)| !seen.may_be_own_cluster() && seen.newness() > own.newness());
         if let Some((member, seen)) = newer.max_by_key(|(_, seen)| seen.newness()) {
-            problems.push(format!(
-                "{} has newer data of cluster {name} than {} ({}, while {} has {}): ./etcd-recover.yml -e etcd_recover_from={0}",
-                member.host,
-                from.host,
-                seen.log(),
-                from.host,
-                own.log(),
-            ));
+            problems.push(refusal!(NewerData, member.host,
+                recover_from = Playbook::Recover.run().set("etcd_recover_from", &member.host);
+                "{} has newer data of cluster {name} than {} ({}, while {} has {}): {recover_from}", member.host,
+                from.host, seen.log(), from.host, own.log()));
         }
         if own.version.is_none() {
-            problems.push(format!(
+            problems.push(refusal!(SurvivorUnusable, from.host;
                 "{} has no working etcd to run force-new-cluster with: install the release that its member had, or set etcd_binary to its path",
-                from.host
-            ));
+                from.host));
         }
         if own.data.log.is_none() {
-            problems
-                .push(format!("the log of {} does not show how new its data is: check its data directory", from.host));
+            problems.push(refusal!(SurvivorUnusable, from.host;
+                "the log of {} does not show how new its data is: check its data directory", from.host));
         }
         let may_be_newer = |seen: &Observed| seen.data.log.is_none() || seen.newness() > own.newness();
         let damaged: Vec<_> = remains.damaged.iter().copied().filter(|(_, seen)| may_be_newer(seen)).collect();
         if !damaged.is_empty() && !self.cluster.is_forced(Force::Damaged) && !self.cluster.is_forced(Force::Replace) {
-            problems.push(format!(
-                "the data of {} is damaged, and may be newer than that of {} ({}): repair it, or restore its database: ./etcd-recover.yml -e etcd_snapshot=HOST:DATA_DIR/member/snap/db -e etcd_force=unhashed; to continue without it: -e etcd_force=damaged",
-                with_logs(&damaged),
-                from.host,
-                own.log()
-            ));
+            problems.push(refusal!(DamagedDataNewer, name,
+                restore = Playbook::Recover.run().set("etcd_snapshot", "HOST:DATA_DIR/member/snap/db").force(Force::Unhashed),
+                force = Force::Damaged;
+                "the data of {} is damaged, and may be newer than that of {} ({}): repair it, or restore its database: {restore}; to continue without it: {force}",
+                with_logs(&damaged), from.host, own.log()));
         }
         let alive = self.alive_elsewhere();
         if !alive.is_empty() {
-            problems.push(format!(
+            problems.push(refusal!(HostUnreachable, name;
                 "etcd still runs as {} of cluster {name}, on a host that cannot be inspected or is not in the inventory: bring the host back, or stop etcd there, before the cluster continues with the data of {}",
-                alive.join(" and "),
-                from.host
-            ));
+                alive.join(" and "), from.host));
         }
         let failed = self.failed().into_iter().map(|host| {
-            format!(
-                "{host} {}, and may have newer data: correct that, then run ./etcd-recover.yml again; etcd_force=unreachable does not override this, because the host answers",
-                self.why_unseen(host)
-            )
+            refusal!(HostNotInspected, host, recover = Playbook::Recover;
+                "{host} {}, and may have newer data: correct that, then run {recover} again; etcd_force=unreachable does not override this, because the host answers",
+                self.why_unseen(host))
         });
         problems.extend(failed);
         if !unreachable.is_empty() && !self.cluster.is_forced(Force::Unreachable) {
-            problems.push(format!(
-                "{} cannot be reached over SSH, may have newer data, and may come back and form a second cluster: bring them back first; if they are gone for good, or stay off the network until their data is deleted: -e etcd_force=unreachable",
-                unreachable.join(", ")
-            ));
+            problems.push(refusal!(HostUnreachable, unreachable.join(","), force = Force::Unreachable;
+                "{} cannot be reached over SSH, may have newer data, and may come back and form a second cluster: bring them back first; if they are gone for good, or stay off the network until their data is deleted: {force}",
+                unreachable.join(", ")));
         }
         problems
     }
 
-    fn unusable(&self, from: &Member, remains: &Remains<'_>) -> String {
+    fn unusable(&self, from: &Member, remains: &Remains<'_>) -> Refusal {
         let why = match (self.seen(from), self.tried(from).filter(|tried| tried.damaged)) {
             (None, _) => self.why_unseen(&from.host),
             (Some(_), Some(tried)) => format!("has damaged data ({})", tried.msg),
             (Some(seen), None) => format!("has no data of the cluster ({})", seen.data.state),
         };
         let hosts: Vec<&str> = remains.whole.iter().map(|(member, _)| member.host.as_str()).collect();
-        format!(
-            "cluster {} cannot continue with the data of {}, which {why}: use {} instead",
-            self.cluster.name,
-            from.host,
-            hosts.join(" or ")
-        )
+        refusal!(SurvivorUnusable, from.host;
+            "cluster {} cannot continue with the data of {}, which {why}: use {} instead", self.cluster.name, from.host,
+            hosts.join(" or "))
     }
 
     /// Stops all members, starts one with force-new-cluster, and lets the others join it once it serves.
@@ -127,20 +115,15 @@ impl ClusterRecovery<'_> {
         ));
         recovery.join.extend(others);
         recovery.left.extend(remains.foreign.iter().map(|(member, seen)| {
-            format!(
-                "{0} of {1} holds the data of another cluster ({2}, {3}): {4}; then run ./etcd-recover.yml again",
-                member.data_dir,
-                member.host,
-                seen.data.cluster_id.as_deref().unwrap_or("unknown"),
-                seen.log(),
-                seen.moving(&member.data_dir)
-            )
+            refusal!(ForeignData, member.host, recover = Playbook::Recover;
+                "{} of {} holds the data of another cluster ({}, {}): {}; then run {recover} again", member.data_dir,
+                member.host, seen.data.cluster_id.as_deref().unwrap_or("unknown"), seen.log(),
+                seen.moving(&member.data_dir))
         }));
         recovery.left.extend(unreachable.iter().map(|host| {
-            format!(
-                "{host} cannot be reached, and holds data of the cluster as it was: before it is connected again, stop etcd there and rename its data directory (systemctl disable --now etcd; mv {0} {0}.old), then run ./etcd-recover.yml again",
-                self.cluster.members.iter().find(|member| member.host == **host).map_or("", |member| member.data_dir.as_str())
-            )
+            refusal!(HostUnreachable, host, recover = Playbook::Recover;
+                "{host} cannot be reached, and holds data of the cluster as it was: before it is connected again, stop etcd there and rename its data directory (systemctl disable --now etcd; mv {} {0}.old), then run {recover} again",
+                self.cluster.members.iter().find(|member| member.host == **host).map_or("", |member| member.data_dir.as_str()))
         }));
     }
 }

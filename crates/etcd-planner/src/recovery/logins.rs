@@ -4,30 +4,30 @@ use super::Recovery;
 use super::cluster::ClusterRecovery;
 use crate::logins::{Problem, problems};
 use crate::observed::{Observed, runs};
-use ansible_protocol::Findings;
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Fact, Force, Member};
 
 impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action, or `None` if the other repairs can be planned in this pass.
-    pub(super) fn logins(&self, recovery: &mut Recovery, findings: &mut Findings) -> Option<Vec<String>> {
+    pub(super) fn logins(&self, recovery: &mut Recovery, findings: &mut Findings) -> Option<Vec<Refusal>> {
         let name = &self.cluster.name;
         let tried = self.request.logins_tried.contains(name);
         let mut repairs = Vec::new();
         for problem in problems(&self.seen) {
             match &problem {
                 Problem::Rejected if self.cluster.is_forced(Force::RootPassword) && !tried => return Some(self.reset(recovery)),
-                Problem::Rejected => return Some(vec![problem.message(name)]),
+                Problem::Rejected => return Some(vec![problem.refusal(name)]),
                 // Enabling it would lock out clients that never had a login.
-                Problem::NotSetUp | Problem::Unchecked { .. } => findings.warnings.push(problem.message(name)),
-                Problem::PartlyDisabled(_) => recovery.left.push(problem.message(name)),
-                Problem::Empty { .. } if tried => recovery.left.push(format!(
-                    "{}: add them to etcd_users with a password, or with state: absent, and run ./etcd.yml -l {name} -t etcd_auth; then run ./etcd-recover.yml again",
-                    problem.cause(name)
-                )),
-                Problem::Disabled | Problem::PartlyRejected(_) if tried => recovery.left.push(format!(
-                    "{}: correct the error of the task \"Repair the logins\", and run ./etcd-recover.yml again",
-                    problem.cause(name)
-                )),
+                Problem::NotSetUp | Problem::Unchecked { .. } => findings.warnings.push(problem.refusal(name).message),
+                Problem::PartlyDisabled(_) => recovery.left.push(problem.refusal(name)),
+                Problem::Empty { .. } if tried => recovery.left.push(refusal!(LoginsBroken, name,
+                    converge = Playbook::Etcd.run().limit(name).tag("etcd_auth"), recover = Playbook::Recover;
+                    "{}: add them to etcd_users with a password, or with state: absent, and run {converge}; then run {recover} again",
+                    problem.cause(name))),
+                Problem::Disabled | Problem::PartlyRejected(_) if tried => recovery.left.push(refusal!(LoginsBroken,
+                    name, recover = Playbook::Recover;
+                    "{}: correct the error of the task \"Repair the logins\", and run {recover} again",
+                    problem.cause(name))),
                 Problem::Disabled | Problem::Empty { .. } | Problem::PartlyRejected(_) => repairs.push(problem),
             }
         }
@@ -56,7 +56,7 @@ impl ClusterRecovery<'_> {
     }
 
     /// Plans to set root's password through one member, which is stopped for that.
-    fn reset(&self, recovery: &mut Recovery) -> Vec<String> {
+    fn reset(&self, recovery: &mut Recovery) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let serves = |member: &&Member| self.seen(member).is_some_and(|seen| seen.serving || seen.logins.is_some());
         let (up, down): (Vec<&Member>, Vec<&Member>) = self.cluster.members.iter().partition(serves);
@@ -68,10 +68,9 @@ impl ClusterRecovery<'_> {
         };
         let Some(member) = member else {
             let hosts: Vec<&str> = down.iter().map(|member| member.host.as_str()).collect();
-            return vec![format!(
+            return vec![refusal!(LoginsBroken, name;
                 "resetting root's password of cluster {name} restarts a member, and {} does not serve: start etcd there (systemctl start etcd), and run the same command again",
-                hosts.join(", ")
-            )];
+                hosts.join(", "))];
         };
         recovery.found.push(Problem::Rejected.cause(name));
         recovery.intends.push(format!(

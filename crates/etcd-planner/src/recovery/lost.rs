@@ -8,15 +8,13 @@ use crate::force_new_cluster;
 use crate::moved::Moved;
 use crate::observed::{Observed, Trouble};
 use crate::restoring;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::{Force, Member};
 
-/// The command that restores a snapshot.
-const RESTORE: &str = "./etcd-recover.yml -e etcd_snapshot=FILE";
-
 impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action.
-    pub(super) fn lost(&self, recovery: &mut Recovery) -> Vec<String> {
+    pub(super) fn lost(&self, recovery: &mut Recovery) -> Vec<Refusal> {
         let name = &self.cluster.name;
         // Starting members would only fail, with errors that look like damage.
         if let Some(problem) = Moved::of(self.cluster, &self.seen).all().filter(|_| self.request.snapshot.is_empty()) {
@@ -51,11 +49,11 @@ impl ClusterRecovery<'_> {
             self.bring_up(&remains, &idle, recovery);
             return vec![];
         }
-        let unmounted: Vec<String> = self.members_seen().filter_map(|(member, _)| self.unmounted(member)).collect();
+        let unmounted: Vec<Refusal> = self.members_seen().filter_map(|(member, _)| self.unmounted(member)).collect();
         if !unmounted.is_empty() {
             return unmounted;
         }
-        let first: Vec<String> =
+        let first: Vec<Refusal> =
             remains.whole.iter().filter_map(|(member, seen)| self.before_replacing(member, seen)).collect();
         if !first.is_empty() {
             return first;
@@ -95,7 +93,7 @@ impl ClusterRecovery<'_> {
     }
 
     /// Lets role `etcd_restore` finish an interrupted restore.
-    pub(super) fn finish_restore(&self, recovery: &mut Recovery) -> Vec<String> {
+    pub(super) fn finish_restore(&self, recovery: &mut Recovery) -> Vec<Refusal> {
         if let Some(problem) = self.access_denied() {
             return vec![problem];
         }
@@ -110,7 +108,7 @@ impl ClusterRecovery<'_> {
     }
 
     /// Refuses if a member rejects the password or the certificate.
-    fn access_denied(&self) -> Option<String> {
+    fn access_denied(&self) -> Option<Refusal> {
         let (host, reason) = self.seen.iter().find_map(|(host, seen)| {
             // Any cluster rejects a host without a certificate, so that proves nothing.
             let asks = seen.unit.active_state == "active" || seen.certificate.is_some();
@@ -121,15 +119,14 @@ impl ClusterRecovery<'_> {
                 members.filter_map(|listed| listed.error.as_ref()).filter(|error: &&Trouble| refused(&error.kind));
             of_all.or_else(|| of_one.next()).map(|error| (*host, error.reason.as_str()))
         })?;
-        Some(format!(
+        Some(refusal!(AccessDenied, self.cluster.name;
             "cannot ask from {host} whether cluster {} has a quorum, because an etcd rejects the host: {reason}; correct that first",
-            self.cluster.name,
-        ))
+            self.cluster.name))
     }
 
     /// Refuses to discard a quorum of members that have their data. Data of an interrupted force-new-cluster does not
     /// count. If the run only finishes that (`finishing`), the other members were not started yet.
-    fn has_enough(&self, remains: &Remains<'_>, voters: usize, finishing: Option<&Member>) -> Option<String> {
+    fn has_enough(&self, remains: &Remains<'_>, voters: usize, finishing: Option<&Member>) -> Option<Refusal> {
         let name = &self.cluster.name;
         let sure = remains.whole.iter().copied().filter(|(_, seen)| !seen.may_be_own_cluster());
         let voting: Vec<Found<'_>> = sure.filter(|found| self.votes(remains, *found)).collect();
@@ -141,35 +138,31 @@ impl ClusterRecovery<'_> {
         let runs = |(member, seen): &&Found<'_>| self.tried(member).is_none() && seen.unit.active_state == "active";
         let running = voting.iter().filter(runs).count();
         if running >= quorum(voters) {
-            return Some(format!(
+            return Some(refusal!(QuorumOfData, name;
                 "cluster {name} has no leader, although {running} of its {voters} members run with their data, which is a quorum: check the network, certificates and clocks between them, because a recovery would not help ({})",
-                reasons()
-            ));
+                reasons()));
         }
         (voting.len() >= quorum(voters) && !self.cluster.is_forced(Force::Replace)).then(|| {
             if let Some(from) = finishing {
-                return format!(
-                    "force-new-cluster was interrupted on {}, but {} have their data, which is a quorum of cluster {name} without it: to start these, and continue with one of them if they do not serve: -e etcd_recover_from=HOST with one of them; to continue with {0} anyway: -e etcd_force=replace -e etcd_recover_from={0}",
-                    from.host,
-                    with_logs(&voting)
-                );
+                return refusal!(QuorumOfData, name, recover_from = Command::again().set("etcd_recover_from", "HOST"),
+                    option = Command::again().force(Force::Replace).set("etcd_recover_from", &from.host);
+                    "force-new-cluster was interrupted on {}, but {} have their data, which is a quorum of cluster {name} without it: to start these, and continue with one of them if they do not serve: {recover_from} with one of them; to continue with {0} anyway: {option}",
+                    from.host, with_logs(&voting));
             }
-            format!(
-                "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({}), then run ./etcd-recover.yml again; to continue with the data of one of them anyway: -e etcd_force=replace -e etcd_recover_from=HOST",
-                voting.len(),
-                reasons()
-            )
+            refusal!(QuorumOfData, name, recover = Playbook::Recover,
+                recover_from = Command::again().force(Force::Replace).set("etcd_recover_from", "HOST");
+                "cluster {name} does not serve, although {} of its {voters} members have their data, which is a quorum, and no log reports damaged data: correct what keeps them from starting ({}), then run {recover} again; to continue with the data of one of them anyway: {recover_from}",
+                voting.len(), reasons())
         })
     }
 
-    fn no_data(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Vec<String> {
+    fn no_data(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let away = self.away();
         let bare = |seen: &Observed| seen.certificate.is_none() && !seen.data.left_wal;
         if self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
-            return vec![format!(
-                "cluster {name} does not exist yet, so there is nothing to recover: to create it: ./etcd.yml"
-            )];
+            return vec![refusal!(NoData, name, converge = Playbook::Etcd;
+                "cluster {name} does not exist yet, so there is nothing to recover: to create it: {converge}")];
         }
         let mut found = match &away {
             None => format!("all data of cluster {name} is lost: no host has usable data"),
@@ -184,16 +177,18 @@ impl ClusterRecovery<'_> {
             self.restore_snapshot(found, recovery);
             return vec![];
         }
-        let ways = if away.is_some() {
-            format!("bring these hosts back first; if their data is lost too: {RESTORE}")
+        vec![if away.is_some() {
+            refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
+                "{found}; bring these hosts back first; if their data is lost too: {restore}")
         } else if remains.damaged.is_empty() {
-            format!("restore a snapshot: {RESTORE}; to create a new, empty cluster: ./etcd.yml -e etcd_force=found")
+            refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
+                converge = Playbook::Etcd.run().force(Force::Bootstrap);
+                "{found}; restore a snapshot: {restore}; to create a new, empty cluster: {converge}")
         } else {
-            format!(
-                "restore a snapshot: {RESTORE}; without one, try the database of a damaged member, with FILE as HOST:DATA_DIR/member/snap/db and -e etcd_force=unhashed"
-            )
-        };
-        vec![format!("{found}; {ways}")]
+            refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
+                force = Force::Unhashed;
+                "{found}; restore a snapshot: {restore}; without one, try the database of a damaged member, with FILE as HOST:DATA_DIR/member/snap/db and {force}")
+        }]
     }
 
     fn restore_snapshot(&self, found: String, recovery: &mut Recovery) {
@@ -224,13 +219,13 @@ impl ClusterRecovery<'_> {
         recovery.start.extend(hosts.into_iter().map(ToOwned::to_owned));
     }
 
-    fn options(&self, found: &str, remains: &Remains<'_>) -> String {
+    fn options(&self, found: &str, remains: &Remains<'_>) -> Refusal {
         let newest = remains.whole.iter().max_by_key(|(_, seen)| seen.newness());
         let newest = newest.map_or("HOST", |(member, _)| member.host.as_str());
         let back =
             if self.away().is_none() { String::new() } else { "bring these hosts back first if you can; ".to_owned() };
-        format!(
-            "{found}; {back}to restore a snapshot: {RESTORE}; to continue with the data of {newest}, which may lack the newest writes: ./etcd-recover.yml -e etcd_recover_from={newest}"
-        )
+        refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
+            recover_from = Playbook::Recover.run().set("etcd_recover_from", newest);
+            "{found}; {back}to restore a snapshot: {restore}; to continue with the data of {newest}, which may lack the newest writes: {recover_from}")
     }
 }

@@ -3,6 +3,7 @@
 use super::cluster::ClusterRecovery;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Force, Member};
 
 /// The repair of a host.
@@ -17,7 +18,7 @@ pub(super) enum Need<'a> {
     /// Rename the data directory, then join the cluster.
     ClearAndJoin(String),
     /// The user has to decide.
-    Left(String),
+    Left(Refusal),
 }
 
 impl ClusterRecovery<'_> {
@@ -33,18 +34,18 @@ impl ClusterRecovery<'_> {
             let why = self.why_unseen(host);
             return match (seen, listed) {
                 (Some(seen), None) => self.no_member(live, member, seen),
-                (None, Some(listed)) if !listed.healthy => Need::Left(format!(
-                    "{host} {why}, and its member {} is down: correct that, and run ./etcd-recover.yml again; if it never comes back: ./etcd-rm.yml -l {host}",
-                    listed.label()
-                )),
-                (None, None) => Need::Left(format!(
-                    "{host} {why}, and is not a member of cluster {name}: correct that, and run ./etcd-recover.yml again"
-                )),
+                (None, Some(listed)) if !listed.healthy => Need::Left(refusal!(HostNotInspected, host,
+                    recover = Playbook::Recover, remove = Playbook::Remove.run().limit(host);
+                    "{host} {why}, and its member {} is down: correct that, and run {recover} again; if it never comes back: {remove}",
+                    listed.label())),
+                (None, None) => Need::Left(refusal!(HostNotInspected, host, recover = Playbook::Recover;
+                    "{host} {why}, and is not a member of cluster {name}: correct that, and run {recover} again")),
                 // The host can be reached, and its problem may affect the member next.
-                (None, Some(listed)) if self.failed().contains(&host.as_str()) => Need::Left(format!(
-                    "{host} {why}, although its member {} serves: correct that, and run ./etcd-recover.yml again",
-                    listed.label()
-                )),
+                (None, Some(listed)) if self.failed().contains(&host.as_str()) => {
+                    Need::Left(refusal!(HostNotInspected, host, recover = Playbook::Recover;
+                        "{host} {why}, although its member {} serves: correct that, and run {recover} again",
+                        listed.label()))
+                }
                 _ => Need::Nothing,
             };
         };
@@ -87,12 +88,11 @@ impl ClusterRecovery<'_> {
                     listed.label()
                 ),
             ),
-            (DataState::Member, _, Some(cluster)) => Need::Left(format!(
-                "{0} of {host} holds the data of another cluster ({cluster}), and not that of {1} of cluster {name}: {2}; then run ./etcd-recover.yml again",
-                member.data_dir,
-                listed.label(),
-                seen.moving(&member.data_dir)
-            )),
+            (DataState::Member, _, Some(cluster)) => {
+                Need::Left(refusal!(ForeignData, host, recover = Playbook::Recover;
+                    "{} of {host} holds the data of another cluster ({cluster}), and not that of {} of cluster {name}: {}; then run {recover} again",
+                    member.data_dir, listed.label(), seen.moving(&member.data_dir)))
+            }
             _ => Need::Replace(
                 listed,
                 format!(
@@ -106,7 +106,7 @@ impl ClusterRecovery<'_> {
 
     /// Refuses to stop a member that serves although its data directory is empty or contains other data. Its data may
     /// only exist in memory and open files, and would be lost when the process ends.
-    fn serves_without_data(&self, member: &Member, seen: &Observed, listed: &LiveMember) -> Option<String> {
+    fn serves_without_data(&self, member: &Member, seen: &Observed, listed: &LiveMember) -> Option<Refusal> {
         let data = &seen.data;
         let what = match (data.state, data.member_id.as_deref()) {
             (DataState::Member, Some(id)) if *id == listed.id => return None,
@@ -114,12 +114,9 @@ impl ClusterRecovery<'_> {
             (DataState::Absent, _) => "no data".to_owned(),
             _ => format!("no readable data ({})", data.reason.as_deref().unwrap_or_default()),
         };
-        Some(format!(
-            "{label} serves on {host}, but {data_dir} there holds {what}: save a snapshot now (./etcd-backup.yml), because its data may be lost when the process ends; then correct etcd_data if it is wrong; otherwise stop etcd on {host}, and on no other host before all members serve again, and run ./etcd-recover.yml, which recreates the member from the others",
-            label = listed.label(),
-            host = member.host,
-            data_dir = member.data_dir,
-        ))
+        Some(refusal!(ServesWithoutData, member.host, backup = Playbook::Backup, recover = Playbook::Recover;
+            "{label} serves on {host}, but {data_dir} there holds {what}: save a snapshot now ({backup}), because its data may be lost when the process ends; then correct etcd_data if it is wrong; otherwise stop etcd on {host}, and on no other host before all members serve again, and run {recover}, which recreates the member from the others",
+            label = listed.label(), host = member.host, data_dir = member.data_dir))
     }
 
     /// The repair of a member that has its data and does not serve.
@@ -162,35 +159,31 @@ impl ClusterRecovery<'_> {
         if let Some(first) = self.before_replacing(member, seen) {
             return Need::Left(first);
         }
-        let way = match self.forced_to_replace(live, member) {
-            Ok(true) => {
-                return Need::Replace(listed, format!("{} on {host} does not start: {msg}", listed.label()));
-            }
-            Ok(false) => "to replace it anyway: -e etcd_force=replace".to_owned(),
-            Err(way) => way,
-        };
-        Need::Left(format!(
-            "{} on {host} does not start, and its log does not report damaged data: {msg}; correct that; {way}",
-            listed.label()
-        ))
+        let refusal = refusal!(MemberDoesNotStart, host;
+            "{} on {host} does not start, and its log does not report damaged data: {msg}; correct that",
+            listed.label());
+        match self.forced_to_replace(live, member) {
+            Ok(true) => Need::Replace(listed, format!("{} on {host} does not start: {msg}", listed.label())),
+            Ok(false) => Need::Left(refusal.or("to replace it anyway:", Force::Replace)),
+            Err(way) => Need::Left(Refusal { message: format!("{refusal}; {way}"), ..refusal }),
+        }
     }
 
     /// What the user has to do before a member that could not be started may be replaced. It may only need more time,
     /// or a restart to apply its newer configuration. No value of `etcd_force` overrides this.
-    pub(super) fn before_replacing(&self, member: &Member, seen: &Observed) -> Option<String> {
+    pub(super) fn before_replacing(&self, member: &Member, seen: &Observed) -> Option<Refusal> {
         let tried = self.tried(member).filter(|tried| !tried.damaged)?;
         let host = &member.host;
         let msg = tried.msg.trim_end_matches('.');
         if tried.loading {
-            return Some(format!(
-                "the member on {host} is still starting, and is not replaced: {msg}; wait for it with ./etcd.yml -l {host} -e etcd_timeout=SECONDS"
-            ));
+            return Some(refusal!(MemberStarting, host,
+                converge = Playbook::Etcd.run().limit(host).set("etcd_timeout", "SECONDS");
+                "the member on {host} is still starting, and is not replaced: {msg}; wait for it with {converge}"));
         }
         (!seen.pending.is_empty()).then(|| {
-            format!(
-                "the member on {host} does not serve, and runs with an older configuration than the one on its disk ({}): restart it with ./etcd.yml -l {host}, then run ./etcd-recover.yml again ({msg})",
-                seen.pending.join(", ")
-            )
+            refusal!(MemberStarting, host, converge = Playbook::Etcd.run().limit(host), recover = Playbook::Recover;
+                "the member on {host} does not serve, and runs with an older configuration than the one on its disk ({}): restart it with {converge}, then run {recover} again ({msg})",
+                seen.pending.join(", "))
         })
     }
 
@@ -226,28 +219,24 @@ impl ClusterRecovery<'_> {
                 let why = format!("{host} is not in the member list of cluster {name}, and has no data");
                 if seen.data.left_wal { Need::ClearAndJoin(why) } else { Need::Join(why) }
             }
-            (DataState::Absent, _) => Need::Left(format!(
-                "{host} was never a member of cluster {name}: to add it: ./etcd.yml -l {host} -e etcd_init=existing"
-            )),
+            (DataState::Absent, _) => Need::Left(refusal!(NotAMember, host,
+                join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing");
+                "{host} was never a member of cluster {name}: to add it: {join}")),
             (DataState::Member, Some(id)) if *id == live.id => {
                 let why = format!("{host} is no longer in the member list of cluster {name}; its old data is kept");
                 // Role `etcd` does not rename the data of an interrupted force-new-cluster.
                 if seen.may_be_own_cluster() { Need::ClearAndJoin(why) } else { Need::Join(why) }
             }
-            (DataState::Member, id) => Need::Left(format!(
-                "{data_dir} of {host} holds the data of another cluster ({}), and {host} is not a member of cluster {name}: {}; then run ./etcd-recover.yml again",
-                id.map_or("unknown", String::as_str),
-                seen.moving(data_dir)
-            )),
+            (DataState::Member, id) => Need::Left(refusal!(ForeignData, host, recover = Playbook::Recover;
+                "{data_dir} of {host} holds the data of another cluster ({}), and {host} is not a member of cluster {name}: {}; then run {recover} again",
+                id.map_or("unknown", String::as_str), seen.moving(data_dir))),
             // An earlier run was interrupted after it had removed the member.
             _ if seen.certificate.is_some() => Need::ClearAndJoin(format!(
                 "{host} is no longer in the member list of cluster {name}; its data, which cannot be read, is kept"
             )),
-            _ => Need::Left(format!(
-                "{data_dir} of {host} holds no readable etcd data ({}), and {host} is not a member of cluster {name}: {}; then run ./etcd-recover.yml again",
-                seen.data.reason.as_deref().unwrap_or_default(),
-                seen.moving(data_dir)
-            )),
+            _ => Need::Left(refusal!(UnreadableData, host, recover = Playbook::Recover;
+                "{data_dir} of {host} holds no readable etcd data ({}), and {host} is not a member of cluster {name}: {}; then run {recover} again",
+                seen.data.reason.as_deref().unwrap_or_default(), seen.moving(data_dir))),
         }
     }
 }

@@ -3,6 +3,7 @@
 use super::cluster::ClusterRecovery;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Log, Observed};
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
 use etcd_facts::{DataState, Listed, Member};
 use std::collections::BTreeMap;
@@ -25,7 +26,7 @@ pub(super) struct Remains<'a> {
 
 impl ClusterRecovery<'_> {
     /// Collects the hosts with data. Fails if they have data of several clusters, none of which is on most hosts.
-    pub(super) fn remains(&self) -> Result<Remains<'_>, String> {
+    pub(super) fn remains(&self) -> Result<Remains<'_>, Refusal> {
         let id = self.own_id()?;
         let mut remains = Remains { id, ..Remains::default() };
         for (member, seen) in self.members_seen() {
@@ -50,7 +51,7 @@ impl ClusterRecovery<'_> {
     }
 
     /// The ID of the cluster on the host that the user names, or else on most hosts.
-    fn own_id(&self) -> Result<Option<&str>, String> {
+    fn own_id(&self) -> Result<Option<&str>, Refusal> {
         let mut hosts: BTreeMap<&str, Vec<Found<'_>>> = BTreeMap::new();
         for (member, seen) in self.members_seen().filter(|(_, seen)| seen.data.unmounted.is_none()) {
             if let Some(id) = seen.data.cluster_id.as_deref() {
@@ -72,12 +73,10 @@ impl ClusterRecovery<'_> {
             .flatten()
             .map(|(member, seen)| format!("{}: {}", member.host, seen.moving(&member.data_dir)))
             .collect();
-        Err(format!(
-            "the hosts of cluster {} hold data of several clusters, and none of them is on most hosts: {}; name a host with the right data: -e etcd_recover_from=HOST; or keep the data of one cluster, and on the other hosts ({}), then run ./etcd-recover.yml again",
-            self.cluster.name,
-            clusters.join(", "),
-            ways.join("; ")
-        ))
+        Err(refusal!(SplitCluster, self.cluster.name, recover_from = Command::again().set("etcd_recover_from", "HOST"),
+            recover = Playbook::Recover;
+            "the hosts of cluster {} hold data of several clusters, and none of them is on most hosts: {}; name a host with the right data: {recover_from}; or keep the data of one cluster, and on the other hosts ({}), then run {recover} again",
+            self.cluster.name, clusters.join(", "), ways.join("; ")))
     }
 
     /// The member list of this cluster, from a member that has no leader.

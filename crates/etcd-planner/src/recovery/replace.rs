@@ -3,6 +3,7 @@
 use super::cluster::ClusterRecovery;
 use super::{Leaving, Recovery};
 use crate::observed::{Live, LiveMember};
+use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::membership::{Roster, Standing};
 use etcd_facts::{Force, Member};
 
@@ -13,10 +14,10 @@ impl ClusterRecovery<'_> {
         live: &Live,
         replaced: &[(&Member, &LiveMember)],
         recovery: &mut Recovery,
-    ) -> Option<String> {
+    ) -> Option<Refusal> {
         let mut roster = match Roster::from_value(self.view?) {
             Ok(roster) => roster,
-            Err(failure) => return Some(failure.msg),
+            Err(failure) => return Some(Refusal::new(Code::UnexpectedFacts, &self.cluster.name, failure.msg)),
         };
         let goes = |id: &str| replaced.iter().any(|(_, listed)| listed.id == id);
         // The replaced members are stopped by then. Others are healthy if any host can reach them.
@@ -33,15 +34,14 @@ impl ClusterRecovery<'_> {
         let ids: Vec<u64> =
             roster.peers.iter().map(|peer| peer.id).filter(|id| goes(&etcd_cluster::hex(*id))).collect();
         let forced = self.cluster.is_forced(Force::Remove);
-        let order = match roster.removal_order(&ids, forced) {
+        let order = match crate::leaving::order(&self.cluster.name, &roster, &ids, forced) {
             Ok(order) => order,
-            Err(failure) => return Some(failure.msg),
+            Err(refusal) => return Some(refusal),
         };
         let Some(delegate) = self.delegate(live, &|listed| !goes(&listed.id)) else {
-            return Some(format!(
+            return Some(refusal!(NoDelegate, self.cluster.name;
                 "no host with a serving member of cluster {} can be reached over SSH: bring one of these hosts back first",
-                self.cluster.name
-            ));
+                self.cluster.name));
         };
         for (turn, id) in order.iter().enumerate() {
             let Some((member, listed)) = replaced.iter().find(|(_, listed)| listed.id == etcd_cluster::hex(*id)) else {

@@ -7,6 +7,7 @@ use super::{Delegation, Recovery};
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
 use crate::{releases, room};
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::Member;
 
 /// The repairs that the members need.
@@ -21,7 +22,7 @@ struct Needs<'a> {
 
 impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action.
-    pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Vec<String> {
+    pub(super) fn running(&self, live: &Live, recovery: &mut Recovery) -> Vec<Refusal> {
         let mut left = Vec::new();
         let needs = self.needs(live, &mut left);
         if let Some(problem) = self.has_a_quorum(live, !needs.joins.is_empty()) {
@@ -67,7 +68,7 @@ impl ClusterRecovery<'_> {
         problems
     }
 
-    fn needs<'b>(&'b self, live: &'b Live, left: &mut Vec<String>) -> Needs<'b> {
+    fn needs<'b>(&'b self, live: &'b Live, left: &mut Vec<Refusal>) -> Needs<'b> {
         let mut needs = Needs::default();
         for member in &self.cluster.members {
             let need = self.need(live, member);
@@ -92,14 +93,14 @@ impl ClusterRecovery<'_> {
 
     /// Refuses to remove a member that could not join again, because its host has or gets another series of etcd, or has
     /// no room for a new database beside the old one.
-    fn could_not_join(&self, live: &Live, member: &Member, need: &Need<'_>) -> Option<String> {
+    fn could_not_join(&self, live: &Live, member: &Member, need: &Need<'_>) -> Option<Refusal> {
         let joins = matches!(need, Need::Replace(..) | Need::Join(_) | Need::ClearAndJoin(_));
         let seen = self.seen(member).filter(|_| joins)?;
         releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen)).or_else(
             || {
                 // A learner has its database already.
                 let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
-                Some(format!("{problem}, and run ./etcd-recover.yml again"))
+                Some(refusal!(NoSpace, member.host, recover = Playbook::Recover; "{problem}, and run {recover} again"))
             },
         )
     }
@@ -129,7 +130,7 @@ impl ClusterRecovery<'_> {
     }
 
     /// Refuses options that would discard the data of the quorum.
-    fn has_a_quorum(&self, live: &Live, joins: bool) -> Option<String> {
+    fn has_a_quorum(&self, live: &Live, joins: bool) -> Option<Refusal> {
         // After the first pass, this run has created the quorum.
         if self.request.passes > 0 {
             return None;
@@ -141,21 +142,18 @@ impl ClusterRecovery<'_> {
             // An interrupted run has already done this, and only the other members have to join.
             && !(joins && self.seen(member).is_some_and(|seen| seen.serving))
         {
-            return Some(format!(
-                "cluster {name} has a quorum, led by {leader}, and force-new-cluster with the data of {} would discard newer writes: run ./etcd-recover.yml without etcd_recover_from, which repairs single members",
-                member.host
-            ));
+            return Some(refusal!(HasQuorum, name, recover = Playbook::Recover;
+                "cluster {name} has a quorum, led by {leader}, and force-new-cluster with the data of {} would discard newer writes: run {recover} without etcd_recover_from, which repairs single members",
+                member.host));
         }
         (!self.request.snapshot.is_empty()).then(|| {
-            format!(
-                "cluster {name} has a quorum, led by {leader}, and needs no snapshot to recover: run ./etcd-recover.yml without etcd_snapshot; to restore the snapshot anyway: {}",
-                self.restore()
-            )
+            refusal!(HasQuorum, name, restore = self.restore(), recover = Playbook::Recover;
+                "cluster {name} has a quorum, led by {leader}, and needs no snapshot to recover: run {recover} without etcd_snapshot; to restore the snapshot anyway: {restore}")
         })
     }
 
     /// Reports members that are down and not in the inventory.
-    fn unknown_members(&self, live: &Live) -> Vec<String> {
+    fn unknown_members(&self, live: &Live) -> Vec<Refusal> {
         let known = |listed: &LiveMember| {
             let of = |member: &Member| live.by_url(&member.peer_url).is_some_and(|own| own.id == listed.id);
             let holds = |seen: &Observed| seen.data.member_id.as_ref() == Some(&listed.id);
@@ -163,12 +161,10 @@ impl ClusterRecovery<'_> {
         };
         let strange = live.members.iter().filter(|listed| !listed.healthy && !known(listed));
         let problems = strange.map(|listed| {
-            format!(
-                "{} of cluster {} is down, and is not in the inventory: to remove it: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
-                listed.label(),
-                self.cluster.name,
-                listed.id
-            )
+            refusal!(NotAMember, self.cluster.name,
+                remove = Playbook::Remove.run().set("etcd_rm_members", [&listed.id]);
+                "{} of cluster {} is down, and is not in the inventory: to remove it: {remove}", listed.label(),
+                self.cluster.name)
         });
         problems.collect()
     }
@@ -184,7 +180,8 @@ impl ClusterRecovery<'_> {
             return;
         }
         if waits || !all_up || live.has_alarm("CORRUPT") {
-            recovery.left.push(format!("{found}; space is only freed while all members serve and have the same data"));
+            recovery.left.push(refusal!(RepairIncomplete, name;
+                "{found}; space is only freed while all members serve and have the same data"));
             return;
         }
         recovery.found.push(found);

@@ -46,15 +46,14 @@ impl Recovery {
             return Vec::new();
         }
         if self.acts || !self.restore.is_empty() {
-            let found = self.found.iter().chain(&self.left).map(|text| format!("found: {text}"));
+            let found = self
+                .found
+                .iter()
+                .chain(self.left.iter().map(|left| &left.message))
+                .map(|text| format!("found: {text}"));
             return found.chain(self.intends.iter().map(|text| format!("plan: {text}"))).collect();
         }
         let clusters: Vec<&str> = asked.clusters.keys().map(String::as_str).collect();
         if self.left.is_empty() { vec![format!("no problems found in {}", clusters.join(", "))] } else { Vec::new() }
-    }
-
-    /// The problems that only the user can solve, in one sentence; empty if there are none.
-    pub(crate) fn remains(&self) -> String {
-        self.left.join("; ")
     }
 }

@@ -3,7 +3,7 @@
 use super::{ClusterRemoval, Removal, Snapshot, labels};
 use crate::observed::{in_use, most_common};
 use crate::own;
-use ansible_protocol::Findings;
+use etcd_advice::{Code, Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::membership::Peer;
 use etcd_facts::{DataState, Force, Member};
 
@@ -27,21 +27,19 @@ impl ClusterRemoval<'_> {
     }
 
     /// Refuses while the cluster has members that are not in the inventory, because they would be left without a quorum.
-    fn unknown_members(&self) -> Option<String> {
+    fn unknown_members(&self) -> Option<Refusal> {
         let known = |peer: &&Peer| self.cluster.members.iter().any(|member| self.is_peer_of(peer, member));
         let peers: Vec<&Peer> = self.roster.as_ref()?.peers.iter().filter(|peer| !known(peer)).collect();
+        let ids: Vec<String> = peers.iter().map(|peer| etcd_cluster::hex(peer.id)).collect();
         (!peers.is_empty()).then(|| {
-            format!(
-                "cluster {} has members that are not in the inventory, {}: add them to the inventory, or remove them first: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
-                self.cluster.name,
-                labels(peers.iter().copied()),
-                peers.iter().map(|peer| etcd_cluster::hex(peer.id)).collect::<Vec<_>>().join("\", \"")
-            )
+            refusal!(MembersLeftBehind, self.cluster.name, remove = Playbook::Remove.run().set("etcd_rm_members", ids);
+                "cluster {} has members that are not in the inventory, {}: add them to the inventory, or remove them first: {remove}",
+                self.cluster.name, labels(peers.iter().copied()))
         })
     }
 
     /// Refuses while hosts cannot be reached whose members may still serve.
-    fn out_of_reach(&self) -> Option<String> {
+    fn out_of_reach(&self) -> Option<Refusal> {
         let unseen = self.going().filter(|member| !self.seen.contains_key(member.host.as_str()));
         let alive = unseen.filter(|member| match &self.roster {
             Some(_) => self.peer(member).is_some_and(Peer::serves),
@@ -49,20 +47,22 @@ impl ClusterRemoval<'_> {
         });
         let hosts: Vec<&str> = alive.map(|member| member.host.as_str()).collect();
         (!hosts.is_empty() && !self.cluster.is_forced(Force::Unreachable)).then(|| {
-            format!(
-                "{} cannot be reached over SSH, and may still serve cluster {}: bring it back; to remove the others anyway: -e etcd_force=unreachable",
-                hosts.join(" and "),
-                self.cluster.name
-            )
+            refusal!(MembersLeftBehind, hosts.join(","), force = Force::Unreachable;
+                "{} cannot be reached over SSH, and may still serve cluster {}: bring it back; to remove the others anyway: {force}",
+                hosts.join(" and "), self.cluster.name)
         })
     }
 
-    fn in_use(&self) -> Option<String> {
-        if self.cluster.is_forced(Force::InUse) { None } else { in_use(&self.cluster.name, &self.seen, "remove it") }
+    fn in_use(&self) -> Option<Refusal> {
+        if self.cluster.is_forced(Force::InUse) {
+            None
+        } else {
+            in_use(Code::RemoveInUse, &self.cluster.name, &self.seen, "remove it")
+        }
     }
 
     /// The host that takes the last snapshot: that of the leader, or else of another healthy member.
-    fn saved_from(&self) -> Result<Option<String>, String> {
+    fn saved_from(&self) -> Result<Option<String>, Refusal> {
         let wants = self.request.saves() && self.going().any(|member| member.saves);
         let holds = self.seen.values().any(|seen| seen.data.state == DataState::Member);
         if !wants || !holds {
@@ -75,10 +75,10 @@ impl ClusterRemoval<'_> {
         let serves = |member: &&Member| self.seen.get(member.host.as_str()).is_some_and(|seen| seen.serving);
         let host = self.going().filter(serves).max_by_key(|member| leads(member));
         host.map(|member| Some(member.host.clone())).ok_or_else(|| {
-            format!(
-                "no member of cluster {} serves, so its last snapshot cannot be taken: start the cluster first (./etcd.yml); to remove it without a snapshot, or if an interrupted run has taken it: -e etcd_rm_snapshot=false",
-                self.cluster.name
-            )
+            refusal!(NoLastSnapshot, self.cluster.name, converge = Playbook::Etcd,
+                option = Command::again().set("etcd_rm_snapshot", false);
+                "no member of cluster {} serves, so its last snapshot cannot be taken: start the cluster first ({converge}); to remove it without a snapshot, or if an interrupted run has taken it: {option}",
+                self.cluster.name)
         })
     }
 }

@@ -2,7 +2,7 @@
 
 use super::{ClusterRemoval, Leaving, Removal, labels};
 use crate::own;
-use ansible_protocol::Findings;
+use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_facts::{Force, Member};
 use etcd_host::datadir;
@@ -17,7 +17,8 @@ impl<'a> ClusterRemoval<'a> {
     ) -> Vec<&'n str> {
         if members.is_empty() {
             findings.problems.push(
-                "etcd_rm_members is an empty list: name the members to remove, or unset it to remove the hosts of the run".into(),
+                refusal!(InvalidMembers, self.cluster.name;
+                    "etcd_rm_members is an empty list: name the members to remove, or unset it to remove the hosts of the run"),
             );
             return Vec::new();
         }
@@ -28,13 +29,13 @@ impl<'a> ClusterRemoval<'a> {
         let (mut ids, mut unknown) = (Vec::new(), Vec::new());
         for name in members {
             match roster.find(name) {
-                Err(failure) => findings.problems.push(failure.msg),
+                Err(failure) => findings.problems.push(Refusal::new(Code::InvalidMembers, name, failure.msg)),
                 Ok(None) => unknown.push(name.as_str()),
                 Ok(Some(peer)) => match self.cluster.members.iter().find(|member| self.is_peer_of(peer, member)) {
-                    Some(member) => findings.problems.push(format!(
-                        "{name} is host {} of the inventory: remove it with ./etcd-rm.yml -l {}, which also cleans up the host",
-                        member.host, member.host
-                    )),
+                    Some(member) => findings.problems.push(refusal!(InvalidMembers, member.host,
+                        remove = Playbook::Remove.run().limit(&member.host);
+                        "{name} is host {} of the inventory: remove it with {remove}, which also cleans up the host",
+                        member.host)),
                     None => ids.push(peer.id),
                 },
             }
@@ -63,7 +64,9 @@ impl<'a> ClusterRemoval<'a> {
         if self.request.deletes() {
             let stays = self.going().filter(|member| !left(member) && !member.keeps_data);
             findings.problems.extend(stays.map(|member| {
-                format!("{0} is still a member of cluster {1}, and its data is deleted only after it has left: ./etcd-rm.yml -l {0}", member.host, self.cluster.name)
+                refusal!(StillMember, member.host, remove = Playbook::Remove.run().limit(&member.host);
+                    "{} is still a member of cluster {}, and its data is deleted only after it has left: {remove}",
+                    member.host, self.cluster.name)
             }));
         }
         self.leave(roster, &ids, removal, findings);
@@ -94,22 +97,17 @@ impl<'a> ClusterRemoval<'a> {
     }
 
     /// Refuses if the member with the host's name has another address, because it may belong to another host.
-    fn elsewhere(&self, member: &Member, roster: &Roster) -> Option<String> {
+    fn elsewhere(&self, member: &Member, roster: &Roster) -> Option<Refusal> {
         let other =
             roster.peers.iter().find(|peer| peer.name == member.name).filter(|_| self.peer(member).is_none())?;
         let id = etcd_cluster::hex(other.id);
-        Some(format!(
-            "{} has the address {} in the inventory, but member {} of cluster {} has the address {}: correct etcd_address or etcd_peer_port; to remove that member: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{id}\"]}}'",
-            member.host,
-            member.peer_url,
-            other.label,
-            self.cluster.name,
-            other.peer_urls.join(","),
-        ))
+        Some(refusal!(AddressChanged, member.host, remove = Playbook::Remove.run().set("etcd_rm_members", [id]);
+            "{} has the address {} in the inventory, but member {} of cluster {} has the address {}: correct etcd_address or etcd_peer_port; to remove that member: {remove}",
+            member.host, member.peer_url, other.label, self.cluster.name, other.peer_urls.join(",")))
     }
 
     /// Refuses if the host's data and its address belong to different members.
-    fn contradicted(&self, member: &Member, roster: &Roster) -> Option<String> {
+    fn contradicted(&self, member: &Member, roster: &Roster) -> Option<Refusal> {
         let seen = self.seen.get(member.host.as_str())?;
         let id = seen.data.member_id.as_deref()?;
         let of_data = roster.peers.iter().find(|peer| etcd_cluster::hex(peer.id) == id)?;
@@ -118,15 +116,10 @@ impl<'a> ClusterRemoval<'a> {
             peer.is_some_and(|peer| (peer.id == of_data.id) != (other.host == member.host))
         };
         self.cluster.members.iter().any(contradicts).then(|| {
-            format!(
+            refusal!(ForeignData, member.host;
                 "{} has the address {} in the inventory, but {} on it holds the data of {} at {}: correct etcd_address, or, if the data is a copy, {}",
-                member.host,
-                member.peer_url,
-                member.data_dir,
-                of_data.label,
-                of_data.peer_urls.join(","),
-                seen.moving(&member.data_dir),
-            )
+                member.host, member.peer_url, member.data_dir, of_data.label, of_data.peer_urls.join(","),
+                seen.moving(&member.data_dir))
         })
     }
 
@@ -135,18 +128,14 @@ impl<'a> ClusterRemoval<'a> {
             return;
         }
         let forced = self.cluster.is_forced(Force::Remove);
-        let order = match roster.removal_order(ids, forced) {
+        let order = match crate::leaving::order(&self.cluster.name, roster, ids, forced) {
             Ok(order) => order,
-            Err(failure) => {
-                findings.problems.push(failure.msg);
-                return;
-            }
+            Err(refusal) => return findings.problems.push(refusal),
         };
         let Some(delegate) = self.delegate(&order) else {
-            findings.problems.push(format!(
+            findings.problems.push(refusal!(NoDelegate, self.cluster.name;
                 "none of the remaining members of cluster {} serves on a host that can be reached over SSH: bring one back first",
-                self.cluster.name
-            ));
+                self.cluster.name));
             return;
         };
         let cluster_id = self.id().unwrap_or_default().to_owned();
@@ -173,7 +162,7 @@ impl<'a> ClusterRemoval<'a> {
         members.find(|member| stays(member) && answers(&member.host)).map(|member| member.host.as_str())
     }
 
-    fn unseen(&self) -> String {
+    fn unseen(&self) -> Refusal {
         if let Some(rejection) =
             crate::logins::rejection(&self.cluster.name, self.outside.values().chain(self.seen.values()))
         {
@@ -184,9 +173,8 @@ impl<'a> ClusterRemoval<'a> {
             reasons.extend(seen.cluster_trouble().map(|reason| format!("{host}: {reason}")));
         }
         let reasons = if reasons.is_empty() { "no host answers".to_owned() } else { reasons.join("; ") };
-        format!(
-            "cannot find out who leads cluster {} ({reasons}), and without a quorum no member can be removed: bring the other members back first; to remove the whole cluster: ./etcd-rm.yml",
-            self.cluster.name
-        )
+        refusal!(NoLeader, self.cluster.name, remove = Playbook::Remove;
+            "cannot find out who leads cluster {} ({reasons}), and without a quorum no member can be removed: bring the other members back first; to remove the whole cluster: {remove}",
+            self.cluster.name)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{ClusterRemoval, HostRemoval, Removal};
 use crate::files::File;
+use etcd_advice::Playbook;
 use etcd_facts::Member;
 use std::path::Path;
 
@@ -23,15 +24,17 @@ impl ClusterRemoval<'_> {
         let data = [Some(member.data_dir.as_str()), member.wal_dir.as_deref()];
         let data = data.into_iter().flatten().collect::<Vec<_>>().join(" and ");
         if !going.reachable {
-            let again = if going.ends { "-e etcd_rm_snapshot=false".to_owned() } else { format!("-l {host}") };
+            let run = Playbook::Remove.run();
+            let again = if going.ends { run.set("etcd_rm_snapshot", false) } else { run.limit(host) };
             return Some(format!(
-                "{host} {}: the unit etcd, /etc/etcd, /etc/profile.d/etcdctl.sh and {data} stay on it; once it is back: ./etcd-rm.yml {again}",
+                "{host} {}: the unit etcd, /etc/etcd, /etc/profile.d/etcdctl.sh and {data} stay on it; once it is back: {again}",
                 self.request.observed.why_unknown(host)
             ));
         }
         let id = going.member_id.as_ref().filter(|_| going.cleans && !going.deletes_data)?;
         Some(format!(
-            "{host} keeps the data of member {id} in {data}, because etcd_rm_data is false; to delete it: ./etcd-rm.yml -l {host} -e etcd_rm_data=true"
+            "{host} keeps the data of member {id} in {data}, because etcd_rm_data is false; to delete it: {remove}",
+            remove = Playbook::Remove.run().limit(host).set("etcd_rm_data", true)
         ))
     }
 }

@@ -2,9 +2,9 @@
 
 use super::note::Phase;
 use super::{ClusterRestore, Note, Plan};
-use ansible_protocol::Findings;
+use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
-use etcd_facts::DataState;
+use etcd_facts::{DataState, Force};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
@@ -15,10 +15,8 @@ impl ClusterRestore<'_> {
             || self.notes.values().filter(|note| note.phase != Phase::Restored).max_by_key(|note| &note.token);
         let last = || self.notes.values().max_by_key(|note| &note.time);
         let Some(note) = self.interrupted().or_else(unproved).or_else(last) else {
-            findings.problems.push(format!(
-                "the hosts of cluster {} have no record of a restore, so there is nothing to roll back",
-                self.name()
-            ));
+            findings.problems.push(refusal!(RollbackImpossible, self.name();
+                "the hosts of cluster {} have no record of a restore, so there is nothing to roll back", self.name()));
             return Plan::default();
         };
         let mut notes = BTreeMap::new();
@@ -26,9 +24,9 @@ impl ClusterRestore<'_> {
             // A restore that replaces another one may have been interrupted before all hosts had its record.
             match self.notes.get(host.as_str()).filter(|own| own.fenced() || own.token == note.token) {
                 Some(own) => drop(notes.insert(host.clone(), Note { phase: Phase::Returning, ..own.clone() })),
-                None if self.holds(host, &note.cluster_id) => findings.problems.push(format!(
-                    "{host} holds restored data, but has no record of where its previous data is: look for it next to the data directory; if there is none, because the host joined later, remove it from the cluster (./etcd-rm.yml -l {host}), and then from the inventory"
-                )),
+                None if self.holds(host, &note.cluster_id) => findings.problems.push(refusal!(RollbackImpossible, host,
+                    remove = Playbook::Remove.run().limit(host);
+                    "{host} holds restored data, but has no record of where its previous data is: look for it next to the data directory; if there is none, because the host joined later, remove it from the cluster ({remove}), and then from the inventory")),
                 // The host was not changed yet, or has its previous data back already.
                 None => {}
             }
@@ -46,8 +44,9 @@ impl ClusterRestore<'_> {
             String::new()
         } else {
             format!(
-                " {} had none, and its member stays down until ./etcd-recover.yml recreates it from the others.",
-                empty.join(", ")
+                " {} had none, and its member stays down until {recover} recreates it from the others.",
+                empty.join(", "),
+                recover = Playbook::Recover
             )
         };
         let prompt = format!(
@@ -79,7 +78,10 @@ impl ClusterRestore<'_> {
             snapshot: None,
             prompt,
             otherwise: self.otherwise(),
-            next: "correct the error, then run the same command again: ./etcd-restore.yml -t etcd_rollback".into(),
+            next: format!(
+                "correct the error, then run the same command again: {rollback}",
+                rollback = Playbook::Restore.run().tag("etcd_rollback")
+            ),
         }
     }
 
@@ -91,41 +93,39 @@ impl ClusterRestore<'_> {
     }
 
     /// Refuses if too many hosts had no data before the restore, because the others would have no quorum.
-    fn too_few(&self, note: &Note, empty: &[String]) -> Option<String> {
+    fn too_few(&self, note: &Note, empty: &[String]) -> Option<Refusal> {
         let voters = self.cluster.members.len().max(note.initial_cluster.split(',').count());
         let had = self.cluster.members.len() - empty.len();
         (!empty.is_empty() && had < quorum(voters)).then(|| {
-            format!(
-                "{} had no data before the restore of {}, so there is none to put back, and the others have no quorum; finish the restore: {}, or restore another snapshot: -e etcd_snapshot=FILE -e etcd_force=restore",
-                empty.join(", "),
-                note.time,
-                self.same_again(note)
-            )
+            refusal!(RollbackImpossible, empty.join(","), finish = self.same_again(note),
+                restore = Command::again().set("etcd_snapshot", "FILE").force(Force::Restore);
+                "{} had no data before the restore of {}, so there is none to put back, and the others have no quorum; finish the restore: {finish}, or restore another snapshot: {restore}",
+                empty.join(", "), note.time)
         })
     }
 
     /// Refuses to start the data of an interrupted force-new-cluster with the other members.
-    fn lone(&self, notes: &BTreeMap<String, Note>) -> Option<String> {
+    fn lone(&self, notes: &BTreeMap<String, Note>) -> Option<Refusal> {
         let (host, own) = notes.iter().find(|(_, own)| own.former_alone)?;
         let aside = own.asides.first().map_or("what was moved aside", String::as_str);
         (self.cluster.members.len() > 1).then(|| {
-            format!(
-                "before the restore of {}, force-new-cluster was interrupted or failed on {host}: its previous data ({aside}) may belong to a cluster of its own, and is not started with the other members; restore a snapshot: -e etcd_snapshot=FILE -e etcd_force=restore; without one, use that data: -e etcd_snapshot={host}:{aside}/member/snap/db -e etcd_force=restore,unhashed",
-                own.time
-            )
+            refusal!(ForceNewClusterInterrupted, host,
+                restore = Command::again().set("etcd_snapshot", "FILE").force(Force::Restore),
+                option = Command::again().set("etcd_snapshot", format!("{host}:{aside}/member/snap/db")).force(Force::Restore).force(Force::Unhashed);
+                "before the restore of {}, force-new-cluster was interrupted or failed on {host}: its previous data ({aside}) may belong to a cluster of its own, and is not started with the other members; restore a snapshot: {restore}; without one, use that data: {option}",
+                own.time)
         })
     }
 
     /// Refuses if the previous data belongs to several clusters.
-    fn of_several(&self, notes: &BTreeMap<String, Note>) -> Option<String> {
+    fn of_several(&self, notes: &BTreeMap<String, Note>) -> Option<Refusal> {
         let former: BTreeSet<&String> = notes.values().filter_map(|note| note.former_cluster_id.as_ref()).collect();
         (former.len() > 1 && self.interrupted().is_some_and(|first| notes.values().any(|note| note.time != first.time))).then(|| {
             let former: Vec<&str> = former.iter().map(|id| id.as_str()).collect();
-            format!(
-                "the previous data of the hosts of cluster {} belongs to clusters {}, because they were restored separately: restore all hosts again: -e etcd_snapshot=FILE -e etcd_force=restore",
-                self.name(),
-                former.join(" and ")
-            )
+            refusal!(RollbackImpossible, self.name(),
+                restore = Command::again().set("etcd_snapshot", "FILE").force(Force::Restore);
+                "the previous data of the hosts of cluster {} belongs to clusters {}, because they were restored separately: restore all hosts again: {restore}",
+                self.name(), former.join(" and "))
         })
     }
 }

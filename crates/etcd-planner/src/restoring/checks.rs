@@ -2,17 +2,17 @@
 
 use super::{ClusterRestore, Snapshot};
 use crate::observed::in_use;
+use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
 use etcd_facts::{DataState, Force, SavedMember};
 
 /// Refuses a restore without hosts that have no facts.
-pub(crate) fn without(hosts: &[&str]) -> Option<String> {
+pub(crate) fn without(hosts: &[&str]) -> Option<Refusal> {
     (!hosts.is_empty()).then(|| {
-        format!(
+        refusal!(RestoreHostNotReady, hosts.join(",");
             "{} cannot be reached or inspected, and would come back with the old data: bring it back; if it is gone for good, remove it from the inventory first",
-            hosts.join(", ")
-        )
+            hosts.join(", "))
     })
 }
 
@@ -21,20 +21,18 @@ impl ClusterRestore<'_> {
         if self.request.rollback { "roll it back" } else { "restore it" }
     }
 
-    pub(super) fn guarded(&self) -> Option<String> {
+    pub(super) fn guarded(&self) -> Option<Refusal> {
         let hosts: Vec<&str> =
             self.cluster.members.iter().filter(|member| member.safeguard).map(|member| member.host.as_str()).collect();
         (!hosts.is_empty()).then(|| {
-            format!(
-                "etcd_safeguard is true on {}, which protects its data: to {} anyway: -e etcd_safeguard=false",
-                hosts.join(", "),
-                self.verb()
-            )
+            refusal!(RestoreSafeguard, hosts.join(","), option = Command::again().set("etcd_safeguard", false);
+                "etcd_safeguard is true on {}, which protects its data: to {} anyway: {option}", hosts.join(", "),
+                self.verb())
         })
     }
 
     /// All members are restored together, because a member that is left out would come back with the old data.
-    pub(super) fn incomplete(&self) -> Vec<String> {
+    pub(super) fn incomplete(&self) -> Vec<Refusal> {
         let missing = |in_run: bool| {
             let hosts = self.cluster.hosts.iter().map(String::as_str);
             let missing = hosts.filter(|host| !self.seen.contains_key(host));
@@ -43,26 +41,24 @@ impl ClusterRestore<'_> {
         let (outside, silent) = (missing(false), missing(true));
         let mut problems = Vec::new();
         if !outside.is_empty() {
-            problems.push(format!(
-                "{} of cluster {} is left out of the run, and a restore needs all hosts of a cluster: run it without -l, or with -l {}",
-                outside.join(", "),
-                self.name(),
-                self.name()
-            ));
+            problems.push(refusal!(RestoreHostNotReady, outside.join(","), option = Command::again().limit(self.name());
+                "{} of cluster {} is left out of the run, and a restore needs all hosts of a cluster: run it without -l, or with {option}",
+                outside.join(", "), self.name()));
         }
         problems.extend(without(&silent));
         problems
     }
 
     /// Reports hosts on which no member can run.
-    pub(super) fn unfit(&self) -> Vec<String> {
+    pub(super) fn unfit(&self) -> Vec<Refusal> {
         let mut problems = Vec::new();
         let (mut bare, mut without, mut masked) = (Vec::new(), Vec::new(), Vec::new());
         for (host, seen) in &self.seen {
             problems.extend(seen.unmounted(host));
             let unit = &seen.unit;
             if let Some(reason) = &unit.error {
-                problems.push(format!("{host} cannot run a member, because that needs systemd: {reason}"));
+                problems.push(refusal!(NoSystemd, host;
+                    "{host} cannot run a member, because that needs systemd: {reason}"));
             } else if unit.unit_file_state.starts_with("masked") {
                 masked.push(*host);
             } else if unit.unit_file_state.is_empty() {
@@ -72,25 +68,26 @@ impl ClusterRestore<'_> {
             }
         }
         if !bare.is_empty() {
-            problems.push(format!(
-                "{} has no unit etcd: install and configure etcd first, without starting it: ./etcd.yml -t etcd_install,etcd_config",
-                bare.join(", ")
-            ));
+            problems.push(refusal!(RestoreHostNotReady, bare.join(","),
+                converge = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config");
+                "{} has no unit etcd: install and configure etcd first, without starting it: {converge}",
+                bare.join(", ")));
         }
         if !without.is_empty() {
-            problems.push(format!(
-                "{} has no working etcd (etcd_binary): install and configure it first, without starting it: ./etcd.yml -t etcd_install,etcd_config",
-                without.join(", ")
-            ));
+            problems.push(refusal!(RestoreHostNotReady, without.join(","),
+                converge = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config");
+                "{} has no working etcd (etcd_binary): install and configure it first, without starting it: {converge}",
+                without.join(", ")));
         }
         if !masked.is_empty() {
-            problems.push(format!("etcd is masked on {}, and cannot start: systemctl unmask etcd", masked.join(", ")));
+            problems.push(refusal!(RestoreHostNotReady, masked.join(",");
+                "etcd is masked on {}, and cannot start: systemctl unmask etcd", masked.join(", ")));
         }
         problems
     }
 
     /// Refuses while the cluster has members that are not in the inventory, because they would continue with the old data.
-    pub(super) fn unknown_members(&self) -> Option<String> {
+    pub(super) fn unknown_members(&self) -> Option<Refusal> {
         let live = self.live()?;
         let known = |url: &String| self.cluster.members.iter().any(|member| address::same_url(&member.peer_url, url));
         let strange = live.members.iter().filter(|member| !member.peer_urls.iter().any(known));
@@ -98,26 +95,24 @@ impl ClusterRestore<'_> {
             .map(|member| format!("{} ({}) at {}", member.name, member.id, member.peer_urls.join(",")))
             .collect();
         (!labels.is_empty()).then(|| {
-            format!(
-                "cluster {} has members that are not in the inventory, {}, and they would continue with the old data: add them to the inventory, or remove them first: ./etcd-rm.yml -e etcd_rm_members=ID",
-                self.name(),
-                labels.join(", ")
-            )
+            refusal!(UnknownMembers, self.name(), remove = Playbook::Remove.run().set("etcd_rm_members", "ID");
+                "cluster {} has members that are not in the inventory, {}, and they would continue with the old data: add them to the inventory, or remove them first: {remove}",
+                self.name(), labels.join(", "))
         })
     }
 
     /// Refuses while clients use the cluster. A `leaderless` cluster, for example after an interrupted run, has no clients.
-    pub(super) fn used(&self, leaderless: bool) -> Option<String> {
+    pub(super) fn used(&self, leaderless: bool) -> Option<Refusal> {
         let known = self.seen.values().any(|seen| seen.cluster.as_ref().is_some_and(|live| live.usage.is_some()));
         if self.cluster.is_forced(Force::InUse) || (leaderless && !known) {
             None
         } else {
-            in_use(self.name(), &self.seen, self.verb())
+            in_use(Code::RestoreInUse, self.name(), &self.seen, self.verb())
         }
     }
 
     /// Refuses a snapshot of a newer release series, because etcd does not start with its data.
-    pub(super) fn too_old(&self, snapshot: &Snapshot) -> Option<String> {
+    pub(super) fn too_old(&self, snapshot: &Snapshot) -> Option<Refusal> {
         let saved: Version = snapshot.cluster_version.as_deref()?.parse().ok()?;
         let older = self.seen.iter().filter_map(|(host, seen)| {
             let version: Version = seen.version.as_deref()?.parse().ok()?;
@@ -126,16 +121,14 @@ impl ClusterRestore<'_> {
         let older: Vec<String> = older.collect();
         let (major, minor) = saved.series();
         (!older.is_empty()).then(|| {
-            format!(
+            refusal!(SnapshotTooNew, self.name();
                 "snapshot {} was taken with etcd {major}.{minor}, and older versions cannot read it, such as those on {}: install {major}.{minor} there first, or use an older snapshot",
-                snapshot.path,
-                older.join(", ")
-            )
+                snapshot.path, older.join(", "))
         })
     }
 
     /// Refuses a snapshot of another cluster, because it would replace data, users and passwords.
-    pub(super) fn foreign(&self, snapshot: &Snapshot) -> Option<String> {
+    pub(super) fn foreign(&self, snapshot: &Snapshot) -> Option<Refusal> {
         let live = self.live();
         let has_data = live.is_some() || self.seen.values().any(|seen| seen.data.state != DataState::Absent);
         if snapshot.members.is_empty() || !has_data || self.cluster.is_forced(Force::OtherCluster) {
@@ -150,13 +143,9 @@ impl ClusterRestore<'_> {
         let known =
             |saved: &SavedMember| ids.contains(&&saved.id) || saved.peer_urls.iter().any(|url| urls.contains(&url));
         (!snapshot.members.iter().any(known)).then(|| {
-            format!(
-                "snapshot {} belongs to another cluster than {}: its members were {}; use a snapshot of the right cluster; to replace the data, users and passwords of {} with it anyway: -e etcd_force=other_cluster",
-                snapshot.path,
-                self.name(),
-                snapshot.members(),
-                self.name()
-            )
+            refusal!(ForeignSnapshot, self.name(), force = Force::OtherCluster;
+                "snapshot {} belongs to another cluster than {}: its members were {}; use a snapshot of the right cluster; to replace the data, users and passwords of {} with it anyway: {force}",
+                snapshot.path, self.name(), snapshot.members(), self.name())
         })
     }
 }

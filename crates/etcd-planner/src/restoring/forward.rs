@@ -5,7 +5,7 @@ use super::note::Phase;
 use super::{ClusterRestore, Note, Plan, Snapshot};
 use crate::observed::Observed;
 use crate::{moved, own};
-use ansible_protocol::Findings;
+use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::hex;
 use etcd_facts::Member;
 use etcd_host::datadir;
@@ -17,7 +17,8 @@ impl ClusterRestore<'_> {
     pub(super) fn restore(&self, findings: &mut Findings) -> Plan {
         if self.wanted_bump().is_none() {
             let bump = &self.request.bump;
-            findings.problems.push(format!("etcd_restore_bump is {bump}: use a whole number from 0 to {MAX_BUMP}"));
+            findings.problems.push(refusal!(InvalidRestore, self.name();
+                "etcd_restore_bump is {bump}: use a whole number from 0 to {MAX_BUMP}"));
         }
         let Some(snapshot) = &self.request.snapshot else {
             findings.problems.push(self.no_snapshot());
@@ -26,9 +27,8 @@ impl ClusterRestore<'_> {
         let continuation = self.continuation(snapshot, findings);
         if !snapshot.alarms.is_empty() {
             findings.warnings.push(format!(
-                "snapshot {} has the alarm {}, with which the restored cluster starts: with NOSPACE it rejects writes, and with CORRUPT all requests, until ./etcd-recover.yml has repaired that",
-                snapshot.path,
-                snapshot.alarms.join(" and ")
+                "snapshot {} has the alarm {}, with which the restored cluster starts: with NOSPACE it rejects writes, and with CORRUPT all requests, until {recover} has repaired that",
+                snapshot.path, snapshot.alarms.join(" and "), recover = Playbook::Recover
             ));
         }
         findings.problems.extend(self.too_old(snapshot));
@@ -97,7 +97,10 @@ impl ClusterRestore<'_> {
             snapshot: Some(snapshot.clone()),
             prompt: self.prompt(&continuation, snapshot, &time),
             otherwise: self.otherwise(),
-            next: "correct the error, then run the same command again, or put the previous data back: ./etcd-restore.yml -t etcd_rollback".into(),
+            next: format!(
+                "correct the error, then run the same command again, or put the previous data back: {rollback}",
+                rollback = Playbook::Restore.run().tag("etcd_rollback")
+            ),
             notes,
             cluster_id,
             token,
@@ -106,15 +109,17 @@ impl ClusterRestore<'_> {
     }
 
     /// Why there is no snapshot to restore from.
-    fn no_snapshot(&self) -> String {
+    fn no_snapshot(&self) -> Refusal {
         match (&self.request.unverified, self.interrupted()) {
-            (None, _) => "etcd_snapshot is not set: use -e etcd_snapshot=FILE for a file on this machine, or -e etcd_snapshot=HOST:/FILE for one on a host of the inventory; to undo a restore: -t etcd_rollback".into(),
+            (None, _) => refusal!(InvalidRestore, self.name(), restore = Command::again().set("etcd_snapshot", "FILE"),
+                option = Command::again().set("etcd_snapshot", "HOST:/FILE"),
+                rollback = Command::again().tag("etcd_rollback");
+                "etcd_snapshot is not set: use {restore} for a file on this machine, or {option} for one on a host of the inventory; to undo a restore: {rollback}"),
             (Some(unverified), None) => unverified.clone(),
-            (Some(unverified), Some(note)) => format!(
-                "{unverified}; to finish the interrupted restore of cluster {}: {}",
-                self.name(),
-                self.same_again(note)
-            ),
+            (Some(unverified), Some(note)) => {
+                let finish = format!("to finish the interrupted restore of cluster {}:", self.name());
+                unverified.clone().or(&finish, self.same_again(note))
+            }
         }
     }
 
@@ -195,13 +200,14 @@ impl ClusterRestore<'_> {
         dirs.dedup();
         format!(
             "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}). All its members stop; their current data is kept as {}.MEMBER_ID.{time}. \
- If the run is interrupted, etcd stays down on all hosts until you run the same command again, or ./etcd-restore.yml -t etcd_rollback, which puts the previous data back",
+ If the run is interrupted, etcd stays down on all hosts until you run the same command again, or {rollback}, which puts the previous data back",
             self.name(),
             self.cluster.hosts.join(", "),
             snapshot.path,
             snapshot.revision,
             snapshot.total_keys,
             dirs.join(" or "),
+            rollback = Playbook::Restore.run().tag("etcd_rollback")
         )
     }
 }

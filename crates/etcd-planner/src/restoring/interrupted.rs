@@ -2,7 +2,7 @@
 
 use super::note::Phase;
 use super::{ClusterRestore, Note, Snapshot};
-use ansible_protocol::Findings;
+use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::Force;
 
 /// How a restore deals with earlier ones.
@@ -63,23 +63,22 @@ impl ClusterRestore<'_> {
     }
 
     /// Refuses if hosts have records of different restores.
-    fn several(&self) -> Option<String> {
+    fn several(&self) -> Option<Refusal> {
         let mut fenced = self.notes.iter().filter(|(_, note)| note.fenced());
         let (host, first) = fenced.next()?;
         let (other, _) = fenced.find(|(_, note)| note.time != first.time)?;
-        Some(format!(
-            "{host} and {other} have different restores in progress: to restore all hosts again, and keep the data from before: -e etcd_force=restore"
-        ))
+        Some(refusal!(OtherRestore, self.name(), force = Force::Restore;
+            "{host} and {other} have different restores in progress: to restore all hosts again, and keep the data from before: {force}"))
     }
 
     /// Refuses to continue an interrupted restore with another snapshot or other members.
-    pub(super) fn other_than(&self, note: &Note, snapshot: Option<&Snapshot>) -> Option<String> {
+    pub(super) fn other_than(&self, note: &Note, snapshot: Option<&Snapshot>) -> Option<Refusal> {
         let name = self.name();
-        let replace = "or replace it with this one, which keeps the data from before: -e etcd_force=restore";
+        let replace = "or replace it with this one, which keeps the data from before:";
         if note.phase == Phase::Returning {
-            return Some(format!(
-                "a rollback of cluster {name} was interrupted: finish it first: ./etcd-restore.yml -t etcd_rollback, {replace}"
-            ));
+            return Some(refusal!(OtherRestore, name, rollback = Playbook::Restore.run().tag("etcd_rollback"),
+                force = Force::Restore;
+                "a rollback of cluster {name} was interrupted: finish it first: {rollback}, {replace} {force}"));
         }
         let cause = match snapshot {
             Some(snapshot) if note.sha256 != snapshot.sha256 => {
@@ -90,32 +89,28 @@ impl ClusterRestore<'_> {
             }
             _ => return None,
         };
-        Some(format!(
-            "the interrupted restore of cluster {name} has {cause}: finish it with {}, or undo it first: ./etcd-restore.yml -t etcd_rollback, {replace}",
-            self.same_again(note)
-        ))
+        Some(refusal!(OtherRestore, name, finish = self.same_again(note),
+            rollback = Playbook::Restore.run().tag("etcd_rollback"), force = Force::Restore;
+            "the interrupted restore of cluster {name} has {cause}: finish it with {finish}, or undo it first: {rollback}, {replace} {force}"))
     }
 
     /// Refuses to recreate a member with the same ID after the restored cluster has started, because the member would
     /// have lost its raft votes.
-    fn part_lost(&self, note: &Note) -> Option<String> {
+    fn part_lost(&self, note: &Note) -> Option<Refusal> {
         if !self.was_started(&note.cluster_id) {
             return None;
         }
         let lost: Vec<&str> =
             self.cluster.hosts.iter().map(String::as_str).filter(|host| !self.holds(host, &note.cluster_id)).collect();
         (!lost.is_empty()).then(|| {
-            format!(
-                "cluster {} was restored at {} and has started since, but {} has lost its data: to recreate such members from the others: ./etcd-recover.yml; to restore the whole cluster again: -e etcd_force=restore",
-                self.name(),
-                note.time,
-                lost.join(", ")
-            )
+            refusal!(OtherRestore, self.name(), recover = Playbook::Recover, force = Force::Restore;
+                "cluster {} was restored at {} and has started since, but {} has lost its data: to recreate such members from the others: {recover}; to restore the whole cluster again: {force}",
+                self.name(), note.time, lost.join(", "))
         })
     }
 
     /// The options that finish the interrupted restore.
-    pub(super) fn same_again(&self, note: &Note) -> String {
+    pub(super) fn same_again(&self, note: &Note) -> Command {
         note.same_again(self.cluster, &self.seen)
     }
 

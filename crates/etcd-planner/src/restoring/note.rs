@@ -1,7 +1,8 @@
 //! The record of a restore on a host, in `/var/lib/etcd-restore/restore.json`.
 
 use crate::observed::Observed;
-use etcd_facts::{Cluster, DataState};
+use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, DataState, Force};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -64,9 +65,10 @@ impl Note {
     }
 
     /// The options that finish the restore.
-    pub(super) fn same_again(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> String {
-        let unhashed = if self.unhashed { " -e etcd_force=unhashed" } else { "" };
-        format!("-e etcd_snapshot={}{unhashed}", self.moved(cluster, seen).as_ref().unwrap_or(&self.snapshot))
+    pub(super) fn same_again(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Command {
+        let command =
+            Command::again().set("etcd_snapshot", self.moved(cluster, seen).as_ref().unwrap_or(&self.snapshot));
+        if self.unhashed { command.force(Force::Unhashed) } else { command }
     }
 
     /// The new path of the snapshot, if it was a member's own database that has been moved with its data directory.
@@ -98,7 +100,7 @@ pub(super) fn read(noted: Option<&Value>) -> Result<Option<Note>, String> {
 }
 
 /// Refuses while a restore is in progress on any host, because no other run may start the members.
-pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
+pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     let name = &cluster.name;
     let mut last: Option<(&str, Note)> = None;
     for (host, observed) in seen {
@@ -110,22 +112,20 @@ pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> O
             }
             Ok(_) => {}
             Err(problem) => {
-                return Some(format!(
-                    "cannot read the record of a restore of cluster {name} on {host} ({problem}): to see what to do: ./etcd-restore.yml"
-                ));
+                return Some(refusal!(RestoreRecordUnreadable, host, restore = Playbook::Restore;
+                    "cannot read the record of a restore of cluster {name} on {host} ({problem}): to see what to do: {restore}"));
             }
         }
     }
     let (host, note) = last?;
     Some(if note.phase == Phase::Returning {
-        format!(
-            "a rollback of cluster {name} was interrupted on {host}: finish it first: ./etcd-restore.yml -t etcd_rollback"
-        )
+        refusal!(RestoreInterrupted, name, rollback = Playbook::Restore.run().tag("etcd_rollback");
+            "a rollback of cluster {name} was interrupted on {host}: finish it first: {rollback}")
     } else {
-        format!(
-            "a restore of cluster {name} was interrupted on {host}: finish it: ./etcd-restore.yml {}, or put the previous data back: ./etcd-restore.yml -t etcd_rollback",
-            note.same_again(cluster, seen)
-        )
+        refusal!(RestoreInterrupted, name,
+            finish = Command { playbook: Some(Playbook::Restore), ..note.same_again(cluster, seen) },
+            rollback = Playbook::Restore.run().tag("etcd_rollback");
+            "a restore of cluster {name} was interrupted on {host}: finish it: {finish}, or put the previous data back: {rollback}")
     })
 }
 

@@ -2,9 +2,9 @@
 
 use super::{Plan, Snapshot};
 use crate::observed::{Contents, Live, Observed, read};
-use ansible_protocol::Findings;
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_facts::{Cluster, Member};
+use etcd_advice::{Findings, Playbook};
+use etcd_facts::{Cluster, Force, Member};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -56,7 +56,7 @@ pub(crate) fn prove(
 ) -> Result<Proof, Failure> {
     let Some(cluster) = clusters.get(&plan.cluster) else { return Ok(Proof::default()) };
     let seen = read(cluster, observed, findings);
-    let problems = std::mem::take(&mut findings.problems);
+    let problems = findings.problems.drain(..).map(String::from).collect();
     let mut planner = RestoredCluster { cluster, plan, seen, problems, warnings: Vec::new(), compared: Vec::new() };
     planner.hosts();
     let password = planner.answers();
@@ -66,9 +66,9 @@ pub(crate) fn prove(
     }
     let name = &cluster.name;
     let next = if plan.rollback {
-        "; to find out what is wrong with a member: ./etcd-recover.yml"
+        format!("; to find out what is wrong with a member: {recover}", recover = Playbook::Recover)
     } else {
-        "; to put the previous data back: ./etcd-restore.yml -t etcd_rollback"
+        format!("; to put the previous data back: {rollback}", rollback = Playbook::Restore.run().tag("etcd_rollback"))
     };
     let msg = format!("cluster {name} did not reach the requested state: {}{next}", planner.problems.join("; "));
     let mut failure = Failure::new(ErrorKind::Conflict, msg).with("problems", &planner.problems);
@@ -131,8 +131,10 @@ impl RestoredCluster<'_> {
         if wrong && hashes.is_none() {
             self.warnings.push(format!(
                 "cluster {name} serves, but its root password is that of the snapshot, not that of the inventory, so its data could not be compared. \
-                 To set the inventory's password: ./etcd.yml -e etcd_root_password_previous=OLD_PASSWORD; \
-                 if that is unknown: ./etcd-recover.yml -e etcd_force=root_password"
+                 To set the inventory's password: {converge}; \
+                 if that is unknown: {recover}",
+                converge = Playbook::Etcd.run().set("etcd_root_password_previous", "OLD_PASSWORD"),
+                recover = Playbook::Recover.run().force(Force::RootPassword)
             ));
         }
         let Some(live) = live else {
@@ -184,11 +186,9 @@ impl RestoredCluster<'_> {
             ill.partition(|member| !plan.rollback || member.peer_urls.iter().any(named));
         self.warnings.extend(gone.into_iter().map(|member| {
             format!(
-                "{} ({}) at {} is a member of cluster {} again, does not serve, and is not in the inventory: to remove it: ./etcd-rm.yml -e etcd_rm_members={1}",
-                member.name,
-                member.id,
-                member.peer_urls.join(","),
-                cluster.name
+                "{} ({}) at {} is a member of cluster {} again, does not serve, and is not in the inventory: to remove it: {remove}",
+                member.name, member.id, member.peer_urls.join(","), cluster.name,
+                remove = Playbook::Remove.run().set("etcd_rm_members", &member.id)
             )
         }));
         let ill: Vec<&str> = ill.into_iter().map(|member| member.name.as_str()).collect();
@@ -207,7 +207,8 @@ impl RestoredCluster<'_> {
             refused.into_iter().filter(|(alarm, _)| errors.iter().any(|error| error.contains(alarm)))
         {
             self.warnings.push(format!(
-                "cluster {name} has the alarm {alarm} from the saved data, and {rejects}: to repair that: ./etcd-recover.yml"
+                "cluster {name} has the alarm {alarm} from the saved data, and {rejects}: to repair that: {recover}",
+                recover = Playbook::Recover
             ));
         }
     }
@@ -220,8 +221,10 @@ impl RestoredCluster<'_> {
         if live.auth.as_deref().is_some_and(|auth| auth != wanted) {
             other.push(format!("authentication is not {wanted} as in the snapshot"));
         } else if !snapshot.auth {
-            self.warnings
-                .push(format!("authentication is off in cluster {name}, as in the snapshot: to enable it: ./etcd.yml"));
+            self.warnings.push(format!(
+                "authentication is off in cluster {name}, as in the snapshot: to enable it: {converge}",
+                converge = Playbook::Etcd
+            ));
         }
         if let Some(contents) = contents {
             let same = (&contents.users, &contents.roles) == (&snapshot.users, &snapshot.roles);
@@ -263,7 +266,11 @@ impl RestoredCluster<'_> {
             let down = if self.plan.empty.is_empty() {
                 String::new()
             } else {
-                format!("; {} had no data: to recreate its member: ./etcd-recover.yml", self.plan.empty.join(", "))
+                format!(
+                    "; {} had no data: to recreate its member: {recover}",
+                    self.plan.empty.join(", "),
+                    recover = Playbook::Recover
+                )
             };
             return format!(
                 "cluster {name} has its previous data back; restart clients that watched the restored cluster, because they wait for its higher revisions{down}"

@@ -2,6 +2,7 @@
 //! have the snapshot.
 
 use super::Plan;
+use etcd_advice::Playbook;
 use etcd_facts::Restored;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -70,8 +71,9 @@ impl Plan {
         let (Some(Some(revision)), 1) = (revisions.first().copied(), revisions.len()) else {
             let each: Vec<String> = self.notes.keys().map(|host| describe(host, of(host))).collect();
             return Err(format!(
-                "the members would start with different revisions, and so serve different data ({}): install the same etcdutl on all hosts, 3.5.10 or newer, or undo the restore: ./etcd-restore.yml -t etcd_rollback",
-                each.join(", ")
+                "the members would start with different revisions, and so serve different data ({}): install the same etcdutl on all hosts, 3.5.10 or newer, or undo the restore: {rollback}",
+                each.join(", "),
+                rollback = Playbook::Restore.run().tag("etcd_rollback")
             ));
         };
         let mut plan = self.clone();

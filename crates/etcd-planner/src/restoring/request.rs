@@ -3,7 +3,8 @@
 use super::Snapshot;
 use crate::answers::Answers;
 use ansible_protocol::clock;
-use etcd_facts::Cluster;
+use etcd_advice::{Refusal, refusal};
+use etcd_facts::{Cluster, Force};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -79,7 +80,7 @@ pub(super) struct Request {
     pub(super) recovers: bool,
     pub(super) snapshot: Option<Snapshot>,
     /// Why the snapshot could not be verified.
-    pub(super) unverified: Option<String>,
+    pub(super) unverified: Option<Refusal>,
     pub(super) file: Location,
     /// The directory on the controller for fetched snapshots.
     pub(super) fetch_dir: PathBuf,
@@ -108,18 +109,18 @@ impl From<Options> for Input {
 
 impl Verified {
     /// The message about an invalid snapshot, with the host and the next step.
-    fn why_not(&self, host: &str) -> Option<String> {
+    fn why_not(&self, host: &str) -> Option<Refusal> {
         if self.snapshot.is_some() || self.skipped || self.msg.is_empty() {
             return None;
         }
         let place = if host.is_empty() { "this machine" } else { host };
-        let next = match (self.error.as_ref().map(|error| error.kind.as_str()), self.trouble.as_str()) {
-            (_, "without_hash") => ": -e etcd_force=unhashed",
-            (Some("io"), _) => {
-                "; use etcd_snapshot=FILE for a file on this machine, or etcd_snapshot=HOST:/FILE for one on a host of the inventory"
-            }
-            _ => "",
-        };
-        Some(format!("on {place}: {}{next}", self.msg))
+        let msg = &self.msg;
+        Some(match (self.error.as_ref().map(|error| error.kind.as_str()), self.trouble.as_str()) {
+            (_, "without_hash") => refusal!(InvalidSnapshot, host, force = Force::Unhashed;
+                "on {place}: {msg}: {force}"),
+            (Some("io"), _) => refusal!(InvalidSnapshot, host;
+                "on {place}: {msg}; use etcd_snapshot=FILE for a file on this machine, or etcd_snapshot=HOST:/FILE for one on a host of the inventory"),
+            _ => refusal!(InvalidSnapshot, host; "on {place}: {msg}"),
+        })
     }
 }

@@ -3,6 +3,7 @@
 use super::{ClusterStart, Scope};
 use crate::live::Listing;
 use crate::status::FULL;
+use etcd_advice::Playbook;
 use etcd_facts::Member;
 
 impl ClusterStart<'_> {
@@ -24,8 +25,9 @@ impl ClusterStart<'_> {
         let alarm = self.live.as_ref()?.alarms.first().filter(|_| self.disarms(scope).is_none())?;
         let name = &self.cluster.name;
         Some(format!(
-            "cluster {name} has the alarm {}, and accepts no writes, also after this run: ./etcd-recover.yml -l {name} repairs it",
-            alarm.kind
+            "cluster {name} has the alarm {}, and accepts no writes, also after this run: {recover} repairs it",
+            alarm.kind,
+            recover = Playbook::Recover.run().limit(name)
         ))
     }
 }

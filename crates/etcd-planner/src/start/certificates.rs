@@ -5,26 +5,27 @@ use super::ClusterStart;
 use crate::authorities::{ForeignCertificates, issuers};
 use crate::observed::Observed;
 use ansible_protocol::listed;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Force, Member};
 
 impl ClusterStart<'_> {
     /// Problems with issuing certificates.
-    pub(super) fn certificates(&self) -> Vec<String> {
+    pub(super) fn certificates(&self) -> Vec<Refusal> {
         let missing: Vec<_> = self.members_seen().filter(|(member, _)| member.authority.is_none()).collect();
-        let problems: Vec<String> = self.lost(&missing).into_iter().chain(self.foreign()).collect();
+        let problems: Vec<Refusal> = self.lost(&missing).into_iter().chain(self.foreign()).collect();
         if problems.is_empty() { self.impossible().collect() } else { problems }
     }
 
     /// Other problems with a host's certificate.
-    fn impossible(&self) -> impl Iterator<Item = String> {
+    fn impossible(&self) -> impl Iterator<Item = Refusal> {
         self.members_seen().filter_map(|(member, seen)| {
             let error = seen.certificate_request.as_ref()?.error.as_ref()?;
-            Some(format!("{}: {error}", member.host))
+            Some(refusal!(CertificateFailed, member.host; "{}: {error}", member.host))
         })
     }
 
     /// Refuses to create a CA while members have certificates, or belong to a cluster whose members do.
-    fn lost(&self, missing: &[(&Member, &Observed)]) -> Option<String> {
+    fn lost(&self, missing: &[(&Member, &Observed)]) -> Option<Refusal> {
         let (first, _) = missing.first()?;
         let certified = || self.members_seen().filter(|(_, seen)| seen.certificate.is_some());
         let belongs = |(member, seen): &(&Member, &Observed)| member.joins || seen.data.state == DataState::Member;
@@ -38,25 +39,22 @@ impl ClusterStart<'_> {
             return None;
         }
         if all_forced {
-            return Some(format!(
+            return Some(refusal!(CaMissing, self.cluster.name;
                 "etcd_force=new_ca changes what every member of cluster {} trusts, and {} are unreachable or left out by -l: run it for all hosts",
-                self.cluster.name,
-                listed(&absent)
-            ));
+                self.cluster.name, listed(&absent)));
         }
         let issuer = |seen: &'_ Observed| Some(seen.installed()?.issued_by.as_ref()?.description.clone());
         let issued: Vec<_> =
             certified().filter_map(|(member, seen)| Some((member.host.as_str(), issuer(seen)?))).collect();
         let issuers = issuers(issued.iter().map(|(host, issuer)| (*host, issuer.as_str())));
         let owner = if issuers.is_empty() { "that its members trust".to_owned() } else { issuers };
-        Some(format!(
-            "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them; if its key is lost for good, run ./etcd.yml -e etcd_force=new_ca twice for all hosts: the first run creates a CA that members trust beside the old one, and restarts them one by one; the second one replaces their certificates",
-            self.cluster.name
-        ))
+        Some(refusal!(CaMissing, self.cluster.name, converge = Playbook::Etcd.run().force(Force::NewCa);
+            "the CA of cluster {}, {owner}, is not in {dir}, and members would reject the certificates of a new one: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them; if its key is lost for good, run {converge} twice for all hosts: the first run creates a CA that members trust beside the old one, and restarts them one by one; the second one replaces their certificates",
+            self.cluster.name))
     }
 
     /// Refuses if members have valid certificates of another CA than the one in the directory.
-    fn foreign(&self) -> Option<String> {
+    fn foreign(&self) -> Option<Refusal> {
         let foreign_certificates = ForeignCertificates::of(self.cluster, &self.seen);
         let forced = foreign_certificates.0.iter().all(|(member, _)| member.is_forced(Force::ForeignCa));
         if let Some(rejected) = foreign_certificates.rejected(self.cluster, &self.seen) {
@@ -76,12 +74,14 @@ impl ClusterStart<'_> {
         } else {
             "members that trust different CAs reject each other: "
         };
-        Some(format!(
-            "the certificates of {} were issued by another CA, {}, than {present} in {dir}: {why}put the CA that issued them back there; or, to change to the new one, append the old one's certificate to ca.crt (ssh {} cat /etc/etcd/ca.crt >> {dir}/ca.crt) and run ./etcd.yml twice: after the first run, which restarts members one by one, they trust both; the second one replaces their certificates{}",
-            listed(&foreign_certificates.hosts()),
-            foreign_certificates.issuers(),
-            first.host,
-            if forced { "" } else { "; if all members are down, -e etcd_force=foreign_ca changes them at once" },
-        ))
+        let mut refusal = refusal!(ForeignCa, self.cluster.name, converge = Playbook::Etcd;
+            "the certificates of {} were issued by another CA, {}, than {present} in {dir}: {why}put the CA that issued them back there; or, to change to the new one, append the old one's certificate to ca.crt (ssh {} cat /etc/etcd/ca.crt >> {dir}/ca.crt) and run {converge} twice: after the first run, which restarts members one by one, they trust both; the second one replaces their certificates",
+            listed(&foreign_certificates.hosts()), foreign_certificates.issuers(), first.host);
+        if !forced {
+            let force = Command::from(Force::ForeignCa);
+            refusal.message = format!("{refusal}; if all members are down, {force} changes them at once");
+            refusal.remedies.push(force);
+        }
+        Some(refusal)
     }
 }

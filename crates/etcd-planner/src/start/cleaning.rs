@@ -2,6 +2,7 @@
 
 use super::{ClusterStart, Scope};
 use crate::observed::Observed;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};
 
 impl ClusterStart<'_> {
@@ -18,53 +19,46 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses to replace only some members of a cluster.
-    pub(super) fn partly_cleaned(&self) -> Option<String> {
+    pub(super) fn partly_cleaned(&self) -> Option<Refusal> {
         let out: Vec<&str> = self.outside().collect();
         (!out.is_empty()).then(|| {
-            format!(
+            refusal!(PartialClean, self.cluster.name;
                 "etcd_clean is true, which removes cluster {} and creates a new one, but {} is unreachable or left out by -l: run it for all its hosts, or leave etcd_clean unset",
-                self.cluster.name,
-                out.join(" and ")
-            )
+                self.cluster.name, out.join(" and "))
         })
     }
 
     /// Refuses to remove a cluster in a run that does not create the new one.
-    pub(super) fn not_recreated(&self, scope: Scope<'_>) -> Option<String> {
+    pub(super) fn not_recreated(&self, scope: Scope<'_>) -> Option<Refusal> {
         (!scope.steps.creates).then(|| {
-            format!(
+            refusal!(PartialClean, self.cluster.name;
                 "etcd_clean is true, which removes cluster {} and creates a new one, but the run's tags skip some of the steps: run it without tags, or leave etcd_clean unset",
-                self.cluster.name
-            )
+                self.cluster.name)
         })
     }
 
     /// Refuses `etcd_clean: false`, and `etcd_clean: true` on protected hosts.
-    pub(super) fn kept(&self, starts: bool) -> Option<String> {
+    pub(super) fn kept(&self, starts: bool) -> Option<Refusal> {
         let hosts: Vec<&str> =
             self.instances().filter(|member| member.clean.is_some()).map(|member| member.host.as_str()).collect();
         (starts && !hosts.is_empty()).then(|| {
             let clean = self.instances().all(|member| member.clean == Some(true));
             let (cause, remedy) = if clean {
-                ("etcd_clean is true and so is etcd_safeguard", "-e etcd_safeguard=false")
+                ("etcd_clean is true and so is etcd_safeguard", Command::again().set("etcd_safeguard", false))
             } else {
-                ("etcd_clean is false", "-e etcd_clean=true")
+                ("etcd_clean is false", Command::again().set("etcd_clean", true))
             };
-            format!(
-                "{cause}, and cluster {} exists on {}: to keep it and bring it to its desired state, leave etcd_clean unset; to remove it and create a new one: {remedy}",
-                self.cluster.name,
-                hosts.join(", ")
-            )
+            refusal!(CleanForbidden, self.cluster.name, option = remedy;
+                "{cause}, and cluster {} exists on {}: to keep it and bring it to its desired state, leave etcd_clean unset; to remove it and create a new one: {option}",
+                self.cluster.name, hosts.join(", "))
         })
     }
 }
 
 /// Refuses to replace one cluster and keep another one in the same run.
-pub(super) fn replaced_beside_kept(replaced: &[&str], kept: &[&str]) -> Option<String> {
+pub(super) fn replaced_beside_kept(replaced: &[&str], kept: &[&str]) -> Option<Refusal> {
     let first = replaced.first().filter(|_| !kept.is_empty())?;
-    Some(format!(
-        "etcd_clean is true for cluster {}, which is removed and created again, and not for {}, which is kept: run them separately: ./etcd.yml -l {first}",
-        replaced.join(" and "),
-        kept.join(" and ")
-    ))
+    Some(refusal!(PartialClean, replaced.join(","), converge = Playbook::Etcd.run().limit(first);
+        "etcd_clean is true for cluster {}, which is removed and created again, and not for {}, which is kept: run them separately: {converge}",
+        replaced.join(" and "), kept.join(" and ")))
 }

@@ -3,34 +3,31 @@
 use super::ClusterStart;
 use crate::live::Listing;
 use crate::observed::{Observed, most_common};
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};
 
 impl ClusterStart<'_> {
-    pub(super) fn unreadable(&self) -> impl Iterator<Item = String> {
+    pub(super) fn unreadable(&self) -> impl Iterator<Item = Refusal> {
         // Users other than root can never read it, which is reported separately.
         let unreadable = |seen: &Observed| seen.data.state == DataState::Unreadable && seen.host.uid == 0;
         self.seen.iter().filter(move |(_, seen)| unreadable(seen)).map(|(host, seen)| {
             let reason = seen.data.reason.as_deref().unwrap_or_default();
             let data_dir = self.data_dir(host);
-            format!(
+            refusal!(UnreadableData, host;
                 "the data directory {data_dir} of {host} holds no readable etcd data ({reason}), and is left unchanged: repair it, or {}",
-                seen.moving(data_dir)
-            )
+                seen.moving(data_dir))
         })
     }
 
     /// Refuses data of another member than the one in the host's record, as after disks were swapped.
-    pub(super) fn contradicted(&self) -> impl Iterator<Item = String> {
+    pub(super) fn contradicted(&self) -> impl Iterator<Item = Refusal> {
         self.swapped().map(|(member, seen)| {
             let note = seen.note();
             let (id, cluster) = note.map(|note| (note.member_id.as_str(), note.cluster_id.as_str())).unwrap_or_default();
-            format!(
+            refusal!(RecordMismatch, member.host;
                 "{} of {host} holds the data of member {} of cluster {}, but {host} is member {id} of cluster {cluster}: mount its own disk there; if the data was replaced on purpose, delete the host's record: rm /etc/etcd/member.json on {host}",
-                self.data_dir(&member.host),
-                seen.data.member_id.as_deref().unwrap_or_default(),
-                seen.data.cluster_id.as_deref().unwrap_or_default(),
-                host = member.host,
-            )
+                self.data_dir(&member.host), seen.data.member_id.as_deref().unwrap_or_default(),
+                seen.data.cluster_id.as_deref().unwrap_or_default(), host = member.host)
         })
     }
 
@@ -46,7 +43,7 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses data of another cluster, or of a member that was removed from the running one.
-    pub(super) fn foreign_data(&self) -> Vec<String> {
+    pub(super) fn foreign_data(&self) -> Vec<Refusal> {
         let mut problems = Vec::new();
         let wanted = self.reference();
         for (member, seen) in self.with_data().filter(|(member, _)| !self.is_swapped(member)) {
@@ -55,20 +52,19 @@ impl ClusterStart<'_> {
             let cluster = seen.data.cluster_id.as_deref().unwrap_or_default();
             let id = seen.data.member_id.as_deref().unwrap_or_default();
             if Some(cluster) != wanted {
-                problems.push(format!(
+                problems.push(refusal!(ForeignData, host;
                     "{data_dir} of {host} holds the data of another cluster ({cluster}, not {}), and is left unchanged: {}",
-                    wanted.unwrap_or("that of the other members"),
-                    seen.moving(data_dir)
-                ));
+                    wanted.unwrap_or("that of the other members"), seen.moving(data_dir)));
                 continue;
             }
             if let Some(live) = &self.live
                 && !member.joins
                 && !live.members.iter().any(|known| known.id == id)
             {
-                problems.push(format!(
-                    "{data_dir} of {host} belongs to member {id}, which was removed from cluster {cluster}: to join the host again, and keep this data under another name: ./etcd.yml -l {host} -e etcd_init=existing; to clean up the host: ./etcd-rm.yml -l {host}"
-                ));
+                problems.push(refusal!(RemovedMember, host,
+                    join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing"),
+                    remove = Playbook::Remove.run().limit(host);
+                    "{data_dir} of {host} belongs to member {id}, which was removed from cluster {cluster}: to join the host again, and keep this data under another name: {join}; to clean up the host: {remove}"));
             }
         }
         problems
@@ -80,7 +76,7 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses data of one member on two hosts, because the other members would accept votes from both.
-    pub(super) fn copies(&self) -> Vec<String> {
+    pub(super) fn copies(&self) -> Vec<Refusal> {
         let owner = |host: &str, id: &str| {
             let listed = |other: &&Member| {
                 self.live.as_ref().and_then(|live| live.by_url(&other.peer_url)).is_some_and(|known| known.id == id)
@@ -93,13 +89,10 @@ impl ClusterStart<'_> {
         let copy = |(member, seen): (&Member, &Observed)| {
             let id = seen.data.member_id.as_deref()?;
             let other = owner(&member.host, id)?;
-            Some(format!(
+            Some(refusal!(ForeignData, member.host;
                 "{data_dir} of {host} holds the data of member {id}, which is that of {}, and two hosts cannot run the same member: correct etcd_address if it is wrong; if this data is a copy, {}",
-                other.host,
-                seen.moving(self.data_dir(&member.host)),
-                data_dir = self.data_dir(&member.host),
-                host = member.host,
-            ))
+                other.host, seen.moving(self.data_dir(&member.host)), data_dir = self.data_dir(&member.host),
+                host = member.host))
         };
         self.with_data().filter(|(member, _)| !self.is_swapped(member)).filter_map(copy).collect()
     }

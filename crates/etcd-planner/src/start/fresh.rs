@@ -4,43 +4,38 @@ use super::{ClusterStart, Scope};
 use crate::live::Listing;
 use crate::observed::{Live, Observed};
 use crate::own;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard;
 use etcd_facts::{DataState, Force, Member};
 
 impl ClusterStart<'_> {
     /// Checks hosts without data while the cluster runs.
-    pub(super) fn fresh_beside_live(&self, live: &Live) -> Vec<String> {
+    pub(super) fn fresh_beside_live(&self, live: &Live) -> Vec<Refusal> {
         let mut problems = Vec::new();
         for member in self.fresh() {
             let host = &member.host;
             match live.by_url(&member.peer_url) {
-                Some(known) if known.started => problems.push(format!(
-                    "{host} is member {} ({}) of the running cluster {}, but its data directory {} is empty: its data is lost, and etcd would not start; replace it: ./etcd-recover.yml",
-                    known.name, known.id, self.cluster.name, self.data_dir(host)
-                )),
-                None if let Some(known) = live.named(member) => problems.push(format!(
-                    "{host} has no data, and the address {} in the inventory, but {} ({}) of cluster {} is already a member at {}: correct etcd_address, etcd_peer_port or etcd_seq; if that was {host} before, remove it first: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
-                    member.peer_url,
-                    known.name,
-                    known.id,
-                    self.cluster.name,
-                    known.peer_urls.join(","),
-                    known.id,
-                )),
+                Some(known) if known.started => problems.push(refusal!(DataLost, host, recover = Playbook::Recover;
+                    "{host} is member {} ({}) of the running cluster {}, but its data directory {} is empty: its data is lost, and etcd would not start; replace it: {recover}",
+                    known.name, known.id, self.cluster.name, self.data_dir(host))),
+                None if let Some(known) = live.named(member) => problems.push(refusal!(NameTaken, host,
+                    remove = Playbook::Remove.run().set("etcd_rm_members", [&known.id]);
+                    "{host} has no data, and the address {} in the inventory, but {} ({}) of cluster {} is already a member at {}: correct etcd_address, etcd_peer_port or etcd_seq; if that was {host} before, remove it first: {remove}",
+                    member.peer_url, known.name, known.id, self.cluster.name, known.peer_urls.join(","))),
                 Some(_) | None if member.joins => {}
                 // An initial member that has never started.
                 Some(known) if known.id == own::founding_member_id(member, &self.token) => {}
-                Some(_) | None => problems.push(format!(
-                    "{host} has no data, etcd_init is new, and its peers already run cluster {} ({}): to join it: ./etcd.yml -l {host} -e etcd_init=existing; to start over, remove the cluster first: ./etcd-rm.yml",
-                    self.cluster.name, live.id
-                )),
+                Some(_) | None => problems.push(refusal!(SecondCluster, host,
+                    join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing"), remove = Playbook::Remove;
+                    "{host} has no data, etcd_init is new, and its peers already run cluster {} ({}): to join it: {join}; to start over, remove the cluster first: {remove}",
+                    self.cluster.name, live.id)),
             }
         }
         problems
     }
 
     /// Checks hosts without data if no running cluster is known.
-    pub(super) fn fresh_without_live(&self) -> Vec<String> {
+    pub(super) fn fresh_without_live(&self) -> Vec<Refusal> {
         let fresh: Vec<&Member> = self.fresh().collect();
         if fresh.is_empty() {
             return Vec::new();
@@ -53,10 +48,9 @@ impl ClusterStart<'_> {
         if fresh.iter().any(|member| member.joins) {
             let reasons =
                 if self.reasons.is_empty() { String::new() } else { format!(" ({})", self.reasons.join("; ")) };
-            return vec![format!(
+            return vec![refusal!(NoClusterToJoin, self.cluster.name;
                 "{names}: etcd_init is existing, but no running cluster {} can be reached{reasons}: start its members first, or leave etcd_init at new to create a cluster",
-                self.cluster.name
-            )];
+                self.cluster.name)];
         }
         let founders = || self.missing_founders(&names).or_else(|| self.already_answering());
         let former = self.former_members();
@@ -70,20 +64,17 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses to create a cluster whose authentication would stay off.
-    pub(super) fn unprotected(&self, scope: Scope<'_>) -> Option<String> {
+    pub(super) fn unprotected(&self, scope: Scope<'_>) -> Option<Refusal> {
         let founds = self.live.is_none() && self.fresh().any(|member| !member.joins);
         let problems = &self.cluster.bootstrap_problems;
         (scope.steps.auth && (founds || self.cleans()) && !problems.is_empty()).then(|| {
-            format!(
-                "authentication could not be enabled in a new cluster {}: {}",
-                self.cluster.name,
-                problems.join("; ")
-            )
+            refusal!(IncompleteAccounts, self.cluster.name;
+                "authentication could not be enabled in a new cluster {}: {}", self.cluster.name, problems.join("; "))
         })
     }
 
     /// Refuses hosts that were members and have no data, because it may be on a missing disk or in a backup.
-    pub(super) fn former_members(&self) -> Option<String> {
+    pub(super) fn former_members(&self) -> Option<Refusal> {
         let former: Vec<(&Member, String)> = self
             .members_seen()
             .filter(|(member, _)| !member.is_forced(Force::Bootstrap))
@@ -92,16 +83,14 @@ impl ClusterStart<'_> {
         let of = |(member, evidence): &(&Member, String)| format!("{} ({evidence})", member.host);
         let hosts: Vec<String> = former.iter().map(of).collect();
         let (first, _) = former.first()?;
-        Some(format!(
-            "{} of cluster {} had data in {}, which is missing, and a new cluster would be empty: mount the disk with the data, and etcd starts by itself; if the data is lost on some of the hosts: ./etcd-recover.yml; if it is lost on all of them, restore a snapshot: ./etcd-restore.yml -e etcd_snapshot=FILE; to create a new, empty cluster anyway: -e etcd_force=found",
-            hosts.join(", "),
-            self.cluster.name,
-            first.data_dir,
-        ))
+        Some(refusal!(FormerMember, self.cluster.name, recover = Playbook::Recover,
+            restore = Playbook::Restore.run().set("etcd_snapshot", "FILE"), force = Force::Bootstrap;
+            "{} of cluster {} had data in {}, which is missing, and a new cluster would be empty: mount the disk with the data, and etcd starts by itself; if the data is lost on some of the hosts: {recover}; if it is lost on all of them, restore a snapshot: {restore}; to create a new, empty cluster anyway: {force}",
+            hosts.join(", "), self.cluster.name, first.data_dir))
     }
 
     /// Refuses to create a cluster without all of its members.
-    fn missing_founders(&self, fresh: &str) -> Option<String> {
+    fn missing_founders(&self, fresh: &str) -> Option<Refusal> {
         let absent: Vec<&str> = self.outside().collect();
         if absent.is_empty() {
             return None;
@@ -112,11 +101,10 @@ impl ClusterStart<'_> {
         } else {
             format!(" (something already answers on {})", answering.join(", "))
         };
-        Some(format!(
-            "cluster {} cannot be created on {fresh} without {}, which are unreachable or left out by -l{seen}: run ./etcd.yml for all its hosts; to join {fresh} to a running cluster: -e etcd_init=existing",
-            self.cluster.name,
-            absent.join(", ")
-        ))
+        Some(refusal!(PartialBootstrap, self.cluster.name, converge = Playbook::Etcd,
+            option = Command::again().set("etcd_init", "existing");
+            "cluster {} cannot be created on {fresh} without {}, which are unreachable or left out by -l{seen}: run {converge} for all its hosts; to join {fresh} to a running cluster: {option}",
+            self.cluster.name, absent.join(", ")))
     }
 
     fn answering(&self) -> Vec<String> {
@@ -127,7 +115,7 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses if something listens on a new member's port.
-    fn already_answering(&self) -> Option<String> {
+    fn already_answering(&self) -> Option<Refusal> {
         let taken: Vec<String> = self
             .fresh()
             .filter(|member| {
@@ -137,15 +125,14 @@ impl ClusterStart<'_> {
             .map(|member| format!("{} ({})", member.client_url, member.host))
             .collect();
         (!taken.is_empty()).then(|| {
-            format!(
+            refusal!(PortInUse, self.cluster.name;
                 "something already answers on {}, although the data directory there is empty: if it is an etcd with another data directory, correct etcd_data; otherwise stop it, or change etcd_port",
-                taken.join(", ")
-            )
+                taken.join(", "))
         })
     }
 
     /// Refuses to create members while others have data and the cluster is down.
-    fn half_founded(&self, fresh: &str) -> Option<String> {
+    fn half_founded(&self, fresh: &str) -> Option<Refusal> {
         let holders: Vec<(&Member, &Observed)> = self.with_data().collect();
         if holders.is_empty()
             || holders
@@ -155,14 +142,13 @@ impl ClusterStart<'_> {
             return None;
         }
         let hosts = holders.iter().map(|(member, _)| member.host.as_str()).collect::<Vec<_>>().join(",");
-        Some(format!(
-            "{fresh} has no data, while {hosts} holds that of cluster {}, which has been in use and is down: recreating members could lose it; start the members with data first: ./etcd.yml -l {hosts}, then run the same command again",
-            holders.first().and_then(|(_, seen)| seen.data.cluster_id.clone()).unwrap_or_default()
-        ))
+        Some(refusal!(PartialData, self.cluster.name, converge = Playbook::Etcd.run().limit(&hosts);
+            "{fresh} has no data, while {hosts} holds that of cluster {}, which has been in use and is down: recreating members could lose it; start the members with data first: {converge}, then run the same command again",
+            holders.first().and_then(|(_, seen)| seen.data.cluster_id.clone()).unwrap_or_default()))
     }
 
     /// A cluster that does not run needs a quorum to start, and all its members to be created.
-    pub(super) fn batches(&self, scope: Scope<'_>) -> Option<String> {
+    pub(super) fn batches(&self, scope: Scope<'_>) -> Option<Refusal> {
         let later: Vec<&str> =
             self.outside().filter(|host| scope.batched.iter().any(|batched| batched == host)).collect();
         let runs = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
@@ -172,7 +158,7 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses several new learners, because by default etcd allows only one at a time.
-    pub(super) fn several_learners(&self) -> Option<String> {
+    pub(super) fn several_learners(&self) -> Option<Refusal> {
         let learning = self
             .joining
             .entries
@@ -180,11 +166,9 @@ impl ClusterStart<'_> {
             .filter(|host| self.cluster.members.iter().any(|member| member.host == **host && member.learns));
         let hosts: Vec<&str> = learning.map(String::as_str).collect();
         (hosts.len() > 1).then(|| {
-            format!(
+            refusal!(SeveralLearners, self.cluster.name;
                 "etcd_learner is true for {} of cluster {}, and etcd allows one learner at a time: set it for only one of them",
-                hosts.join(" and "),
-                self.cluster.name
-            )
+                hosts.join(" and "), self.cluster.name)
         })
     }
 
@@ -194,11 +178,9 @@ impl ClusterStart<'_> {
 }
 
 /// A cluster that does not run cannot be started with `serial` if later batches have the hosts that it needs.
-fn batches(cluster: &str, batch: &[&str], later: &[&str]) -> String {
-    format!(
+fn batches(cluster: &str, batch: &[&str], later: &[&str]) -> Refusal {
+    refusal!(SerialBatches, cluster, converge = Playbook::Etcd;
         "cluster {cluster} does not run, and with serial the play ends on {} before it begins on {}, without which the cluster cannot \
-         start: remove serial from the play, or start the cluster first: ./etcd.yml",
-        batch.join(", "),
-        later.join(", ")
-    )
+         start: remove serial from the play, or start the cluster first: {converge}",
+        batch.join(", "), later.join(", "))
 }

@@ -4,6 +4,7 @@ use super::ClusterStart;
 use crate::live::{Listing, is_at};
 use crate::moved::Moved;
 use crate::observed::{Live, LiveMember, Observed};
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::Member;
 
 impl ClusterStart<'_> {
@@ -25,7 +26,7 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses hosts that would get the name of another member, for example because `etcd_seq` is the position in a list.
-    pub(super) fn renamed(&self) -> Vec<String> {
+    pub(super) fn renamed(&self) -> Vec<Refusal> {
         let renamed = self.with_data().filter_map(|(member, seen)| {
             let present = self.present_name(seen).filter(|name| *name != member.name)?;
             let own = seen.data.member_id.as_deref();
@@ -37,16 +38,15 @@ impl ClusterStart<'_> {
                 others.find(|(_, seen)| self.present_name(seen) == Some(&member.name)).map(|(other, _)| other.host.clone())
             };
             let owner = listed.or_else(of_host)?;
-            Some(format!(
+            Some(refusal!(NameTaken, member.host;
                 "{} is {present} and would be {} by the inventory, which is the name of the member at {owner}: keep the etcd_seq of each host, and do not use its position in a list",
-                member.host, member.name
-            ))
+                member.host, member.name))
         });
         renamed.collect()
     }
 
     /// Refuses members whose address in the inventory differs from the one in the cluster.
-    pub(super) fn moved(&self, starts: bool) -> Vec<String> {
+    pub(super) fn moved(&self, starts: bool) -> Vec<Refusal> {
         if self.cluster.members.iter().any(|member| self.moves(member)) {
             return Vec::new();
         }
@@ -62,17 +62,10 @@ impl ClusterStart<'_> {
             if is_at(known, &member.peer_url) {
                 return None;
             }
-            Some(format!(
+            Some(refusal!(AddressChanged, member.host;
                 "{} is {} ({}) of the running cluster {} at {}, and the inventory puts it at {}, where the other members would not find it: correct etcd_address or etcd_peer_port; to move it there, change the cluster first, one member at a time while all others serve: etcdctl member update {} --peer-urls={}, then run the same command again",
-                member.host,
-                known.name,
-                known.id,
-                self.cluster.name,
-                known.peer_urls.join(","),
-                member.peer_url,
-                known.id,
-                member.peer_url
-            ))
+                member.host, known.name, known.id, self.cluster.name, known.peer_urls.join(","), member.peer_url,
+                known.id, member.peer_url))
         });
         moved.collect()
     }
@@ -102,11 +95,9 @@ impl ClusterStart<'_> {
         let ids: Vec<&str> = strange.iter().map(|listed| listed.id.as_str()).collect();
         (!strange.is_empty()).then(|| {
             format!(
-                "cluster {} has {} members, and the inventory lacks {}: add them to the inventory, or remove them from the cluster: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
-                self.cluster.name,
-                live.members.len(),
-                names.join(", "),
-                ids.join("\", \"")
+                "cluster {} has {} members, and the inventory lacks {}: add them to the inventory, or remove them from the cluster: {remove}",
+                self.cluster.name, live.members.len(), names.join(", "),
+                remove = Playbook::Remove.run().set("etcd_rm_members", &ids)
             )
         })
     }

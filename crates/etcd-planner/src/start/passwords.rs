@@ -3,9 +3,10 @@
 
 use super::{ClusterStart, Scope};
 use crate::observed::Observed;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::series;
 use etcd_config::version::Version;
-use etcd_facts::Fact;
+use etcd_facts::{Fact, Force};
 
 /// The changes of `etcd_auth` that send a password, by their first words.
 const WITH_PASSWORD: [&str; 3] = ["add user ", "recreate user ", "set the password of "];
@@ -24,14 +25,14 @@ impl ClusterStart<'_> {
         let name = &self.cluster.name;
         (!hosts.is_empty()).then(|| {
             format!(
-                "cluster {name} does not accept etcd_root_password, so /etc/etcd/etcd.pass stays as it is on {}: to change the password, run ./etcd.yml -l {name} -t etcd_auth with the old one as etcd_root_password_previous",
-                hosts.join(", ")
+                "cluster {name} does not accept etcd_root_password, so /etc/etcd/etcd.pass stays as it is on {}: to change the password, run {converge} with the old one as etcd_root_password_previous",
+                hosts.join(", "), converge = Playbook::Etcd.run().limit(name).tag("etcd_auth")
             )
         })
     }
 
     /// Refuses before any file has the new password. `etcd_auth` checks the members again, also those that are not in the run.
-    pub(super) fn passwords_while_mixed(&self) -> Option<String> {
+    pub(super) fn passwords_while_mixed(&self) -> Option<Refusal> {
         let mut changes = self.seen.values().flat_map(|seen| seen.authentication_changes.iter().flatten());
         let sets = changes.any(|change| WITH_PASSWORD.iter().any(|words| change.starts_with(words)));
         let founds = self.live.is_none() && self.with_data().next().is_none();
@@ -48,13 +49,13 @@ impl ClusterStart<'_> {
         }
         let (name, newest) = (&self.cluster.name, newest.filter(|_| !old.is_empty() && !new.is_empty())?);
         Some(if founds {
-            format!(
+            refusal!(MixedPasswords, name;
                 "cluster {name} cannot be created with etcd 3.4 on {} and {newest} on {}, because members with 3.4 would accept an empty password: install the same release on all hosts, or set etcd_version",
-                old.join(", "),
-                new.join(", ")
-            )
+                old.join(", "), new.join(", "))
         } else {
-            format!("in cluster {name}, {}", series::refusal(&old, &new, newest))
+            let upgrade = Playbook::Upgrade.run().set("etcd_version", newest.to_string()).force(Force::Outage);
+            refusal!(MixedPasswords, name; "in cluster {name}, {}", series::refusal(&old, &new, newest))
+                .suggesting([upgrade])
         })
     }
 }

@@ -8,6 +8,7 @@ use super::{ClusterStart, Scope};
 use crate::live::is_at;
 use crate::observed::Observed;
 use ansible_protocol::{Object, listed};
+use etcd_advice::Playbook;
 use etcd_facts::Member;
 use serde::Serialize;
 
@@ -127,9 +128,10 @@ impl ClusterStart<'_> {
         let hosts: Vec<&str> = open.iter().map(|(member, _)| member.host.as_str()).collect();
         let cause = if open.iter().all(|(_, seen)| supports(seen)) {
             format!(
-                "the certificate of {} may lack the name {name}: run ./etcd.yml for all members of cluster {}",
+                "the certificate of {} may lack the name {name}: run {converge} for all members of cluster {}",
                 self.awaited(name, scope).err()?.join(", "),
-                self.cluster.name
+                self.cluster.name,
+                converge = Playbook::Etcd
             )
         } else {
             format!("etcd {} cannot check the names of peers: upgrade it", etcd_config::peers::UNSUPPORTED)

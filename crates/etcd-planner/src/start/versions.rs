@@ -3,6 +3,7 @@
 use super::ClusterStart;
 use crate::observed::{Live, Observed, is_wanted_version};
 use crate::{hosts, releases};
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_config::version::{KNOWN, Version};
 use etcd_facts::{DataState, Member};
 use etcd_host::release;
@@ -34,7 +35,7 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses an etcd that is too old, unless an archive takes its place.
-    pub(super) fn too_old(&self) -> impl Iterator<Item = String> {
+    pub(super) fn too_old(&self) -> impl Iterator<Item = Refusal> {
         let old = self.members_seen().filter(|(_, seen)| is_too_old(seen));
         old.filter_map(|(member, seen)| {
             let (major, minor) = KNOWN.oldest;
@@ -44,7 +45,8 @@ impl ClusterStart<'_> {
                 (false, _) => format!(", or install an official release: {}", release::options(&seen.architecture)),
             };
             let (version, host) = (seen.version.as_deref()?, &member.host);
-            Some(format!("etcd {version} on {host} is too old: install {major}.{minor} or newer first{archive}"))
+            Some(refusal!(EtcdTooOld, host;
+                "etcd {version} on {host} is too old: install {major}.{minor} or newer first{archive}"))
         })
     }
 
@@ -61,19 +63,16 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses another version on a host with data, because that would be an upgrade or a downgrade.
-    pub(super) fn other_versions(&self) -> impl Iterator<Item = String> {
+    pub(super) fn other_versions(&self) -> impl Iterator<Item = Refusal> {
         self.outdated().filter(|(member, _)| !self.has_begun(member)).map(|(member, seen)| {
-            format!(
-                "{} has etcd {}, and etcd_version asks for {}: upgrade its cluster with ./etcd-upgrade.yml, or set etcd_version to the installed version",
-                member.host,
-                seen.version.as_deref().unwrap_or_default(),
-                member.version.as_deref().unwrap_or_default()
-            )
+            refusal!(VersionMismatch, member.host, upgrade = Playbook::Upgrade;
+                "{} has etcd {}, and etcd_version asks for {}: upgrade its cluster with {upgrade}, or set etcd_version to the installed version",
+                member.host, seen.version.as_deref().unwrap_or_default(), member.version.as_deref().unwrap_or_default())
         })
     }
 
     /// Refuses hosts whose unit would start another release than before.
-    pub(super) fn other_releases(&self) -> impl Iterator<Item = String> {
+    pub(super) fn other_releases(&self) -> impl Iterator<Item = Refusal> {
         let kept = self.with_data().filter(|(member, seen)| self.stays(member, seen) && !is_not_found(seen));
         let problems = kept.filter_map(|(member, seen)| {
             hosts::other_release(&member.host, seen).or_else(|| self.other_series_for_data(member, seen))
@@ -82,54 +81,49 @@ impl ClusterStart<'_> {
     }
 
     /// Refuses to replace a member's missing etcd with another series than its data has.
-    fn other_series_for_data(&self, member: &Member, seen: &Observed) -> Option<String> {
+    fn other_series_for_data(&self, member: &Member, seen: &Observed) -> Option<Refusal> {
         let data: Version = seen.unit_etcd.as_ref()?.cluster.as_ref()?.parse().ok()?;
         let wanted = member.version.as_deref().filter(|_| seen.version.is_none() && !self.has_begun(member))?;
         (wanted.parse::<Version>().ok()?.series() != data.series()).then(|| {
-            format!(
-                "{} has the data of etcd {}.{} but no etcd, and etcd_version asks for {wanted}: set etcd_version to the release that its member had, then upgrade with ./etcd-upgrade.yml",
-                member.host, data.major, data.minor
-            )
+            refusal!(VersionMismatch, member.host, upgrade = Playbook::Upgrade;
+                "{} has the data of etcd {}.{} but no etcd, and etcd_version asks for {wanted}: set etcd_version to the release that its member had, then upgrade with {upgrade}",
+                member.host, data.major, data.minor)
         })
     }
 
-    fn missing_while_serving(&self) -> impl Iterator<Item = String> {
+    fn missing_while_serving(&self) -> impl Iterator<Item = Refusal> {
         self.members_seen().filter(|(_, seen)| is_not_found(seen)).map(|(member, seen)| {
             let mut processes = seen.host.processes.known().into_iter().flatten();
             let own = processes.find(|process| process.pid == seen.unit.main_pid);
             let path = own.and_then(|process| process.command.first()).map_or("its path", String::as_str);
-            format!(
+            refusal!(BinaryNotFound, member.host;
                 "the member of {} serves, but its etcd is not found, and another release would replace it: set etcd_binary to {path}",
-                member.host
-            )
+                member.host)
         })
     }
 
     /// Refuses hosts without etcd, or with another version, if `etcd_install_method` is `none`, and archives whose name
     /// needs a version.
-    pub(super) fn not_installed(&self) -> impl Iterator<Item = String> {
+    pub(super) fn not_installed(&self) -> impl Iterator<Item = Refusal> {
         let due = self.members_seen().filter(|(member, seen)| !seen.serving && self.installs(member, seen));
         due.filter_map(|(member, seen)| match member.install_method.as_str() {
             "none" => {
                 let has = seen.version.as_ref().map(|version| format!("etcd {version}"));
                 let has = has.unwrap_or_else(|| "no etcd".to_owned());
                 let wanted = member.version.as_ref().map(|version| format!(" (etcd_version asks for {version})"));
-                Some(format!(
+                Some(refusal!(EtcdMissing, member.host;
                     "{} has {has}{} and etcd_install_method is none: install etcd first, or set etcd_install_method to package or archive; for one outside of the usual directories, set etcd_binary to its path",
-                    member.host,
-                    wanted.unwrap_or_default()
-                ))
+                    member.host, wanted.unwrap_or_default()))
             }
-            "archive" if !releases::names_archive(member) => Some(format!(
+            "archive" if !releases::names_archive(member) => Some(refusal!(EtcdMissing, member.host;
                 "{} needs etcd, and etcd_archive has {{version}}: set etcd_version to the release, such as 3.6.14",
-                member.host
-            )),
+                member.host)),
             _ => None,
         })
     }
 
     /// Refuses hosts that would join the running cluster with another series of etcd.
-    pub(super) fn other_series(&self, live: &Live) -> Vec<String> {
+    pub(super) fn other_series(&self, live: &Live) -> Vec<Refusal> {
         let joins = |member: &Member| self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts);
         let joining = self.members_seen().filter(|(member, _)| joins(member));
         joining.filter_map(|host| releases::other_series(self.cluster, live, self.archives, host)).collect()
@@ -141,8 +135,9 @@ impl ClusterStart<'_> {
         let (oldest, newest) = (versions.first()?, versions.last()?);
         (oldest != newest).then(|| {
             format!(
-                "the members of cluster {} have etcd {oldest} to {newest}: finish the upgrade with ./etcd-upgrade.yml -e etcd_version={newest}",
-                self.cluster.name
+                "the members of cluster {} have etcd {oldest} to {newest}: finish the upgrade with {upgrade}",
+                self.cluster.name,
+                upgrade = Playbook::Upgrade.run().set("etcd_version", newest.to_string())
             )
         })
     }

@@ -2,6 +2,7 @@
 
 use super::SOON;
 use crate::report::{Finding, Urgency};
+use etcd_advice::Playbook;
 use etcd_facts::Cluster;
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -47,7 +48,7 @@ impl Inspected {
     /// The most urgent one, because one run corrects them all.
     fn finding(&self, cluster: &str) -> Option<Finding> {
         let application = format!("application {} on {}", self.item.name, self.item.host);
-        let run = format!("./etcd-consumers.yml -l {cluster}");
+        let run = Playbook::Consumers.run().limit(cluster);
         let expired = self.certificate_days.is_some_and(|days| days < 0);
         let message = match self.certificate_days {
             _ if self.failed || self.unreachable => {

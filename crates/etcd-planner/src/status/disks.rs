@@ -4,6 +4,7 @@ use super::ClusterStatus;
 use crate::observed::Observed;
 use crate::report::{Finding, Urgency};
 use crate::room::{self, at_least, free};
+use etcd_advice::{Playbook, Refusal};
 use etcd_facts::{DataState, Member};
 use etcd_host::space::{self, WAL_FILE, WAL_RESERVE};
 
@@ -17,19 +18,20 @@ impl ClusterStatus<'_> {
             let full = nearly_full(member, seen);
             let small = self.too_small_to_defragment(member).filter(|_| full.is_empty());
             findings.extend(full);
-            findings.extend(small.map(|message| Finding { urgency: Urgency::Warning, message }));
+            findings.extend(small.map(|small| Finding { urgency: Urgency::Warning, message: small.message }));
         }
         findings
     }
 
     /// Why the member's disk does not permit a defragmentation.
-    pub(crate) fn too_small_to_defragment(&self, member: &Member) -> Option<String> {
+    pub(crate) fn too_small_to_defragment(&self, member: &Member) -> Option<Refusal> {
         room::for_defragmentation(member, self.seen.get(member.host.as_str())?, self.listed(member)?)
     }
 
     /// The next step for databases with much unused space.
     pub(super) fn defragmentation(&self) -> String {
-        let command = format!("defragment it with ./etcd-maintain.yml -l {}", self.cluster.name);
+        let command =
+            format!("defragment it with {maintain}", maintain = Playbook::Maintain.run().limit(&self.cluster.name));
         let lacking = |member: &Member| {
             let in_use = self.listed(member)?.status.as_ref()?.db_size_in_use;
             let bytes = space::lacking(self.seen.get(member.host.as_str())?.space?, space::defragmented(in_use))?;

@@ -12,9 +12,10 @@ use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
 use ansible_protocol::clock;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
-use etcd_facts::{DataState, Member, Trust};
+use etcd_facts::{DataState, Force, Member, Trust};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl ClusterStatus<'_> {
@@ -26,30 +27,33 @@ impl ClusterStatus<'_> {
         let mut add = |urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));
         };
-        add(Urgency::Critical, self.outage());
-        add(Urgency::Critical, self.alarms());
+        add(Urgency::Critical, Refusal::messages(&self.outage()));
+        add(Urgency::Critical, Refusal::messages(&self.alarms()));
         add(Urgency::Critical, self.without_spare().into_iter().collect());
         let mut of_hosts = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
         of_hosts.retain(|problem| !self.outage().contains(problem));
-        add(Urgency::Warning, of_hosts);
+        add(Urgency::Warning, Refusal::messages(&of_hosts));
         add(Urgency::Warning, self.units());
         add(Urgency::Warning, self.expiring());
         if !self.is_hidden() {
             add(Urgency::Warning, self.cluster.members.iter().filter_map(|member| self.absent(member)).collect());
         }
-        add(Urgency::Warning, self.unknown_members().map(|listed| self.unknown(listed)).collect());
+        add(Urgency::Warning, self.unknown_members().map(|listed| self.unknown(listed).message).collect());
         // An expired CA issues nothing, and its renewal replaces all certificates.
         if self.with_expired_ca().is_none() {
             add(Urgency::Warning, self.certificates());
         }
-        add(Urgency::Warning, self.mixed().or_else(|| self.insecure()).into_iter().collect());
+        add(Urgency::Warning, self.mixed().map(String::from).or_else(|| self.insecure()).into_iter().collect());
         add(Urgency::Warning, self.clocks());
         add(Urgency::Warning, self.backups());
         if self.live.is_some() && self.seen.values().all(|seen| seen.backups.is_none()) {
             let name = &self.cluster.name;
             add(
                 Urgency::Note,
-                vec![format!("cluster {name} has no backups: set them up with ./etcd-backup.yml -l {name}")],
+                vec![format!(
+                    "cluster {name} has no backups: set them up with {backup}",
+                    backup = Playbook::Backup.run().limit(name)
+                )],
             );
         }
         add(Urgency::Note, self.pending());
@@ -62,10 +66,10 @@ impl ClusterStatus<'_> {
     }
 
     /// Why the cluster does not serve, or must not be changed otherwise.
-    pub(crate) fn outage(&self) -> Vec<String> {
+    pub(crate) fn outage(&self) -> Vec<Refusal> {
         let restoring = under_way(self.cluster, &self.seen);
         let alone = force_new_cluster::interrupted(self.cluster, &self.seen, self.live.is_some());
-        let mut urgent: Vec<String> = restoring.into_iter().chain(alone).chain(self.unclear()).collect();
+        let mut urgent: Vec<Refusal> = restoring.into_iter().chain(alone).chain(self.unclear()).collect();
         if urgent.is_empty() {
             urgent.extend(self.leaderless());
         }
@@ -73,7 +77,7 @@ impl ClusterStatus<'_> {
     }
 
     /// Why it is not known whether the cluster serves.
-    pub(crate) fn unclear(&self) -> Vec<String> {
+    pub(crate) fn unclear(&self) -> Vec<Refusal> {
         if let Some(unmanaged) = self.unmanaged().filter(|_| self.live.is_none()) {
             return self.two.clone().into_iter().chain([unmanaged]).collect();
         }
@@ -81,23 +85,21 @@ impl ClusterStatus<'_> {
         let expired = self.expired();
         let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
             let name = &self.cluster.name;
-            format!(
-                "cannot ask cluster {name} how it is, because an etcd rejects the host ({reason}): correct that first"
-            )
+            refusal!(AccessDenied, name;
+                "cannot ask cluster {name} how it is, because an etcd rejects the host ({reason}): correct that first")
         });
         self.two.clone().into_iter().chain(expired).chain(denied).collect()
     }
 
     /// Why there is no leader.
-    fn leaderless(&self) -> Option<String> {
+    fn leaderless(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
         if self.live.is_some() {
             return None;
         }
         if self.seen.is_empty() {
-            return Some(format!(
-                "nothing is known of cluster {name}, because none of its hosts answers: bring them back"
-            ));
+            return Some(refusal!(NoLeader, name;
+                "nothing is known of cluster {name}, because none of its hosts answers: bring them back"));
         }
         if let Some(moved) = Moved::of(self.cluster, &self.seen).all() {
             return Some(moved);
@@ -105,17 +107,18 @@ impl ClusterStatus<'_> {
         let all =
             |is: fn(&Observed) -> bool| self.seen.len() == self.cluster.members.len() && self.seen.values().all(is);
         if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
-            return Some(format!("cluster {name} does not exist yet: create it with ./etcd.yml"));
+            return Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
+                "cluster {name} does not exist yet: create it with {converge}"));
         }
         if all(|seen| seen.data.state == DataState::Member && !has_process(seen)) {
-            return Some(format!("cluster {name} is stopped on all its hosts: start it with ./etcd.yml"));
+            return Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
+                "cluster {name} is stopped on all its hosts: start it with {converge}"));
         }
         let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
         let reasons: Vec<String> = self.seen.iter().filter_map(reason).collect();
         let because = if reasons.is_empty() { String::new() } else { format!(" ({})", reasons.join("; ")) };
-        Some(format!(
-            "cluster {name} has no leader that its hosts know{because}: ./etcd-recover.yml repairs it, or says what it needs"
-        ))
+        Some(refusal!(NoLeader, name, recover = Playbook::Recover;
+            "cluster {name} has no leader that its hosts know{because}: {recover} repairs it, or says what it needs"))
     }
 
     /// A cluster that was built to survive the loss of a voter, and no longer does.
@@ -133,7 +136,8 @@ impl ClusterStatus<'_> {
         (serving <= quorum(all) && built > quorum(built)).then(|| {
             let name = &self.cluster.name;
             format!(
-                "cluster {name} has no spare voter: {serving} of {built} serve, and it stops if one more fails: bring the others back; ./etcd-recover.yml -l {name} repairs them, or says what they need"
+                "cluster {name} has no spare voter: {serving} of {built} serve, and it stops if one more fails: bring the others back; {recover} repairs them, or says what they need",
+                recover = Playbook::Recover.run().limit(name)
             )
         })
     }
@@ -145,14 +149,15 @@ impl ClusterStatus<'_> {
             let is_due = seen.certificate_request.as_ref().is_none_or(|request| request.needed);
             ((0..SOON).contains(&days) && !is_due).then(|| {
                 format!(
-                    "the certificate of {host} expires in {days} days: raise etcd_cert_validity and etcd_cert_renew_before, and run ./etcd.yml -t etcd_cert"
+                    "the certificate of {host} expires in {days} days: raise etcd_cert_validity and etcd_cert_renew_before, and run {converge}",
+                    converge = Playbook::Etcd.run().tag("etcd_cert")
                 )
             })
         };
         self.seen.iter().filter_map(expiring).collect()
     }
 
-    pub(crate) fn alarms(&self) -> Vec<String> {
+    pub(crate) fn alarms(&self) -> Vec<Refusal> {
         let alarms = self.live.iter().flat_map(|live| &live.alarms);
         let kinds: BTreeSet<&str> = alarms.map(|alarm| alarm.kind.as_str()).collect();
         let alarm = |kind: &str| {
@@ -162,7 +167,8 @@ impl ClusterStatus<'_> {
                 _ => "etcd has stopped some of its work",
             };
             let name = &self.cluster.name;
-            format!("cluster {name} has the alarm {kind}, so {effect}: ./etcd-recover.yml repairs it")
+            refusal!(Alarm, name, recover = Playbook::Recover;
+                "cluster {name} has the alarm {kind}, so {effect}: {recover} repairs it")
         };
         kinds.into_iter().map(alarm).collect()
     }
@@ -174,18 +180,19 @@ impl ClusterStatus<'_> {
     }
 
     /// The CA if it has expired, because no certificate can be renewed then. Otherwise, hosts whose certificate has expired.
-    fn expired(&self) -> Option<String> {
+    fn expired(&self) -> Option<Refusal> {
         if let Some(member) = self.with_expired_ca() {
-            return Some(format!(
-                "the CA in {} has expired, so members accept no new connections: renew it and all certificates with ./etcd.yml -e etcd_force=renew_ca,restart",
-                member.ca_dir
-            ));
+            return Some(refusal!(CertificateExpired, self.cluster.name,
+                converge = Playbook::Etcd.run().force(Force::RenewCa).force(Force::Restart);
+                "the CA in {} has expired, so members accept no new connections: renew it and all certificates with {converge}",
+                member.ca_dir));
         }
         let days = |seen: &Observed| Some(seen.certificate.as_ref()?.known()?.certificate.remaining_days);
         let expired = self.seen.iter().filter(|(_, seen)| days(seen).is_some_and(|days| days < 0));
         let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();
         (!hosts.is_empty()).then(|| {
-            format!("the certificate of {} has expired: renew it with ./etcd.yml -t etcd_cert", hosts.join(", "))
+            refusal!(CertificateExpired, hosts.join(","), converge = Playbook::Etcd.run().tag("etcd_cert");
+                "the certificate of {} has expired: renew it with {converge}", hosts.join(", "))
         })
     }
 
@@ -198,7 +205,7 @@ impl ClusterStatus<'_> {
             .seen
             .iter()
             .filter(|(host, seen)| seen.data.state == DataState::Member && !foreign_certificates.contains(*host));
-        let (mut needed, mut messages) = (Vec::new(), Vec::from_iter(rejected));
+        let (mut needed, mut messages) = (Vec::new(), Vec::from_iter(rejected.map(String::from)));
         for (host, request) in members.filter_map(|(host, seen)| Some((*host, seen.certificate_request.as_ref()?))) {
             match &request.error {
                 Some(error) => messages.push(format!("the certificate of {host} cannot be checked: {error}")),
@@ -207,7 +214,11 @@ impl ClusterStatus<'_> {
             }
         }
         if !needed.is_empty() {
-            messages.push(format!("a new certificate is due on {}: ./etcd.yml -t etcd_cert", needed.join(", ")));
+            messages.push(format!(
+                "a new certificate is due on {}: {converge}",
+                needed.join(", "),
+                converge = Playbook::Etcd.run().tag("etcd_cert")
+            ));
         }
         messages
     }
@@ -253,7 +264,10 @@ impl ClusterStatus<'_> {
             Some((seen.clock - taken.as_second()) / 86_400)
         });
         messages.extend(newest.min().filter(|days| *days >= OLD).map(|days| {
-            format!("the last backup of cluster {name} is {days} days old: systemctl list-timers on its hosts shows when the next one is due; take one now with ./etcd-backup.yml -l {name} -t etcd_backup_run")
+            format!(
+                "the last backup of cluster {name} is {days} days old: systemctl list-timers on its hosts shows when the next one is due; take one now with {backup}",
+                backup = Playbook::Backup.run().limit(name).tag("etcd_backup_run")
+            )
         }));
         messages
     }
@@ -274,13 +288,14 @@ impl ClusterStatus<'_> {
                 .then(|| format!("the member of {host} does not serve{reason}: to see why, run this without -l"));
         };
         if let Some(unmounted) = seen.unmounted(host).filter(|_| !healthy) {
-            return Some(unmounted);
+            return Some(unmounted.message);
         }
         // Without a leader, the member list is unknown.
         let live = self.live.as_ref()?;
         let Some(listed) = listed else {
             return Some(format!(
-                "{host} is not a member of cluster {name}: let it join with ./etcd.yml -l {host} -e etcd_init=existing"
+                "{host} is not a member of cluster {name}: let it join with {join}",
+                join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing")
             ));
         };
         let label = listed.label();
@@ -294,28 +309,35 @@ impl ClusterStatus<'_> {
         let own = seen.data.member_id.as_ref() == Some(&listed.id);
         match (healthy, own) {
             (true, false) => Some(format!(
-                "{label} serves on {host}, but {} there does not have its data, which may be lost when etcd stops: save a snapshot now with ./etcd-backup.yml, then see what ./etcd-recover.yml says",
-                member.data_dir
+                "{label} serves on {host}, but {} there does not have its data, which may be lost when etcd stops: save a snapshot now with {backup}, then see what {recover} says",
+                member.data_dir,
+                backup = Playbook::Backup,
+                recover = Playbook::Recover
             )),
-            (true, true) => (listed.is_learner && !member.learns)
-                .then(|| format!("{label} is still a learner: promote it with ./etcd.yml -l {host}")),
+            (true, true) => (listed.is_learner && !member.learns).then(|| {
+                format!(
+                    "{label} is still a learner: promote it with {converge}",
+                    converge = Playbook::Etcd.run().limit(host)
+                )
+            }),
             (false, _) => {
                 // A member that was stopped because of its data must not start with that again.
                 let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
-                let next = if starts { "start it with ./etcd.yml" } else { "./etcd-recover.yml repairs it" };
+                let next = if starts {
+                    format!("start it with {converge}", converge = Playbook::Etcd)
+                } else {
+                    format!("{recover} repairs it", recover = Playbook::Recover)
+                };
                 Some(format!("{label} on {host} does not serve{reason}: {next}"))
             }
         }
     }
 
     /// A member that the inventory lacks.
-    pub(crate) fn unknown(&self, listed: &LiveMember) -> String {
-        format!(
-            "{} of cluster {} is not in the inventory: add it there, or remove it: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
-            listed.label(),
-            self.cluster.name,
-            listed.id
-        )
+    pub(crate) fn unknown(&self, listed: &LiveMember) -> Refusal {
+        refusal!(DefragUnsafe, self.cluster.name, remove = Playbook::Remove.run().set("etcd_rm_members", [&listed.id]);
+            "{} of cluster {} is not in the inventory: add it there, or remove it: {remove}", listed.label(),
+            self.cluster.name)
     }
 
     /// The largest database, if it is near its quota.
@@ -327,7 +349,10 @@ impl ClusterStatus<'_> {
         let next = if row.fragmented {
             self.defragmentation()
         } else {
-            "delete keys that are not needed, or raise etcd_quota_backend_bytes and run ./etcd.yml".to_owned()
+            format!(
+                "delete keys that are not needed, or raise etcd_quota_backend_bytes and run {converge}",
+                converge = Playbook::Etcd
+            )
         };
         (share >= FULL).then(|| {
             format!(
@@ -338,14 +363,14 @@ impl ClusterStatus<'_> {
     }
 
     /// An unfinished upgrade.
-    pub(crate) fn mixed(&self) -> Option<String> {
+    pub(crate) fn mixed(&self) -> Option<Refusal> {
         let name = &self.cluster.name;
         let running = self.live.iter().flat_map(|live| &live.members).filter_map(|listed| listed.status.as_ref());
         let versions: BTreeSet<Version> = running.filter_map(|status| status.version.parse().ok()).collect();
         let (oldest, newest) = (versions.first()?, versions.last().filter(|_| versions.len() > 1)?);
-        Some(format!(
-            "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with ./etcd-upgrade.yml -l {name} -e etcd_version={newest}"
-        ))
+        Some(refusal!(UpgradeUnfinished, name,
+            upgrade = Playbook::Upgrade.run().limit(name).set("etcd_version", newest.to_string());
+            "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with {upgrade}"))
     }
 
     /// A release with known security problems.
@@ -356,14 +381,13 @@ impl ClusterStatus<'_> {
             1 => "a known security problem".to_owned(),
             count => format!("{count} known security problems"),
         };
-        let archive = if self.cluster.members.iter().all(|member| member.install_method == "archive") {
-            String::new()
-        } else {
-            format!(" -e etcd_install_method=archive -e etcd_archive={}", releases::archive([seen]))
-        };
+        let mut upgrade = Playbook::Upgrade.run().limit(name);
+        if self.cluster.members.iter().any(|member| member.install_method != "archive") {
+            upgrade = upgrade.set("etcd_install_method", "archive").set("etcd_archive", releases::archive([seen]));
+        }
         let next = seen.security_floor.as_ref().map_or_else(
             || "upgrade it to a newer series".to_owned(),
-            |floor| format!("./etcd-upgrade.yml -l {name}{archive} -e etcd_version={floor}"),
+            |floor| upgrade.set("etcd_version", floor).to_string(),
         );
         Some(format!("etcd {} of cluster {name} has {problems}: {next}", seen.version.as_deref().unwrap_or_default()))
     }
@@ -375,15 +399,20 @@ impl ClusterStatus<'_> {
             older.entry(seen.pending.join(", ")).or_default().push(host);
         }
         let restart = |(what, hosts): (String, Vec<&str>)| {
-            format!("{} started before the changes of {what}: ./etcd.yml restarts them one by one", hosts.join(", "))
+            format!(
+                "{} started before the changes of {what}: {converge} restarts them one by one",
+                hosts.join(", "),
+                converge = Playbook::Etcd
+            )
         };
         let mut messages: Vec<String> = older.into_iter().map(restart).collect();
         let differs = |seen: &Observed| seen.configuration_changes.as_ref().is_some_and(|changes| !changes.is_empty());
         let hosts: Vec<&str> = self.seen.iter().filter(|(_, seen)| differs(seen)).map(|(host, _)| *host).collect();
         if !hosts.is_empty() && self.live.is_some() {
             messages.push(format!(
-                "files of {} differ from the inventory: ./etcd.yml --check --diff shows how",
-                hosts.join(", ")
+                "files of {} differ from the inventory: {converge} --check --diff shows how",
+                hosts.join(", "),
+                converge = Playbook::Etcd
             ));
         }
         messages

@@ -2,6 +2,7 @@
 
 use super::ClusterStatus;
 use crate::observed::Observed;
+use etcd_advice::{Command, Playbook};
 use etcd_facts::{DataState, Job, Timer};
 
 impl ClusterStatus<'_> {
@@ -13,7 +14,8 @@ impl ClusterStatus<'_> {
             if seen.serving && (state == "disabled" || state.starts_with("masked")) {
                 let unmask = if state == "disabled" { "" } else { "systemctl unmask etcd there, then " };
                 messages.push(format!(
-                    "etcd.service on {host} is {state}, so its member does not start at boot: {unmask}./etcd.yml -l {host}"
+                    "etcd.service on {host} is {state}, so its member does not start at boot: {unmask}{converge}",
+                    converge = Playbook::Etcd.run().limit(host)
                 ));
             }
             let timers = || seen.timers.iter().flatten();
@@ -25,18 +27,18 @@ impl ClusterStatus<'_> {
     }
 
     /// The command that installs a job.
-    fn installing(&self, job: Job) -> String {
+    fn installing(&self, job: Job) -> Command {
         let name = &self.cluster.name;
         match job {
-            Job::Backup | Job::Drill => format!("./etcd-backup.yml -l {name} -t etcd_backup_conf"),
-            Job::Defrag => format!("./etcd-maintain.yml -l {name} -t etcd_maintain_conf"),
+            Job::Backup | Job::Drill => Playbook::Backup.run().limit(name).tag("etcd_backup_conf"),
+            Job::Defrag => Playbook::Maintain.run().limit(name).tag("etcd_maintain_conf"),
         }
     }
 
     /// Why a job does not run at its next time, or after the next boot.
     fn idle(&self, host: &str, scheduled: &Timer) -> Option<String> {
         let Timer { job, timer, service, missing } = scheduled;
-        let mut next = self.installing(*job);
+        let mut next = self.installing(*job).to_string();
         let cause = if let Some(error) = &timer.error {
             format!("systemd cannot be queried ({error})")
         } else if let Some(unit) = [timer, service].into_iter().find(|unit| unit.load_state != "loaded") {

@@ -3,11 +3,12 @@
 
 use super::{Candidate, ClusterUpgrade};
 use crate::observed::{Live, LiveMember};
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::Force;
 use std::collections::BTreeSet;
 
 impl ClusterUpgrade<'_> {
-    pub(super) fn health(&self, live: &Live, candidates: &[Candidate<'_>]) -> Vec<String> {
+    pub(super) fn health(&self, live: &Live, candidates: &[Candidate<'_>]) -> Vec<Refusal> {
         let mut problems = self.absent(candidates);
         problems.extend(self.unknown_members(live, candidates));
         problems.extend(self.alarms(live));
@@ -18,7 +19,7 @@ impl ClusterUpgrade<'_> {
     }
 
     /// Members whose hosts are not in the run, or do not answer.
-    fn absent(&self, candidates: &[Candidate<'_>]) -> Vec<String> {
+    fn absent(&self, candidates: &[Candidate<'_>]) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let observed = &self.request.observed;
         // Unexpected facts are reported already.
@@ -29,81 +30,71 @@ impl ClusterUpgrade<'_> {
                 .map(|candidate| candidate.member.host.as_str())
         };
         let silent = absent().filter(|host| observed.asked(host) && !observed.found.contains_key(*host));
-        let mut problems: Vec<String> = silent
+        let mut problems: Vec<Refusal> = silent
             .map(|host| {
-                format!(
-                    "{host} {}, and all members of cluster {name} are upgraded together: bring it back; if it never comes back: ./etcd-rm.yml -l {host}",
-                    observed.why_unknown(host)
-                )
+                refusal!(PartialUpgrade, host, remove = Playbook::Remove.run().limit(host);
+                    "{host} {}, and all members of cluster {name} are upgraded together: bring it back; if it never comes back: {remove}",
+                    observed.why_unknown(host))
             })
             .collect();
         let left_out: Vec<&str> = absent().filter(|host| !observed.asked(host)).collect();
         if !left_out.is_empty() {
-            problems.push(format!(
-                "{} of cluster {name} {} not in this run, and all its members are upgraded together: run the same command again with -l {name}",
-                left_out.join(", "),
-                if left_out.len() == 1 { "is" } else { "are" }
-            ));
+            problems.push(refusal!(PartialUpgrade, left_out.join(","), option = Command::again().limit(name);
+                "{} of cluster {name} {} not in this run, and all its members are upgraded together: run the same command again with {option}",
+                left_out.join(", "), if left_out.len() == 1 { "is" } else { "are" }));
         }
         problems
     }
 
     /// Members that the inventory lacks would keep the old version.
-    fn unknown_members(&self, live: &Live, candidates: &[Candidate<'_>]) -> Vec<String> {
+    fn unknown_members(&self, live: &Live, candidates: &[Candidate<'_>]) -> Vec<Refusal> {
         let known = |listed: &LiveMember| candidates.iter().any(|candidate| candidate.listed.id == listed.id);
         let strange = live.members.iter().filter(|listed| !known(listed));
         let problem = |listed: &LiveMember| {
-            format!(
-                "{} of cluster {} is not in the inventory, and would keep its version: add it to the inventory, or remove it: ./etcd-rm.yml -e '{{\"etcd_rm_members\": [\"{}\"]}}'",
-                listed.label(),
-                self.cluster.name,
-                listed.id
-            )
+            refusal!(UpgradeUnhealthy, self.cluster.name,
+                remove = Playbook::Remove.run().set("etcd_rm_members", [&listed.id]);
+                "{} of cluster {} is not in the inventory, and would keep its version: add it to the inventory, or remove it: {remove}",
+                listed.label(), self.cluster.name)
         };
         strange.map(problem).collect()
     }
 
-    fn alarms(&self, live: &Live) -> Option<String> {
+    fn alarms(&self, live: &Live) -> Option<Refusal> {
         let kinds: BTreeSet<&str> = live.alarms.iter().map(|alarm| alarm.kind.as_str()).collect();
         let kinds: Vec<&str> = kinds.into_iter().collect();
         (!kinds.is_empty()).then(|| {
-            format!(
-                "cluster {} has the alarm {}: repair it first: ./etcd-recover.yml",
-                self.cluster.name,
-                kinds.join(" and ")
-            )
+            refusal!(Alarm, self.cluster.name, recover = Playbook::Recover;
+                "cluster {} has the alarm {}: repair it first: {recover}", self.cluster.name, kinds.join(" and "))
         })
     }
 
     /// Members that have never started, and learners.
-    fn unfinished(&self, candidate: &Candidate<'_>) -> Option<String> {
+    fn unfinished(&self, candidate: &Candidate<'_>) -> Option<Refusal> {
         let (name, host) = (&self.cluster.name, &candidate.member.host);
         let label = candidate.listed.label();
         if !candidate.listed.started {
-            return Some(format!(
-                "{label} was added to cluster {name}, and has never started: finish that first: ./etcd-recover.yml"
-            ));
+            return Some(refusal!(UpgradeUnhealthy, host, recover = Playbook::Recover;
+                "{label} was added to cluster {name}, and has never started: finish that first: {recover}"));
         }
-        let stays = if candidate.member.learns { " -e etcd_learner=false" } else { "" };
+        let promote = Playbook::Etcd.run().limit(host);
+        let promote = if candidate.member.learns { promote.set("etcd_learner", false) } else { promote };
         (candidate.listed.is_learner && !self.cluster.is_forced(Force::Learner)).then(|| {
-            format!(
-                "{label} of cluster {name} is a learner, and etcd does not support that during upgrades: promote it first: ./etcd.yml -l {host}{stays}; to upgrade it as a learner: -e etcd_force=learner"
-            )
+            refusal!(UpgradeLearner, host, promote = promote, force = Force::Learner;
+                "{label} of cluster {name} is a learner, and etcd does not support that during upgrades: promote it first: {promote}; to upgrade it as a learner: {force}")
         })
     }
 
     /// Members that do not serve. The quorum survives while one of them is upgraded, because it is not part of it.
-    fn down(&self, candidates: &[Candidate<'_>]) -> Option<String> {
+    fn down(&self, candidates: &[Candidate<'_>]) -> Option<Refusal> {
         let name = &self.cluster.name;
         let down: Vec<&Candidate<'_>> =
             candidates.iter().filter(|candidate| candidate.listed.started && !candidate.listed.healthy).collect();
         let [only] = down.as_slice() else {
             let labels: Vec<String> = down.iter().map(|candidate| candidate.listed.label()).collect();
             return (!down.is_empty()).then(|| {
-                format!(
-                    "{} of cluster {name} are down, and an upgrade may begin with at most one such member: bring the others back first: ./etcd-recover.yml",
-                    labels.join(", ")
-                )
+                refusal!(UpgradeUnhealthy, name, recover = Playbook::Recover;
+                    "{} of cluster {name} are down, and an upgrade may begin with at most one such member: bring the others back first: {recover}",
+                    labels.join(", "))
             });
         };
         // Problems with the host itself are reported already.
@@ -113,32 +104,28 @@ impl ClusterUpgrade<'_> {
             return Some(unmounted);
         }
         (seen.data.member_id.as_ref() != Some(&only.listed.id)).then(|| {
-            format!(
-                "{} of cluster {name} is down, and {} of {host} does not hold its data: recreate it first: ./etcd-recover.yml",
-                only.listed.label(),
-                only.member.data_dir
-            )
+            refusal!(DataLost, host, recover = Playbook::Recover;
+                "{} of cluster {name} is down, and {} of {host} does not hold its data: recreate it first: {recover}",
+                only.listed.label(), only.member.data_dir)
         })
     }
 
     /// Members with different data. Any of them may be the one that the others copy later.
-    fn differing(&self, live: &Live) -> Option<String> {
+    fn differing(&self, live: &Live) -> Option<Refusal> {
         let name = &self.cluster.name;
         if live.members.len() < 2 {
             return None;
         }
         let mut views = self.seen.values().filter_map(|seen| seen.cluster.as_ref()).filter(|view| view.id == live.id);
         let Some(hashes) = views.find_map(|view| view.hashes.as_ref()) else {
-            return Some(format!(
-                "the data of the members of cluster {name} could not be compared: run the same command again"
-            ));
+            return Some(refusal!(NotCompared, name;
+                "the data of the members of cluster {name} could not be compared: run the same command again"));
         };
         let distinct: BTreeSet<u32> = hashes.members.values().copied().collect();
         (distinct.len() > 1).then(|| {
-            format!(
-                "the members of cluster {name} hold different data at revision {}: find out which is right, and repair the others: ./etcd-recover.yml",
-                hashes.revision
-            )
+            refusal!(DataDiffers, name, recover = Playbook::Recover;
+                "the members of cluster {name} hold different data at revision {}: find out which is right, and repair the others: {recover}",
+                hashes.revision)
         })
     }
 }

@@ -1,6 +1,7 @@
 //! Keys of etcd's configuration that another version has under another name, or does not have.
 
 use super::ClusterUpgrade;
+use etcd_advice::{Refusal, refusal};
 use etcd_config::catalogue::{Severity, check, translate};
 use etcd_config::version::Version;
 use std::collections::BTreeSet;
@@ -11,7 +12,7 @@ pub(super) struct Keys {
     /// The keys that are written differently, one message for each.
     pub(super) translated: Vec<String>,
     /// The keys that the version would ignore or reject, although the current one accepts them.
-    pub(super) problems: Vec<String>,
+    pub(super) problems: Vec<Refusal>,
 }
 
 impl ClusterUpgrade<'_> {
@@ -23,7 +24,9 @@ impl ClusterUpgrade<'_> {
         };
         let known: BTreeSet<String> = refused(from, given).map(|problem| problem.key).collect();
         let news = refused(to, &next).filter(|problem| !known.contains(&problem.key));
-        let problems = news.map(|problem| format!("etcd_config_extra of {host}: {}", problem.message)).collect();
+        let problems = news
+            .map(|problem| refusal!(KeyRemoved, host; "etcd_config_extra of {host}: {}", problem.message))
+            .collect();
         Keys { translated, problems }
     }
 }

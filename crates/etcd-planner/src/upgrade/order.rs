@@ -4,7 +4,7 @@ use super::route::Route;
 use super::{Candidate, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade};
 use crate::observed::Live;
 use crate::report::Row;
-use ansible_protocol::Findings;
+use etcd_advice::Findings;
 use etcd_config::upgrade::{Gate, Step};
 use etcd_config::version::Version;
 use std::collections::BTreeMap;

@@ -3,6 +3,7 @@
 use super::{Candidate, ClusterUpgrade};
 use crate::observed::Live;
 use crate::releases::archive;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_config::upgrade::{
     Defect, Gate, NoPath, Releases, Step, advisories, defect, is_newer, path, security_floor, without_defect,
 };
@@ -58,13 +59,12 @@ impl Route {
 
 impl ClusterUpgrade<'_> {
     /// Fails if there is no way, or if it has several steps and `etcd_upgrade_path` is not set.
-    pub(super) fn route(&self, candidates: &[Candidate<'_>]) -> Result<Route, String> {
+    pub(super) fn route(&self, candidates: &[Candidate<'_>]) -> Result<Route, Refusal> {
         let name = &self.cluster.name;
         let versions: BTreeSet<Version> = candidates.iter().filter_map(|candidate| candidate.version).collect();
         let (Some(oldest), Some(newest)) = (versions.first().copied(), versions.last().copied()) else {
-            return Err(format!(
-                "the versions of the members of cluster {name} are unknown: check etcd_address and etcd_binary of its hosts, then run the same command again"
-            ));
+            return Err(refusal!(UpgradeUnhealthy, name;
+                "the versions of the members of cluster {name} are unknown: check etcd_address and etcd_binary of its hosts, then run the same command again"));
         };
         let mut releases = if self.request.releases.is_empty() {
             Releases::known()
@@ -94,7 +94,7 @@ impl ClusterUpgrade<'_> {
     }
 
     /// Refuses a way of several steps, unless the run may take all of them.
-    fn one_run(&self, route: Route, newest: Version) -> Result<Route, String> {
+    fn one_run(&self, route: Route, newest: Version) -> Result<Route, Refusal> {
         match route.steps.as_slice() {
             [first, second, ..] if !self.request.path => Err(self.several(*first, *second, &route, newest)),
             _ => Ok(route),
@@ -102,34 +102,36 @@ impl ClusterUpgrade<'_> {
     }
 
     /// The version that `etcd_version` asks for. A series means its newest release.
-    fn target(&self, releases: &Releases) -> Result<Version, String> {
+    fn target(&self, releases: &Releases) -> Result<Version, Refusal> {
         let name = &self.cluster.name;
         let wanted = self.cluster.members.iter().map(|member| member.version.as_deref().unwrap_or_default());
         let wanted: Vec<&str> = wanted.collect::<BTreeSet<_>>().into_iter().collect();
         let text = match wanted.as_slice() {
             [text] if !text.is_empty() => text,
             [] | [_] => {
-                return Err(format!(
-                    "etcd_version is not set for cluster {name}: name the version to upgrade to: ./etcd-upgrade.yml -e etcd_version=VERSION"
-                ));
+                return Err(refusal!(InvalidTarget, name,
+                    upgrade = Playbook::Upgrade.run().set("etcd_version", "VERSION");
+                    "etcd_version is not set for cluster {name}: name the version to upgrade to: {upgrade}"));
             }
             several => {
                 let several: Vec<&str> =
                     several.iter().map(|text| if text.is_empty() { "not set" } else { *text }).collect();
-                return Err(format!(
-                    "etcd_version differs between the hosts of cluster {name} ({}), and all its members get the same version: set it for the whole cluster, or with -e etcd_version=VERSION",
-                    several.join(", ")
-                ));
+                return Err(refusal!(InvalidTarget, name, option = Command::again().set("etcd_version", "VERSION");
+                    "etcd_version differs between the hosts of cluster {name} ({}), and all its members get the same version: set it for the whole cluster, or with {option}",
+                    several.join(", ")));
             }
         };
-        let release = releases.resolve(text).map_err(|error| format!("etcd_version of cluster {name}: {error}"))?;
+        let release = releases
+            .resolve(text)
+            .map_err(|error| refusal!(InvalidTarget, name; "etcd_version of cluster {name}: {error}"))?;
         release.ok_or_else(|| {
-            format!("etcd_version of cluster {name} is {text}, and no release of that series is known: name the release, such as {text}.1")
+            refusal!(InvalidTarget, name;
+                "etcd_version of cluster {name} is {text}, and no release of that series is known: name the release, such as {text}.1")
         })
     }
 
     /// The message about members that cannot run in one cluster. At most one of the versions runs.
-    fn apart(&self, candidates: &[Candidate<'_>]) -> String {
+    fn apart(&self, candidates: &[Candidate<'_>]) -> Refusal {
         let running = candidates
             .iter()
             .filter(|candidate| candidate.listed.healthy)
@@ -141,11 +143,9 @@ impl ClusterUpgrade<'_> {
             .filter_map(|candidate| Some(format!("{} has etcd {}", candidate.member.host, candidate.version?)))
             .collect();
         let running = running.map_or_else(|| "the same version".to_owned(), |running| format!("etcd {running}"));
-        format!(
+        refusal!(UpgradeUnhealthy, self.cluster.name;
             "the members of cluster {} may be only one minor version apart, and {}: install {running} there, as on the other hosts, then run the same command again",
-            self.cluster.name,
-            hosts.join(", ")
-        )
+            self.cluster.name, hosts.join(", "))
     }
 
     /// The way to a version that is older than one that runs.
@@ -155,7 +155,7 @@ impl ClusterUpgrade<'_> {
         newest: Version,
         target: Version,
         releases: &Releases,
-    ) -> Result<Route, String> {
+    ) -> Result<Route, Refusal> {
         let name = &self.cluster.name;
         let steps = if oldest.series() == target.series() {
             // While one member has the old series, the cluster uses that, and the others can return to it.
@@ -164,33 +164,35 @@ impl ClusterUpgrade<'_> {
             path(newest, target, releases).map_err(|error| self.no_path(newest, target, &error))?
         };
         if self.live.is_none() {
-            return Err(format!(
-                "cluster {name} does not serve, and etcd prepares a downgrade to {target} only while it does: start it with etcd {newest}: ./etcd.yml"
-            ));
+            return Err(refusal!(NoLeader, name, converge = Playbook::Etcd;
+                "cluster {name} does not serve, and etcd prepares a downgrade to {target} only while it does: start it with etcd {newest}: {converge}"));
         }
         if !self.cluster.is_forced(Force::Downgrade) {
-            return Err(format!(
-                "cluster {name} has members with etcd {newest}, and etcd_version asks for {target}, which is older: set etcd_version to {newest} or a newer version; to go back: -e etcd_force=downgrade"
-            ));
+            return Err(refusal!(Downgrade, name, force = Force::Downgrade;
+                "cluster {name} has members with etcd {newest}, and etcd_version asks for {target}, which is older: set etcd_version to {newest} or a newer version; to go back: {force}"));
         }
         self.one_run(Route { steps, target, back: true }, newest)
     }
 
-    fn no_path(&self, from: Version, target: Version, error: &NoPath) -> String {
+    fn no_path(&self, from: Version, target: Version, error: &NoPath) -> Refusal {
         let (major, minor) = KNOWN.oldest;
-        let next = match error {
-            NoPath::NoRelease(_) if !self.request.releases.is_empty() => {
-                "put its archive next to that of the requested version (etcd_archive)".to_owned()
-            }
-            NoPath::NoRelease(release) => format!("go there first: ./etcd-upgrade.yml -e etcd_version={release}"),
-            NoPath::TooOld(_) => format!("upgrade it to {major}.{minor} first, as etcd's documentation says"),
-            NoPath::OtherMajor(_) | NoPath::NoDowngrade(_) => "set etcd_version to another version".to_owned(),
-        };
-        format!("cluster {} cannot go from etcd {from} to {target}: {error}; {next}", self.cluster.name)
+        let name = &self.cluster.name;
+        let cause = format!("cluster {name} cannot go from etcd {from} to {target}: {error}");
+        match error {
+            NoPath::NoRelease(_) if !self.request.releases.is_empty() => refusal!(InvalidTarget, name;
+                "{cause}; put its archive next to that of the requested version (etcd_archive)"),
+            NoPath::NoRelease(release) => refusal!(InvalidTarget, name,
+                upgrade = Playbook::Upgrade.run().set("etcd_version", release.to_string());
+                "{cause}; go there first: {upgrade}"),
+            NoPath::TooOld(_) => refusal!(InvalidTarget, name;
+                "{cause}; upgrade it to {major}.{minor} first, as etcd's documentation says"),
+            NoPath::OtherMajor(_) | NoPath::NoDowngrade(_) => refusal!(InvalidTarget, name;
+                "{cause}; set etcd_version to another version"),
+        }
     }
 
     /// The message about a way with several steps, which names the first one.
-    fn several(&self, first: Step, second: Step, route: &Route, newest: Version) -> String {
+    fn several(&self, first: Step, second: Step, route: &Route, newest: Version) -> Refusal {
         let floor = second.gates().iter().find_map(|gate| match gate {
             Gate::Floor { least, because } => Some((least, because)),
             Gate::AuthenticationOff | Gate::NoV2Content => None,
@@ -202,23 +204,20 @@ impl ClusterUpgrade<'_> {
             None => "etcd moves by one minor version at a time".to_owned(),
         };
         // Some members may be past the first step already.
-        let alone = if route.back || newest <= first.to {
-            format!("upgrade to {0} first: ./etcd-upgrade.yml -e etcd_version={0}; ", first.to)
-        } else {
-            String::new()
-        };
         let versions: Vec<String> = route.steps.iter().map(|step| step.to.to_string()).collect();
-        format!(
-            "cluster {} has etcd {}, and does not get {} in one step: {because}; {alone}to take all steps in one run ({}): -e etcd_upgrade_path=true",
-            self.cluster.name,
-            first.from,
-            versions.last().map_or("it", String::as_str),
-            versions.join(", then "),
-        )
+        let mut refusal = refusal!(SeveralSteps, self.cluster.name;
+            "cluster {} has etcd {}, and does not get {} in one step: {because}", self.cluster.name, first.from,
+            versions.last().map_or("it", String::as_str));
+        if route.back || newest <= first.to {
+            let upgrade = Playbook::Upgrade.run().set("etcd_version", first.to.to_string());
+            refusal = refusal.or(&format!("upgrade to {} first:", first.to), upgrade);
+        }
+        let all = format!("to take all steps in one run ({}):", versions.join(", then "));
+        refusal.or(&all, Command::again().set("etcd_upgrade_path", true))
     }
 
     /// What prevents the steps. Conditions that depend on the data are checked during the upgrade.
-    pub(super) fn obstacles(&self, live: &Live, candidates: &[Candidate<'_>], route: &Route) -> Vec<String> {
+    pub(super) fn obstacles(&self, live: &Live, candidates: &[Candidate<'_>], route: &Route) -> Vec<Refusal> {
         let mut problems = Vec::new();
         for step in &route.steps {
             // A patch upgrade makes nothing worse.
@@ -230,10 +229,9 @@ impl ClusterUpgrade<'_> {
         }
         if self.needs_outage(live, route) && !self.cluster.is_forced(Force::Outage) {
             let state = if live.auth.is_some() { "is on" } else { "may be on" };
-            problems.push(format!(
-                "authentication of cluster {} {state}, and members with etcd 3.4 and 3.5 would then store different passwords, so they cannot be upgraded one by one: to stop all of them, and start them together with the new version, while the cluster does not serve: -e etcd_force=outage",
-                self.cluster.name
-            ));
+            problems.push(refusal!(OutageNeeded, self.cluster.name, force = Force::Outage;
+                "authentication of cluster {} {state}, and members with etcd 3.4 and 3.5 would then store different passwords, so they cannot be upgraded one by one: to stop all of them, and start them together with the new version, while the cluster does not serve: {force}",
+                self.cluster.name));
         }
         if live.auth.as_deref() != Some("off") && !self.cluster.is_forced(Force::Release) {
             problems.extend(self.old_applications(route));
@@ -241,17 +239,15 @@ impl ClusterUpgrade<'_> {
         // It may not have applied all entries of the old format yet.
         let down = live.members.iter().find(|listed| !listed.healthy).filter(|_| self.live.is_some());
         if let Some(down) = down.filter(|_| self.needs_outage(live, route)) {
-            problems.push(format!(
-                "{} of cluster {} is down, and members that are upgraded together must all serve before: ./etcd-recover.yml repairs it",
-                down.label(),
-                self.cluster.name
-            ));
+            problems.push(refusal!(UpgradeUnhealthy, self.cluster.name, recover = Playbook::Recover;
+                "{} of cluster {} is down, and members that are upgraded together must all serve before: {recover} repairs it",
+                down.label(), self.cluster.name));
         }
         problems
     }
 
     /// Refuses steps after which an application cannot use the cluster.
-    fn old_applications(&self, route: &Route) -> Vec<String> {
+    fn old_applications(&self, route: &Route) -> Vec<Refusal> {
         let asked = self.cluster.hosts.iter().filter_map(|host| self.request.applications.get(host));
         let found = asked.filter_map(|answer| answer["results"].as_array()).flatten();
         let mut problems = Vec::new();
@@ -260,33 +256,30 @@ impl ClusterUpgrade<'_> {
             let Some((application, version)) = name.as_str().zip(version.as_str()) else { continue };
             let Ok(release) = version.parse::<Version>() else { continue };
             let Some(least) = route.steps.iter().find_map(|step| step.needs(application, release)) else { continue };
-            problems.push(format!(
-                "{application} {version} on {} cannot use cluster {} with etcd {}: upgrade it to {least}, or to the latest release of a newer series; to upgrade etcd anyway: -e etcd_force=release",
-                result["item"]["host"].as_str().unwrap_or("its host"), self.cluster.name, route.target
-            ));
+            problems.push(refusal!(ConsumerTooOld, self.cluster.name, force = Force::Release;
+                "{application} {version} on {} cannot use cluster {} with etcd {}: upgrade it to {least}, or to the latest release of a newer series; to upgrade etcd anyway: {force}",
+                result["item"]["host"].as_str().unwrap_or("its host"), self.cluster.name, route.target));
         }
         problems
     }
 
     /// Refuses other sources than release archives, which are unpacked before a member stops, and kept for the way back.
-    pub(super) fn without_archive(&self) -> Option<String> {
+    pub(super) fn without_archive(&self) -> Option<Refusal> {
         let other = self.cluster.members.iter().find(|member| member.install_method != "archive")?;
-        Some(format!(
-            "etcd_install_method of cluster {} is {}, and upgrades need release archives, because packages replace the release to go back to: -e etcd_install_method=archive -e etcd_archive={}",
-            self.cluster.name,
-            other.install_method,
-            archive(self.seen.values())
-        ))
+        Some(refusal!(ArchiveNeeded, self.cluster.name,
+            option = Command::again().set("etcd_install_method", "archive").set("etcd_archive", archive(self.seen.values()));
+            "etcd_install_method of cluster {} is {}, and upgrades need release archives, because packages replace the release to go back to: {option}",
+            self.cluster.name, other.install_method))
     }
 
     /// Refuses a single archive for several steps.
-    fn one_archive(&self, route: &Route) -> Option<String> {
+    fn one_archive(&self, route: &Route) -> Option<Refusal> {
         let [_, .., last] = route.steps.as_slice() else { return None };
         self.cluster.members.iter().any(|member| !member.any_release).then(|| {
-            format!(
-                "etcd_archive of cluster {} names one archive, and the path to etcd {} takes several: write {{version}} in place of the version, such as -e etcd_archive={}",
-                self.cluster.name, last.to, archive(self.seen.values())
-            )
+            refusal!(ArchiveNeeded, self.cluster.name,
+                option = Command::again().set("etcd_archive", archive(self.seen.values()));
+                "etcd_archive of cluster {} names one archive, and the path to etcd {} takes several: write {{version}} in place of the version, such as {option}",
+                self.cluster.name, last.to)
         })
     }
 
@@ -300,20 +293,15 @@ impl ClusterUpgrade<'_> {
         route.has(Gate::AuthenticationOff) && live.auth.as_deref() != Some("off") && apart
     }
 
-    fn defective(&self, release: Version, defect: &Defect) -> Option<String> {
-        let anyway = if defect.loses_data {
-            String::new()
-        } else {
-            format!("; to install {release} anyway: -e etcd_force=release")
-        };
-        (defect.loses_data || !self.cluster.is_forced(Force::Release)).then(|| {
-            format!(
-                "cluster {} would get etcd {release}, which {}: set etcd_version to {} or newer{anyway}",
-                self.cluster.name,
-                defect.effect,
-                without_defect(release)
-            )
-        })
+    fn defective(&self, release: Version, defect: &Defect) -> Option<Refusal> {
+        let refusal = refusal!(DefectiveRelease, self.cluster.name;
+            "cluster {} would get etcd {release}, which {}: set etcd_version to {} or newer", self.cluster.name,
+            defect.effect, without_defect(release));
+        if defect.loses_data {
+            return Some(refusal);
+        }
+        (!self.cluster.is_forced(Force::Release))
+            .then(|| refusal.or(&format!("to install {release} anyway:"), Force::Release))
     }
 
     /// Warnings about the requested version, and about what the upgrade interrupts.

@@ -2,6 +2,7 @@
 
 use crate::{run, run_in};
 use ansible_protocol::{Context, Failure, Outcome};
+use etcd_advice::Code;
 use etcd_facts::backup::{Backup, Listing, Other, Snapshot};
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -124,13 +125,14 @@ fn without_snapshots_the_run_fails() {
     let listed =
         json!({ HOSTS[0]: registered(&nothing()), HOSTS[1]: registered(&lost), "10.0.0.4": registered(&nothing()) });
     let clusters = clusters(&["10.0.0.4"]);
-    let failure = fetch(&clusters, &listed).unwrap_err();
-    for part in [
-        "2 problems: no host of cluster etcd has an undamaged snapshot: the last backup was taken at 2026-01-02T05:00:00Z",
-        "; no host of cluster other has an undamaged snapshot; to take one now: ./etcd-backup.yml",
-    ] {
-        assert!(failure.msg.contains(part), "{part}: {failure}");
-    }
+    crate::refused(
+        fetch(&clusters, &listed),
+        &[Code::NoBackup],
+        &[
+            "2 problems: no host of cluster etcd has an undamaged snapshot: the last backup was taken at 2026-01-02T05:00:00Z",
+            "; no host of cluster other has an undamaged snapshot; to take one now: ./etcd-backup.yml",
+        ],
+    );
     // An earlier task may have predicted a backup.
     let preview = Context { check_mode: true, ..Context::default() };
     let outcome = run_in(json!({ "state": "fetch", "clusters": clusters, "listed": listed }), &preview).unwrap();

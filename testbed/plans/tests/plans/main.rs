@@ -31,6 +31,7 @@ mod status_members;
 mod upgrade;
 
 use ansible_protocol::{Context, Failure, Module, Outcome, read_arguments};
+use etcd_advice::Code;
 use etcd_inventory::EtcdInventory;
 use etcd_plan::EtcdPlan;
 use serde_json::{Map, Value, json};
@@ -84,4 +85,12 @@ fn steps(tags: &[&str]) -> Value {
     let one = json!({ "groups": { "etcd": ["10.0.0.1"] }, "hosts": { "10.0.0.1": { "etcd_seq": 1 } }, "play_hosts": ["10.0.0.1"],
                       "run_tags": tags });
     run(one).unwrap().values["steps"].clone()
+}
+
+/// Asserts that the run was refused before any change, with exactly these codes, and with all these parts in its message.
+#[track_caller]
+fn refused<T: std::fmt::Debug>(result: Result<T, Failure>, codes: &[Code], parts: &[&str]) {
+    let failure = result.expect_err("it must be refused");
+    etcd_plans::assert_refused(&failure, codes, parts);
+    assert!(failure.msg.ends_with("Nothing was changed on any host."), "{failure}");
 }

@@ -1,6 +1,7 @@
 //! `state=maintain`: what the tags ask for, and when it is refused.
 
 use crate::upgrade::scene::{Scene, down};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -44,27 +45,27 @@ fn a_cluster_that_rests_does_not_keep_others_waiting() {
     assert_eq!(plan["turns"].as_array().unwrap().len(), 1);
 }
 
-#[test_case(cluster(9 * GB, "all").with(2, |member| *member = down(member.version)), &["etcd-3", "does not serve"]; "a member is down")]
-#[test_case(cluster(9 * GB, "all").with(2, |member| member.learner = true), &["etcd-3", "still a learner"]; "a learner")]
-#[test_case(cluster(9 * GB, "all").alarm("NOSPACE"), &["the alarm NOSPACE", "./etcd-recover.yml"]; "an alarm")]
-#[test_case(cluster(9 * GB, "all").alarm("CORRUPT"), &["the alarm CORRUPT", "./etcd-recover.yml"]; "different data")]
-#[test_case(cluster(9 * GB, "all").with(2, |member| member.version = "3.5.33".parse().unwrap()), &["finish the upgrade"]; "an upgrade that is not finished")]
-#[test_case(Scene::new(&["3.6.17"], "3.6").sizes(10 * GB, 1).ask("state", "maintain"), &["only one voting member", "-e etcd_force=restart"]; "a single member")]
-#[test_case(cluster(0, "etcd_disarm").alarm("CORRUPT"), &["different data", "./etcd-recover.yml"]; "an alarm that stays")]
-#[test_case(cluster(0, "etcd_stop").ask("tags", json!(["etcd_stop", "etcd_defrag"])), &["cannot be combined"]; "stopping and more")]
-#[test_case(cluster(0, "etcd_stop").ask("hosts", json!(["10.0.0.1"])), &["10.0.0.2, 10.0.0.3 would go on"]; "stopping a part")]
-#[test_case(cluster(0, "etcd_stop").with(1, |member| member.reachable = false), &["10.0.0.2 cannot be reached"]; "stopping hosts that cannot be reached")]
-fn what_is_not_safe_is_refused(scene: Scene, parts: &[&str]) {
-    scene.refused(parts);
+#[test_case(cluster(9 * GB, "all").with(2, |member| *member = down(member.version)), &[Code::DefragUnsafe], &["etcd-3", "does not serve"]; "a member is down")]
+#[test_case(cluster(9 * GB, "all").with(2, |member| member.learner = true), &[Code::DefragUnsafe], &["etcd-3", "still a learner"]; "a learner")]
+#[test_case(cluster(9 * GB, "all").alarm("NOSPACE"), &[Code::Alarm], &["the alarm NOSPACE", "./etcd-recover.yml"]; "an alarm")]
+#[test_case(cluster(9 * GB, "all").alarm("CORRUPT"), &[Code::Alarm], &["the alarm CORRUPT", "./etcd-recover.yml"]; "different data")]
+#[test_case(cluster(9 * GB, "all").with(2, |member| member.version = "3.5.33".parse().unwrap()), &[Code::UpgradeUnfinished], &["finish the upgrade"]; "an upgrade that is not finished")]
+#[test_case(Scene::new(&["3.6.17"], "3.6").sizes(10 * GB, 1).ask("state", "maintain"), &[Code::SingleVoter], &["-e etcd_force=restart"]; "a single member")]
+#[test_case(cluster(0, "etcd_disarm").alarm("CORRUPT"), &[Code::CorruptAlarm], &["./etcd-recover.yml"]; "an alarm that stays")]
+#[test_case(cluster(0, "etcd_stop").ask("tags", json!(["etcd_stop", "etcd_defrag"])), &[Code::StopWithOtherTags], &[]; "stopping and more")]
+#[test_case(cluster(0, "etcd_stop").ask("hosts", json!(["10.0.0.1"])), &[Code::PartialStop], &["10.0.0.2, 10.0.0.3 would go on"]; "stopping a part")]
+#[test_case(cluster(0, "etcd_stop").with(1, |member| member.reachable = false), &[Code::PartialStop, Code::StopInUse], &["10.0.0.2 cannot be reached"]; "stopping hosts that cannot be reached")]
+fn what_is_not_safe_is_refused(scene: Scene, codes: &[Code], parts: &[&str]) {
+    scene.refused(codes, parts);
 }
 
 /// The member that gets the leadership, or why there is none.
-fn next_leader(scene: &Scene, prefers: &str) -> Result<Option<String>, String> {
+fn next_leader(scene: &Scene, prefers: &str) -> Result<Option<String>, ansible_protocol::Failure> {
     let mut arguments = scene.arguments(&[]);
     for member in arguments["clusters"]["etcd"]["members"].as_array_mut().unwrap() {
         member["prefers"] = json!(prefers);
     }
-    let plan: Value = crate::run(arguments).map_err(|failure| failure.msg)?.values.into();
+    let plan: Value = crate::run(arguments)?.values.into();
     Ok(plan["turns"][0]["leader"].as_str().map(ToOwned::to_owned))
 }
 
@@ -81,9 +82,8 @@ fn the_leader_moves_to_the_preferred_host() {
 #[test]
 fn a_host_that_cannot_lead_is_named() {
     let scene = cluster(0, "etcd_move_leader").with(1, |member| *member = down(member.version));
-    let refusal = |prefers: &str| next_leader(&scene, prefers).unwrap_err();
-    assert!(refusal("10.0.0.2").contains("10.0.0.2 cannot lead cluster etcd"));
-    assert!(refusal("10.0.0.9").contains("names no member of cluster etcd"));
+    crate::refused(next_leader(&scene, "10.0.0.2"), &[Code::LeaderUnavailable], &["10.0.0.2 cannot lead cluster etcd"]);
+    crate::refused(next_leader(&scene, "10.0.0.9"), &[Code::LeaderUnavailable], &["names no member of cluster etcd"]);
 }
 
 #[test]
@@ -111,25 +111,35 @@ fn hosts_that_do_not_answer_are_not_taken_for_started() {
         "{:?}",
         some.warnings
     );
-    assert!(crate::run(arguments(0..3)).unwrap_err().msg.contains("none of its hosts answers"));
+    crate::refused(crate::run(arguments(0..3)), &[Code::NoLeader], &["none of its hosts answers"]);
 }
 
 #[test]
 fn clusters_of_clients_are_left_alone() {
-    let refusal = |tag: &str, client: &str, force: &'static str| {
+    let plan = |tag: &str, client: &str, force: &'static str| {
         let mut arguments = cluster(0, tag).force(force).arguments(&[]);
         let usage = json!({ "clients": [client], "complete": true, "keys": 1, "revision": 1, "leases": { "count": 0, "sample": [] } });
         for seen in arguments["observed"].as_object_mut().unwrap().values_mut() {
             seen["cluster"]["usage"] = usage.clone();
         }
-        crate::run(arguments).err().map(|failure| failure.msg).unwrap_or_default()
+        crate::run(arguments)
     };
     let kubernetes = "Kubernetes in /registry";
-    assert!(refusal("etcd_compact", kubernetes, "").contains("-e etcd_force=compact"));
-    assert_eq!(refusal("etcd_compact", kubernetes, "compact"), "");
-    assert_eq!(refusal("etcd_compact", "Patroni cluster pg in /service", ""), "");
-    assert!(
-        refusal("etcd_stop", "Patroni cluster pg in /service", "").contains("to stop it anyway: -e etcd_force=in_use")
+    crate::refused(plan("etcd_compact", kubernetes, ""), &[Code::KubernetesCompacts], &["-e etcd_force=compact"]);
+    plan("etcd_compact", kubernetes, "compact").unwrap();
+    plan("etcd_compact", "Patroni cluster pg in /service", "").unwrap();
+    crate::refused(
+        plan("etcd_stop", "Patroni cluster pg in /service", ""),
+        &[Code::StopInUse],
+        &["to stop it anyway: -e etcd_force=in_use"],
     );
-    assert_eq!(refusal("etcd_stop", kubernetes, "in_use"), "");
+    plan("etcd_stop", kubernetes, "in_use").unwrap();
+}
+
+#[test]
+fn a_cluster_whose_authority_has_expired_is_not_maintained() {
+    let mut arguments = cluster(9 * GB, "all").arguments(&[]);
+    let expired = json!({ "description": "CN=old", "trusted": [], "remaining_days": -1 });
+    arguments["clusters"]["etcd"]["members"][0]["authority"] = expired;
+    crate::refused(crate::run(arguments), &[Code::CertificateExpired], &["./etcd.yml -e etcd_force=renew_ca,restart"]);
 }

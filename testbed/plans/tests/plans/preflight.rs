@@ -3,6 +3,7 @@
 use crate::run;
 use ansible_protocol::Failure;
 use ansible_protocol::clock;
+use etcd_advice::Code;
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 use test_case::test_case;
@@ -136,8 +137,7 @@ fn a_run_warns_or_refuses() {
     let scene = |reaction| Scene { reaction, ..Scene::ready().with("/open_files/known", json!(512)) };
     assert_eq!(scene("skip").plan().unwrap().get("warnings"), None);
     assert!(list(&scene("warn").plan().unwrap(), "warnings")[0].contains("LimitNOFILE"));
-    let refused = scene("refuse").plan().unwrap_err();
-    assert!(refused.msg.contains("LimitNOFILE") && refused.msg.contains("Nothing was changed"), "{refused}");
+    crate::refused(scene("refuse").plan(), &[Code::PreflightFailed], &["LimitNOFILE"]);
     assert!(Scene { reaction: "refuse", ..Scene::ready() }.plan().is_ok());
 }
 

@@ -2,6 +2,7 @@
 
 use crate::{run, run_in};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_advice::Code;
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 
@@ -138,12 +139,9 @@ impl Scene {
         self.plan().unwrap().values.into()
     }
 
-    fn refused(&self, parts: &[&str]) {
-        let msg = self.plan().unwrap_err().msg;
-        for part in parts {
-            assert!(msg.contains(part), "{part:?} is not in: {msg}");
-        }
-        assert!(msg.ends_with("Nothing was changed on any host."), "{msg}");
+    #[track_caller]
+    fn refused(&self, codes: &[Code], parts: &[&str]) {
+        crate::refused(self.plan(), codes, parts);
     }
 }
 
@@ -262,30 +260,33 @@ fn former_members_are_only_cleaned_up() {
 #[test]
 fn no_member_is_removed_while_another_one_is_down() {
     let scene = Scene::new(5, &[0]).with(4, |member| member.serves = false);
-    scene.refused(&["etcd-5 (5) is down", "-e etcd_force=remove"]);
+    scene.refused(&[Code::VoterDown], &["etcd-5 (5) is down", "-e etcd_force=remove"]);
     assert_eq!(leaving(&scene.set("etcd_force", json!("remove")).removal()), pairs(&[("1", "10.0.0.2")]));
     // No override changes arithmetic.
     let scene = Scene::new(3, &[0]).with(2, |member| member.serves = false).set("etcd_force", json!("remove"));
-    scene.refused(&["1 of 2 remaining voters would be below the quorum of 2"]);
+    scene.refused(&[Code::QuorumLoss], &["1 of 2 remaining voters would be below the quorum of 2"]);
 }
 
 #[test]
 fn without_a_quorum_nothing_is_removed() {
     let down = |member: &mut Member| (member.serves, member.reachable) = (false, false);
-    Scene::new(3, &[0]).with(1, down).with(2, down).refused(&["without a quorum no member can be removed"]);
+    Scene::new(3, &[0])
+        .with(1, down)
+        .with(2, down)
+        .refused(&[Code::NoLeader], &["without a quorum no member can be removed"]);
 }
 
 #[test]
 fn the_last_member_is_removed_only_with_the_cluster() {
     let absent = |member: &mut Member| *member = Member { listed: false, started: false, serves: false, ..MEMBER };
-    Scene::new(2, &[0]).with(1, absent).refused(&["it is the only voter", "./etcd-rm.yml"]);
+    Scene::new(2, &[0]).with(1, absent).refused(&[Code::LastMember], &["it is the only voter", "./etcd-rm.yml"]);
 }
 
 #[test]
 fn data_of_a_member_is_not_deleted_before_it_has_left() {
     let mut scene = Scene::new(3, &[0]);
     scene.steps = (false, true);
-    scene.refused(&["10.0.0.1 is still a member of cluster etcd"]);
+    scene.refused(&[Code::StillMember], &["10.0.0.1 is still a member of cluster etcd"]);
     scene.steps = (false, false);
     assert_eq!(scene.removal()["hosts"]["10.0.0.1"]["gone"], false);
     scene.steps = (false, true);
@@ -296,7 +297,7 @@ fn data_of_a_member_is_not_deleted_before_it_has_left() {
 fn the_safeguard_stops_everything() {
     Scene::new(3, &[0])
         .set("etcd_safeguard", json!("yes"))
-        .refused(&["etcd_safeguard is true on 10.0.0.1", "-e etcd_safeguard=false"]);
+        .refused(&[Code::RemoveSafeguard], &["etcd_safeguard is true on 10.0.0.1", "-e etcd_safeguard=false"]);
     assert!(Scene::new(3, &[0]).set("etcd_safeguard", json!("no")).plan().is_ok());
 }
 
@@ -315,7 +316,10 @@ fn a_cluster_in_use_is_not_removed() {
     let mut scene = Scene::new(3, &[0, 1, 2]);
     scene.usage =
         json!({ "leases": { "count": 2 }, "clients": ["Patroni cluster pg-main in /service"], "complete": true });
-    scene.refused(&["in use by Patroni cluster pg-main in /service, 2 live leases", "-e etcd_force=in_use"]);
+    scene.refused(
+        &[Code::RemoveInUse],
+        &["in use by Patroni cluster pg-main in /service, 2 live leases", "-e etcd_force=in_use"],
+    );
     assert!(scene.set("etcd_force", json!("in_use")).plan().is_ok());
 }
 
@@ -325,11 +329,17 @@ fn a_running_cluster_with_unknown_clients_is_not_removed() {
     scene.usage = json!({ "leases": { "count": 0 }, "clients": [], "complete": false });
     assert!(scene.plan().is_ok());
     scene.usage = json!({ "leases": { "count": 0 }, "watchers": 1, "writes": 3, "clients": [], "complete": false });
-    scene.refused(&["is in use by 1 watcher, 3 recent writes: stop its clients first", "-e etcd_force=in_use"]);
+    scene.refused(
+        &[Code::RemoveInUse],
+        &["is in use by 1 watcher, 3 recent writes: stop its clients first", "-e etcd_force=in_use"],
+    );
     // As with a wrong password: the members serve, and reject queries. Skipping the snapshot does not skip this check.
     let mute = |member: &mut Member| member.mute = true;
     let scene = Scene::new(2, &[0, 1]).with(0, mute).with(1, mute).set("etcd_rm_snapshot", json!(false));
-    scene.refused(&["etcd runs on 10.0.0.1, but the clients of cluster etcd are unknown (x)", "-e etcd_force=in_use"]);
+    scene.refused(
+        &[Code::RemoveInUse],
+        &["etcd runs on 10.0.0.1, but the clients of cluster etcd are unknown (x)", "-e etcd_force=in_use"],
+    );
     assert!(scene.set("etcd_force", json!("in_use")).plan().is_ok());
 }
 
@@ -348,10 +358,10 @@ fn a_member_with_another_address_does_not_count_as_removed() {
     // Its data still shows which member it is.
     assert_eq!(leaving(&scene.removal()), pairs(&[("3", "10.0.0.1")]));
     let lost = scene.with(2, |member| member.reachable = false);
-    lost.refused(&[
-        "member etcd-3 (3) of cluster etcd has the address https://10.0.0.3:2380",
-        "etcd_rm_members\": [\"3\"]",
-    ]);
+    lost.refused(
+        &[Code::AddressChanged],
+        &["member etcd-3 (3) of cluster etcd has the address https://10.0.0.3:2380", "etcd_rm_members\": [\"3\"]"],
+    );
 }
 
 #[test]
@@ -369,7 +379,7 @@ fn data_and_address_must_belong_to_the_same_member() {
         arguments["observed"][host(play)] = swapped(&scene, play, holds);
         let failure = run(arguments).unwrap_err();
         let wanted = format!("on it holds the data of etcd-{0} ({0})", holds + 1);
-        assert!(failure.msg.contains(&wanted), "{}", failure.msg);
+        etcd_plans::assert_refused(&failure, &[Code::ForeignData], &[&wanted]);
     }
 }
 
@@ -385,14 +395,18 @@ fn there_is_no_snapshot_without_its_step() {
 fn an_empty_list_of_members_does_not_mean_all() {
     let mut scene = Scene::new(3, &[0, 1, 2]);
     scene.named = vec![String::new()];
-    scene.refused(&["is not a member"]);
+    scene.refused(&[Code::NoSuchMember], &[]);
     let mut arguments = scene.arguments().unwrap();
     arguments["members"] = json!([]);
     let failure = run(arguments.clone()).unwrap_err();
-    assert!(failure.msg.contains("etcd_rm_members is an empty list"), "{failure}");
+    etcd_plans::assert_refused(&failure, &[Code::InvalidMembers], &["etcd_rm_members is an empty list"]);
     arguments["members"] = json!({ "etcd": true });
     let failure = run(arguments).unwrap_err();
-    assert!(failure.msg.contains("etcd_rm_members is {\"etcd\":true}: use a list of names"), "{failure}");
+    etcd_plans::assert_refused(
+        &failure,
+        &[Code::InvalidMembers],
+        &["etcd_rm_members is {\"etcd\":true}: use a list of names"],
+    );
 }
 
 #[test]
@@ -420,7 +434,7 @@ fn members_are_a_list_or_a_string() {
 fn mistyped_members_are_refused() {
     let mut scene = Scene::new(4, &[0, 1, 2]).with(3, |member| member.known = false);
     scene.named = vec!["10.0.0.44".into()];
-    scene.refused(&["10.0.0.44 is not a member", "cluster etcd has etcd-1 (1), "]);
+    scene.refused(&[Code::NoSuchMember], &["10.0.0.44 is not a member", "cluster etcd has etcd-1 (1), "]);
     // After an interrupted run, the others still leave.
     scene.named.push("10.0.0.4".into());
     let outcome = scene.plan().unwrap();
@@ -432,7 +446,7 @@ fn mistyped_members_are_refused() {
 fn a_cluster_is_not_removed_without_a_last_snapshot() {
     let down = |member: &mut Member| member.serves = false;
     let scene = Scene::new(3, &[0, 1, 2]).with(0, down).with(1, down).with(2, down);
-    scene.refused(&["its last snapshot cannot be taken", "-e etcd_rm_snapshot=false"]);
+    scene.refused(&[Code::NoLastSnapshot], &["-e etcd_rm_snapshot=false"]);
     assert!(scene.set("etcd_rm_snapshot", json!(false)).plan().is_ok());
     // Without data there is nothing to save.
     let empty = |member: &mut Member| (member.serves, member.started) = (false, false);
@@ -442,12 +456,15 @@ fn a_cluster_is_not_removed_without_a_last_snapshot() {
 #[test]
 fn a_cluster_with_unreachable_or_unknown_members_is_not_removed() {
     let scene = Scene::new(3, &[0, 1, 2]).with(2, |member| member.reachable = false);
-    scene.refused(&["10.0.0.3 cannot be reached over SSH", "-e etcd_force=unreachable"]);
+    scene.refused(&[Code::MembersLeftBehind], &["10.0.0.3 cannot be reached over SSH", "-e etcd_force=unreachable"]);
     assert!(scene.set("etcd_force", json!("unreachable")).plan().is_ok());
     let dead = |member: &mut Member| (member.serves, member.reachable) = (false, false);
     assert_eq!(Scene::new(3, &[0, 1, 2]).with(2, dead).removal()["hosts"]["10.0.0.3"]["reachable"], false);
     let stranger = Scene::new(4, &[0, 1, 2]).with(3, |member| member.known = false);
-    stranger.refused(&["members that are not in the inventory, etcd-4 (4)", "etcd_rm_members\": [\"4\"]"]);
+    stranger.refused(
+        &[Code::MembersLeftBehind],
+        &["members that are not in the inventory, etcd-4 (4)", "etcd_rm_members\": [\"4\"]"],
+    );
 }
 
 #[test]
@@ -462,7 +479,10 @@ fn members_missing_in_the_inventory_are_removed_by_name() {
         assert_eq!(removal["targets"], json!([]));
     }
     scene.named = vec!["10.0.0.3".into()];
-    scene.refused(&["10.0.0.3 is host 10.0.0.3 of the inventory: remove it with ./etcd-rm.yml -l 10.0.0.3"]);
+    scene.refused(
+        &[Code::InvalidMembers],
+        &["10.0.0.3 is host 10.0.0.3 of the inventory: remove it with ./etcd-rm.yml -l 10.0.0.3"],
+    );
 }
 
 fn member() -> impl Strategy<Value = Member> {
@@ -513,4 +533,7 @@ proptest! {
 fn a_refusal_has_the_right_kind() {
     let failure = Scene::new(3, &[0]).with(2, |member| member.serves = false).plan().unwrap_err();
     assert_eq!(failure.kind, ErrorKind::QuorumRisk);
+    let stopped =
+        (0..3).fold(Scene::new(3, &[0, 1, 2]), |scene, index| scene.with(index, |member| member.serves = false));
+    assert_eq!(stopped.plan().unwrap_err().kind, ErrorKind::Conflict);
 }

@@ -1,6 +1,7 @@
 //! Free space: what the status reports, and the steps that are refused without it.
 
 use crate::upgrade::scene::Scene;
+use etcd_advice::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -31,8 +32,11 @@ fn the_status_names_disks_that_are_too_full(data: i64, wal: Option<i64>, line: &
 
 #[test]
 fn no_defragmentation_without_room_for_the_copy() {
-    let msg = crate::run(with_space(cluster("maintain"), 150 * MB, None)).unwrap_err().msg;
-    assert!(msg.contains("too little to defragment etcd-2") && msg.contains("free at least 51 MB"), "{msg}");
+    crate::refused(
+        crate::run(with_space(cluster("maintain"), 150 * MB, None)),
+        &[Code::NoSpace],
+        &["too little to defragment etcd-2", "free at least 51 MB"],
+    );
     // The module checks it after the compaction.
     let compacts = cluster("maintain").ask("tags", json!(["etcd_compact", "etcd_defrag"]));
     let plan = crate::run(with_space(compacts, 150 * MB, None)).unwrap();

@@ -23,7 +23,7 @@ mod peers;
 /// Which release of etcd hosts have and get.
 mod releases;
 
-use crate::{run, run_in, steps};
+use crate::{refused, run, run_in, steps};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_host::datadir::{founding_cluster_id, founding_member_id};
 use serde_json::{Value, json};
@@ -146,12 +146,4 @@ fn warned(inventory: Value, observed: &[(&str, Value)]) -> Outcome {
     let observed: serde_json::Map<String, Value> =
         observed.iter().map(|(host, value)| ((*host).to_owned(), at_first(value.clone()))).collect();
     run(json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": observed })).unwrap()
-}
-
-fn refused(result: Result<Outcome, Failure>, parts: &[&str]) {
-    let msg = result.expect_err("it must be refused").msg;
-    for part in parts {
-        assert!(msg.contains(part), "{part:?} is not in: {msg}");
-    }
-    assert!(msg.ends_with("Nothing was changed on any host."), "{msg}");
 }

@@ -9,6 +9,7 @@ pub(crate) mod scene;
 
 use crate::run_in;
 use ansible_protocol::Context;
+use etcd_advice::Code;
 use scene::{Scene, down};
 use serde_json::{Value, json};
 use test_case::test_case;
@@ -52,7 +53,8 @@ fn a_member_with_an_old_release_gets_that_of_the_others() {
     let plan = old("3.6.17").plan();
     assert_eq!((&plan["waves"], &plan["hosts"][HOSTS[2]]["to"]), (&json!({ HOSTS[2]: 0 }), &json!("3.6.17")));
     assert_eq!(plan["hosts"][HOSTS[2]]["checks_v2_store"], true);
-    old("3.7.4").refused(&["upgrade to 3.6.17 first: ./etcd-upgrade.yml -e etcd_version=3.6.17"]);
+    old("3.7.4")
+        .refused(&[Code::SeveralSteps], &["upgrade to 3.6.17 first: ./etcd-upgrade.yml -e etcd_version=3.6.17"]);
     let plan = old("3.7.4").ask("path", true).plan();
     let cluster = &plan["clusters"]["etcd"];
     assert_eq!((&cluster["next"], &cluster["remaining"]), (&json!("3.6.17"), &json!(["3.7.4"])));
@@ -74,9 +76,13 @@ fn a_cluster_without_a_leader_resumes_its_upgrade() {
     }
     // Another member is down too, or this is the end of the run.
     let down = interrupted(2).with(1, |member| member.serves = false);
-    down.refused(&["cannot find out who leads cluster etcd"]);
+    down.refused(&[Code::NoLeader], &["cannot find out who leads cluster etcd"]);
     let end = interrupted(1).ask("previous", json!({ "again": false }));
-    assert!(end.try_plan().unwrap_err().msg.contains("cannot find out who leads cluster etcd"));
+    etcd_plans::assert_refused(
+        &end.try_plan().unwrap_err(),
+        &[Code::NoLeader],
+        &["cannot find out who leads cluster etcd"],
+    );
 }
 
 #[test]
@@ -94,7 +100,7 @@ fn a_cluster_goes_back_on_request() {
     assert_eq!(plan["waves"], json!({ HOSTS[2]: 0, HOSTS[0]: 1 }));
     // Only a cluster that serves can be prepared.
     let stopped = Scene::new(&["3.6.17"], "3.5.36").with(0, |member| member.serves = false).force("downgrade,outage");
-    stopped.refused(&["cluster etcd does not serve", "start it with etcd 3.6.17"]);
+    stopped.refused(&[Code::NoLeader], &["cluster etcd does not serve", "start it with etcd 3.6.17"]);
 }
 
 #[test]
@@ -148,7 +154,7 @@ fn the_last_call_checks_the_result() {
     let report = json!(["cluster etcd has etcd 3.6.17 on 10.0.0.1, 10.0.0.2, 10.0.0.3"]);
     assert_eq!((&plan["acts"], &plan["report"]), (&json!(false), &report));
     let failure = scene.with(2, |member| member.hash = 8).try_plan().unwrap_err();
-    assert!(failure.msg.contains("hold different data") && failure.msg.contains("upgraded before that"), "{failure}");
+    etcd_plans::assert_refused(&failure, &[Code::DataDiffers], &["hold different data", "upgraded before that"]);
     // With etcd_upgrade_pause_after, the others follow in the next run.
     let paused = Scene::new(&["3.6.17", "3.5.36"], "3.6.17").ask("previous", json!({ "again": false })).plan();
     assert_eq!(paused["acts"], false);

@@ -3,6 +3,7 @@
 use crate::run::{Run, write_authority};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, THIRD};
+use etcd_advice::Code;
 use rcgen::{CidrSubnet, ExtendedKeyUsagePurpose, GeneralSubtree, NameConstraints};
 use std::fs;
 use test_case::test_case;
@@ -15,17 +16,20 @@ fn an_authority_that_may_not_certify_the_addresses() {
         params.name_constraints =
             Some(NameConstraints { permitted_subtrees: vec![network], excluded_subtrees: Vec::new() });
     });
-    run.converge().refused(&[
-        "the CA cannot certify 192.0.2.11 for 192.0.2.11 (nameConstraints of \"CN=ca\"",
-        "permitted IP:198.51.100.0/24",
-    ]);
+    run.converge().refused(
+        &[Code::CaUnsuitable],
+        &[
+            "the CA cannot certify 192.0.2.11 for 192.0.2.11 (nameConstraints of \"CN=ca\"",
+            "permitted IP:198.51.100.0/24",
+        ],
+    );
 }
 
 #[test]
 fn an_expired_authority_is_named_with_the_command_that_renews_it() {
     let (run, command) = (Run::on("healthy"), "./etcd.yml -e etcd_force=renew_ca,restart");
     write_authority(&run.path("ca"), |params| params.not_after = rcgen::date_time_ymd(2001, 1, 1));
-    run.converge().refused(&["ca.crt expired at 2001-01-01", command]);
+    run.converge().refused(&[Code::CaExpired], &["ca.crt expired at 2001-01-01", command]);
     let status = run.status().accepted();
     says(&status["report"], &[&format!("the CA in {} has expired", run.path("ca").display()), command]);
     assert_eq!(status["critical"], true);
@@ -36,10 +40,10 @@ fn an_expired_authority_is_named_with_the_command_that_renews_it() {
 fn an_authority_for_servers_only() {
     let run = Run::on("fresh");
     write_authority(&run.path("ca"), |params| params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth]);
-    run.converge().refused(&[
-        &format!("cannot use the CA in {}", run.path("ca").display()),
-        "its extendedKeyUsage lacks clientAuth",
-    ]);
+    run.converge().refused(
+        &[Code::CaUnsuitable],
+        &[&format!("cannot use the CA in {}", run.path("ca").display()), "its extendedKeyUsage lacks clientAuth"],
+    );
 }
 
 #[test_case("$ANSIBLE_VAULT;1.1;AES256\n3132\n", "ca.crt is encrypted with ansible-vault, but it is not secret"; "encrypted")]
@@ -47,23 +51,26 @@ fn an_authority_for_servers_only() {
 fn an_unreadable_certificate_of_the_authority(content: &str, message: &str) {
     let run = Run::on("healthy");
     fs::write(run.path("ca/ca.crt"), content).unwrap();
-    run.converge().refused(&[message]);
+    run.converge().refused(&[Code::CaUnsuitable], &[message]);
 }
 
 #[test]
 fn a_lost_authority_is_replaced_only_by_force_and_on_all_hosts() {
     let run = Run::on("healthy");
     fs::remove_dir_all(run.path("ca")).unwrap();
-    run.tags(&["etcd_config", "etcd_launch"]).converge().refused(&[
-        "the CA of cluster etcd, \"DC=example, DC=corp, OU=one, OU=two, CN=ca\"",
-        "put its ca.key and ca.crt back there",
-        "run ./etcd.yml -e etcd_force=new_ca twice for all hosts",
-    ]);
+    run.tags(&["etcd_config", "etcd_launch"]).converge().refused(
+        &[Code::CaMissing],
+        &[
+            "the CA of cluster etcd, \"DC=example, DC=corp, OU=one, OU=two, CN=ca\"",
+            "put its ca.key and ca.crt back there",
+            "run ./etcd.yml -e etcd_force=new_ca twice for all hosts",
+        ],
+    );
     let forced = run.force("new_ca");
-    forced
-        .limit(&[FIRST])
-        .converge()
-        .refused(&["192.0.2.12, 192.0.2.13 are unreachable or left out by -l: run it for all hosts"]);
+    forced.limit(&[FIRST]).converge().refused(
+        &[Code::CaMissing],
+        &["192.0.2.12, 192.0.2.13 are unreachable or left out by -l: run it for all hosts"],
+    );
     forced.converge().accepted();
 }
 
@@ -73,13 +80,16 @@ fn another_authority_while_members_run() {
     let path = run.path("ca/ca.crt");
     let old = fs::read_to_string(&path).unwrap();
     write_authority(&run.path("ca"), |_| ());
-    run.tags(&["etcd_cert"]).converge().refused(&[
-        "the certificates of 192.0.2.11, 192.0.2.12, 192.0.2.13 were issued by another CA",
-        &format!("ssh 192.0.2.11 cat /etc/etcd/ca.crt >> {}", path.display()),
-    ]);
+    run.tags(&["etcd_cert"]).converge().refused(
+        &[Code::ForeignCa],
+        &[
+            "the certificates of 192.0.2.11, 192.0.2.12, 192.0.2.13 were issued by another CA",
+            &format!("ssh 192.0.2.11 cat /etc/etcd/ca.crt >> {}", path.display()),
+        ],
+    );
     run.force("foreign_ca")
         .converge()
-        .refused(&["etcd_force=foreign_ca would cut running members off from each other"]);
+        .refused(&[Code::ForeignCa], &["etcd_force=foreign_ca would cut running members off from each other"]);
     fs::write(&path, fs::read_to_string(&path).unwrap() + &old).unwrap();
     run.converge().accepted();
 }
@@ -88,7 +98,7 @@ fn another_authority_while_members_run() {
 fn another_authority_while_all_members_are_down() {
     let run = Run::on("stopped");
     write_authority(&run.path("ca"), |_| ());
-    run.converge().refused(&["were issued by another CA", "-e etcd_force=foreign_ca"]);
+    run.converge().refused(&[Code::ForeignCa], &["were issued by another CA", "-e etcd_force=foreign_ca"]);
     run.force("foreign_ca").converge().accepted();
 }
 
@@ -97,7 +107,7 @@ fn a_certificate_that_the_other_members_reject() {
     let run = Run::on("rejected_certificate");
     let parts =
         ["the members that serve reject the certificate of 192.0.2.13", "./etcd.yml -l etcd -e etcd_force=foreign_ca"];
-    run.converge().refused(&parts);
+    run.converge().refused(&[Code::ForeignCa], &parts);
     says(&run.status().accepted()["report"], &parts);
     assert_eq!(Run::on("rejected_certificate_forced").converge().accepted()["hosts"][THIRD]["certifies"], true);
 }

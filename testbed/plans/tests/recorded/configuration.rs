@@ -4,6 +4,7 @@ use crate::FIRST;
 use crate::run::{Run, call};
 use crate::verdict::Verdict;
 use ansible_protocol::{Failure, Outcome};
+use etcd_advice::Code;
 use etcd_conf::EtcdConf;
 use serde_json::{Value, json};
 use test_case::test_case;
@@ -29,18 +30,18 @@ fn the_recorded_configuration_is_accepted() {
 #[test_case(json!({ "enable-v2": true, "no-such-key": 1 }), &["no-such-key"]; "unknown")]
 #[test_case(json!({ "snapshot-count": "many" }), &["snapshot-count", "many"]; "wrong type")]
 fn keys_that_etcd_does_not_accept(extra: Value, parts: &[&str]) {
-    configure(json!({ "etcd_config_extra": extra })).refused(parts);
+    configure(json!({ "etcd_config_extra": extra })).refused(&[Code::InvalidConfig], parts);
 }
 
 #[test]
 fn contradicting_keys() {
-    configure(json!({ "etcd_election_timeout": "400" })).refused(&["nothing was written", "election-timeout"]);
+    configure(json!({ "etcd_election_timeout": "400" })).refused(&[], &["nothing was written", "election-timeout"]);
 }
 
 #[test]
 fn cipher_suites_with_which_etcd_exits() {
     let suites = ["TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384", "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"];
     configure(json!({ "etcd_config_extra": { "cipher-suites": [suites[0]] } }))
-        .refused(&["cipher-suites lacks a suite that HTTP/2 requires", &format!("add {}", suites[1])]);
+        .refused(&[], &["cipher-suites lacks a suite that HTTP/2 requires", &format!("add {}", suites[1])]);
     configure(json!({ "etcd_config_extra": { "cipher-suites": suites } })).accepted();
 }

@@ -3,6 +3,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
+use etcd_advice::Code;
 use serde_json::json;
 
 #[test]
@@ -16,43 +17,53 @@ fn new_hosts_create_a_cluster() {
 #[test]
 fn a_cluster_is_created_only_with_all_its_hosts() {
     let run = Run::on("fresh");
-    run.limit(&[FIRST]).converge().refused(&[
-        "cluster etcd cannot be created on 192.0.2.11 without 192.0.2.12, 192.0.2.13",
-        "run ./etcd.yml for all its hosts",
-    ]);
-    run.without_ssh(THIRD).converge().refused(&[
-        "cluster etcd cannot be created on 192.0.2.11, 192.0.2.12 without 192.0.2.13, which are unreachable",
-    ]);
+    run.limit(&[FIRST]).converge().refused(
+        &[Code::PartialBootstrap],
+        &[
+            "cluster etcd cannot be created on 192.0.2.11 without 192.0.2.12, 192.0.2.13",
+            "run ./etcd.yml for all its hosts",
+        ],
+    );
+    run.without_ssh(THIRD).converge().refused(
+        &[Code::PartialBootstrap],
+        &["cluster etcd cannot be created on 192.0.2.11, 192.0.2.12 without 192.0.2.13, which are unreachable"],
+    );
 }
 
 #[test]
 fn joining_while_no_cluster_runs() {
-    Run::on("fresh")
-        .set(json!({ "etcd_init": "existing" }))
-        .converge()
-        .refused(&["no running cluster etcd can be reached", "leave etcd_init at new to create a cluster"]);
+    Run::on("fresh").set(json!({ "etcd_init": "existing" })).converge().refused(
+        &[Code::NoClusterToJoin],
+        &["no running cluster etcd can be reached", "leave etcd_init at new to create a cluster"],
+    );
 }
 
 #[test]
 fn another_process_on_the_port_of_a_member() {
     Run::on("port_in_use")
         .converge()
-        .refused(&["something already answers on https://192.0.2.11:2379", "the data directory there is empty"]);
+        .refused(&[Code::PortInUse], &["something already answers on https://192.0.2.11:2379"]);
 }
 
 #[test]
 fn a_new_host_beside_a_running_cluster() {
     let run = Run::on("new_host");
-    run.converge().refused(&[
-        "192.0.2.13 has no data, etcd_init is new, and its peers already run cluster etcd",
-        "./etcd.yml -l 192.0.2.13 -e etcd_init=existing",
-        "./etcd-rm.yml",
-    ]);
+    run.converge().refused(
+        &[Code::SecondCluster],
+        &[
+            "192.0.2.13 has no data, etcd_init is new, and its peers already run cluster etcd",
+            "./etcd.yml -l 192.0.2.13 -e etcd_init=existing",
+            "./etcd-rm.yml",
+        ],
+    );
     let limited = run.limit(&[THIRD]);
-    limited.converge().refused(&[
-        "something already answers on https://192.0.2.11:2379",
-        "to join 192.0.2.13 to a running cluster: -e etcd_init=existing",
-    ]);
+    limited.converge().refused(
+        &[Code::PartialBootstrap],
+        &[
+            "something already answers on https://192.0.2.11:2379",
+            "to join 192.0.2.13 to a running cluster: -e etcd_init=existing",
+        ],
+    );
     let plan = limited.set(json!({ "etcd_init": "existing" })).converge().accepted();
     assert_eq!(plan["join_waves"], json!([[THIRD]]));
 }
@@ -65,8 +76,8 @@ fn a_member_without_data() {
         "its data directory /data/etcd is empty: its data is lost",
         "replace it: ./etcd-recover.yml",
     ];
-    run.converge().refused(&parts);
-    run.limit(&[THIRD]).set(json!({ "etcd_init": "existing" })).converge().refused(&parts);
+    run.converge().refused(&[Code::DataLost], &parts);
+    run.limit(&[THIRD]).set(json!({ "etcd_init": "existing" })).converge().refused(&[Code::DataLost], &parts);
     assert_eq!(run.recover().accepted()["recovery"]["join"], json!([THIRD]));
 }
 
@@ -74,25 +85,30 @@ fn a_member_without_data() {
 fn a_member_without_data_in_a_cluster_that_is_down() {
     // Skipping another step does not skip these checks.
     let run = Run::on("stopped_and_data_lost").with(json!({ "skip_tags": ["etcd_member"] }));
-    run.converge().refused(&[
-        "192.0.2.13 has no data, while 192.0.2.11,192.0.2.12 holds that of cluster",
-        "start the members with data first: ./etcd.yml -l 192.0.2.11,192.0.2.12",
-    ]);
+    run.converge().refused(
+        &[Code::PartialData],
+        &[
+            "192.0.2.13 has no data, while 192.0.2.11,192.0.2.12 holds that of cluster",
+            "start the members with data first: ./etcd.yml -l 192.0.2.11,192.0.2.12",
+        ],
+    );
     run.limit(&[FIRST, SECOND]).converge().accepted();
 }
 
 #[test]
 fn former_members_create_a_new_cluster_only_by_force() {
     let run = Run::on("all_data_lost");
-    run.converge().refused(&[
-        "192.0.2.11 (member",
-        "192.0.2.13 (member",
-        "by its /etc/etcd/member.json",
-        "which is missing",
-        "./etcd-recover.yml",
-        "./etcd-restore.yml -e etcd_snapshot=FILE",
-        "-e etcd_force=found",
-    ]);
+    run.converge().refused(
+        &[Code::FormerMember],
+        &[
+            "192.0.2.11 (member",
+            "192.0.2.13 (member",
+            "by its /etc/etcd/member.json",
+            "./etcd-recover.yml",
+            "./etcd-restore.yml -e etcd_snapshot=FILE",
+            "-e etcd_force=bootstrap",
+        ],
+    );
     let files = run.tags(&["etcd_conf"]).converge().accepted();
     says(&files["warnings"], &["which is missing"]);
     assert_eq!(files["hosts"][FIRST]["has_place"], false);
@@ -103,16 +119,21 @@ fn former_members_create_a_new_cluster_only_by_force() {
 
 #[test]
 fn the_configuration_alone_shows_that_a_host_was_a_member() {
-    Run::on("all_data_and_records_lost").converge().refused(&["its configuration is that of a cluster that exists"]);
+    Run::on("all_data_and_records_lost")
+        .converge()
+        .refused(&[Code::FormerMember], &["its configuration is that of a cluster that exists"]);
 }
 
 #[test]
 fn serial_needs_a_running_cluster() {
     let run = Run::on("stopped");
-    run.converge_before(&[SECOND, THIRD]).refused(&[
-        "cluster etcd does not run, and with serial the play ends on 192.0.2.11 before it begins on",
-        "remove serial from the play, or start the cluster first",
-    ]);
+    run.converge_before(&[SECOND, THIRD]).refused(
+        &[Code::SerialBatches],
+        &[
+            "cluster etcd does not run, and with serial the play ends on 192.0.2.11 before it begins on",
+            "remove serial from the play, or start the cluster first",
+        ],
+    );
     run.converge().accepted();
     Run::on("healthy").converge_before(&[SECOND, THIRD]).accepted();
 }

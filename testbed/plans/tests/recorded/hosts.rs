@@ -3,13 +3,14 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, SECOND};
+use etcd_advice::Code;
 use serde_json::json;
 
 #[test]
 fn all_problems_of_all_hosts_are_reported_at_once() {
     // This run would only write files.
     let run = Run::on("foreign").set_on(FIRST, json!({ "etcd_address": "198.51.100.1" })).tags(&["etcd_conf"]);
-    run.converge().refused(&[
+    run.converge().refused(&[Code::AddressMissing, Code::DropIn, Code::ForeignInstance, Code::WalOnMountPoint], &[
         "etcd.service.d/own.conf on 192.0.2.11 changes how etcd runs (User=root)",
         "no interface of 192.0.2.11 has the address 198.51.100.1, so etcd cannot listen on it; it has 192.0.2.11",
         "192.0.2.12 runs another etcd instance: unit etcd.service, name etcd-2, data directory /var/lib/etcd/default",
@@ -23,26 +24,32 @@ fn all_problems_of_all_hosts_are_reported_at_once() {
 #[test]
 fn force_stops_another_instance_only_if_it_has_no_keys() {
     let cause = "192.0.2.12 runs another etcd instance";
-    Run::on("foreign").force("foreign").converge().refused(&[cause, "snapshot save FILE"]);
+    Run::on("foreign")
+        .force("foreign")
+        .converge()
+        .refused(&[Code::DropIn, Code::ForeignInstance, Code::WalOnMountPoint], &[cause, "snapshot save FILE"]);
     let run = Run::on("foreign_without_keys");
-    run.converge().refused(&[cause, "-e etcd_force=foreign"]);
+    run.converge().refused(&[Code::ForeignInstance], &[cause, "-e etcd_force=foreign"]);
     assert_eq!(run.force("foreign").converge().accepted()["hosts"][SECOND]["replaces"], json!(["etcd.service"]));
 }
 
 #[test]
 fn a_recovery_refuses_another_instance() {
-    Run::on("foreign").recover().refused(&["192.0.2.12 runs another etcd instance"]);
+    Run::on("foreign")
+        .recover()
+        .refused(&[Code::DropIn, Code::ForeignInstance], &["192.0.2.12 runs another etcd instance"]);
 }
 
 #[test]
 fn a_second_cluster_on_the_same_machines() {
-    Run::on("second_cluster")
-        .converge()
-        .refused(&["192.0.2.11 runs another etcd instance: unit etcd.service, name etcd-1, data directory /data/etcd"]);
-    Run::on("second_cluster_stopped")
-        .tags(&["etcd_conf"])
-        .converge()
-        .refused(&["another etcd instance is configured on 192.0.2.11: name etcd-1, data directory /data/etcd"]);
+    Run::on("second_cluster").converge().refused(
+        &[Code::ForeignInstance, Code::SecondCluster],
+        &["192.0.2.11 runs another etcd instance: unit etcd.service, name etcd-1, data directory /data/etcd"],
+    );
+    Run::on("second_cluster_stopped").tags(&["etcd_conf"]).converge().refused(
+        &[Code::ForeignInstance, Code::FormerMember],
+        &["another etcd instance is configured on 192.0.2.11: name etcd-1, data directory /data/etcd"],
+    );
 }
 
 #[test]
@@ -50,35 +57,33 @@ fn one_machine_under_two_names_of_the_inventory() {
     let twin = json!({ "etcd_seq": 4, "ansible_host": FIRST, "etcd_port": 3379, "etcd_peer_port": 3380 });
     let mut run = Run::on("fresh").set_on("twin", twin).set(json!({ "etcd_election_timeout": 5000 }));
     run.recording.results.insert("twin".to_owned(), run.recording.results[FIRST].clone());
-    run.converge().refused(&["192.0.2.11 and twin are the same machine", "correct ansible_host"]);
+    run.converge().refused(&[Code::SameMachine], &["192.0.2.11 and twin are the same machine", "correct ansible_host"]);
 }
 
 #[test]
 fn a_cluster_that_uses_http() {
     let cause = "the members of cluster etcd on 192.0.2.11, 192.0.2.12, 192.0.2.13 use http (http://192.0.2.11:2380";
-    Run::on("http").converge().refused(&[
-        cause,
-        "process",
-        "./etcd-restore.yml -e etcd_snapshot=192.0.2.11:/root/http.db -e etcd_force=other_cluster",
-    ]);
-    Run::on("http_stopped").recover().refused(&[cause]);
+    Run::on("http").converge().refused(
+        &[Code::PlainHttp],
+        &[cause, "process", "./etcd-restore.yml -e etcd_snapshot=192.0.2.11:/root/http.db -e etcd_force=other_cluster"],
+    );
+    Run::on("http_stopped").recover().refused(&[Code::PlainHttp], &[cause]);
 }
 
 #[test]
 fn a_login_without_root() {
-    Run::on("without_root").converge().refused(&[
-        "192.0.2.11 was inspected as user 1000",
-        "run as root",
-        "become: true",
-    ]);
+    Run::on("without_root")
+        .converge()
+        .refused(&[Code::NotRoot], &["192.0.2.11 was inspected as user 1000", "run as root", "become: true"]);
 }
 
 #[test]
 fn drop_ins_may_limit_memory_but_not_change_the_command() {
     let run = Run::on("drop_ins");
-    run.converge().refused(&[
-        "etcd.service.d/own.conf on 192.0.2.12 changes how etcd runs (ExecStart=, ExecStart=/usr/bin/etcd)",
-    ]);
+    run.converge().refused(
+        &[Code::DropIn],
+        &["etcd.service.d/own.conf on 192.0.2.12 changes how etcd runs (ExecStart=, ExecStart=/usr/bin/etcd)"],
+    );
     let plan = run.limit(&[FIRST]).converge().accepted();
     says(
         &plan["warnings"],
@@ -88,44 +93,49 @@ fn drop_ins_may_limit_memory_but_not_change_the_command() {
 
 #[test]
 fn a_member_whose_files_are_beneath_a_mount() {
-    Run::on("beneath_a_mount").converge().refused(&[
-        "etcd on 192.0.2.13 (process",
-        "uses files that are no longer in /data/etcd, because /data/etcd was mounted over them",
-    ]);
+    Run::on("beneath_a_mount").converge().refused(
+        &[Code::DiskNotMounted],
+        &[
+            "etcd on 192.0.2.13 (process",
+            "uses files that are no longer in /data/etcd, because /data/etcd was mounted over them",
+        ],
+    );
 }
 
 #[test]
 fn nothing_is_written_to_the_mount_point_of_a_missing_disk() {
-    Run::on("disk_of_fstab_missing")
-        .tags(&["etcd_conf"])
-        .converge()
-        .refused(&["/data/etcd of 192.0.2.13 should be mounted and is not", "mount /data/etcd"]);
+    Run::on("disk_of_fstab_missing").tags(&["etcd_conf"]).converge().refused(
+        &[Code::DiskNotMounted],
+        &["/data/etcd of 192.0.2.13 should be mounted and is not", "mount /data/etcd"],
+    );
 }
 
 #[test]
 fn data_under_a_missing_mount_is_not_started_recovered_or_restored() {
     let run = Run::on("disk_missing");
     for result in [run.converge(), run.recover(), run.restore("good")] {
-        result.refused(&[
-            "/data of 192.0.2.12 should be mounted and is not",
-            "mount /data",
-            "rm /etc/etcd/member.json",
-        ]);
+        result.refused(
+            &[Code::DiskNotMounted],
+            &["/data of 192.0.2.12 should be mounted and is not", "mount /data", "rm /etc/etcd/member.json"],
+        );
     }
 }
 
 #[test]
 fn an_old_etcd_is_refused_and_a_newer_one_is_a_warning() {
     let run = Run::on("other_versions");
-    run.converge().refused(&["etcd 3.3.27 on 192.0.2.11 is too old: install 3.4 or newer first"]);
+    run.converge().refused(
+        &[Code::EtcdTooOld, Code::MixedPasswords],
+        &["etcd 3.3.27 on 192.0.2.11 is too old: install 3.4 or newer first"],
+    );
     let plan = run.limit(&[SECOND]).tags(&["etcd_assert"]).converge().accepted();
     says(&plan["warnings"], &["etcd 3.99.1 on 192.0.2.12 is newer than 3.7, the newest this release knows"]);
 }
 
 #[test]
 fn no_etcd_and_no_installation_method() {
-    Run::on("other_versions")
-        .set(json!({ "etcd_install_method": "none" }))
-        .converge()
-        .refused(&["192.0.2.13 has no etcd", "set etcd_install_method to package or archive"]);
+    Run::on("other_versions").set(json!({ "etcd_install_method": "none" })).converge().refused(
+        &[Code::EtcdMissing, Code::EtcdTooOld, Code::MixedPasswords],
+        &["192.0.2.13 has no etcd", "set etcd_install_method to package or archive"],
+    );
 }

@@ -3,6 +3,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -16,11 +17,10 @@ fn scrape_targets_follow_separate_listeners(extra: Value, port: u16) {
 
 #[test]
 fn a_host_without_a_number() {
-    Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": null })).converge().refused(&[
-        "etcd_seq is not set on 192.0.2.12",
-        "etcd_seq: 4",
-        "Nothing was changed on any host",
-    ]);
+    Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": null })).converge().refused(
+        &[Code::InvalidSeq],
+        &["etcd_seq is not set on 192.0.2.12", "etcd_seq: 4", "Nothing was changed on any host"],
+    );
 }
 
 #[test]
@@ -32,37 +32,44 @@ fn a_host_with_a_problem_does_not_make_the_number_of_members_even() {
 #[test]
 fn all_problems_of_the_inventory_are_reported_at_once() {
     let run = Run::on("fresh").set_on(FIRST, json!({ "etcd_seq": 2 })).set_on(THIRD, json!({ "etcd_seq": "one" }));
-    run.converge().refused(&[
-        "etcd_seq is 2 on 192.0.2.11 and 192.0.2.12",
-        "etcd_seq of 192.0.2.13 is \"one\", not a whole number",
-    ]);
+    run.converge().refused(
+        &[Code::InvalidSeq],
+        &["etcd_seq is 2 on 192.0.2.11 and 192.0.2.12", "etcd_seq of 192.0.2.13 is \"one\", not a whole number"],
+    );
 }
 
 #[test]
 fn a_host_without_an_address() {
-    Run::on("fresh")
-        .set_on("nameless", json!({ "etcd_seq": 4 }))
-        .converge()
-        .refused(&["nameless has no usable address", "set etcd_address"]);
+    Run::on("fresh").set_on("nameless", json!({ "etcd_seq": 4 })).converge().refused(
+        &[Code::InvalidAddress, Code::SettingsDiffer],
+        &["nameless has no usable address", "set etcd_address"],
+    );
 }
 
 #[test_case("somewhere", "etcd_address of 192.0.2.12 is \"somewhere\", but etcd listens only on IP addresses"; "a name")]
 #[test_case("127.0.0.1", "the address of 192.0.2.12 is 127.0.0.1, which other members cannot reach"; "loopback")]
 #[test_case(FIRST, "would both listen on https://192.0.2.11:2379"; "that of another host")]
 fn unusable_addresses(address: &str, message: &str) {
-    Run::on("fresh").set_on(SECOND, json!({ "etcd_address": address })).converge().refused(&[message]);
+    Run::on("fresh")
+        .set_on(SECOND, json!({ "etcd_address": address }))
+        .converge()
+        .refused(&[Code::InvalidAddress], &[message]);
 }
 
 #[test]
 fn the_same_port_in_two_clusters() {
     let other = json!({ "etcd_seq": 1, "etcd_address": FIRST, "etcd_cluster": "other" });
-    Run::on("healthy").set_on("192.0.2.7", other).converge().refused(&["would both listen on https://192.0.2.11:2379"]);
+    Run::on("healthy")
+        .set_on("192.0.2.7", other)
+        .converge()
+        .refused(&[Code::InvalidAddress], &["would both listen on https://192.0.2.11:2379"]);
 }
 
 #[test]
 fn a_cluster_without_a_group() {
     let run = Run::on("fresh").set(json!({ "etcd_cluster": "etdc" })).with(json!({ "groups": { "etcd": HOSTS } }));
-    run.converge().refused(&["the inventory has no group etdc", "name the group after the cluster"]);
+    run.converge()
+        .refused(&[Code::GroupMismatch], &["the inventory has no group etdc", "name the group after the cluster"]);
 }
 
 #[test]
@@ -70,7 +77,7 @@ fn one_port_for_clients_and_peers() {
     Run::on("fresh")
         .set(json!({ "etcd_port": "2380" }))
         .converge()
-        .refused(&["etcd_port and etcd_peer_port of", "are both 2380"]);
+        .refused(&[Code::InvalidAddress], &["etcd_port and etcd_peer_port of", "are both 2380"]);
 }
 
 #[test_case("etcd_port", json!("http"), "is \"http\""; "port")]
@@ -82,16 +89,16 @@ fn one_port_for_clients_and_peers() {
 #[test_case("etcd_users", json!(7), "of 192.0.2.11, 192.0.2.12, 192.0.2.13 is not a list"; "list")]
 #[test_case("etcd_cert_names", json!(["a b"]), "has \"a b\", which is neither an IP address nor a host name"; "certificate name")]
 fn invalid_values_of_variables(name: &str, value: Value, message: &str) {
-    Run::on("fresh").set(json!({ name: value })).converge().refused(&[name, message]);
+    let code = if name == "etcd_users" { Code::InvalidAccounts } else { Code::InvalidVariable };
+    Run::on("fresh").set(json!({ name: value })).converge().refused(&[code], &[name, message]);
 }
 
 #[test]
 fn different_election_timeouts() {
-    Run::on("fresh").set_on(SECOND, json!({ "etcd_election_timeout": 1000 })).converge().refused(&[
-        "etcd_election_timeout is",
-        "in cluster etcd",
-        "all members need the same",
-    ]);
+    Run::on("fresh").set_on(SECOND, json!({ "etcd_election_timeout": 1000 })).converge().refused(
+        &[Code::SettingsDiffer],
+        &["etcd_election_timeout is", "in cluster etcd", "all members need the same"],
+    );
 }
 
 #[test]
@@ -102,13 +109,16 @@ fn applications_that_could_not_connect() {
         { "name": "c", "hots": ["x"] },
         { "name": "d", "hosts": ["x"], "user": {}, "certificate": { "directory": "/d", "cn": "name" } },
     ]);
-    Run::on("fresh").set(json!({ "etcd_consumers": consumers })).converge().refused(&[
-        "etcd_consumers[0] (a) of cluster etcd: its user needs a password",
-        "etcd_consumers[1] (b) of cluster etcd: endpoints.path is not an absolute path",
-        "consumer.hots",
-        "etcd_consumers[3] (d) of cluster etcd: its user has no password",
-        "etcd reads names in certificates only with client-cert-auth",
-    ]);
+    Run::on("fresh").set(json!({ "etcd_consumers": consumers })).converge().refused(
+        &[Code::InvalidConsumer],
+        &[
+            "etcd_consumers[0] (a) of cluster etcd: its user needs a password",
+            "etcd_consumers[1] (b) of cluster etcd: endpoints.path is not an absolute path",
+            "consumer.hots",
+            "etcd_consumers[3] (d) of cluster etcd: its user has no password",
+            "etcd reads names in certificates only with client-cert-auth",
+        ],
+    );
 }
 
 #[test]
@@ -116,22 +126,19 @@ fn a_key_that_is_derived_from_a_variable() {
     Run::on("fresh")
         .set(json!({ "etcd_config_extra": { "data-dir": "/var/lib/etcd" } }))
         .converge()
-        .refused(&["data-dir is derived from etcd_data"]);
+        .refused(&[Code::InvalidConfig], &["data-dir is derived from etcd_data"]);
 }
 
 #[test]
 fn a_variable_that_is_set_only_for_the_play() {
     let run = Run::on("fresh").with(json!({ "play": { "etcd_port": 3379 } }));
-    run.converge().refused(&["etcd_port is 3379 for the play, and 2379 in the inventory"]);
+    run.converge().refused(&[Code::PlayVariable], &["etcd_port is 3379 for the play, and 2379 in the inventory"]);
     run.set(json!({ "etcd_port": 3379 })).converge().accepted();
 }
 
 #[test]
 fn a_root_password_that_is_part_of_names() {
-    Run::on("fresh")
-        .set(json!({ "etcd_root_password": "etcd" }))
-        .converge()
-        .refused(&["the root password is empty", "or so short or common"]);
+    Run::on("fresh").set(json!({ "etcd_root_password": "etcd" })).converge().refused(&[Code::CommonPassword], &[]);
 }
 
 #[test]
@@ -139,12 +146,15 @@ fn passwords_that_etcd_rejects_or_reads_differently() {
     let long = "x".repeat(80);
     let users = json!([{ "name": "app", "password": long }]);
     let run = Run::on("fresh").set(json!({ "etcd_root_password": "Secret.Root\n", "etcd_users": users }));
-    let message = run.converge().refused(&[
-        "2 problems: etcd_root_password of 192.0.2.11, 192.0.2.12, 192.0.2.13 ends with a newline",
-        "the password of etcd_users[0] (app) has 80 bytes in UTF-8",
-        "(on 192.0.2.11, 192.0.2.12, 192.0.2.13)",
-        "etcd takes 72",
-    ]);
+    let message = run.converge().refused(
+        &[Code::InvalidAccounts, Code::InvalidPassword],
+        &[
+            "2 problems: etcd_root_password of 192.0.2.11, 192.0.2.12, 192.0.2.13 ends with a newline",
+            "the password of etcd_users[0] (app) has 80 bytes in UTF-8",
+            "(on 192.0.2.11, 192.0.2.12, 192.0.2.13)",
+            "etcd takes 72",
+        ],
+    );
     assert!(!message.contains("Secret.Root") && !message.contains(&long), "{message}");
 }
 
@@ -152,12 +162,15 @@ fn passwords_that_etcd_rejects_or_reads_differently() {
 fn variables_that_need_facts() {
     let unreadable = json!({ "unreadable": "it is undefined", "template": "{{ ansible_facts['hostname'] }}" });
     let run = Run::on("fresh").set(json!({ "etcd_address": unreadable, "etcd_targets_dir": unreadable }));
-    run.converge().refused(&[
-        "etcd_address",
-        "etcd_targets_dir",
-        "of 192.0.2.11, 192.0.2.12, 192.0.2.13 cannot be rendered",
-        "the playbook gathers no facts",
-    ]);
+    run.converge().refused(
+        &[Code::UnrenderedVariable],
+        &[
+            "etcd_address",
+            "etcd_targets_dir",
+            "of 192.0.2.11, 192.0.2.12, 192.0.2.13 cannot be rendered",
+            "the playbook gathers no facts",
+        ],
+    );
 }
 
 #[test_case("free")]
@@ -167,7 +180,7 @@ fn strategies_in_which_hosts_do_not_wait(strategy: &str) {
     let run = Run::on("healthy");
     run.with(json!({ "_ansible_strategy": strategy }))
         .converge()
-        .refused(&[&cause, "strategy: ansible.builtin.linear"]);
+        .refused(&[Code::UnsafeStrategy], &[&cause, "strategy: ansible.builtin.linear"]);
     run.with(json!({ "_ansible_strategy": "ansible.builtin.linear" })).converge().accepted();
 }
 

@@ -3,26 +3,29 @@
 use crate::FIRST;
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 
 #[test]
 fn no_defragmentation_while_a_member_is_down() {
-    fragmented("member_down").maintain("all").refused(&["etcd-3", "does not serve", "./etcd-status.yml -l etcd"]);
+    fragmented("member_down")
+        .maintain("all")
+        .refused(&[Code::DefragUnsafe], &["etcd-3", "does not serve", "./etcd-status.yml -l etcd"]);
     says(&fragmented("healthy").maintain("all").accepted()["table"], &["defragment"]);
 }
 
 #[test]
 fn parts_of_a_cluster_are_not_stopped() {
     let run = Run::on("healthy");
-    run.limit(&[FIRST]).maintain("etcd_stop").refused(&["cluster etcd is stopped as a whole"]);
+    run.limit(&[FIRST]).maintain("etcd_stop").refused(&[Code::PartialStop], &["cluster etcd is stopped as a whole"]);
     assert_eq!(run.maintain("etcd_stop").accepted()["outage"], true);
 }
 
 #[test]
 fn a_cluster_in_use_is_stopped_only_by_force() {
     let run = Run::on("in_use");
-    run.maintain("etcd_stop").refused(&["cluster etcd is in use", "-e etcd_force=in_use"]);
+    run.maintain("etcd_stop").refused(&[Code::StopInUse], &["cluster etcd is in use", "-e etcd_force=in_use"]);
     assert_eq!(run.force("in_use").maintain("etcd_stop").accepted()["outage"], true);
 }
 
@@ -43,8 +46,8 @@ fn a_cluster_that_uses_http_is_not_reported_as_stopped() {
 
 #[test]
 fn no_timers_where_no_backup_can_succeed() {
-    Run::on("http").backup().refused(&["backups need TLS", "use http"]);
-    Run::on("fresh").backup().refused(&["it has no member on", "run ./etcd.yml first"]);
+    Run::on("http").backup().refused(&[Code::BackupImpossible], &["backups need TLS", "use http"]);
+    Run::on("fresh").backup().refused(&[Code::BackupImpossible], &["it has no member on", "run ./etcd.yml first"]);
     Run::on("healthy").backup().accepted();
 }
 

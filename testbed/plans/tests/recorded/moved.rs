@@ -3,6 +3,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 
 fn new_address(host: &str) -> String {
@@ -34,7 +35,13 @@ fn the_only_member_moves_with_its_data() {
 #[test]
 fn several_members_get_their_addresses_before_a_restore() {
     let run = renumbered(&HOSTS);
-    run.converge().refused(&["the inventory moves members", "./etcd.yml -l etcd -t etcd_config && ./etcd-restore.yml"]);
+    run.converge().refused(
+        &[Code::AddressChanged],
+        &["the inventory moves members", "./etcd.yml -l etcd -t etcd_config && ./etcd-restore.yml"],
+    );
     run.tags(&["etcd_config"]).converge().accepted();
-    run.restore("good").refused(&["192.0.2.11 is configured for https://192.0.2.11:2380", "-t etcd_config"]);
+    run.restore("good").refused(
+        &[Code::AddressNotConfigured],
+        &["192.0.2.11 is configured for https://192.0.2.11:2380", "-t etcd_config"],
+    );
 }

@@ -3,6 +3,7 @@
 use crate::FIRST;
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
+use etcd_advice::Code;
 use etcd_variables::{Read, read_as};
 use serde_json::{Value, json};
 use test_case::test_case;
@@ -44,7 +45,10 @@ fn every_variable_without_a_value_has_its_default() {
 #[test_case(json!({"etcd_users": [{"name": "root", "password": "secret123"}]}), "etcd_users[0] is root"; "root")]
 #[test_case(json!({"etcd_roles": [{"name": "a", "permissions": [{"permission": "rw", "key": "/a"}]}]}), "etcd_roles[0].permissions[0].permission must be one of"; "a permission")]
 fn users_and_roles_are_checked_before_any_host(variables: Value, message: &str) {
-    let refusal = Run::on("fresh").set(variables).converge().refused(&[message, "Nothing was changed on any host"]);
+    let refusal = Run::on("fresh")
+        .set(variables)
+        .converge()
+        .refused(&[Code::InvalidAccounts], &[message, "Nothing was changed on any host"]);
     assert!(!refusal.contains("secret123"), "{refusal}");
 }
 
@@ -52,8 +56,12 @@ fn users_and_roles_are_checked_before_any_host(variables: Value, message: &str) 
 #[test_case(json!({"name": "app"}), "user app does not exist yet: set password"; "no password")]
 fn no_cluster_is_created_whose_authentication_would_stay_off(user: Value, message: &str) {
     let users = json!({ "etcd_users": [user] });
-    Run::on("fresh").set(users.clone()).converge().refused(&["authentication could not be enabled", message]);
-    Run::on("healthy").set(users.clone()).set(json!({ "etcd_clean": true })).converge().refused(&[message]);
+    Run::on("fresh").set(users.clone()).converge().refused(&[Code::IncompleteAccounts], &[message]);
+    Run::on("healthy")
+        .set(users.clone())
+        .set(json!({ "etcd_clean": true }))
+        .converge()
+        .refused(&[Code::IncompleteAccounts], &[message]);
     // A running cluster may have them.
     Run::on("healthy").set(users).converge().accepted();
 }
@@ -62,13 +70,16 @@ fn no_cluster_is_created_whose_authentication_would_stay_off(user: Value, messag
 fn users_that_only_the_play_sets_are_checked() {
     let digits: Vec<String> = r#"[{"nmae": "app"}]"#.bytes().map(|byte| format!("{byte:02x}")).collect();
     let run = Run::on("fresh").with(json!({ "play_secrets": { FIRST: { "etcd_users": digits.concat() } } }));
-    run.converge().refused(&["etcd_users[0].nmae is unknown"]);
+    run.converge().refused(&[Code::InvalidAccounts], &["etcd_users[0].nmae is unknown"]);
 }
 
 #[test_case(json!({"etcd_quota_backend_bytes": 8}); "the variable")]
 #[test_case(json!({"etcd_config_extra": {"quota-backend-bytes": "8"}}); "the key")]
 fn a_quota_without_its_unit(variables: Value) {
-    Run::on("fresh").set(variables).converge().refused(&["is 8 bytes, so etcd would refuse every write", "as in 8GB"]);
+    Run::on("fresh")
+        .set(variables)
+        .converge()
+        .refused(&[Code::QuotaTooSmall], &["is 8 bytes, so etcd would refuse every write", "as in 8GB"]);
     Run::on("fresh").set(json!({ "etcd_quota_backend_bytes": "8GB" })).converge().accepted();
 }
 

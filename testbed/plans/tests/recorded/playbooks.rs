@@ -158,7 +158,7 @@ fn nothing_remains(outcome: Outcome) -> Result<Outcome, Failure> {
     if remains.is_empty() || recovery["acts"] == true || recovery["restore"] != "" {
         return Ok(outcome);
     }
-    Err(Failure::new(ansible_protocol::ErrorKind::Conflict, remains))
+    Err(Failure::new(ansible_protocol::ErrorKind::Conflict, remains).with("refusals", &outcome.values["refusals"]))
 }
 
 fn names(list: &Value) -> Vec<String> {

@@ -4,6 +4,7 @@
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, SECOND, THIRD};
+use etcd_advice::Code;
 use serde_json::json;
 
 #[test]
@@ -15,48 +16,58 @@ fn a_healthy_cluster_needs_no_recovery() {
 
 #[test]
 fn new_hosts_have_nothing_to_recover() {
-    Run::on("fresh").recover().refused(&["cluster etcd does not exist yet", "./etcd.yml"]);
+    Run::on("fresh").recover().refused(&[Code::NoData], &["cluster etcd does not exist yet", "./etcd.yml"]);
 }
 
 #[test]
 fn a_cluster_with_a_quorum_keeps_its_data() {
     let run = Run::on("healthy");
-    from(&run, FIRST).recover().refused(&["cluster etcd has a quorum", "without etcd_recover_from"]);
-    with_snapshot(&run).recover().refused(&["cluster etcd has a quorum", "needs no snapshot to recover"]);
+    from(&run, FIRST)
+        .recover()
+        .refused(&[Code::HasQuorum], &["cluster etcd has a quorum", "without etcd_recover_from"]);
+    with_snapshot(&run)
+        .recover()
+        .refused(&[Code::HasQuorum], &["cluster etcd has a quorum", "needs no snapshot to recover"]);
 }
 
 #[test]
 fn a_recovery_needs_all_hosts_of_the_cluster() {
-    Run::on("healthy").limit(&[FIRST]).recover().refused(&["leaves 192.0.2.12, 192.0.2.13 out", "run it without -l"]);
+    Run::on("healthy")
+        .limit(&[FIRST])
+        .recover()
+        .refused(&[Code::InvalidRecovery], &["leaves 192.0.2.12, 192.0.2.13 out", "run it without -l"]);
 }
 
 #[test]
 fn a_member_that_serves_without_its_files_is_not_stopped() {
-    Run::on("deleted_while_serving")
-        .recover()
-        .refused(&["serves on 192.0.2.13, but /data/etcd there holds", "save a snapshot now (./etcd-backup.yml)"]);
+    Run::on("deleted_while_serving").recover().refused(
+        &[Code::ServesWithoutData],
+        &["serves on 192.0.2.13, but /data/etcd there holds", "save a snapshot now (./etcd-backup.yml)"],
+    );
 }
 
 #[test]
 fn a_member_that_is_still_starting_is_not_replaced_even_by_force() {
-    let message = Run::on("still_starting").force("replace").recover().refused(&[
-        "is still starting",
-        "ExecStartPre",
-        "-e etcd_timeout=SECONDS",
-    ]);
+    let message = Run::on("still_starting")
+        .force("replace")
+        .recover()
+        .refused(&[Code::MemberStarting], &["is still starting", "ExecStartPre", "-e etcd_timeout=SECONDS"]);
     assert!(!message.contains("-e etcd_force=replace"), "{message}");
 }
 
 #[test]
 fn without_a_quorum_the_user_chooses_the_data() {
     let run = Run::on("no_quorum").without_ssh(THIRD);
-    run.recover().refused(&[
-        "cluster etcd has lost its quorum: of 3 members",
-        THIRD,
-        "./etcd-recover.yml -e etcd_snapshot=FILE",
-        "-e etcd_recover_from=192.0.2.11",
-    ]);
-    from(&with_snapshot(&run), FIRST).recover().refused(&["set only one of them"]);
+    run.recover().refused(
+        &[Code::NoQuorum],
+        &[
+            "cluster etcd has lost its quorum: of 3 members",
+            THIRD,
+            "./etcd-recover.yml -e etcd_snapshot=FILE",
+            "-e etcd_recover_from=192.0.2.11",
+        ],
+    );
+    from(&with_snapshot(&run), FIRST).recover().refused(&[Code::InvalidRecovery], &["set only one of them"]);
     says(
         &with_snapshot(&run).recover().accepted()["report"],
         &["cluster etcd has lost its quorum", "restore the snapshot"],
@@ -67,14 +78,18 @@ fn without_a_quorum_the_user_chooses_the_data() {
 fn a_cluster_does_not_continue_with_damaged_data() {
     from(&Run::on("no_quorum").without_ssh(THIRD), SECOND)
         .recover()
-        .refused(&["cannot continue with the data of 192.0.2.12", "use 192.0.2.11 instead"]);
+        .refused(&[Code::SurvivorUnusable], &["cannot continue with the data of 192.0.2.12", "use 192.0.2.11 instead"]);
 }
 
 #[test]
 fn unreachable_hosts_and_damaged_data_may_be_newer() {
     let run = from(&Run::on("no_quorum").without_ssh(THIRD), FIRST);
-    run.force("damaged").recover().refused(&["192.0.2.13 cannot be reached over SSH", "-e etcd_force=unreachable"]);
-    run.force("unreachable").recover().refused(&["the data of 192.0.2.12", "is damaged", "-e etcd_force=damaged"]);
+    run.force("damaged")
+        .recover()
+        .refused(&[Code::HostUnreachable], &["192.0.2.13 cannot be reached over SSH", "-e etcd_force=unreachable"]);
+    run.force("unreachable")
+        .recover()
+        .refused(&[Code::DamagedDataNewer], &["the data of 192.0.2.12", "-e etcd_force=damaged"]);
     let plan = run.force("unreachable,damaged").recover().accepted();
     assert_eq!(plan["recovery"]["alone"], json!([FIRST]));
     says(&plan["report"], &["with force-new-cluster"]);
@@ -84,18 +99,22 @@ fn unreachable_hosts_and_damaged_data_may_be_newer() {
 #[test]
 fn a_cluster_does_not_continue_with_older_data() {
     let run = Run::on("no_quorum");
-    from(&run, FIRST).recover().refused(&["2 of its 3 members have their data", "-e etcd_force=replace"]);
-    let forced = run.force("replace");
-    from(&forced, THIRD)
+    from(&run, FIRST)
         .recover()
-        .refused(&["192.0.2.11 has newer data of cluster etcd than 192.0.2.13", "-e etcd_recover_from=192.0.2.11"]);
+        .refused(&[Code::QuorumOfData], &["2 of its 3 members have their data", "-e etcd_force=replace"]);
+    let forced = run.force("replace");
+    from(&forced, THIRD).recover().refused(
+        &[Code::NewerData],
+        &["192.0.2.11 has newer data of cluster etcd than 192.0.2.13", "-e etcd_recover_from=192.0.2.11"],
+    );
     assert_eq!(from(&forced, FIRST).recover().accepted()["recovery"]["alone"], json!([FIRST]));
 }
 
 #[test]
 fn without_any_data_a_recovery_needs_a_snapshot() {
     let run = Run::on("all_data_lost");
-    run.recover().refused(&["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=FILE"]);
+    run.recover()
+        .refused(&[Code::NoData], &["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=FILE"]);
     assert_eq!(with_snapshot(&run).recover().accepted()["recovery"]["restore"], "etcd");
 }
 

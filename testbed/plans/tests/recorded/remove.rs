@@ -3,6 +3,7 @@
 use crate::run::{Run, merged};
 use crate::verdict::Verdict;
 use crate::{FIRST, HOSTS, SECOND, THIRD};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -17,7 +18,9 @@ fn members_and_unused_clusters_are_removed() {
 fn a_protected_cluster_is_not_removed() {
     let run = Run::on("healthy").set_on(FIRST, json!({ "etcd_safeguard": "true" }));
     for tag in ["all", "etcd_clean"] {
-        run.tags(&[tag]).remove().refused(&["etcd_safeguard is true on 192.0.2.11", "-e etcd_safeguard=false"]);
+        run.tags(&[tag])
+            .remove()
+            .refused(&[Code::RemoveSafeguard], &["etcd_safeguard is true on 192.0.2.11", "-e etcd_safeguard=false"]);
     }
     assert_eq!(deleted(&run.set(json!({ "etcd_safeguard": "false" }))), HOSTS);
 }
@@ -25,41 +28,41 @@ fn a_protected_cluster_is_not_removed() {
 #[test]
 fn a_cluster_in_use_is_removed_only_by_force() {
     let run = Run::on("in_use");
-    run.remove().refused(&["cluster etcd is in use", "pg-main", "1 live lease", "-e etcd_force=in_use"]);
+    run.remove()
+        .refused(&[Code::RemoveInUse], &["cluster etcd is in use", "pg-main", "1 live lease", "-e etcd_force=in_use"]);
     assert_eq!(deleted(&run.force("in_use")), HOSTS);
 }
 
 #[test]
 fn a_cluster_with_a_running_member_on_an_unreachable_host() {
     let run = Run::on("healthy").without_ssh(THIRD);
-    run.remove().refused(&[
-        "192.0.2.13 cannot be reached over SSH, and may still serve cluster etcd",
-        "-e etcd_force=unreachable",
-    ]);
+    run.remove().refused(
+        &[Code::MembersLeftBehind],
+        &["192.0.2.13 cannot be reached over SSH, and may still serve cluster etcd", "-e etcd_force=unreachable"],
+    );
     assert_eq!(deleted(&run.force("unreachable")), [FIRST, SECOND]);
 }
 
 #[test]
 fn a_stopped_cluster_has_no_last_snapshot() {
     let run = Run::on("stopped");
-    run.remove().refused(&["no member of cluster etcd serves", "-e etcd_rm_snapshot=false"]);
+    run.remove().refused(&[Code::NoLastSnapshot], &["no member of cluster etcd serves", "-e etcd_rm_snapshot=false"]);
     assert_eq!(deleted(&run.set(json!({ "etcd_rm_snapshot": "false" }))), HOSTS);
 }
 
 #[test]
 fn the_data_of_a_remaining_member_is_not_deleted() {
-    Run::on("healthy")
-        .limit(&[SECOND])
-        .tags(&["etcd_data"])
-        .remove()
-        .refused(&["192.0.2.12 is still a member of cluster etcd", "./etcd-rm.yml -l 192.0.2.12"]);
+    Run::on("healthy").limit(&[SECOND]).tags(&["etcd_data"]).remove().refused(
+        &[Code::StillMember],
+        &["192.0.2.12 is still a member of cluster etcd", "./etcd-rm.yml -l 192.0.2.12"],
+    );
 }
 
 #[test_case("other_data", &[THIRD], "/data/etcd of 192.0.2.13 holds the data of another cluster"; "foreign")]
 #[test_case("unreadable_data", &HOSTS, "/data/etcd of 192.0.2.12 holds no readable etcd data"; "unreadable")]
 fn foreign_and_unreadable_data_is_not_deleted(situation: &str, hosts: &[&str], cause: &str) {
     let run = Run::on(situation).limit(hosts);
-    run.remove().refused(&[cause, "-e etcd_rm_data=false"]);
+    run.remove().refused(&[Code::ForeignDataKept], &[cause, "-e etcd_rm_data=false"]);
     assert!(deleted(&run.set(json!({ "etcd_rm_data": "false" }))).is_empty());
 }
 
@@ -67,11 +70,10 @@ fn foreign_and_unreadable_data_is_not_deleted(situation: &str, hosts: &[&str], c
 fn no_removal_loses_the_quorum_even_by_force() {
     let run = Run::on("member_down");
     for force in ["", "remove"] {
-        run.limit(&[SECOND]).force(force).remove().refused(&[
-            "cannot remove member etcd-2",
-            "1 of 2 remaining voters would be below the quorum of 2",
-            "bring etcd-3",
-        ]);
+        run.limit(&[SECOND]).force(force).remove().refused(
+            &[Code::QuorumLoss],
+            &["cannot remove member etcd-2", "1 of 2 remaining voters would be below the quorum of 2", "bring etcd-3"],
+        );
     }
     assert_eq!(deleted(&run.limit(&[THIRD])), [THIRD]);
 }
@@ -88,17 +90,19 @@ fn a_member_leaves_only_by_force_while_another_one_is_down() {
         }
     });
     let run = five.limit(&[SECOND]);
-    run.remove().refused(&["cannot remove member etcd-2", "etcd-3", "bin/etcd-rm 192.0.2.13", "-e etcd_force=remove"]);
+    run.remove().refused(
+        &[Code::VoterDown],
+        &["cannot remove member etcd-2", "etcd-3", "bin/etcd-rm 192.0.2.13", "-e etcd_force=remove"],
+    );
     assert_eq!(deleted(&run.force("remove")), [SECOND]);
 }
 
 #[test]
 fn the_last_running_member_is_not_removed() {
-    Run::on("no_quorum")
-        .without_ssh(SECOND)
-        .limit(&[FIRST])
-        .remove()
-        .refused(&["cannot find out who leads cluster etcd", "without a quorum no member can be removed"]);
+    Run::on("no_quorum").without_ssh(SECOND).limit(&[FIRST]).remove().refused(
+        &[Code::NoLeader],
+        &["cannot find out who leads cluster etcd", "without a quorum no member can be removed"],
+    );
 }
 
 #[test]
@@ -106,7 +110,7 @@ fn the_beginning_of_an_address_is_not_a_member() {
     Run::on("healthy")
         .set(json!({ "etcd_rm_members": ["192.0.2.1"] }))
         .remove()
-        .refused(&["192.0.2.1 is not a member, so there is nothing to remove"]);
+        .refused(&[Code::NoSuchMember], &["192.0.2.1 is not a member, so there is nothing to remove"]);
 }
 
 /// The hosts whose data an accepted removal deletes.

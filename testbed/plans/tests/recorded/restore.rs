@@ -3,6 +3,7 @@
 use crate::run::{Run, call};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, THIRD};
+use etcd_advice::Code;
 use etcd_plan::EtcdPlan;
 use serde_json::json;
 use test_case::test_case;
@@ -14,24 +15,24 @@ fn a_good_snapshot_is_restored_on_all_hosts(situation: &str) {
     assert!(HOSTS.iter().all(|host| plan["hosts"][host]["restores"] == true), "{plan}");
 }
 
-#[test_case(false, &["etcd_snapshot is not set", "-e etcd_snapshot=HOST:/FILE"]; "restore")]
-#[test_case(true, &["nothing to roll back"]; "rollback")]
-fn neither_a_snapshot_nor_an_earlier_restore(rollback: bool, parts: &[&str]) {
+#[test_case(false, &[Code::InvalidRestore], &["etcd_snapshot is not set", "-e etcd_snapshot=HOST:/FILE"]; "restore")]
+#[test_case(true, &[Code::RollbackImpossible], &["nothing to roll back"]; "rollback")]
+fn neither_a_snapshot_nor_an_earlier_restore(rollback: bool, codes: &[Code], parts: &[&str]) {
     let options = json!({ "snapshot": "", "file": null, "verified": { "skipped": true }, "rollback": rollback });
-    Run::on("healthy").restore_with("good", options).refused(parts);
+    Run::on("healthy").restore_with("good", options).refused(codes, parts);
 }
 
 #[test_case("flipped", &["is damaged", "do not restore from it"]; "one byte changed")]
 #[test_case("missing", &["on 192.0.2.11: cannot verify", "No such file", "etcd_snapshot=HOST:/FILE"]; "missing")]
 #[test_case("text", &["is not a snapshot of etcd"]; "another file")]
 fn files_that_fail_verification(file: &str, parts: &[&str]) {
-    Run::on("healthy").restore(file).refused(parts);
+    Run::on("healthy").restore(file).refused(&[Code::InvalidSnapshot], parts);
 }
 
 #[test]
 fn a_database_without_a_hash_is_restored_only_by_force() {
     let run = Run::on("healthy");
-    run.restore("copy").refused(&["it has no SHA-256", "-e etcd_force=unhashed"]);
+    run.restore("copy").refused(&[Code::InvalidSnapshot], &["it has no SHA-256", "-e etcd_force=unhashed"]);
     run.force("unhashed").restore("copy").accepted();
 }
 
@@ -39,39 +40,44 @@ fn a_database_without_a_hash_is_restored_only_by_force() {
 #[test_case("192.0.2.11:it.db", &["has no absolute path", "use 192.0.2.11:/it.db"]; "relative path")]
 #[test_case("192.0.2.11:/.quorum-restore-0123456789abcdef.db", &["rename it first"]; "copy of another restore")]
 fn unusable_locations_of_snapshots(named: &str, parts: &[&str]) {
-    Run::on("healthy").with_snapshot(named).inventory().refused(parts);
+    Run::on("healthy").with_snapshot(named).inventory().refused(&[Code::SnapshotLocation], parts);
 }
 
 #[test]
 fn a_protected_cluster_is_not_restored() {
     let run = Run::on("healthy").set_on(FIRST, json!({ "etcd_safeguard": "true" }));
-    run.restore("good").refused(&["etcd_safeguard is true on 192.0.2.11", "-e etcd_safeguard=false"]);
+    run.restore("good")
+        .refused(&[Code::RestoreSafeguard], &["etcd_safeguard is true on 192.0.2.11", "-e etcd_safeguard=false"]);
     run.set(json!({ "etcd_safeguard": "false" })).restore("good").accepted();
 }
 
 #[test]
 fn a_cluster_in_use_is_restored_only_by_force() {
     let run = Run::on("in_use");
-    run.restore("good").refused(&["cluster etcd is in use", "pg-main", "1 live lease", "-e etcd_force=in_use"]);
+    run.restore("good")
+        .refused(&[Code::RestoreInUse], &["cluster etcd is in use", "pg-main", "1 live lease", "-e etcd_force=in_use"]);
     run.force("in_use").restore("good").accepted();
 }
 
 #[test]
 fn a_member_without_a_quorum_is_not_in_use_for_a_recovery() {
     let run = Run::on("no_quorum");
-    run.restore("good").refused(&["the clients of cluster etcd are unknown", "-e etcd_force=in_use"]);
+    run.restore("good")
+        .refused(&[Code::RestoreInUse], &["the clients of cluster etcd are unknown", "-e etcd_force=in_use"]);
     run.restore_with("good", json!({ "recovers": true })).accepted();
 }
 
 #[test]
 fn a_restore_needs_all_hosts_of_the_cluster() {
     let run = Run::on("healthy");
-    run.limit(&[FIRST])
-        .restore("good")
-        .refused(&["192.0.2.12, 192.0.2.13 of cluster etcd is left out of the run", "run it without -l"]);
-    run.without_ssh(THIRD)
-        .restore("good")
-        .refused(&["192.0.2.13 cannot be reached", "if it is gone for good, remove it from the inventory first"]);
+    run.limit(&[FIRST]).restore("good").refused(
+        &[Code::RestoreHostNotReady],
+        &["192.0.2.12, 192.0.2.13 of cluster etcd is left out of the run", "run it without -l"],
+    );
+    run.without_ssh(THIRD).restore("good").refused(
+        &[Code::RestoreHostNotReady],
+        &["192.0.2.13 cannot be reached", "if it is gone for good, remove it from the inventory first"],
+    );
 }
 
 #[test]
@@ -98,7 +104,10 @@ fn only_a_restore_continues_after_an_interrupted_one() {
         facts["restore"] = serde_json::from_str(record).unwrap();
     });
     for result in [run.converge(), run.recover()] {
-        result.refused(&["a restore of cluster etcd was interrupted", "./etcd-restore.yml -t etcd_rollback"]);
+        result.refused(
+            &[Code::RestoreInterrupted],
+            &["a restore of cluster etcd was interrupted", "./etcd-restore.yml -t etcd_rollback"],
+        );
     }
     run.restore("good").accepted();
     run.restore_with("good", json!({ "rollback": true, "verified": { "skipped": true } })).accepted();

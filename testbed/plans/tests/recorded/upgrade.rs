@@ -3,6 +3,7 @@
 use crate::run::Run;
 use crate::verdict::Verdict;
 use crate::{FIRST, THIRD};
+use etcd_advice::Code;
 use serde_json::json;
 use std::fs;
 
@@ -24,34 +25,37 @@ fn a_healthy_cluster_is_upgraded_one_member_at_a_time() {
 #[test]
 fn several_steps_need_etcd_upgrade_path() {
     let run = to("3.6");
-    run.upgrade().refused(&[
-        "cluster etcd has etcd 3.5.16, and does not get 3.6.",
-        "upgrade to 3.5.",
-        "-e etcd_upgrade_path=true",
-    ]);
+    run.upgrade().refused(
+        &[Code::SeveralSteps],
+        &["cluster etcd has etcd 3.5.16, and does not get 3.6.", "upgrade to 3.5.", "-e etcd_upgrade_path=true"],
+    );
     assert_eq!(run.set(json!({ "etcd_upgrade_path": true })).upgrade().accepted()["again"], true);
 }
 
 #[test]
 fn a_release_that_is_known_to_fail_needs_force() {
     let run = to("3.6.3").set(json!({ "etcd_upgrade_path": true }));
-    run.upgrade().refused(&["would get etcd 3.6.3, which may not start", "-e etcd_force=release"]);
+    run.upgrade()
+        .refused(&[Code::DefectiveRelease], &["would get etcd 3.6.3, which may not start", "-e etcd_force=release"]);
     assert_eq!(run.force("release").upgrade().accepted()["acts"], true);
 }
 
 #[test]
 fn packages_are_not_upgraded() {
-    Run::on("healthy")
-        .set(json!({ "etcd_version": "3.5.35" }))
-        .upgrade()
-        .refused(&["etcd_install_method of cluster etcd is package", "-e etcd_install_method=archive"]);
+    Run::on("healthy").set(json!({ "etcd_version": "3.5.35" })).upgrade().refused(
+        &[Code::ArchiveNeeded],
+        &["etcd_install_method of cluster etcd is package", "-e etcd_install_method=archive"],
+    );
 }
 
 #[test]
 fn an_upgrade_needs_all_hosts_of_the_cluster() {
     let run = to("3.5");
-    run.limit(&[FIRST])
+    run.limit(&[FIRST]).upgrade().refused(
+        &[Code::PartialUpgrade],
+        &["of cluster etcd are not in this run, and all its members are upgraded together", "-l etcd"],
+    );
+    run.without_ssh(THIRD)
         .upgrade()
-        .refused(&["of cluster etcd are not in this run, and all its members are upgraded together", "-l etcd"]);
-    run.without_ssh(THIRD).upgrade().refused(&["192.0.2.13 cannot be reached over SSH", "bring it back"]);
+        .refused(&[Code::PartialUpgrade], &["192.0.2.13 cannot be reached over SSH", "bring it back"]);
 }

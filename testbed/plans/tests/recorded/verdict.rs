@@ -1,21 +1,22 @@
 //! Assertions on the result of a run.
 
 use ansible_protocol::{Failure, Outcome};
+use etcd_advice::Code;
 use serde_json::Value;
 
 pub(crate) trait Verdict {
-    /// Asserts a refusal with all these parts, and returns its message.
-    fn refused(self, parts: &[&str]) -> String;
+    /// Asserts a refusal with exactly these codes and all these parts, and returns its message.
+    fn refused(self, codes: &[Code], parts: &[&str]) -> String;
     /// Asserts success, and returns the values with the `warnings`.
     fn accepted(self) -> Value;
 }
 
 impl Verdict for Result<Outcome, Failure> {
     #[track_caller]
-    fn refused(self, parts: &[&str]) -> String {
-        let message = self.unwrap_err().msg;
-        says(&message.as_str().into(), parts);
-        message
+    fn refused(self, codes: &[Code], parts: &[&str]) -> String {
+        let failure = self.unwrap_err();
+        etcd_plans::assert_refused(&failure, codes, parts);
+        failure.msg
     }
 
     #[track_caller]

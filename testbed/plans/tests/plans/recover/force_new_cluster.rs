@@ -1,6 +1,7 @@
 //! Clusters that continue with the data of one member.
 
 use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, keys, says};
+use etcd_advice::Code;
 use serde_json::json;
 
 /// A member on which force-new-cluster was interrupted or failed.
@@ -14,20 +15,23 @@ fn an_interrupted_force_new_cluster_is_not_started_with_the_others() {
             "force-new-cluster was interrupted or failed on 10.0.0.1 of cluster etcd",
             "-e etcd_recover_from=10.0.0.1",
         ];
-        scene.refused(&sentence);
+        scene.refused(&[Code::ForceNewClusterInterrupted], &sentence);
         // It is finished, and no other member is started before that.
         let plan = scene.clone().set("etcd_force", "replace").ask("from", "10.0.0.1").plan();
         assert_eq!((&plan["alone"], &plan["start"]), (&json!(["10.0.0.1"]), &json!([])));
         assert_eq!(plan["join"], json!(["10.0.0.2", "10.0.0.3"]));
     }
     // A member that was started by hand does not count either, whatever members it lists.
-    Scene::new(&[Member { alone: true, ..MEMBER }, TRIED, LOST]).refused(&["force-new-cluster was interrupted"]);
+    Scene::new(&[Member { alone: true, ..MEMBER }, TRIED, LOST])
+        .refused(&[Code::ForceNewClusterInterrupted], &["force-new-cluster was interrupted"]);
 }
 
 #[test]
 fn a_survivor_without_etcd_is_refused_before_anything_stops() {
     let scene = Scene::new(&[Member { version: None, ..TRIED }, LOST, LOST]);
-    scene.ask("from", "10.0.0.1").refused(&["10.0.0.1 has no working etcd to run force-new-cluster with"]);
+    scene
+        .ask("from", "10.0.0.1")
+        .refused(&[Code::SurvivorUnusable], &["10.0.0.1 has no working etcd to run force-new-cluster with"]);
 }
 
 #[test]
@@ -40,7 +44,7 @@ fn another_host_can_continue_instead() {
     assert_eq!((&plan["alone"], &plan["join"]), (&json!(["10.0.0.2"]), &json!(["10.0.0.1", "10.0.0.3"])));
     assert_eq!((keys(&plan["aside"]), keys(&plan["stop"]).len()), (vec!["10.0.0.1".to_owned()], 3));
     // The refusal names the other hosts with data.
-    Scene::new(&[ahead, DOWN, LOST]).refused(&["use 10.0.0.2 instead"]);
+    Scene::new(&[ahead, DOWN, LOST]).refused(&[Code::ForceNewClusterInterrupted], &["use 10.0.0.2 instead"]);
     // Or a snapshot replaces both.
     let plan = Scene::new(&[ahead, TRIED, LOST]).ask("snapshot", "/b/x.db").plan();
     assert_eq!(plan["restore"], "etcd");
@@ -54,7 +58,10 @@ fn it_does_not_count_for_the_quorum() {
     // The others are a quorum by themselves, which is not given up.
     for other in [DOWN, TRIED] {
         let scene = Scene::new(&[INTERRUPTED, other, other]).ask("from", "10.0.0.1");
-        scene.refused(&["10.0.0.2", "10.0.0.3", "a quorum of cluster etcd without it", "-e etcd_force=replace"]);
+        scene.refused(
+            &[Code::QuorumOfData],
+            &["10.0.0.2", "10.0.0.3", "a quorum of cluster etcd without it", "-e etcd_force=replace"],
+        );
     }
     // They are started if one of them is named; this one is not.
     let plan = Scene::new(&[INTERRUPTED, DOWN, DOWN]).ask("from", "10.0.0.2").plan();
@@ -70,7 +77,7 @@ fn with_a_quorum_it_is_replaced() {
     // If it has left the cluster, its data is moved first, because role etcd would not do that.
     let plan = Scene::new(&[Member { listed: false, ..INTERRUPTED }, MEMBER, MEMBER]).plan();
     assert_eq!((&plan["join"], keys(&plan["aside"])), (&json!(["10.0.0.1"]), vec!["10.0.0.1".to_owned()]));
-    Scene::new(&[INTERRUPTED, MEMBER, MEMBER]).ask("from", "10.0.0.1").refused(&["has a quorum"]);
+    Scene::new(&[INTERRUPTED, MEMBER, MEMBER]).ask("from", "10.0.0.1").refused(&[Code::HasQuorum], &[]);
 }
 
 #[test]

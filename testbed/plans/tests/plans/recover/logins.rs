@@ -1,6 +1,7 @@
 //! Logins that do not work, or let anybody in.
 
-use super::scene::{DOWN, MEMBER, Member, Scene, says, texts};
+use super::scene::{DOWN, MEMBER, Member, Scene, leaves, says, texts};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 
 /// Whether authentication is enabled, root exists and its password is accepted; and the users with an empty password.
@@ -30,7 +31,7 @@ fn empty_passwords_are_repaired_first_and_once() {
     says(&plan, "found", &["on 10.0.0.1, 10.0.0.2 of cluster etcd, app, root can log in with an empty password"]);
     assert_eq!((texts(&plan["logins"]), texts(&plan["start"])), (vec!["10.0.0.1".to_owned()], vec![]));
     let next = scene.ask("recovery", plan).plan();
-    says(&next, "left", &["empty password: add them to etcd_users"]);
+    leaves(&next, Code::LoginsBroken, &["empty password: add them to etcd_users"]);
     assert_eq!((texts(&next["logins"]), texts(&next["start"])), (vec![], vec!["10.0.0.3".to_owned()]));
 }
 
@@ -48,11 +49,13 @@ fn authentication_is_enabled_only_where_it_was_set_up() {
 
 #[test]
 fn a_lost_password_is_reset_only_by_force() {
-    Scene::new(&[REJECTS; 3]).refused(&["no member of cluster etcd accepts", "-e etcd_force=root_password"]);
+    Scene::new(&[REJECTS; 3])
+        .refused(&[Code::AccessDenied], &["no member of cluster etcd accepts", "-e etcd_force=root_password"]);
     let forced = |members: &[Member]| Scene::new(members).set("etcd_force", "root_password");
     assert_eq!(texts(&forced(&[REJECTS; 3]).plan()["reset"]).len(), 1);
     assert_eq!(forced(&[FINE; 3]).plan()["acts"], false);
     // An interrupted run has stopped it.
     assert_eq!(texts(&forced(&[REJECTS, DOWN, REJECTS]).plan()["reset"]), ["10.0.0.2"]);
-    forced(&[REJECTS, Member { reachable: false, ..DOWN }, REJECTS]).refused(&["10.0.0.2 does not serve"]);
+    forced(&[REJECTS, Member { reachable: false, ..DOWN }, REJECTS])
+        .refused(&[Code::LoginsBroken], &["10.0.0.2 does not serve"]);
 }

@@ -1,6 +1,7 @@
 //! Clusters that have lost their quorum.
 
-use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, keys, says};
+use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, keys, leaves, says};
+use etcd_advice::Code;
 use serde_json::json;
 use test_case::test_case;
 
@@ -13,7 +14,8 @@ fn a_stopped_quorum_is_started() {
     assert_eq!(plan["alone"], json!([]));
     says(&plan, "intends", &["without a quorum, continue with the data of 10.0.0.1"]);
     let scene = Scene::new(&[TRIED, TRIED, LOST]).ask("from", "10.0.0.1");
-    scene.refused(&["no log reports damaged data", "it does not start", "-e etcd_force=replace"]);
+    scene
+        .refused(&[Code::QuorumOfData], &["no log reports damaged data", "it does not start", "-e etcd_force=replace"]);
     assert_eq!(scene.set("etcd_force", "replace").plan()["alone"], json!(["10.0.0.1"]));
 }
 
@@ -32,29 +34,29 @@ fn all_members_with_data_are_started_first() {
     for members in [[TRIED, TRIED, LOST, never, never], [TRIED, TRIED, LOST, learner, learner]] {
         Scene::new(&members)
             .ask("from", "10.0.0.1")
-            .refused(&["2 of its 3 members have their data, which is a quorum"]);
+            .refused(&[Code::QuorumOfData], &["2 of its 3 members have their data, which is a quorum"]);
     }
-    Scene::new(&[TRIED, LOST, LOST, learner, learner]).refused(&["has lost its quorum: of 3 members"]);
+    Scene::new(&[TRIED, LOST, LOST, learner, learner])
+        .refused(&[Code::NoQuorum], &["has lost its quorum: of 3 members"]);
 }
 
 #[test]
 fn lost_hosts_count_after_their_removal_from_the_inventory() {
     let mut scene = Scene::new(&[TRIED, TRIED]);
-    scene.refused(&["2 of its 2 members have their data, which is a quorum"]);
+    scene.refused(&[Code::QuorumOfData], &["2 of its 2 members have their data, which is a quorum"]);
     scene.removed = 3;
-    scene.refused(&["has lost its quorum: of 5 members", "-e etcd_recover_from="]);
+    scene.refused(&[Code::NoQuorum], &["has lost its quorum: of 5 members", "-e etcd_recover_from="]);
 }
 
 #[test]
 fn etcd_recover_from_uses_force_new_cluster() {
     let scene = Scene::new(&[LOST, MEMBER, LOST]);
-    scene.refused(&[
-        "has lost its quorum",
-        "./etcd-recover.yml -e etcd_snapshot=FILE",
-        "-e etcd_recover_from=10.0.0.2",
-    ]);
-    scene.clone().ask("from", "10.0.0.1").refused(&["has no data", "10.0.0.2"]);
-    scene.clone().ask("from", "10.0.0.9").refused(&["not a host of the run's clusters"]);
+    scene.refused(
+        &[Code::NoQuorum],
+        &["has lost its quorum", "./etcd-recover.yml -e etcd_snapshot=FILE", "-e etcd_recover_from=10.0.0.2"],
+    );
+    scene.clone().ask("from", "10.0.0.1").refused(&[Code::SurvivorUnusable], &["has no data", "10.0.0.2"]);
+    scene.clone().ask("from", "10.0.0.9").refused(&[Code::InvalidRecovery], &["not a host of the run's clusters"]);
     let plan = scene.ask("from", "10.0.0.2").plan();
     assert_eq!((&plan["alone"], &plan["join"]), (&json!(["10.0.0.2"]), &json!(["10.0.0.1", "10.0.0.3"])));
     assert_eq!(keys(&plan["stop"]).len(), 3);
@@ -80,19 +82,22 @@ fn older_data_is_refused_and_unreachable_hosts_are_reported() {
     let newer = Member { log: (2, 95, Some(94), Some(95)), ..TRIED };
     let scene = Scene::new(&[older, newer, LOST, LOST, LOST]);
     // What is not known to be committed is dropped, however long it is.
-    scene.clone().ask("from", "10.0.0.1").refused(&[
-        "10.0.0.2 has newer data",
-        "term 2, index 95",
-        "index 999, the last 909 of which are not known to be committed",
-        "-e etcd_recover_from=10.0.0.2",
-    ]);
-    scene.refused(&["to continue with the data of 10.0.0.2"]);
+    scene.clone().ask("from", "10.0.0.1").refused(
+        &[Code::NewerData],
+        &[
+            "10.0.0.2 has newer data",
+            "term 2, index 95",
+            "index 999, the last 909 of which are not known to be committed",
+            "-e etcd_recover_from=10.0.0.2",
+        ],
+    );
+    scene.refused(&[Code::NoQuorum], &["to continue with the data of 10.0.0.2"]);
     assert_eq!(scene.ask("from", "10.0.0.2").plan()["alone"], json!(["10.0.0.2"]));
     let away = Member { reachable: false, ..DOWN };
     let away = Scene::new(&[TRIED, away, away]);
     away.clone()
         .ask("from", "10.0.0.1")
-        .refused(&["10.0.0.2, 10.0.0.3 cannot be reached", "-e etcd_force=unreachable"]);
+        .refused(&[Code::HostUnreachable], &["10.0.0.2, 10.0.0.3 cannot be reached", "-e etcd_force=unreachable"]);
     let plan = away.set("etcd_force", "unreachable").ask("from", "10.0.0.1").plan();
     assert_eq!(plan["left"].as_array().unwrap().len(), 2);
     assert_eq!(plan["join"], json!([]));
@@ -104,27 +109,29 @@ fn a_host_that_cannot_be_inspected_is_not_lost() {
     let cause = "10.0.0.3 cannot be inspected (no space left on device)";
     let away = Member { reachable: false, ..DOWN };
     let scene = Scene::new(&[TRIED, away, failed]);
-    scene.refused(&["10.0.0.2 cannot be reached over SSH", cause]);
-    for force in ["", "unreachable"] {
+    scene.refused(&[Code::NoQuorum], &["10.0.0.2 cannot be reached over SSH", cause]);
+    let both = [Code::HostNotInspected, Code::HostUnreachable];
+    for (force, codes) in [("", &both[..]), ("unreachable", &both[..1])] {
         let scene = scene.clone().set("etcd_force", force);
-        scene.clone().ask("from", "10.0.0.1").refused(&[cause, "may have newer data", "the host answers"]);
-        scene
-            .ask("from", "10.0.0.3")
-            .refused(&["cannot continue with the data of 10.0.0.3, which cannot be inspected"]);
+        scene.clone().ask("from", "10.0.0.1").refused(codes, &[cause, "may have newer data", "the host answers"]);
+        scene.ask("from", "10.0.0.3").refused(
+            &[Code::SurvivorUnusable],
+            &["cannot continue with the data of 10.0.0.3, which cannot be inspected"],
+        );
     }
-    Scene::new(&[LOST, LOST, failed]).refused(&["none of the inspected hosts has data of it", cause]);
+    Scene::new(&[LOST, LOST, failed]).refused(&[Code::NoData], &["none of the inspected hosts has data of it", cause]);
     // With a quorum it is reported too, even if its member serves.
     let runs = Member { runs: true, ..failed };
     let gone = Member { listed: false, ..failed };
     for (third, what) in [(failed, "is down"), (runs, "serves"), (gone, "is not a member of cluster etcd")] {
         let plan = Scene::new(&[MEMBER, MEMBER, third]).plan();
         assert_eq!(plan["acts"], false);
-        says(&plan, "left", &[cause, what]);
+        leaves(&plan, Code::HostNotInspected, &[cause, what]);
     }
     let odd = Member { hash: 8, ..runs };
-    says(
+    leaves(
         &Scene::new(&[MEMBER, MEMBER, odd]).plan(),
-        "left",
+        Code::DataDiffers,
         &["differs from that of the others", "cannot be inspected (no space"],
     );
 }
@@ -139,7 +146,7 @@ fn one_log_is_newer_than_another(
 ) {
     let of = |log| Member { log, ..TRIED };
     let scene = Scene::new(&[of(older), of(newer), LOST, LOST, LOST]);
-    scene.clone().ask("from", "10.0.0.1").refused(&["10.0.0.2 has newer data"]);
+    scene.clone().ask("from", "10.0.0.1").refused(&[Code::NewerData], &["10.0.0.2 has newer data"]);
     assert_eq!(scene.ask("from", "10.0.0.2").plan()["alone"], json!(["10.0.0.2"]));
 }
 
@@ -147,7 +154,10 @@ fn one_log_is_newer_than_another(
 fn newer_damaged_data_is_not_ignored() {
     let damaged = Member { log: (5, 999, Some(999), None), tried: Some(true), ..DOWN };
     let scene = Scene::new(&[TRIED, damaged, LOST, LOST]).ask("from", "10.0.0.1");
-    scene.refused(&["the data of 10.0.0.2 (term 5, index 999) is damaged", "-e etcd_force=damaged"]);
+    scene.refused(
+        &[Code::DamagedDataNewer],
+        &["the data of 10.0.0.2 (term 5, index 999) is damaged", "-e etcd_force=damaged"],
+    );
     let plan = scene.clone().set("etcd_force", "damaged").plan();
     assert_eq!(plan["alone"], json!(["10.0.0.1"]));
     says(&plan, "found", &["it is damaged on 10.0.0.2"]);
@@ -155,7 +165,7 @@ fn newer_damaged_data_is_not_ignored() {
     // Unreadable data is not ignored either.
     Scene::new(&[TRIED, Member { data: Data::Unreadable, ..DOWN }, LOST])
         .ask("from", "10.0.0.1")
-        .refused(&["the data of 10.0.0.2 (no log) is damaged, and may be newer"]);
+        .refused(&[Code::DamagedDataNewer], &["the data of 10.0.0.2 (no log) is damaged, and may be newer"]);
     // Older data does not matter.
     let older = Member { log: (1, 9, Some(9), None), ..damaged };
     assert_eq!(Scene::new(&[TRIED, older, LOST]).ask("from", "10.0.0.1").plan()["alone"], json!(["10.0.0.1"]));
@@ -166,17 +176,20 @@ fn a_running_member_is_not_lost() {
     let away = Member { reachable: false, log: (9, 999, Some(999), None), ..MEMBER };
     let gone = Member { reachable: false, ..DOWN };
     let scene = Scene::new(&[MEMBER, gone, away, gone, gone]).set("etcd_force", "unreachable").ask("from", "10.0.0.1");
-    scene.refused(&[
-        "etcd still runs as etcd-3 (3) (term 9, index 999)",
-        "before the cluster continues with the data of 10.0.0.1",
-    ]);
+    scene.refused(
+        &[Code::HostUnreachable],
+        &[
+            "etcd still runs as etcd-3 (3) (term 9, index 999)",
+            "before the cluster continues with the data of 10.0.0.1",
+        ],
+    );
 }
 
 #[test]
 fn members_with_old_addresses_count_once() {
     let mut scene = Scene::new(&[TRIED; 3]).ask("snapshot", "/b/x.db");
     scene.moved = true;
-    scene.refused(&["3 of its 3 members have their data, which is a quorum"]);
+    scene.refused(&[Code::QuorumOfData], &["3 of its 3 members have their data, which is a quorum"]);
 }
 
 #[test]
@@ -185,23 +198,22 @@ fn without_a_quorum_etcd_snapshot_is_restored() {
     let plan = broken.plan();
     assert_eq!((&plan["restore"], &plan["acts"]), (&json!("etcd"), &json!(false)));
     says(&plan, "intends", &["restore the snapshot /b/x.db"]);
-    broken.ask("from", "10.0.0.2").refused(&["set only one of them"]);
+    broken.ask("from", "10.0.0.2").refused(&[Code::InvalidRecovery], &["set only one of them"]);
     let all_lost = Scene::new(&[LOST; 3]);
-    all_lost.refused(&["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=FILE"]);
+    all_lost
+        .refused(&[Code::NoData], &["all data of cluster etcd is lost", "./etcd-recover.yml -e etcd_snapshot=FILE"]);
     assert_eq!(all_lost.ask("snapshot", "/b/x.db").plan()["restore"], "etcd");
-    Scene::new(&[Member { tried: Some(true), ..DOWN }; 3]).refused(&[
-        "10.0.0.2 (term 2, index 10)",
-        "is damaged",
-        "etcd_force=unhashed",
-    ]);
+    Scene::new(&[Member { tried: Some(true), ..DOWN }; 3])
+        .refused(&[Code::NoData], &["10.0.0.2 (term 2, index 10)", "is damaged", "etcd_force=unhashed"]);
     // Members with data are started first.
     let plan = Scene::new(&[DOWN, DOWN, LOST]).ask("snapshot", "/b/x.db").plan();
     assert_eq!((&plan["restore"], &plan["start"]), (&json!(""), &json!(["10.0.0.1", "10.0.0.2"])));
     // Unless the restore would be refused afterwards.
     let away = Member { reachable: false, ..LOST };
-    Scene::new(&[DOWN, away, away])
-        .ask("snapshot", "/b/x.db")
-        .refused(&["10.0.0.2, 10.0.0.3 cannot be reached", "remove it from the inventory first"]);
+    Scene::new(&[DOWN, away, away]).ask("snapshot", "/b/x.db").refused(
+        &[Code::RestoreHostNotReady],
+        &["10.0.0.2, 10.0.0.3 cannot be reached", "remove it from the inventory first"],
+    );
     let plan = Scene::new(&[DOWN, DOWN, away]).ask("snapshot", "/b/x.db").plan();
     assert_eq!(plan["start"], json!(["10.0.0.1", "10.0.0.2"]));
 }
@@ -214,8 +226,8 @@ fn an_interrupted_restore_is_finished_first(phase: &'static str) {
         let scene = Scene::new(&members);
         let state =
             if phase == "restoring" { "a restore of cluster etcd was" } else { "a rollback of cluster etcd was" };
-        scene.refused(&[state, "./etcd-restore.yml -t etcd_rollback"]);
-        scene.ask("from", "10.0.0.1").refused(&[state]);
+        scene.refused(&[Code::RestoreInterrupted], &[state, "./etcd-restore.yml -t etcd_rollback"]);
+        scene.ask("from", "10.0.0.1").refused(&[Code::RestoreInterrupted], &[state]);
     }
     let plan = Scene::new(&[DOWN, fenced, LOST]).ask("snapshot", "/b/x.db").plan();
     assert_eq!((&plan["restore"], &plan["start"], &plan["acts"]), (&json!("etcd"), &json!([]), &json!(false)));
@@ -227,11 +239,12 @@ fn a_missing_disk_is_not_lost_data() {
     for request in ["from", "snapshot", "nothing"] {
         Scene::new(&[MEMBER, late, late])
             .ask(request, "10.0.0.1")
-            .refused(&["/data of 10.0.0.2 should be mounted", "10.0.0.3"]);
-        Scene::new(&[late; 3]).ask(request, "10.0.0.1").refused(&["mount /data"]);
+            .refused(&[Code::DiskNotMounted], &["/data of 10.0.0.2 should be mounted", "10.0.0.3"]);
+        Scene::new(&[late; 3]).ask(request, "10.0.0.1").refused(&[Code::DiskNotMounted], &["mount /data"]);
     }
     // Without its disk, the directory does not hold the member's data.
-    Scene::new(&[MEMBER, Member { unmounted: true, ..DOWN }, LOST]).refused(&["should be mounted"]);
+    Scene::new(&[MEMBER, Member { unmounted: true, ..DOWN }, LOST])
+        .refused(&[Code::DiskNotMounted], &["should be mounted"]);
 }
 
 #[test]
@@ -239,17 +252,15 @@ fn the_user_decides_between_data_of_two_clusters() {
     let own = Member { log: (9, 9999, Some(9999), None), ..TRIED };
     let other = Member { of: "ff", listed: false, ..TRIED };
     let scene = Scene::new(&[own, other, LOST]);
-    scene.refused(&[
-        "data of several clusters",
-        "c1 on 10.0.0.1 (term 9",
-        "ff on 10.0.0.2 (term 2",
-        "-e etcd_recover_from=HOST",
-    ]);
+    scene.refused(
+        &[Code::SplitCluster],
+        &["data of several clusters", "c1 on 10.0.0.1 (term 9", "ff on 10.0.0.2 (term 2", "-e etcd_recover_from=HOST"],
+    );
     let plan = scene.ask("from", "10.0.0.1").plan();
     assert_eq!((&plan["alone"], &plan["join"]), (&json!(["10.0.0.1"]), &json!(["10.0.0.3"])));
     // Data of another cluster is never moved.
     assert_eq!((keys(&plan["aside"]).len(), keys(&plan["stop"]).len()), (0, 2));
-    says(&plan, "left", &["10.0.0.2 holds the data of another cluster (ff"]);
+    leaves(&plan, Code::ForeignData, &["10.0.0.2 holds the data of another cluster (ff"]);
 }
 
 #[test_case("auth")]
@@ -258,11 +269,13 @@ fn a_cluster_that_rejects_us_is_not_changed(kind: &'static str) {
     let shut_out = Member { shut_out: Some(kind), ..MEMBER };
     let away = Member { reachable: false, ..shut_out };
     let ask = |scene: Scene| scene.set("etcd_force", "unreachable").ask("from", "10.0.0.1");
-    ask(Scene::new(&[shut_out, away, away])).refused(&["cannot ask from 10.0.0.1", "correct that first"]);
+    ask(Scene::new(&[shut_out, away, away]))
+        .refused(&[Code::AccessDenied], &["cannot ask from 10.0.0.1", "correct that first"]);
     // The host that asks may be down itself.
-    ask(Scene::new(&[Member { runs: false, ..shut_out }, away, away])).refused(&["cannot ask from"]);
+    ask(Scene::new(&[Member { runs: false, ..shut_out }, away, away]))
+        .refused(&[Code::AccessDenied], &["cannot ask from"]);
     // Every user may be allowed to read the member list.
-    ask(Scene::new(&[MEMBER, away, DOWN, DOWN, DOWN])).refused(&["cannot ask from 10.0.0.1"]);
+    ask(Scene::new(&[MEMBER, away, DOWN, DOWN, DOWN])).refused(&[Code::AccessDenied], &["cannot ask from 10.0.0.1"]);
     // A reinstalled host has no certificate to ask with.
     let bare = Member { shut_out: Some("tls"), certificate: false, ..LOST };
     assert_eq!(Scene::new(&[MEMBER, bare, bare]).ask("from", "10.0.0.1").plan()["alone"], json!(["10.0.0.1"]));

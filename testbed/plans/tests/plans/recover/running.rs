@@ -1,6 +1,7 @@
 //! Clusters that have a quorum.
 
-use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, keys, says, texts};
+use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, keys, leaves, says, texts};
+use etcd_advice::Code;
 use serde_json::json;
 use test_case::test_case;
 
@@ -36,7 +37,11 @@ fn a_member_that_could_not_join_again_is_not_removed() {
     let scene = |version| Scene::new(&[MEMBER, Member { version, ..LOST }, MEMBER]);
     let plan = scene(Some("3.5.16")).plan();
     assert_eq!((&plan["acts"], &plan["leaving"]), (&json!(false), &json!([])));
-    says(&plan, "left", &["10.0.0.2 has etcd 3.5.16", "-e etcd_version=3.6.14 -e etcd_install_method=archive"]);
+    leaves(
+        &plan,
+        Code::SeriesMismatch,
+        &["10.0.0.2 has etcd 3.5.16", "-e etcd_version=3.6.14 -e etcd_install_method=archive"],
+    );
     let archive = scene(Some("3.5.16")).set("etcd_install_method", "archive").set("etcd_archive", "/etcd.tar.gz");
     for scene in [scene(None), archive.set("etcd_version", "3.6.14")] {
         assert_eq!(scene.plan()["leaving"][0]["id"], "2");
@@ -51,7 +56,7 @@ fn a_member_that_serves_without_data_is_not_stopped(odd: Member, what: &str) {
         let plan = Scene::new(&members).plan();
         assert_eq!((&plan["acts"], &plan["stop"]), (&json!(false), &json!([])));
         let sentence = ["etcd-2 (2) serves on 10.0.0.2", "/data/etcd", what, "./etcd-backup.yml", "etcd_data"];
-        says(&plan, "left", &sentence);
+        leaves(&plan, Code::ServesWithoutData, &sentence);
     }
     // Once it is stopped, it is recreated.
     let plan = Scene::new(&[MEMBER, LOST, MEMBER]).plan();
@@ -64,7 +69,7 @@ fn no_member_is_recreated_from_differing_data() {
         let mut scene = Scene::new(&[Member { hash: 8, ..MEMBER }, MEMBER, joins]);
         if !joins.listed {
             // Two of two have to agree.
-            scene.refused(&["hold different data, and no majority agrees"]);
+            scene.refused(&[Code::NoMajority], &[]);
         }
         scene.compares = false;
         let plan = scene.plan();
@@ -73,16 +78,20 @@ fn no_member_is_recreated_from_differing_data() {
             (&json!([{ "cluster": "etcd", "host": "10.0.0.1" }]), &json!(false))
         );
     }
-    Scene::new(&[Member { hash: 8, ..MEMBER }, MEMBER, LOST]).refused(&["no majority agrees", "./etcd-restore.yml"]);
+    Scene::new(&[Member { hash: 8, ..MEMBER }, MEMBER, LOST]).refused(&[Code::NoMajority], &["./etcd-restore.yml"]);
     // If the data could not be compared, no member is recreated either.
     let plan = Scene::new(&[MEMBER, MEMBER, LOST]).ask("hashes", json!({ "etcd": null })).plan();
     assert_eq!((&plan["acts"], &plan["compare"]), (&json!(false), &json!([])));
-    says(&plan, "left", &["could not be compared"]);
+    leaves(&plan, Code::NotCompared, &["could not be compared"]);
     // The differing leader is on an unreachable host, and would be copied.
     let away = Member { hash: 8, reachable: false, ..MEMBER };
     let plan = Scene::new(&[away, MEMBER, MEMBER, MEMBER, LOST]).plan();
     assert_eq!((&plan["acts"], &plan["leaving"]), (&json!(false), &json!([])));
-    says(&plan, "left", &["differs from that of the others", "cannot be reached", "until then no member is recreated"]);
+    leaves(
+        &plan,
+        Code::DataDiffers,
+        &["differs from that of the others", "cannot be reached", "until then no member is recreated"],
+    );
 }
 
 #[test]
@@ -94,13 +103,17 @@ fn a_stopped_member_is_started() {
     let other = Scene::new(&[MEMBER, TRIED, MEMBER]);
     let plan = other.plan();
     assert_eq!(plan["acts"], false);
-    says(&plan, "left", &["-e etcd_force=replace"]);
+    leaves(&plan, Code::MemberDoesNotStart, &["-e etcd_force=replace"]);
     assert_eq!(other.set("etcd_force", "replace").plan()["leaving"][0]["id"], "2");
     // With several of them, the override is ambiguous.
     let several = Scene::new(&[MEMBER, TRIED, MEMBER, TRIED, MEMBER]).set("etcd_force", "replace");
     let plan = several.plan();
     assert_eq!(plan["leaving"], json!([]));
-    says(&plan, "left", &["would replace those of 10.0.0.2 and 10.0.0.4", "set it only for the host in question"]);
+    leaves(
+        &plan,
+        Code::MemberDoesNotStart,
+        &["would replace those of 10.0.0.2 and 10.0.0.4", "set it only for the host in question"],
+    );
 }
 
 /// With any override, with a quorum and without.
@@ -112,10 +125,10 @@ fn a_member_that_is_still_starting_is_never_replaced() {
         let scene = Scene::new(&[MEMBER, member, MEMBER]).set("etcd_force", "replace");
         let plan = scene.plan();
         assert_eq!((&plan["acts"], &plan["leaving"]), (&json!(false), &json!([])));
-        says(&plan, "left", &[way]);
+        leaves(&plan, Code::MemberStarting, &[way]);
         assert!(!plan["left"].to_string().contains("etcd_force=replace"), "{plan}");
         let scene = Scene::new(&[TRIED, member, LOST]).ask("from", "10.0.0.1").set("etcd_force", "replace");
-        scene.refused(&[way]);
+        scene.refused(&[Code::MemberStarting], &[way]);
     }
 }
 
@@ -156,6 +169,9 @@ fn removed_members_join_again(gone: Member, aside: usize) {
     let never = Member { certificate: false, ..gone };
     let plan = Scene::new(&[MEMBER, never, MEMBER]).plan();
     assert_eq!(plan["join"] == json!([]), gone.data != Data::Whole);
+    if gone.data != Data::Whole {
+        leaves(&plan, Code::NotAMember, &["./etcd.yml -l 10.0.0.2 -e etcd_init=existing"]);
+    }
 }
 
 #[test]
@@ -163,7 +179,7 @@ fn data_of_another_cluster_is_not_moved() {
     for listed in [true, false] {
         let plan = Scene::new(&[MEMBER, Member { of: "ff", listed, ..DOWN }, MEMBER]).plan();
         assert_eq!(plan["acts"], false);
-        says(&plan, "left", &["holds the data of another cluster (ff)"]);
+        leaves(&plan, Code::ForeignData, &["holds the data of another cluster (ff)"]);
     }
 }
 
@@ -173,11 +189,11 @@ fn members_are_not_recreated_before_their_data_is_compared() {
     let away = Member { reachable: false, ..MEMBER };
     let plan = Scene::new(&[away, away, out]).plan();
     assert_eq!(plan["acts"], false);
-    says(&plan, "left", &["no host with a serving member of cluster etcd can be reached"]);
+    leaves(&plan, Code::NoDelegate, &["no host with a serving member of cluster etcd can be reached"]);
     let hashes = json!({ "etcd": { "revision": 5, "members": { "2": 7, "3": 7 }, "revisions": {} } });
     let plan = Scene::new(&[MEMBER, MEMBER, MEMBER, out]).ask("hashes", hashes).plan();
     assert_eq!(plan["acts"], false);
-    says(&plan, "left", &["or not that of its leader"]);
+    leaves(&plan, Code::NotCompared, &["or not that of its leader"]);
 }
 
 #[test]
@@ -186,7 +202,7 @@ fn a_missing_disk_has_to_be_mounted() {
         for listed in [true, false] {
             let plan = Scene::new(&[MEMBER, Member { unmounted: true, data, listed, ..DOWN }, MEMBER]).plan();
             assert_eq!((&plan["acts"], &plan["compare"]), (&json!(false), &json!([])));
-            says(&plan, "left", &["/data of 10.0.0.2 should be mounted and is not", "mount /data"]);
+            leaves(&plan, Code::DiskNotMounted, &["/data of 10.0.0.2 should be mounted and is not", "mount /data"]);
         }
     }
 }
@@ -194,8 +210,8 @@ fn a_missing_disk_has_to_be_mounted() {
 #[test]
 fn a_quorum_is_never_discarded() {
     let broken = [MEMBER, MEMBER, LOST];
-    Scene::new(&broken).ask("from", "10.0.0.1").refused(&["has a quorum", "without etcd_recover_from"]);
-    Scene::new(&broken).ask("snapshot", "/x").refused(&["has a quorum", "without etcd_snapshot"]);
+    Scene::new(&broken).ask("from", "10.0.0.1").refused(&[Code::HasQuorum], &["without etcd_recover_from"]);
+    Scene::new(&broken).ask("snapshot", "/x").refused(&[Code::HasQuorum], &["without etcd_snapshot"]);
     // The run that has used force-new-cluster finds a quorum in its next pass, and has nothing left to report.
     let done = Scene::new(&[MEMBER, MEMBER, MEMBER]).ask("from", "10.0.0.1").ask("again", true).plan();
     assert_eq!((&done["acts"], &done["left"]), (&json!(false), &json!([])));
@@ -211,14 +227,14 @@ fn a_differing_member_is_replaced_and_the_alarm_disarmed() {
         assert_eq!((&plan["leaving"][0]["id"], &plan["leaving"][0]["speaker"]), (&json!("2"), &json!("10.0.0.1")));
         assert_eq!(plan["disarm"], json!([{ "cluster": "etcd", "host": "10.0.0.1" }]));
     }
-    Scene::new(&[MEMBER, odd, Member { hash: 9, ..MEMBER }]).refused(&["no majority agrees", "./etcd-restore.yml"]);
+    Scene::new(&[MEMBER, odd, Member { hash: 9, ..MEMBER }]).refused(&[Code::NoMajority], &["./etcd-restore.yml"]);
     let equal = Scene::new(&[MEMBER; 3]).alarm("CORRUPT", 1).plan();
     assert_eq!((equal["disarm"].as_array().unwrap().len(), &equal["leaving"]), (1, &json!([])));
     // While one is unreachable, its data is unknown.
     let away = Member { reachable: false, ..DOWN };
     let plan = Scene::new(&[MEMBER, MEMBER, away]).alarm("CORRUPT", 0).plan();
     assert_eq!(plan["disarm"], json!([]));
-    says(&plan, "left", &["has the alarm CORRUPT", "once all members serve"]);
+    leaves(&plan, Code::RepairIncomplete, &["has the alarm CORRUPT", "once all members serve"]);
 }
 
 #[test]
@@ -230,7 +246,7 @@ fn under_the_alarm_an_older_revision_differs() {
     let plan = behind.alarm("CORRUPT", 2).plan();
     assert_eq!(plan["leaving"][0]["id"], "2");
     says(&plan, "found", &["the data of etcd-2 (2)", "up to revision 6"]);
-    Scene::new(&[at(9), at(6), at(7)]).alarm("CORRUPT", 0).refused(&["no majority agrees"]);
+    Scene::new(&[at(9), at(6), at(7)]).alarm("CORRUPT", 0).refused(&[Code::NoMajority], &[]);
 }
 
 #[test]
@@ -272,5 +288,5 @@ fn space_is_freed_only_while_all_members_serve() {
     // Blocked writes are reported, even if nothing can be done about them yet.
     let plan = Scene::new(&[MEMBER, Member { reachable: false, ..DOWN }, MEMBER]).alarm("NOSPACE", 2).plan();
     assert_eq!((&plan["space"], &plan["acts"]), (&json!([]), &json!(false)));
-    says(&plan, "left", &["rejects writes", "only freed while all members serve"]);
+    leaves(&plan, Code::RepairIncomplete, &["rejects writes", "only freed while all members serve"]);
 }

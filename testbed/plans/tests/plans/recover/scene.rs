@@ -2,6 +2,7 @@
 
 use crate::{facts, run};
 use ansible_protocol::Failure;
+use etcd_advice::Code;
 use serde_json::{Map, Value, json};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -260,9 +261,11 @@ impl Scene {
         Ok(self.try_all(&[], Some(lone.observed(0)))?["recovery"].clone())
     }
 
-    /// The plan for these clusters in one run.
+    /// The plan for these clusters in one run, with its `refusals`.
     pub(crate) fn try_plan_with(&self, others: &[&Self]) -> Result<Value, Failure> {
-        Ok(self.try_all(others, None)?["recovery"].clone())
+        let mut all = self.try_all(others, None)?;
+        all["recovery"]["refusals"] = all["refusals"].take();
+        Ok(all["recovery"].take())
     }
 
     fn try_all(&self, others: &[&Self], first: Option<Value>) -> Result<Value, Failure> {
@@ -330,12 +333,8 @@ impl Scene {
     }
 
     #[track_caller]
-    pub(crate) fn refused(&self, parts: &[&str]) {
-        let failure = self.try_plan().unwrap_err();
-        for part in parts {
-            assert!(failure.msg.contains(part), "{part:?} is not in: {}", failure.msg);
-        }
-        assert!(failure.msg.ends_with("Nothing was changed on any host."), "{}", failure.msg);
+    pub(crate) fn refused(&self, codes: &[Code], parts: &[&str]) {
+        crate::refused(self.try_plan(), codes, parts);
     }
 }
 
@@ -356,4 +355,13 @@ pub(crate) fn says(plan: &Value, list: &str, parts: &[&str]) {
         sentences.iter().any(|text| parts.iter().all(|part| text.contains(part))),
         "{parts:?} is not in {sentences:?}"
     );
+}
+
+/// Asserts that the plan leaves a problem with this code and all these parts.
+#[track_caller]
+pub(crate) fn leaves(plan: &Value, code: Code, parts: &[&str]) {
+    says(plan, "left", parts);
+    let has = |refusal: &Value| parts.iter().all(|part| refusal["message"].as_str().unwrap().contains(part));
+    let refusals = plan["refusals"].as_array().unwrap();
+    assert!(refusals.iter().any(|refusal| refusal["code"] == json!(code) && has(refusal)), "no {code} in {refusals:?}");
 }

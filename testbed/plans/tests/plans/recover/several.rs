@@ -1,12 +1,13 @@
 //! Runs with several clusters, and their parameters.
 
-use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, says};
+use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, leaves, says};
+use etcd_advice::Code;
 use serde_json::json;
 
 #[test]
 fn all_hosts_of_a_cluster_are_inspected() {
     let scene = Scene::new(&[MEMBER; 3]).ask("hosts", json!(["10.0.0.1", "10.0.0.3"]));
-    scene.refused(&["leaves 10.0.0.2 out", "without -l"]);
+    scene.refused(&[Code::InvalidRecovery], &["leaves 10.0.0.2 out", "without -l"]);
 }
 
 #[test]
@@ -15,7 +16,7 @@ fn a_problem_of_one_cluster_does_not_stop_another_one() {
     let broken = Scene::new(&[MEMBER, LOST, MEMBER]);
     let plan = broken.try_plan_with(&[&hopeless]).unwrap();
     assert_eq!(plan["join"], json!(["10.0.0.2"]));
-    says(&plan, "left", &["all data of cluster other is lost", "-l other"]);
+    leaves(&plan, Code::NoData, &["all data of cluster other is lost", "-l other"]);
     // Comparing data comes first, and is not refused either.
     let mut unasked = broken;
     unasked.compares = false;
@@ -25,6 +26,7 @@ fn a_problem_of_one_cluster_does_not_stop_another_one() {
     );
     // If nothing can be done for any cluster, the run fails.
     let failure = Scene::new(&[LOST; 3]).try_plan_with(&[&hopeless]).unwrap_err();
+    etcd_plans::assert_refused(&failure, &[Code::NoData], &[]);
     assert!(failure.msg.starts_with("2 problems"), "{}", failure.msg);
 }
 
@@ -35,7 +37,7 @@ fn overrides_apply_to_one_cluster() {
         let two = one.clone().named("other", 1);
         let failure = one.try_plan_with(&[&two]).unwrap_err();
         let text = format!("etcd_force={word} is set for clusters etcd and other, and may apply to only one");
-        assert!(failure.msg.contains(&text), "{}", failure.msg);
+        etcd_plans::assert_refused(&failure, &[Code::InvalidRecovery], &[&text]);
         // If only one cluster needs it, it applies to that one.
         assert!(one.try_plan_with(&[&Scene::new(&[MEMBER; 3]).named("other", 1)]).is_ok());
     }
@@ -47,7 +49,7 @@ fn a_run_reports_what_its_last_pass_left() {
     assert_eq!(scene.plan()["acts"], true);
     let plan = scene.ask("last", true).plan();
     assert_eq!((&plan["acts"], &plan["leaving"]), (&json!(false), &json!([])));
-    says(&plan, "left", &["still to do", "remove etcd-2 (2)", "run ./etcd-recover.yml again"]);
+    leaves(&plan, Code::RepairIncomplete, &["still to do", "remove etcd-2 (2)", "run ./etcd-recover.yml again"]);
     assert_eq!(Scene::new(&[MEMBER; 3]).ask("last", true).plan()["left"], json!([]));
 }
 
@@ -56,5 +58,5 @@ fn two_running_clusters_are_refused() {
     let lone = Scene::new(&[MEMBER]);
     // The facts of the first host contradict those of the other two.
     let failure = Scene::new(&[DOWN, MEMBER, MEMBER]).try_plan_split(&lone).unwrap_err();
-    assert!(failure.msg.contains("belong to two running clusters"), "{}", failure.msg);
+    etcd_plans::assert_refused(&failure, &[Code::SplitCluster], &["belong to two running clusters"]);
 }

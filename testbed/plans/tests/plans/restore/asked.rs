@@ -1,6 +1,7 @@
 //! Which restores are accepted.
 
 use super::scene::{HOSTS, NOW, Scene, agreed, cluster_id, member_id, run};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 
 #[test]
@@ -25,41 +26,53 @@ fn unsafe_restores_are_refused() {
     let scene = Scene::new;
     scene()
         .set("etcd_safeguard", json!(true))
-        .refused(&["etcd_safeguard is true on 10.0.0.1, ", "-e etcd_safeguard=false"]);
-    scene().ask("snapshot", Value::Null).refused(&["etcd_snapshot is not set", "HOST:/FILE", "-t etcd_rollback"]);
+        .refused(&[Code::RestoreSafeguard], &["etcd_safeguard is true on 10.0.0.1, ", "-e etcd_safeguard=false"]);
+    scene()
+        .ask("snapshot", Value::Null)
+        .refused(&[Code::InvalidRestore], &["etcd_snapshot is not set", "HOST:/FILE", "-t etcd_rollback"]);
     // Data under a mount point would be hidden by the old data after the next boot.
     let unmounted = scene().on(1, |seen| seen["data"] = json!({ "state": "absent", "unmounted": "/data" }));
-    unmounted.refused(&["/data of 10.0.0.2 should be mounted and is not", "mount /data"]);
+    unmounted.refused(&[Code::DiskNotMounted], &["/data of 10.0.0.2 should be mounted and is not", "mount /data"]);
     scene()
         .ask("hosts", json!(["10.0.0.1"]))
         .on(1, |seen| *seen = Value::Null)
-        .refused(&["10.0.0.2 of cluster etcd is left out of the run"]);
+        .refused(&[Code::RestoreHostNotReady], &["10.0.0.2 of cluster etcd is left out of the run"]);
     scene()
         .on(2, |seen| *seen = Value::Null)
-        .refused(&["10.0.0.3 cannot be reached", "remove it from the inventory first"]);
+        .refused(&[Code::RestoreHostNotReady], &["10.0.0.3 cannot be reached", "remove it from the inventory first"]);
+    scene().on(0, |seen| seen["unit"] = json!({ "active_state": "inactive" })).refused(
+        &[Code::RestoreHostNotReady],
+        &["10.0.0.1 has no unit etcd", "./etcd.yml -t etcd_install,etcd_config"],
+    );
     scene()
-        .on(0, |seen| seen["unit"] = json!({ "active_state": "inactive" }))
-        .refused(&["10.0.0.1 has no unit etcd", "./etcd.yml -t etcd_install,etcd_config"]);
-    scene().on(1, |seen| seen["version"] = Value::Null).refused(&["10.0.0.2 has no working etcd", "etcd_install"]);
+        .on(1, |seen| seen["version"] = Value::Null)
+        .refused(&[Code::RestoreHostNotReady], &["10.0.0.2 has no working etcd", "etcd_install"]);
     scene()
         .on(2, |seen| seen["unit"]["unit_file_state"] = json!("masked"))
-        .refused(&["etcd is masked on 10.0.0.3", "systemctl unmask etcd"]);
+        .refused(&[Code::RestoreHostNotReady], &["etcd is masked on 10.0.0.3", "systemctl unmask etcd"]);
     scene()
         .on(1, |seen| seen["version"] = json!("3.5.16"))
-        .refused(&["/backups/it.db was taken with etcd 3.6", "10.0.0.2 (3.5.16)"]);
+        .refused(&[Code::SnapshotTooNew], &["/backups/it.db was taken with etcd 3.6", "10.0.0.2 (3.5.16)"]);
     for bump in [json!(-1), json!("many"), json!(false)] {
-        scene().ask("bump", bump).refused(&["etcd_restore_bump is ", "a whole number from 0 to"]);
+        scene()
+            .ask("bump", bump)
+            .refused(&[Code::InvalidRestore], &["etcd_restore_bump is ", "a whole number from 0 to"]);
     }
-    scene().on(0, |seen| seen["unit"]["error"] = json!("no systemd")).refused(&["10.0.0.1 cannot run a member"]);
+    scene()
+        .on(0, |seen| seen["unit"]["error"] = json!("no systemd"))
+        .refused(&[Code::NoSystemd], &["10.0.0.1 cannot run a member"]);
     scene()
         .on(0, |seen| seen["restore"] = json!({ "error": "torn" }))
-        .refused(&["cannot read the record of a restore on 10.0.0.1 (torn)"]);
+        .refused(&[Code::RestoreRecordUnreadable], &["cannot read the record of a restore on 10.0.0.1 (torn)"]);
     scene()
         .on(0, |seen| seen["restore"] = json!({ "phase": "odd" }))
-        .refused(&["cannot read the record of a restore on 10.0.0.1"]);
+        .refused(&[Code::RestoreRecordUnreadable], &["cannot read the record of a restore on 10.0.0.1"]);
     let used =
         scene().on(0, |seen| seen["cluster"]["usage"]["clients"] = json!(["Patroni cluster pg-main in /service"]));
-    used.refused(&["cluster etcd is in use by Patroni", "to restore it anyway: -e etcd_force=in_use"]);
+    used.refused(
+        &[Code::RestoreInUse],
+        &["cluster etcd is in use by Patroni", "to restore it anyway: -e etcd_force=in_use"],
+    );
     used.clone().set("etcd_force", json!("in_use")).plan().unwrap();
     let leaderless = |scene: Scene, index: usize| {
         scene.on(index, |seen| {
@@ -68,21 +81,25 @@ fn unsafe_restores_are_refused() {
         })
     };
     let survivor = (0..3).fold(scene(), leaderless);
-    survivor.refused(&["etcd runs on 10.0.0.1, but the clients of cluster etcd are unknown", "-e etcd_force=in_use"]);
+    survivor.refused(
+        &[Code::RestoreInUse],
+        &["etcd runs on 10.0.0.1, but the clients of cluster etcd are unknown", "-e etcd_force=in_use"],
+    );
     // A recovery has waited for a leader in vain.
     survivor.clone().ask("recovers", json!(true)).plan().unwrap();
     let meanwhile = survivor.on(2, |seen| {
         *seen = Scene::new().seen[2].clone();
         seen["cluster"]["usage"] = Value::Null;
     });
-    meanwhile.ask("recovers", json!(true)).refused(&["the clients of cluster etcd are unknown"]);
-    used.clone().ask("recovers", json!(true)).refused(&["cluster etcd is in use by Patroni"]);
-    used.ask("rollback", json!(true)).refused(&["the hosts of cluster etcd have no record of a restore"]);
+    meanwhile.ask("recovers", json!(true)).refused(&[Code::RestoreInUse], &["the clients of cluster etcd are unknown"]);
+    used.clone().ask("recovers", json!(true)).refused(&[Code::RestoreInUse], &["cluster etcd is in use by Patroni"]);
+    used.ask("rollback", json!(true))
+        .refused(&[Code::RollbackImpossible], &["the hosts of cluster etcd have no record of a restore"]);
     let stranger = json!({ "id": "abc", "name": "etcd-9", "peer_urls": ["https://10.0.0.9:2380"], "started": true });
     scene()
         .on(0, |seen| seen["cluster"]["members"].as_array_mut().unwrap().push(stranger.clone()))
-        .refused(&["etcd-9 (abc) at https://10.0.0.9:2380", "./etcd-rm.yml"]);
-    scene().ask("rollback", json!(true)).refused(&["nothing to roll back"]);
+        .refused(&[Code::UnknownMembers], &["etcd-9 (abc) at https://10.0.0.9:2380", "./etcd-rm.yml"]);
+    scene().ask("rollback", json!(true)).refused(&[Code::RollbackImpossible], &["nothing to roll back"]);
 }
 
 #[test]
@@ -90,11 +107,10 @@ fn a_snapshot_of_another_cluster_is_refused() {
     let other = json!([{ "id": "abc", "name": "etcd-b-1", "peer_urls": ["https://10.9.9.9:2380"] }]);
     let mut scene = Scene::new();
     scene.request["snapshot"]["members"] = other;
-    scene.refused(&[
-        "belongs to another cluster than etcd",
-        "etcd-b-1 at https://10.9.9.9:2380",
-        "-e etcd_force=other_cluster",
-    ]);
+    scene.refused(
+        &[Code::ForeignSnapshot],
+        &["belongs to another cluster than etcd", "etcd-b-1 at https://10.9.9.9:2380", "-e etcd_force=other_cluster"],
+    );
     let forced = scene.clone().set("etcd_force", json!("other_cluster")).plan().unwrap();
     assert!(
         forced["prompt"].as_str().unwrap().contains("of a cluster with the members etcd-b-1 at https://10.9.9.9:2380")
@@ -160,9 +176,9 @@ fn several_clusters_are_refused() {
     let mut arguments = scene.arguments();
     arguments["clusters"]["other"] = arguments["clusters"]["etcd"].clone();
     arguments["clusters"]["other"]["name"] = json!("other");
-    let failure = run(&arguments).unwrap_err();
-    assert!(
-        failure.msg.contains("clusters etcd and other, and a snapshot can restore only one: select it with -l"),
-        "{failure}"
+    crate::refused(
+        run(&arguments),
+        &[Code::InvalidRestore],
+        &["clusters etcd and other, and a snapshot can restore only one: select it with -l"],
     );
 }

@@ -1,6 +1,7 @@
 //! Which rollbacks are accepted.
 
 use super::scene::{Scene, agreed};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 
 #[test]
@@ -21,11 +22,14 @@ fn an_interrupted_force_new_cluster_is_not_put_back() {
     });
     let notes = agreed(&marked.plan().unwrap(), [Some(1009); 3]).unwrap()["notes"].clone();
     let done = (0..3).fold(marked, |scene, index| scene.noted(index, &notes, "restored", "new"));
-    done.ask("rollback", json!(true)).refused(&[
-        "force-new-cluster was interrupted or failed on 10.0.0.2",
-        "10.0.0.2:/data/etcd.1.T/member/snap/db",
-        "-e etcd_force=restore,unhashed",
-    ]);
+    done.ask("rollback", json!(true)).refused(
+        &[Code::ForceNewClusterInterrupted],
+        &[
+            "force-new-cluster was interrupted or failed on 10.0.0.2",
+            "10.0.0.2:/data/etcd.1.T/member/snap/db",
+            "-e etcd_force=restore,unhashed",
+        ],
+    );
 }
 
 #[test]
@@ -37,7 +41,10 @@ fn lost_data_cannot_be_put_back() {
         let done = (0..3).fold(lost, |scene, index| scene.noted(index, &notes, "restored", "new"));
         done.ask("rollback", json!(true))
     };
-    lost(2).refused(&["10.0.0.2, 10.0.0.3 had no data before", "have no quorum", "-e etcd_snapshot=/backups/it.db"]);
+    lost(2).refused(
+        &[Code::RollbackImpossible],
+        &["10.0.0.2, 10.0.0.3 had no data before", "have no quorum", "-e etcd_snapshot=/backups/it.db"],
+    );
     let back = lost(1).plan().unwrap();
     assert_eq!(back["empty"], json!(["10.0.0.3"]));
     assert!(back["prompt"].as_str().unwrap().contains("10.0.0.3 had none"));

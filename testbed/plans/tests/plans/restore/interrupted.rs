@@ -1,6 +1,7 @@
 //! What happens after an interrupted run, and what has to wait.
 
 use super::scene::{HOSTS, NOW, Scene, agreed, cluster_id, member_id, run, snapshot};
+use etcd_advice::Code;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
@@ -8,17 +9,19 @@ use serde_json::{Value, json};
 fn another_restore_waits_for_the_interrupted_one() {
     let notes = Scene::new().plan().unwrap()["notes"].clone();
     let interrupted = Scene::new().noted(1, &notes, "restoring", "none");
-    interrupted.clone().ask("snapshot", snapshot("fedcba9876543210")).refused(&[
-        "has another snapshot",
-        "-e etcd_snapshot=/backups/it.db",
-        "-t etcd_rollback",
-    ]);
-    interrupted.set("etcd_peer_port", json!(3380)).refused(&["has other members"]);
+    interrupted.clone().ask("snapshot", snapshot("fedcba9876543210")).refused(
+        &[Code::OtherRestore],
+        &["has another snapshot", "-e etcd_snapshot=/backups/it.db", "-t etcd_rollback"],
+    );
+    interrupted.set("etcd_peer_port", json!(3380)).refused(&[Code::OtherRestore], &["has other members"]);
     let back = Scene::new().noted(0, &notes, "returning", "new");
-    back.refused(&["a rollback of cluster etcd was interrupted", "-t etcd_rollback"]);
+    back.refused(&[Code::OtherRestore], &["a rollback of cluster etcd was interrupted", "-t etcd_rollback"]);
     let other = Scene::new().ask("time", json!("20260104T000000Z")).plan().unwrap()["notes"].clone();
     let both = Scene::new().noted(0, &notes, "restoring", "old").noted(1, &other, "restoring", "old");
-    both.refused(&["10.0.0.1 and 10.0.0.2 have different restores in progress", "-e etcd_force=restore"]);
+    both.refused(
+        &[Code::OtherRestore],
+        &["10.0.0.1 and 10.0.0.2 have different restores in progress", "-e etcd_force=restore"],
+    );
     both.set("etcd_force", json!("restore")).plan().unwrap();
 }
 
@@ -27,7 +30,7 @@ fn another_restore_replaces_the_interrupted_one() {
     let notes = Scene::new().plan().unwrap()["notes"].clone();
     let interrupted = Scene::new().noted(1, &notes, "restoring", "new").noted(2, &notes, "restoring", "old");
     let other = interrupted.ask("snapshot", snapshot("fedcba9876543210")).ask("time", json!("20260109T000000Z"));
-    other.refused(&["has another snapshot", "-e etcd_force=restore"]);
+    other.refused(&[Code::OtherRestore], &["has another snapshot", "-e etcd_force=restore"]);
     let forced = other.set("etcd_force", json!("restore"));
     let plan = forced.plan().unwrap();
     assert_eq!(plan["token"], "etcd-restored-20260109T000000Z-fedcba98");
@@ -59,8 +62,11 @@ fn a_removed_host_does_not_block_a_restore() {
         notes[host]["initial_cluster"] = json!("etcd-1=https://10.0.0.1:2380,etcd-4=https://10.0.0.4:2380");
     }
     let interrupted = (0..3).fold(lost, |scene, index| scene.noted(index, &notes, "restoring", "none"));
-    interrupted.refused(&["has other members", "-e etcd_force=restore"]);
-    interrupted.clone().ask("rollback", json!(true)).refused(&["have no quorum", "-e etcd_force=restore"]);
+    interrupted.refused(&[Code::OtherRestore], &["has other members", "-e etcd_force=restore"]);
+    interrupted
+        .clone()
+        .ask("rollback", json!(true))
+        .refused(&[Code::RollbackImpossible], &["have no quorum", "-e etcd_force=restore"]);
     assert_eq!(interrupted.set("etcd_force", json!("restore")).plan().unwrap()["moves"], true);
 }
 
@@ -85,11 +91,11 @@ fn a_restored_cluster_that_serves_is_completed() {
     let again = other.plan().unwrap();
     assert_eq!(again["token"], "etcd-restored-20260109T000000Z-fedcba98");
     assert_eq!(again["notes"][HOSTS[0]]["former_member_id"], json!(member_id(0, token)));
-    used(other).refused(&["is in use by Patroni"]);
+    used(other).refused(&[Code::RestoreInUse], &["is in use by Patroni"]);
     // The same is true for a rollback.
     let back = left.clone().ask("rollback", json!(true));
     assert_eq!(back.plan().unwrap()["moves"], true);
-    used(back).refused(&["is in use by Patroni"]);
+    used(back).refused(&[Code::RestoreInUse], &["is in use by Patroni"]);
     // The same restore is only completed, which does not affect clients.
     let finished = used(left.clone()).plan().unwrap();
     assert_eq!(
@@ -98,7 +104,7 @@ fn a_restored_cluster_that_serves_is_completed() {
     );
     // A member that has lost its data since then is not created a second time.
     let lost = left.on(2, |seen| seen["data"] = json!({ "state": "absent" }));
-    lost.refused(&["has started since, but 10.0.0.3 has lost its data", "./etcd-recover.yml"]);
+    lost.refused(&[Code::OtherRestore], &["has started since, but 10.0.0.3 has lost its data", "./etcd-recover.yml"]);
     let again = lost.set("etcd_force", json!("restore")).ask("time", json!("20260109T000000Z")).plan().unwrap();
     assert_eq!(again["token"], "etcd-restored-20260109T000000Z-01234567");
     // The same if no member serves any more.
@@ -106,7 +112,7 @@ fn a_restored_cluster_that_serves_is_completed() {
     let down = down
         .on(0, |seen| seen["data"]["log"] = json!({ "term": 2, "index": 9 }))
         .on(1, |seen| seen["data"] = json!({ "state": "absent" }));
-    down.refused(&["10.0.0.2 has lost its data"]);
+    down.refused(&[Code::OtherRestore], &["10.0.0.2 has lost its data"]);
 }
 
 #[test]
@@ -116,7 +122,7 @@ fn an_interrupted_restore_of_a_running_cluster_has_all_checks() {
     let interrupted = (0..3).fold(Scene::new(), noted);
     interrupted.plan().unwrap();
     let used = interrupted.on(0, |seen| seen["cluster"]["usage"]["leases"]["count"] = json!(1));
-    used.refused(&["is in use by 1 live lease"]);
+    used.refused(&[Code::RestoreInUse], &["is in use by 1 live lease"]);
     used.ask("rollback", json!(true)).plan().unwrap();
 }
 
@@ -127,19 +133,19 @@ fn unverified(msg: &str, kind: &str) -> Value {
 #[test]
 fn an_unreadable_snapshot_is_reported_with_the_next_step() {
     let scene = Scene::new().ask("snapshot", Value::Null).ask("unverified", unverified("it.db: No such file", "io"));
-    scene.refused(&["on this machine: it.db: No such file", "etcd_snapshot=HOST:/FILE"]);
+    scene.refused(&[Code::InvalidSnapshot], &["on this machine: it.db: No such file", "etcd_snapshot=HOST:/FILE"]);
     let copy = json!({ "host": "10.0.0.2", "msg": "x.db is a copy", "kind": "conflict", "trouble": "without_hash" });
     Scene::new()
         .ask("snapshot", Value::Null)
         .ask("unverified", copy)
-        .refused(&["on 10.0.0.2: x.db is a copy", "-e etcd_force=unhashed"]);
+        .refused(&[Code::InvalidSnapshot], &["on 10.0.0.2: x.db is a copy", "-e etcd_force=unhashed"]);
     // A member's own database has been moved with its data directory.
     let mut own = snapshot("0123456789abcdef");
     (own["path"], own["sealed"]) = (json!("10.0.0.2:/data/etcd/member/snap/db"), json!(false));
     let plan = Scene::new().ask("snapshot", own).plan().unwrap();
     let notes = agreed(&plan, [Some(1009); 3]).unwrap()["notes"].clone();
     let way = "-e etcd_snapshot=10.0.0.2:/data/etcd.1.T/member/snap/db -e etcd_force=unhashed";
-    scene.noted(1, &notes, "restoring", "none").refused(&["No such file", way]);
+    scene.noted(1, &notes, "restoring", "none").refused(&[Code::InvalidSnapshot], &["No such file", way]);
     let mut mount = notes.clone();
     mount[HOSTS[1]]["asides"] = json!(["/data/etcd/member.1.T"]);
     let way = "-e etcd_snapshot=10.0.0.2:/data/etcd/member.1.T/snap/db -e etcd_force=unhashed";
@@ -147,13 +153,13 @@ fn an_unreadable_snapshot_is_reported_with_the_next_step() {
         .ask("snapshot", Value::Null)
         .ask("unverified", unverified("gone", "unreachable"))
         .noted(1, &mount, "restoring", "new")
-        .refused(&[way]);
+        .refused(&[Code::InvalidSnapshot], &[way]);
     let still = "-e etcd_snapshot=10.0.0.2:/data/etcd/member/snap/db";
     Scene::new()
         .ask("snapshot", Value::Null)
         .ask("unverified", unverified("gone", "unreachable"))
         .noted(1, &notes, "restoring", "old")
-        .refused(&[still]);
+        .refused(&[Code::InvalidSnapshot], &[still]);
 }
 
 #[test]
@@ -178,9 +184,8 @@ fn no_other_run_starts_members_during_a_restore() {
         let cut = Scene::new().noted(1, notes, phase, data);
         let failure =
             run(&json!({ "state": "start", "steps": crate::steps(&["all"]), "clusters": cut.clusters(), "observed": cut.observed(), "starts": true })).unwrap_err();
-        for part in says {
-            assert!(failure.msg.contains(part), "{part}: {failure}");
-        }
+        let codes = [Code::RestoreInterrupted, Code::CaMissing, Code::DataLost];
+        etcd_plans::assert_refused(&failure, &codes[..if data == "none" { 3 } else { 2 }], &says);
         // The role accepts the snapshot that the message names.
         assert_eq!(failure.msg.contains("etcd_snapshot"), phase == "restoring", "{failure}");
     }

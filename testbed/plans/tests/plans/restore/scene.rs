@@ -1,6 +1,7 @@
 //! A cluster of three hosts, the facts of each, and the request.
 
 use ansible_protocol::{Failure, Outcome};
+use etcd_advice::Code;
 use etcd_host::datadir::{founding_cluster_id, founding_member_id};
 use serde_json::{Map, Value, json};
 
@@ -139,12 +140,8 @@ impl Scene {
     }
 
     #[track_caller]
-    pub(crate) fn refused(&self, parts: &[&str]) {
-        let msg = self.plan().unwrap_err().msg;
-        for part in parts {
-            assert!(msg.contains(part), "{part:?} is not in: {msg}");
-        }
-        assert!(msg.ends_with("Nothing was changed on any host."), "{msg}");
+    pub(crate) fn refused(&self, codes: &[Code], parts: &[&str]) {
+        crate::refused(self.plan(), codes, parts);
     }
 }
 

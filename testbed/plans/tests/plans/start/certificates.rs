@@ -3,6 +3,7 @@
 use super::{HOSTS, fresh, holder, live, refused, run, settle, steps, three};
 use crate::call;
 use ansible_protocol::{Context, Failure, Module, Outcome, read_arguments};
+use etcd_advice::Code;
 use etcd_cert::EtcdCert;
 use etcd_inventory::EtcdInventory;
 use serde_json::{Value, json};
@@ -66,6 +67,7 @@ fn a_lost_authority_is_not_replaced_while_members_have_certificates() {
     let lost = dir.path().join("lost");
     refused(
         certify(three(), &lost, "", &all),
+        &[Code::CaMissing],
         &[
             "the CA of cluster etcd, \"CN=quorum.etcd CA\"",
             "lost/ca",
@@ -74,13 +76,21 @@ fn a_lost_authority_is_not_replaced_while_members_have_certificates() {
         ],
     );
     assert!(certify(three(), &lost, "new_ca", &all).is_ok());
-    refused(certify(three(), &lost, "new_ca", &all[..2]), &["10.0.0.3 are unreachable or left out by -l"]);
+    refused(
+        certify(three(), &lost, "new_ca", &all[..2]),
+        &[Code::CaMissing],
+        &["10.0.0.3 are unreachable or left out by -l"],
+    );
     // A host that joins a running cluster sees no certificate.
     let mut joining = three();
     joining["hosts"][HOSTS[0]]["etcd_init"] = "existing".into();
     let mut seen = fresh();
     seen["cluster"] = live([true; 3]);
-    refused(certify(joining, &lost, "", &[seen]), &["that its members trust, is not in"]);
+    refused(
+        certify(joining, &lost, "", &[seen]),
+        &[Code::CaMissing, Code::DataLost],
+        &["that its members trust, is not in"],
+    );
     assert!(!lost.exists());
 }
 
@@ -99,12 +109,20 @@ fn running_members_keep_their_authority() {
     let all: Vec<Value> = (0..3).map(|index| serving(index, &issuer)).collect();
     assert!(certify(three(), &old, "", &all).is_ok());
     let way = "ssh 10.0.0.1 cat /etc/etcd/ca.crt >> ";
-    refused(certify(three(), &new, "", &all), &["10.0.0.1, 10.0.0.2, 10.0.0.3 were issued by another CA", way]);
-    refused(certify(three(), &new, "foreign_ca", &all), &["would cut running members off from each other", way]);
+    refused(
+        certify(three(), &new, "", &all),
+        &[Code::ForeignCa],
+        &["10.0.0.1, 10.0.0.2, 10.0.0.3 were issued by another CA", way],
+    );
+    refused(
+        certify(three(), &new, "foreign_ca", &all),
+        &[Code::ForeignCa],
+        &["would cut running members off from each other", way],
+    );
     // Members that are down change together, if all of them are in the run.
     let down: Vec<Value> = (0..3).map(|index| certified(holder(index, true), &issuer)).collect();
     assert!(certify(three(), &new, "foreign_ca", &down).is_ok());
-    refused(certify(three(), &new, "foreign_ca", &down[..2]), &["would cut running members off"]);
+    refused(certify(three(), &new, "foreign_ca", &down[..2]), &[Code::ForeignCa], &["would cut running members off"]);
     // Both in one file, the new one first.
     let both = ["new", "old"].map(|name| std::fs::read_to_string(dir.path().join(name).join("ca/ca.crt")).unwrap());
     std::fs::write(new.join("ca/ca.crt"), both.concat()).unwrap();
@@ -120,15 +138,21 @@ fn a_member_with_a_certificate_that_the_others_reject_gets_a_new_one() {
     let next = "replace it with ./etcd.yml -l etcd -e etcd_force=foreign_ca";
     refused(
         certify(three(), &right, "", &all),
+        &[Code::ForeignCa],
         &["reject the certificate of 10.0.0.3, because another CA issued it", next],
     );
     assert!(certify(three(), &right, "foreign_ca", &all).is_ok());
     // By the other directory, the members that serve are those with the wrong certificates.
-    refused(certify(three(), &wrong, "foreign_ca", &all), &["would cut running members off from each other"]);
+    refused(
+        certify(three(), &wrong, "foreign_ca", &all),
+        &[Code::ForeignCa],
+        &["would cut running members off from each other"],
+    );
     // Nobody knows what a host that does not answer trusts.
     let lone = [all[0].clone(), all[2].clone()];
     refused(
         certify_hosts(three(), &right, "foreign_ca", &[0, 2], &lone),
+        &[Code::ForeignCa],
         &["would cut running members off from each other"],
     );
     // Members that change to another CA still have certificates of the old one, and would reject those of the new one.
@@ -136,13 +160,21 @@ fn a_member_with_a_certificate_that_the_others_reject_gets_a_new_one() {
     make(&new);
     let both = [&new, &right].map(|name| std::fs::read_to_string(name.join("ca/ca.crt")).unwrap());
     std::fs::write(new.join("ca/ca.crt"), both.concat()).unwrap();
-    refused(certify(three(), &new, "foreign_ca", &all), &["would cut running members off from each other"]);
+    refused(
+        certify(three(), &new, "foreign_ca", &all),
+        &[Code::ForeignCa],
+        &["would cut running members off from each other"],
+    );
     // The host trusts the right one nevertheless.
     let mut replaced = certified(holder(2, true), &Value::Null);
     replaced["certificate"]["issuer"] = "CN=other".into();
     replaced["certificate_request"] = json!({ "needed": true, "error": "cannot replace the certificate" });
     let all = [serving(0, &issuer), serving(1, &issuer), replaced];
-    refused(certify(three(), &right, "", &all), &["because another CA issued it, CN=other: replace it with"]);
+    refused(
+        certify(three(), &right, "", &all),
+        &[Code::ForeignCa],
+        &["because another CA issued it, CN=other: replace it with"],
+    );
 }
 
 #[test]
@@ -150,7 +182,11 @@ fn an_unusable_authority_is_reported_before_any_change() {
     let dir = tempfile::tempdir().unwrap();
     make(dir.path());
     std::fs::write(dir.path().join("ca/ca.key"), "x").unwrap();
-    refused(certify(three(), dir.path(), "", &[]), &["cannot use the CA in", "or set etcd_pki_dir to a directory"]);
+    refused(
+        certify(three(), dir.path(), "", &[]),
+        &[Code::CaUnsuitable],
+        &["cannot use the CA in", "or set etcd_pki_dir to a directory"],
+    );
     // Runs that issue no certificates ignore it.
     let mut other = three();
     other["pki_dir"] = json!(dir.path());
@@ -169,5 +205,14 @@ fn a_certificate_has_the_members_names_and_further_ones() {
     assert_eq!(host["certificate"]["peers"], json!(["10.0.0.2", "10.0.0.3"]));
     let mut wrong = three();
     wrong["hosts"][HOSTS[0]]["etcd_cert_names"] = json!(["a b", 7]);
-    refused(run(wrong), &["has \"a b\", which is neither", "has 7, which is neither"]);
+    refused(run(wrong), &[Code::InvalidVariable], &["has \"a b\", which is neither", "has 7, which is neither"]);
+}
+
+#[test]
+fn a_certificate_that_cannot_be_requested_is_refused_with_the_cause() {
+    let dir = tempfile::tempdir().unwrap();
+    let issuer = make(dir.path());
+    let mut all: Vec<Value> = (0..3).map(|index| serving(index, &issuer)).collect();
+    all[1]["certificate_request"] = json!({ "needed": true, "error": "cannot read server.key" });
+    refused(certify(three(), dir.path(), "", &all), &[Code::CertificateFailed], &["10.0.0.2: cannot read server.key"]);
 }

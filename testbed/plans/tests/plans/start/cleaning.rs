@@ -1,6 +1,7 @@
 //! `etcd_clean`, and the tags that remove an instance.
 
 use super::{HOSTS, at_first, fresh, holder, named, planned, refused, run, settle, steps, three};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 
 #[test]
@@ -28,9 +29,14 @@ fn etcd_clean_replaces_only_unprotected_clusters() {
     assert_eq!(with(json!({}), &HOSTS).unwrap().values["cleans"], false);
     let cleaned = with(json!({ "etcd_clean": "yes" }), &HOSTS).unwrap();
     assert_eq!((&cleaned.values["cleans"], &cleaned.values["safe_to_start"]), (&json!(true), &json!(false)));
-    refused(with(json!({ "etcd_clean": true }), &HOSTS[..2]), &["10.0.0.3 is unreachable or left out by -l"]);
+    refused(
+        with(json!({ "etcd_clean": true }), &HOSTS[..2]),
+        &[Code::PartialClean],
+        &["10.0.0.3 is unreachable or left out by -l"],
+    );
     refused(
         with(json!({ "etcd_clean": true, "etcd_safeguard": true }), &HOSTS),
+        &[Code::CleanForbidden],
         &["etcd_clean is true and so is etcd_safeguard", "on 10.0.0.1, 10.0.0.2, 10.0.0.3", "-e etcd_safeguard=false"],
     );
     let mut guarded = three();
@@ -40,12 +46,20 @@ fn etcd_clean_replaces_only_unprotected_clusters() {
     guarded["hosts"][HOSTS[1]]["etcd_safeguard"] = json!(true);
     let observed: Vec<(&str, Value)> =
         HOSTS.iter().enumerate().map(|(index, host)| (*host, holder(index, true))).collect();
-    refused(planned(guarded, &observed), &["etcd_clean is true and so is etcd_safeguard"]);
-    refused(with(json!({ "etcd_clean": false }), &HOSTS), &["etcd_clean is false", "leave etcd_clean unset"]);
+    refused(planned(guarded, &observed), &[Code::CleanForbidden], &["etcd_clean is true and so is etcd_safeguard"]);
+    refused(
+        with(json!({ "etcd_clean": false }), &HOSTS),
+        &[Code::CleanForbidden],
+        &["etcd_clean is false", "leave etcd_clean unset"],
+    );
     // Without an existing cluster there is nothing to replace.
     let mut inventory = three();
     inventory["hosts"][HOSTS[0]]["etcd_clean"] = json!(true);
-    refused(planned(inventory.clone(), &[]), &["etcd_clean is unset and true in cluster etcd", "as a whole"]);
+    refused(
+        planned(inventory.clone(), &[]),
+        &[Code::SettingsDiffer],
+        &["etcd_clean is unset and true in cluster etcd", "as a whole"],
+    );
     for host in HOSTS {
         inventory["hosts"][host]["etcd_clean"] = json!(true);
     }
@@ -70,7 +84,11 @@ fn one_cluster_is_not_replaced_while_another_one_is_kept() {
             json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": observed, "starts": true }),
         );
         if kept {
-            refused(outcome, &["etcd_clean is true for cluster etcd", "not for beta", "./etcd.yml -l etcd"]);
+            refused(
+                outcome,
+                &[Code::PartialClean],
+                &["etcd_clean is true for cluster etcd", "not for beta", "./etcd.yml -l etcd"],
+            );
         } else {
             assert_eq!(outcome.unwrap().values["cleans"], true);
         }
@@ -88,6 +106,7 @@ fn tags_that_remove_cannot_be_combined() {
         } else {
             refused(
                 outcome,
+                &[Code::ConflictingTags],
                 &["etcd_clean removes members and clusters, and cannot be combined with all", "-e etcd_clean=true"],
             );
         }

@@ -1,6 +1,7 @@
 //! Problems with the hosts themselves: refused by every run, before anything is written.
 
 use super::{HOSTS, at_first, fresh, holder, inventory, live, named, planned, refused, run, settle, steps, three};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -99,13 +100,12 @@ fn hosts(
 }
 
 /// The refusal of a run that starts nothing.
-fn refused_without_starting(observed: &[(&str, Value)]) -> String {
+fn refused_without_starting(observed: &[(&str, Value)]) -> ansible_protocol::Failure {
     let clusters = named(three()).unwrap();
     let observed: serde_json::Map<String, Value> =
         observed.iter().map(|(host, value)| ((*host).to_owned(), at_first(value.clone()))).collect();
     run(json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": observed }))
         .expect_err("it must be refused")
-        .msg
 }
 
 #[test]
@@ -117,23 +117,22 @@ fn hosts_without_problems_are_accepted() {
 
 type Harm = fn(&mut Value);
 
-#[test_case(|seen| seen["host"]["uid"] = json!(1000), &["10.0.0.2 was inspected as user 1000", "become: true"]; "not root")]
-#[test_case(|seen| seen["host"]["processes"]["known"] = json!([packaged(7)]), &["10.0.0.2 runs another etcd instance", "unit etcd.service", "/var/lib/etcd/default (a member's data with 7 keys)", "process 77: /usr/bin/etcd", "snapshot save FILE", "systemctl disable --now etcd"]; "a server of the package's with keys")]
-#[test_case(|seen| seen["host"]["processes"]["known"] = json!([packaged(0)]), &["with 0 keys", "-e etcd_force=foreign"]; "one without keys")]
-#[test_case(|seen| seen["host"]["processes"] = json!({ "unknown": "/proc is hidden" }), &["cannot list the processes of 10.0.0.2: /proc is hidden"]; "processes that cannot be seen")]
-#[test_case(|seen| seen["host"]["drop_ins"]["known"] = json!([{ "path": "/etc/systemd/system/etcd.service.d/a.conf", "changes": { "known": ["User=root"] } }]), &["etcd.service.d/a.conf on 10.0.0.2 changes how etcd runs (User=root)", "systemctl daemon-reload"]; "a drop-in that changes the user")]
-#[test_case(|seen| seen["host"]["drop_ins"]["known"] = json!([{ "path": "/run/systemd/system/service.d/a.conf", "changes": { "known": ["PrivateNetwork=yes"] } }]), &["mask it for etcd only", "ln -s /dev/null /etc/systemd/system/etcd.service.d/a.conf && systemctl daemon-reload"]; "a drop-in for all services")]
-#[test_case(|seen| seen["host"]["drop_ins"]["known"] = json!([{ "path": "/etc/systemd/system/etcd.service.d/a.conf", "changes": { "unknown": "no" } }]), &["cannot be read (no), and may change how etcd runs"]; "a drop-in that cannot be read")]
-#[test_case(|seen| seen["host"]["addresses"]["known"] = json!(["127.0.0.1", "10.9.9.9", "fe80::1"]), &["no interface of 10.0.0.2 has the address 10.0.0.2", "it has 10.9.9.9: correct etcd_address"]; "an address that is not there")]
-#[test_case(|seen| seen["data"]["unmounted"] = json!("/data"), &["/data of 10.0.0.2 should be mounted and is not"]; "a disk that is not mounted")]
-#[test_case(|seen| seen["host"]["machine"]["id"] = json!({ "known": "machine-0" }), &["10.0.0.1 and 10.0.0.2 are the same machine (machine-id machine-0)"]; "one machine under two names")]
-fn problems_with_hosts_are_refused_by_every_run(harm: Harm, parts: &[&str]) {
+#[test_case(|seen| seen["host"]["uid"] = json!(1000), &[Code::NotRoot], &["10.0.0.2 was inspected as user 1000", "become: true"]; "not root")]
+#[test_case(|seen| seen["host"]["processes"]["known"] = json!([packaged(7)]), &[Code::ForeignInstance], &["10.0.0.2 runs another etcd instance", "unit etcd.service", "/var/lib/etcd/default (a member's data with 7 keys)", "process 77: /usr/bin/etcd", "snapshot save FILE", "systemctl disable --now etcd"]; "a server of the package's with keys")]
+#[test_case(|seen| seen["host"]["processes"]["known"] = json!([packaged(0)]), &[Code::ForeignInstance], &["with 0 keys", "-e etcd_force=foreign"]; "one without keys")]
+#[test_case(|seen| seen["host"]["processes"] = json!({ "unknown": "/proc is hidden" }), &[Code::ForeignInstance], &["cannot list the processes of 10.0.0.2: /proc is hidden"]; "processes that cannot be seen")]
+#[test_case(|seen| seen["host"]["drop_ins"]["known"] = json!([{ "path": "/etc/systemd/system/etcd.service.d/a.conf", "changes": { "known": ["User=root"] } }]), &[Code::DropIn], &["etcd.service.d/a.conf on 10.0.0.2 changes how etcd runs (User=root)", "systemctl daemon-reload"]; "a drop-in that changes the user")]
+#[test_case(|seen| seen["host"]["drop_ins"]["known"] = json!([{ "path": "/run/systemd/system/service.d/a.conf", "changes": { "known": ["PrivateNetwork=yes"] } }]), &[Code::DropIn], &["mask it for etcd only", "ln -s /dev/null /etc/systemd/system/etcd.service.d/a.conf && systemctl daemon-reload"]; "a drop-in for all services")]
+#[test_case(|seen| seen["host"]["drop_ins"]["known"] = json!([{ "path": "/etc/systemd/system/etcd.service.d/a.conf", "changes": { "unknown": "no" } }]), &[Code::DropIn], &["cannot be read (no), and may change how etcd runs"]; "a drop-in that cannot be read")]
+#[test_case(|seen| seen["host"]["addresses"]["known"] = json!(["127.0.0.1", "10.9.9.9", "fe80::1"]), &[Code::AddressMissing], &["no interface of 10.0.0.2 has the address 10.0.0.2", "it has 10.9.9.9: correct etcd_address"]; "an address that is not there")]
+#[test_case(|seen| seen["data"]["unmounted"] = json!("/data"), &[Code::DiskNotMounted], &["/data of 10.0.0.2 should be mounted and is not"]; "a disk that is not mounted")]
+#[test_case(|seen| seen["host"]["machine"]["id"] = json!({ "known": "machine-0" }), &[Code::SameMachine], &["10.0.0.1 and 10.0.0.2 are the same machine (machine-id machine-0)"]; "one machine under two names")]
+fn problems_with_hosts_are_refused_by_every_run(harm: Harm, codes: &[Code], parts: &[&str]) {
     let new = new_hosts(harm);
-    refused(planned(three(), &new), parts);
-    let said = refused_without_starting(&new);
-    assert!(parts.iter().all(|part| said.contains(part)), "{said}");
+    refused(planned(three(), &new), codes, parts);
+    etcd_plans::assert_refused(&refused_without_starting(&new), codes, parts);
     // The same for hosts that have members.
-    refused(planned(three(), &members(harm)), parts);
+    refused(planned(three(), &members(harm)), codes, parts);
 }
 
 #[test]
@@ -162,7 +161,11 @@ fn etcd_force_replaces_an_instance_without_keys() {
         },
     ];
     for harm in harms {
-        refused(planned(inventory.clone(), &new_hosts(harm)), &["10.0.0.2 runs another etcd instance"]);
+        refused(
+            planned(inventory.clone(), &new_hosts(harm)),
+            &[Code::ForeignInstance],
+            &["10.0.0.2 runs another etcd instance"],
+        );
     }
 }
 
@@ -175,6 +178,7 @@ fn another_cluster_on_the_same_machines_is_refused() {
     process["data_dir"] = json!("/data/m");
     refused(
         planned(three(), &new_hosts(|seen| seen["host"]["processes"]["known"] = json!([process]))),
+        &[Code::ForeignInstance],
         &["10.0.0.2 runs another etcd instance", "name m-2, data directory /data/m"],
     );
     let mut stopped = other;
@@ -182,6 +186,7 @@ fn another_cluster_on_the_same_machines_is_refused() {
     let with = |configured: Value| new_hosts(move |seen| seen["host"]["configured"] = json!({ "known": configured }));
     refused(
         planned(three(), &with(stopped.clone())),
+        &[Code::ForeignInstance],
         &["another etcd instance is configured on 10.0.0.2: name m-2, data directory /data/m", "etcd-2, /data/etcd"],
     );
     // Another configuration without data does not matter.
@@ -202,11 +207,18 @@ fn a_cluster_without_tls_is_not_changed() {
             (host, seen)
         })
         .collect();
-    let said = planned(three(), &observed).unwrap_err().msg;
-    assert!(said.contains("the members of cluster etcd on 10.0.0.1, 10.0.0.2, 10.0.0.3 use http"), "{said}");
-    assert!(said.contains("./etcd-restore.yml -e etcd_snapshot=10.0.0.1:/root/http.db"), "{said}");
+    let failure = planned(three(), &observed).unwrap_err();
+    etcd_plans::assert_refused(
+        &failure,
+        &[Code::PlainHttp],
+        &[
+            "the members of cluster etcd on 10.0.0.1, 10.0.0.2, 10.0.0.3 use http",
+            "./etcd-restore.yml -e etcd_snapshot=10.0.0.1:/root/http.db",
+        ],
+    );
+    let said = failure.msg;
     assert!(!said.contains("another etcd instance"), "one cause, one problem: {said}");
-    assert_eq!(refused_without_starting(&observed), said);
+    assert_eq!(refused_without_starting(&observed).msg, said);
 }
 
 #[test]
@@ -223,6 +235,7 @@ fn a_stopped_cluster_without_tls_is_recognized_by_its_data() {
         .collect();
     refused(
         planned(three(), &observed),
+        &[Code::PlainHttp],
         &["the members of cluster etcd on 10.0.0.1, 10.0.0.2, 10.0.0.3 use http (http://10.0.0.1:2380)"],
     );
 }
@@ -272,6 +285,7 @@ fn a_new_log_cannot_be_a_mount_point() {
     let with = |mount: &'static str| new_hosts(move |seen| seen["host"]["wal_mount"] = json!({ "known": mount }));
     refused(
         planned(inventory.clone(), &with("/wal")),
+        &[Code::WalOnMountPoint],
         &["wal-dir of 10.0.0.2 is /wal, which is itself a mount point", "/wal/wal"],
     );
     planned(inventory.clone(), &with("/")).unwrap();
@@ -282,6 +296,7 @@ fn a_new_log_cannot_be_a_mount_point() {
 fn a_process_with_files_beneath_a_mount_is_refused() {
     refused(
         planned(three(), &members(|seen| seen["host"]["processes"]["known"][0]["place"] = json!("beneath"))),
+        &[Code::DiskNotMounted],
         &["etcd on 10.0.0.2 (process 42) uses files that are no longer in /data/etcd", "systemctl stop etcd"],
     );
 }
@@ -291,9 +306,14 @@ fn data_in_use_is_moved_only_after_etcd_is_stopped() {
     let unreadable = |seen: &mut Value| seen["data"] = json!({ "state": "unreadable", "reason": "x" });
     refused(
         planned(three(), &new_hosts(unreadable)),
+        &[Code::UnreadableData],
         &["move it if its data is not needed: mv /data/etcd /data/etcd.old"],
     );
-    refused(planned(three(), &members(unreadable)), &["stop the etcd that uses it (systemctl stop etcd)"]);
+    refused(
+        planned(three(), &members(unreadable)),
+        &[Code::UnreadableData],
+        &["stop the etcd that uses it (systemctl stop etcd)"],
+    );
 }
 
 /// The member list in the data of each member.
@@ -312,7 +332,7 @@ fn listing(harm: impl Fn(&mut Value)) -> Vec<(&'static str, Value)> {
 }
 
 /// The refusal of a run that writes files and starts nothing.
-fn refused_to_write(inventory: Value, observed: &[(&str, Value)]) -> String {
+fn refused_to_write(inventory: Value, observed: &[(&str, Value)]) -> ansible_protocol::Failure {
     let clusters = named(inventory).unwrap();
     let observed: serde_json::Map<String, Value> =
         observed.iter().map(|(host, value)| ((*host).to_owned(), at_first(value.clone()))).collect();
@@ -320,24 +340,33 @@ fn refused_to_write(inventory: Value, observed: &[(&str, Value)]) -> String {
         run(json!({ "state": "start", "steps": steps(&[tag]), "clusters": clusters, "observed": observed }))
     };
     assert!(writes("etcd_env").is_ok(), "etcd does not read that file");
-    writes("etcd_conf").expect_err("it must be refused").msg
+    writes("etcd_conf").expect_err("it must be refused")
 }
 
 #[test]
 fn no_run_writes_a_wrong_name_or_address() {
     let observed = listing(|_| {});
     let shifted = inventory(&[(HOSTS[1], json!({"etcd_seq": 1})), (HOSTS[2], json!({"etcd_seq": 2}))]);
-    let said = refused_to_write(shifted, &observed[1..]);
-    assert!(said.contains("10.0.0.2 is etcd-2 and would be etcd-1 by the inventory"), "{said}");
+    etcd_plans::assert_refused(
+        &refused_to_write(shifted, &observed[1..]),
+        &[Code::NameTaken],
+        &["10.0.0.2 is etcd-2 and would be etcd-1 by the inventory"],
+    );
     let mut ports = three();
     for host in HOSTS {
         ports["hosts"][host]["etcd_peer_port"] = json!(2390);
     }
-    let said = refused_to_write(ports.clone(), &observed);
-    assert!(said.contains("and the inventory puts it at https://10.0.0.3:2390"), "{said}");
+    etcd_plans::assert_refused(
+        &refused_to_write(ports.clone(), &observed),
+        &[Code::AddressChanged],
+        &["and the inventory puts it at https://10.0.0.3:2390"],
+    );
     let down = listing(|seen| seen["serving"] = json!(false));
-    let said = refused_to_write(ports, &down);
-    assert!(said.contains("while the cluster is down"), "{said}");
+    etcd_plans::assert_refused(
+        &refused_to_write(ports, &down),
+        &[Code::AddressChanged],
+        &["while the cluster is down"],
+    );
 }
 
 #[test]
@@ -374,6 +403,7 @@ fn a_member_moves_only_after_its_cluster_was_changed() {
     };
     refused(
         planned(moved(&[1]), &observed(true)),
+        &[Code::AddressChanged],
         &[
             "10.0.0.2 is etcd-2",
             "at https://10.0.0.2:2380, and the inventory puts it at https://10.0.1.1:2380",
@@ -383,6 +413,7 @@ fn a_member_moves_only_after_its_cluster_was_changed() {
     );
     refused(
         planned(moved(&[0, 1, 2]), &observed(false)),
+        &[Code::AddressChanged],
         &["moves members of cluster etcd", "while the cluster is down", "./etcd-restore.yml"],
     );
     // After a change of the cluster, it may move.
@@ -401,6 +432,7 @@ fn shifted_numbers_are_refused() {
     let observed = &members(|_| {})[1..];
     refused(
         planned(inventory, observed),
+        &[Code::NameTaken],
         &[
             "10.0.0.2 is etcd-2 and would be etcd-1 by the inventory, which is the name of the member at https://10.0.0.1:2380",
             "10.0.0.3 is etcd-3 and would be etcd-2",

@@ -1,6 +1,7 @@
 //! Hosts without data, with and without a running cluster.
 
 use super::{HOSTS, fresh, holder, live, named, planned, refused, run, settle, steps, three, warned};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 
 #[test]
@@ -45,6 +46,7 @@ fn a_new_host_beside_a_running_cluster_is_refused() {
     up["cluster"] = live([true; 3]);
     refused(
         planned(inventory, &[(HOSTS[0], up), ("10.0.0.4", fresh())]),
+        &[Code::SecondCluster],
         &["./etcd.yml -l 10.0.0.4 -e etcd_init=existing", "./etcd-rm.yml"],
     );
 }
@@ -54,7 +56,7 @@ fn a_member_without_data_is_not_recreated() {
     let mut up = holder(0, true);
     up["cluster"] = live([true; 3]);
     let observed = [(HOSTS[0], up), (HOSTS[1], holder(1, true)), (HOSTS[2], fresh())];
-    refused(planned(three(), &observed), &["its data is lost", "./etcd-recover.yml"]);
+    refused(planned(three(), &observed), &[Code::DataLost], &["its data is lost", "./etcd-recover.yml"]);
 }
 
 #[test]
@@ -71,14 +73,18 @@ fn an_initial_member_that_never_started_is_started() {
 fn an_interrupted_creation_continues_unless_the_cluster_was_in_use() {
     let observed = |had_leader| [(HOSTS[0], holder(0, had_leader)), (HOSTS[1], fresh()), (HOSTS[2], fresh())];
     assert!(planned(three(), &observed(false)).is_ok());
-    refused(planned(three(), &observed(true)), &["has been in use and is down", "./etcd.yml -l 10.0.0.1"]);
+    refused(planned(three(), &observed(true)), &[Code::PartialData], &["./etcd.yml -l 10.0.0.1"]);
 }
 
 #[test]
 fn a_cluster_is_created_by_all_its_hosts() {
     let mut inventory = three();
     inventory["play_hosts"] = json!([HOSTS[0]]);
-    refused(planned(inventory, &[(HOSTS[0], fresh())]), &["without 10.0.0.2, 10.0.0.3", "left out by -l"]);
+    refused(
+        planned(inventory, &[(HOSTS[0], fresh())]),
+        &[Code::PartialBootstrap],
+        &["without 10.0.0.2, 10.0.0.3", "left out by -l"],
+    );
 }
 
 /// With `serial`, hosts of later batches have no facts yet.
@@ -94,9 +100,9 @@ fn a_stopped_cluster_needs_a_quorum_in_the_first_batch() {
         )
     };
     let serial = ["with serial", "before it begins on", "remove serial from the play"];
-    refused(planned(&[(0, holder(0, true))]), &serial);
-    refused(planned(&[(0, fresh())]), &serial);
-    refused(planned(&[(0, fresh()), (1, fresh())]), &serial);
+    refused(planned(&[(0, holder(0, true))]), &[Code::SerialBatches], &serial);
+    refused(planned(&[(0, fresh())]), &[Code::SerialBatches], &serial);
+    refused(planned(&[(0, fresh()), (1, fresh())]), &[Code::SerialBatches], &serial);
     assert!(planned(&[(0, holder(0, true)), (1, holder(1, true))]).is_ok(), "two of three are a quorum");
     let mut settled = holder(0, true);
     settle(&mut settled);
@@ -113,6 +119,7 @@ fn data_of_another_cluster_is_refused() {
     let observed = [(HOSTS[0], holder(0, true)), (HOSTS[1], foreign), (HOSTS[2], holder(2, true))];
     refused(
         planned(three(), &observed),
+        &[Code::ForeignData],
         &["/data/etcd of 10.0.0.2 holds the data of another cluster (abc", "left unchanged"],
     );
 }
@@ -124,7 +131,7 @@ fn data_of_a_removed_member_is_refused() {
     let mut removed = holder(2, true);
     removed["data"]["member_id"] = json!("dead");
     let observed = [(HOSTS[0], up), (HOSTS[1], holder(1, true)), (HOSTS[2], removed)];
-    refused(planned(three(), &observed), &["belongs to member dead, which was removed"]);
+    refused(planned(three(), &observed), &[Code::RemovedMember], &["belongs to member dead, which was removed"]);
 }
 
 #[test]
@@ -132,7 +139,11 @@ fn another_process_on_the_port_is_refused() {
     let mut taken = fresh();
     taken["answering"] = json!(["https://10.0.0.1:2379"]);
     let observed = [(HOSTS[0], taken), (HOSTS[1], fresh()), (HOSTS[2], fresh())];
-    refused(planned(three(), &observed), &["something already answers on https://10.0.0.1:2379 (10.0.0.1)"]);
+    refused(
+        planned(three(), &observed),
+        &[Code::PortInUse],
+        &["something already answers on https://10.0.0.1:2379 (10.0.0.1)"],
+    );
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use super::{HOSTS, at_first, fresh, holder, live, named, planned, refused, run, settle, steps, three};
 use ansible_protocol::{Failure, Outcome};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 
 /// Three members of a running cluster, and two hosts that are not.
@@ -59,7 +60,11 @@ fn a_host_joins_only_with_room_for_the_database_and_the_wal() {
         joined(five(json!({ "etcd_init": "existing" })), &[("10.0.0.4", host), ("10.0.0.5", fresh())], Some(cluster))
     };
     let small = with(json!({ "data": 600_000_000, "wal": null }));
-    refused(small, &["/data/etcd on 10.0.0.4 has too little space for a new member", "free at least 28 MB"]);
+    refused(
+        small,
+        &[Code::NoSpace],
+        &["/data/etcd on 10.0.0.4 has too little space for a new member", "free at least 28 MB"],
+    );
     assert_eq!(with(json!({ "data": 628_000_000, "wal": null })).unwrap().values["join_waves"][0][0], "10.0.0.4");
 }
 
@@ -111,9 +116,17 @@ fn a_host_joins_only_with_a_release_of_the_clusters_series() {
     };
     assert!(join(json!("3.6.14"), json!({})).is_ok());
     let way = "-e etcd_version=3.6.17 -e etcd_install_method=archive -e etcd_archive=https://";
-    refused(join(json!("3.5.16"), json!({})), &["10.0.0.4 has etcd 3.5.16", "etcd_version is not set", way]);
-    refused(join(Value::Null, json!({})), &["10.0.0.4 has no etcd", way]);
-    refused(join(json!("3.6.14"), json!({ "etcd_version": "3.5" })), &["etcd_version is \"3.5\"", way]);
+    refused(
+        join(json!("3.5.16"), json!({})),
+        &[Code::SeriesMismatch],
+        &["10.0.0.4 has etcd 3.5.16", "etcd_version is not set", way],
+    );
+    refused(join(Value::Null, json!({})), &[Code::SeriesMismatch], &["10.0.0.4 has no etcd", way]);
+    refused(
+        join(json!("3.6.14"), json!({ "etcd_version": "3.5" })),
+        &[Code::SeriesMismatch],
+        &["etcd_version is \"3.5\"", way],
+    );
     let archive = json!({ "etcd_version": "3.6.17", "etcd_install_method": "archive", "etcd_archive": "/etcd.tar.gz" });
     assert_eq!(join(json!("3.5.16"), archive).unwrap().values["installs"], true);
 }
@@ -126,6 +139,7 @@ fn the_name_of_another_member_is_refused() {
     let observed = [("10.0.0.4", fresh()), ("10.0.0.5", fresh())];
     refused(
         joined(five(json!({ "etcd_init": "existing" })), &observed, Some(cluster)),
+        &[Code::NameTaken],
         &["etcd-4 (4) of cluster etcd is already a member at https://10.0.0.44:2380", "etcd_rm_members\": [\"4\"]"],
     );
 }
@@ -135,6 +149,7 @@ fn no_host_joins_without_a_running_cluster() {
     let observed = [("10.0.0.4", fresh()), ("10.0.0.5", fresh())];
     refused(
         joined(five(json!({ "etcd_init": "existing" })), &observed, None),
+        &[Code::NoClusterToJoin],
         &["10.0.0.4, 10.0.0.5: etcd_init is existing, but no running cluster etcd can be reached"],
     );
 }
@@ -152,6 +167,7 @@ fn a_host_with_data_of_a_removed_member_joins() {
     stale["data"]["cluster_id"] = json!("abc");
     refused(
         joined(five(json!({ "etcd_init": "existing" })), &[("10.0.0.4", stale)], Some(live([true; 3]))),
+        &[Code::ForeignData],
         &["/data/etcd of 10.0.0.4 holds the data of another cluster"],
     );
 }
@@ -207,12 +223,14 @@ fn two_hosts_never_run_the_same_member() {
     copy["data"]["member_id"] = live([true; 3])["members"][1]["id"].clone();
     refused(
         joined(five(json!({ "etcd_init": "existing" })), &[("10.0.0.4", copy)], Some(live([true; 3]))),
+        &[Code::AddressChanged, Code::ForeignData],
         &["/data/etcd of 10.0.0.4 holds the data of member", "which is that of 10.0.0.2", "mv /data/etcd"],
     );
     let mut twin = holder(1, true);
     twin["data"]["member_id"] = holder(0, true)["data"]["member_id"].clone();
     refused(
         planned(three(), &[(HOSTS[0], holder(0, true)), (HOSTS[1], twin), (HOSTS[2], holder(2, true))]),
+        &[Code::ForeignData],
         &["/data/etcd of 10.0.0.1 holds the data of member", "which is that of 10.0.0.2"],
     );
 }
@@ -223,7 +241,8 @@ fn a_cluster_has_one_permanent_learner() {
     let observed = [("10.0.0.4", fresh()), ("10.0.0.5", fresh())];
     refused(
         joined(inventory, &observed, Some(live([true; 3]))),
-        &["etcd_learner is true for 10.0.0.4 and 10.0.0.5", "one learner at a time"],
+        &[Code::SeveralLearners],
+        &["etcd_learner is true for 10.0.0.4 and 10.0.0.5"],
     );
 }
 

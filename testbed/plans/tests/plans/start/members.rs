@@ -3,6 +3,7 @@
 use super::{HOSTS, at_first, fresh, holder, live, named, planned, refused, run, settle, steps, three, warned};
 use crate::{call, facts};
 use ansible_protocol::Context;
+use etcd_advice::Code;
 use etcd_plan::EtcdPlan;
 use proptest::prelude::*;
 use serde_json::{Value, json};
@@ -16,7 +17,7 @@ fn an_old_version_is_refused_and_a_new_one_is_a_warning() {
             (host, seen)
         })
     };
-    refused(planned(three(), &with("3.3.25")), &["etcd 3.3.25 on 10.0.0.1 is too old"]);
+    refused(planned(three(), &with("3.3.25")), &[Code::EtcdTooOld], &["etcd 3.3.25 on 10.0.0.1 is too old"]);
     assert_eq!(planned(three(), &with("3.9.0")).unwrap().warnings.len(), 3);
 }
 
@@ -111,6 +112,7 @@ fn an_interrupted_force_new_cluster_is_not_started() {
     let observed = |other: Value| [(HOSTS[0], alone.clone()), (HOSTS[1], other.clone()), (HOSTS[2], holder(2, true))];
     refused(
         planned(three(), &observed(holder(1, true))),
+        &[Code::ForceNewClusterInterrupted],
         &[
             "force-new-cluster was interrupted or failed on 10.0.0.1 of cluster etcd",
             "-e etcd_recover_from=10.0.0.1",
@@ -121,6 +123,7 @@ fn an_interrupted_force_new_cluster_is_not_started() {
     leads["cluster"] = live([true; 3]);
     refused(
         planned(three(), &observed(leads)),
+        &[Code::ForceNewClusterInterrupted],
         &["force-new-cluster was interrupted", "to recreate it from the running members: ./etcd-recover.yml"],
     );
     // A member that serves is fine.
@@ -145,7 +148,11 @@ fn the_speaker_is_a_host_that_serves() {
 
 #[test]
 fn unexpected_facts_are_refused() {
-    refused(planned(three(), &[(HOSTS[0], json!({ "data": 7 }))]), &["10.0.0.1 returned unexpected facts"]);
+    refused(
+        planned(three(), &[(HOSTS[0], json!({ "data": 7 }))]),
+        &[Code::UnexpectedFacts],
+        &["10.0.0.1 returned unexpected facts"],
+    );
     // Nothing is taken for absent that was left out.
     let clusters = named(three()).unwrap();
     let whole = facts::whole(HOSTS[0], holder(0, true));
@@ -154,7 +161,11 @@ fn unexpected_facts_are_refused() {
         facts.as_object_mut().unwrap().remove(name);
         let observed = json!({ HOSTS[0]: { "etcd": facts } });
         let start = json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": observed, "starts": true });
-        refused(call::<EtcdPlan>(start, &Context::default()), &["10.0.0.1 returned unexpected facts", name]);
+        refused(
+            call::<EtcdPlan>(start, &Context::default()),
+            &[Code::UnexpectedFacts],
+            &["10.0.0.1 returned unexpected facts", name],
+        );
     }
 }
 
@@ -242,7 +253,7 @@ fn a_host_without_systemd_is_refused_before_anything_is_installed() {
     let mut odd = fresh();
     odd["unit"] = json!({ "load_state": "unknown", "error": "cannot run systemctl: No such file or directory" });
     let observed = [(HOSTS[0], fresh()), (HOSTS[1], odd), (HOSTS[2], fresh())];
-    refused(planned(three(), &observed), &["10.0.0.2 cannot run a member", "cannot run systemctl"]);
+    refused(planned(three(), &observed), &[Code::NoSystemd], &["10.0.0.2 cannot run a member", "cannot run systemctl"]);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Clusters and members as `etcd_inventory` names them, and what is wrong with an inventory.
 
 use super::{HOSTS, inventory, refused, run, three};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 
 #[test]
@@ -27,6 +28,7 @@ fn every_problem_is_in_one_message() {
     }));
     refused(
         result,
+        &[Code::GroupMismatch, Code::InvalidAddress, Code::InvalidSeq, Code::InvalidVariable],
         &[
             "a has no usable address",
             "etcd_seq is not set on 10.0.0.2: write 10.0.0.2: { etcd_seq: 2 }",
@@ -44,6 +46,7 @@ fn two_members_cannot_share_a_number_or_an_address() {
         inventory(&[("10.0.0.1", json!({"etcd_seq": 1})), ("b", json!({"etcd_seq": "1", "etcd_address": "10.0.0.1"}))]);
     refused(
         run(hosts),
+        &[Code::InvalidAddress, Code::InvalidSeq],
         &["etcd_seq is 1 on 10.0.0.1 and b", "10.0.0.1 and b would both listen on https://10.0.0.1:2379"],
     );
 }
@@ -57,6 +60,7 @@ fn members_need_addresses_and_ports_that_they_can_use() {
     ]);
     refused(
         run(hosts),
+        &[Code::InvalidAddress],
         &[
             "etcd_address of a is \"somewhere\", but etcd listens only on IP addresses",
             "the address of b is 127.0.0.1, which other members cannot reach",
@@ -75,6 +79,7 @@ fn unknown_keys_are_refused_before_any_change() {
     ]);
     refused(
         run(hosts),
+        &[Code::InvalidConfig],
         &[
             "etcd_config_extra of 10.0.0.1: quota-backend-byte is unknown",
             "did you mean quota-backend-bytes?",
@@ -104,6 +109,7 @@ fn lists_are_checked_before_any_change() {
     inventory["hosts"][HOSTS[0]]["etcd_roles"] = json!("all");
     refused(
         run(inventory),
+        &[Code::InvalidAccounts, Code::InvalidVariable],
         &["etcd_roles of 10.0.0.1 is not a list", "etcd_users of 10.0.0.1, 10.0.0.2, 10.0.0.3 is not a list"],
     );
 }
@@ -121,6 +127,7 @@ fn unusable_passwords_are_refused_and_never_shown() {
     assert!(!msg.contains("Secret.") && !msg.contains("longlong") && !msg.contains("user ok"), "{msg}");
     refused(
         result,
+        &[Code::InvalidAccounts, Code::InvalidPassword],
         &[
             "4 problems: ",
             "etcd_root_password of 10.0.0.1, 10.0.0.2, 10.0.0.3 ends with a newline",
@@ -146,6 +153,7 @@ fn variables_that_cannot_be_rendered_are_reported_once() {
     inventory["hosts"][HOSTS[2]]["etcd_timeout"] = marker("'patience' is undefined", Some("{{ patience }}"));
     refused(
         run(inventory),
+        &[Code::UnrenderedVariable],
         &[
             "3 problems: ",
             "etcd_address, {{ ansible_facts['ens192'].ipv4.address }}, of 10.0.0.1, 10.0.0.2 cannot be rendered: no attribute 'ens192'; the playbook gathers no facts",
@@ -167,14 +175,13 @@ fn etcd_config_extra_can_set_the_token() {
 fn a_password_that_is_part_of_names_is_refused() {
     let with = |password: &str| run(with_secrets(&json!({ "etcd_root_password": password })));
     for common in ["etcd", "10.0.0.2", "/usr/bin", ""] {
-        let msg = with(common).expect_err(common).msg;
-        assert!(msg.contains("root password is empty, or so short or common"), "{msg}");
+        refused(with(common), &[Code::CommonPassword], &[]);
     }
     assert!(with("Etcd.Root").is_ok());
     // Also the path of a snapshot, which a later task reads.
     let mut named = with_secrets(&json!({ "etcd_root_password": "backups" }));
     named["file"] = json!({ "named": "/srv/backups/it.db", "hosts": HOSTS, "directory": "/" });
-    assert!(run(named).unwrap_err().msg.contains("or so short or common"));
+    refused(run(named), &[Code::CommonPassword], &[]);
 }
 
 #[test]
@@ -195,6 +202,6 @@ fn some_settings_must_be_the_same_on_all_members() {
     ] {
         let mut inventory = three();
         inventory["hosts"][HOSTS[1]][variable] = value;
-        refused(run(inventory), &["in cluster etcd: all members need the same"]);
+        refused(run(inventory), &[Code::SettingsDiffer], &["in cluster etcd: all members need the same"]);
     }
 }

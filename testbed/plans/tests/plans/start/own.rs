@@ -3,6 +3,7 @@
 use super::{
     HOSTS, at_first, cluster_id, fresh, holder, live, member_id, planned, refused, run, settle, steps, three, warned,
 };
+use etcd_advice::Code;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
@@ -52,12 +53,16 @@ fn a_former_member_never_creates_a_cluster() {
             seen
         }),
     ];
-    let ways = ["./etcd-recover.yml", "./etcd-restore.yml -e etcd_snapshot=FILE", "-e etcd_force=found"];
+    let ways = ["./etcd-recover.yml", "./etcd-restore.yml -e etcd_snapshot=FILE", "-e etcd_force=bootstrap"];
     for (what, seen) in evidence {
         let wanted: Vec<&str> = ways.into_iter().chain([what, HOSTS[0], HOSTS[1], HOSTS[2]]).collect();
-        refused(planned(three(), &all(seen)), &wanted);
+        refused(planned(three(), &all(seen)), &[Code::FormerMember], &wanted);
         // One of them is enough, whatever the others are.
-        refused(planned(three(), &all(|index| if index == 1 { seen(1) } else { fresh() })), &[what, HOSTS[1]]);
+        refused(
+            planned(three(), &all(|index| if index == 1 { seen(1) } else { fresh() })),
+            &[Code::FormerMember],
+            &[what, HOSTS[1]],
+        );
         assert!(planned(found_all_the_same(), &all(seen)).is_ok());
         // If nothing is started, it is a warning, and nothing is created that a former member would not have.
         let outcome = warned(three(), &all(seen));
@@ -115,6 +120,7 @@ fn data_of_another_member_is_not_started() {
     let observed = all(|index| if index == 1 { noted(holder(0, true), 1, "other") } else { holder(index, true) });
     refused(
         planned(three(), &observed),
+        &[Code::ForeignData, Code::RecordMismatch],
         &["/data/etcd of 10.0.0.2 holds the data of member", "but 10.0.0.2 is member", "rm /etc/etcd/member.json"],
     );
     // An old copy under a mount point is not its data either.
@@ -122,7 +128,11 @@ fn data_of_another_member_is_not_started() {
     beneath["data"]["unmounted"] = json!("/data");
     let observed = all(|index| if index == 1 { beneath.clone() } else { holder(index, true) });
     let next = "remove it from /etc/fstab, and delete the host's record: rm /etc/etcd/member.json on 10.0.0.2";
-    refused(planned(three(), &observed), &["/data of 10.0.0.2 should be mounted and is not", next]);
+    refused(
+        planned(three(), &observed),
+        &[Code::DiskNotMounted],
+        &["/data of 10.0.0.2 should be mounted and is not", next],
+    );
 }
 
 #[test]

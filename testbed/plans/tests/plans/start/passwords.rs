@@ -2,6 +2,7 @@
 
 use super::{HOSTS, at_first, fresh, holder, named, planned, refused, run, settle, steps, three};
 use crate::upgrade::scene::Scene;
+use etcd_advice::Code;
 use serde_json::{Map, Value, json};
 use test_case::test_case;
 
@@ -36,17 +37,21 @@ fn changes_of_members_wait_for_a_new_password() {
     let advice = ["cluster etcd runs, but rejects the login (wrong password)", "./etcd.yml -l etcd -t etcd_auth"];
     let mut inventory = three();
     inventory["hosts"][HOSTS[2]]["etcd_init"] = json!("existing");
-    refused(planned(inventory, &[(HOSTS[0], rejects(0)), (HOSTS[1], rejects(1)), (HOSTS[2], fresh())]), &advice);
+    refused(
+        planned(inventory, &[(HOSTS[0], rejects(0)), (HOSTS[1], rejects(1)), (HOSTS[2], fresh())]),
+        &[Code::LoginRejected],
+        &advice,
+    );
 
     let clusters = named(three()).unwrap();
     let removal = json!({ "state": "remove", "steps": steps(&["all"]), "clusters": clusters, "hosts": [HOSTS[0]],
         "observed": { HOSTS[0]: rejects(0) }, "outside": { HOSTS[1]: rejects(1), HOSTS[2]: rejects(2) } });
-    refused(run(removal), &advice);
+    refused(run(removal), &[Code::LoginRejected], &advice);
 
     let scene = Scene::new(&["3.5.36"; 3], "3.6.17");
     let mut upgrade = scene.arguments(&[]);
     for seen in upgrade["observed"].as_object_mut().unwrap().values_mut() {
         (seen["cluster"], seen["cluster_error"]) = (Value::Null, rejects(0)["cluster_error"].clone());
     }
-    refused(run(upgrade), &advice);
+    refused(run(upgrade), &[Code::LoginRejected], &advice);
 }

@@ -1,6 +1,7 @@
 //! Which release of etcd hosts have and get.
 
 use super::{HOSTS, fresh, holder, planned, refused, settle, three};
+use etcd_advice::Code;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -30,7 +31,7 @@ fn members_are_not_upgraded() {
         settle(&mut seen);
         planned(inventory, &[(HOSTS[0], seen)])
     };
-    refused(with("3.7"), &["10.0.0.1 has etcd 3.6.14, and etcd_version asks for 3.7"]);
+    refused(with("3.7"), &[Code::VersionMismatch], &["10.0.0.1 has etcd 3.6.14, and etcd_version asks for 3.7"]);
     assert_eq!(with("3.6").unwrap().values["hosts"][HOSTS[0]]["installs"], false);
 }
 
@@ -58,6 +59,7 @@ fn no_password_is_set_while_3_4_and_newer_are_mixed() {
     for change in ["set the password of root", "add user app", "recreate user app"] {
         refused(
             plan(mixed, change),
+            &[Code::MixedPasswords],
             &["no password can be set while etcd 3.4 (10.0.0.2, 10.0.0.3)", "etcd_version=3.5.16"],
         );
     }
@@ -68,13 +70,18 @@ fn no_password_is_set_while_3_4_and_newer_are_mixed() {
         seen["version"] = json!(mixed[index]);
         (HOSTS[index], seen)
     });
-    refused(planned(three(), &new), &["cannot be created with etcd 3.4 on 10.0.0.2, 10.0.0.3"]);
+    refused(
+        planned(three(), &new),
+        &[Code::MixedPasswords],
+        &["cannot be created with etcd 3.4 on 10.0.0.2, 10.0.0.3"],
+    );
 }
 
 #[test]
 fn a_member_keeps_an_etcd_that_is_not_found() {
     refused(
         planned(three(), &[(HOSTS[0], serving(0, Value::Null))]),
+        &[Code::BinaryNotFound],
         &["the member of 10.0.0.1 serves, but its etcd is not found", "set etcd_binary to"],
     );
 }
@@ -97,7 +104,7 @@ fn a_member_keeps_its_release(versions: [&str; 4], refusal: Option<&str>) {
     seen["unit_etcd"] = json!({ "binary": "/a/etcd", "version": version, "running": running, "cluster": cluster });
     let outcome = planned(three(), &[(HOSTS[0], seen)]);
     match refusal {
-        Some(refusal) => refused(outcome, &[refusal]),
+        Some(refusal) => refused(outcome, &[Code::ReleaseChanged], &[refusal]),
         None => assert!(outcome.is_ok(), "{outcome:?}"),
     }
 }
@@ -108,7 +115,11 @@ fn a_missing_etcd_is_installed_only_in_the_series_of_the_data() {
     (seen["serving"], seen["cluster_error"]) = (json!(false), json!({}));
     seen["unit_etcd"] = json!({ "binary": "/a/etcd", "version": null, "running": null, "cluster": "3.6.0" });
     let plan = |version: &str| planned(with(&json!({ "etcd_version": version })), &[(HOSTS[0], seen.clone())]);
-    refused(plan("3.7.4"), &["10.0.0.1 has the data of etcd 3.6 but no etcd, and etcd_version asks for 3.7.4"]);
+    refused(
+        plan("3.7.4"),
+        &[Code::VersionMismatch],
+        &["10.0.0.1 has the data of etcd 3.6 but no etcd, and etcd_version asks for 3.7.4"],
+    );
     assert_eq!(plan("3.6.17").unwrap().values["hosts"][HOSTS[0]]["installs"], true);
 }
 
@@ -119,7 +130,11 @@ fn an_archive_for_the_architecture_replaces_an_etcd_that_is_too_old() {
         (seen["version"], seen["architecture"]) = (json!("3.3.25"), json!("arm64"));
         (host, seen)
     });
-    refused(planned(three(), &hosts), &["etcd 3.3.25 on 10.0.0.1 is too old", "linux-arm64.tar.gz -e etcd_version=3."]);
+    refused(
+        planned(three(), &hosts),
+        &[Code::EtcdTooOld],
+        &["etcd 3.3.25 on 10.0.0.1 is too old", "linux-arm64.tar.gz -e etcd_version=3."],
+    );
     let archive = json!({ "etcd_install_method": "archive", "etcd_archive": "/etcd.tar.gz" });
     assert_eq!(planned(with(&archive), &hosts).unwrap().values["hosts"][HOSTS[0]]["installs"], true);
 }
@@ -136,9 +151,9 @@ fn only_hosts_that_install_etcd_need_its_version() {
     };
     assert!(planned(with(&archive), &hosts(json!("3.6.14"))).is_ok());
     let needed = ["10.0.0.1 needs etcd, and etcd_archive has {version}"];
-    refused(planned(with(&archive), &hosts(Value::Null)), &needed);
+    refused(planned(with(&archive), &hosts(Value::Null)), &[Code::EtcdMissing], &needed);
     archive["etcd_version"] = json!("3.6");
-    refused(planned(with(&archive), &hosts(Value::Null)), &needed);
+    refused(planned(with(&archive), &hosts(Value::Null)), &[Code::EtcdMissing], &needed);
     archive["etcd_version"] = json!("3.6.14");
     assert!(planned(with(&archive), &hosts(Value::Null)).is_ok());
 }

@@ -2,6 +2,7 @@
 
 use crate::{facts, run};
 use ansible_protocol::{Failure, Outcome};
+use etcd_advice::Code;
 use etcd_config::version::Version;
 use serde_json::{Map, Value, json};
 
@@ -243,11 +244,7 @@ impl Scene {
     }
 
     #[track_caller]
-    pub(crate) fn refused(&self, parts: &[&str]) {
-        let msg = self.try_plan().expect_err("it must be refused").msg;
-        for part in parts {
-            assert!(msg.contains(part), "{part:?} is not in: {msg}");
-        }
-        assert!(msg.ends_with("Nothing was changed on any host."), "{msg}");
+    pub(crate) fn refused(&self, codes: &[Code], parts: &[&str]) {
+        crate::refused(self.try_plan(), codes, parts);
     }
 }

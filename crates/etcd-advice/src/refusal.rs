@@ -1,0 +1,154 @@
+//! Refusals as values, and the failure that reports those of many hosts in one message.
+
+use crate::{Code, Command};
+use ansible_protocol::{ErrorKind, Failure};
+use serde::{Serialize, Serializer};
+use std::fmt::{self, Display, Formatter};
+
+/// Why a run does not do what was requested, and how to continue.
+#[derive(Clone, Debug, Serialize, PartialEq, Eq)]
+pub struct Refusal {
+    /// Identifies it.
+    pub code: Code,
+    /// The cluster or the hosts, separated by commas. Empty if it concerns the whole run.
+    pub subject: String,
+    /// The commands that the message suggests.
+    pub remedies: Vec<Command>,
+    /// A sentence without a period, with the subject, the cause and the next step.
+    pub message: String,
+}
+
+/// Makes a [`Refusal`] of a code, a subject and named remedies; after the semicolon come the arguments of `format!`, which
+/// can use those names: `refusal!(DataLost, host, recover = Playbook::Recover; "{host} has no data: {recover}")`.
+#[macro_export]
+macro_rules! refusal {
+    ($code:ident, $subject:expr $(, $name:ident = $remedy:expr)*; $($message:tt)+) => {{
+        $(let $name: $crate::Command = $remedy.into();)*
+        let message = format!($($message)+);
+        $crate::Refusal { code: $crate::Code::$code, subject: $subject.to_string(), remedies: vec![$($name),*], message }
+    }};
+}
+
+impl Refusal {
+    /// One without remedies, for a code or a message that is computed.
+    pub fn new(code: Code, subject: impl Into<String>, message: String) -> Self {
+        Self { code, subject: subject.into(), remedies: Vec::new(), message }
+    }
+
+    /// Adds a remedy, and appends it to the message after its purpose.
+    #[must_use]
+    pub fn or(self, purpose: &str, remedy: impl Into<Command>) -> Self {
+        let remedy = remedy.into();
+        Self { message: format!("{self}; {purpose} {remedy}"), ..self }.suggesting([remedy])
+    }
+
+    /// Adds remedies that the message has already.
+    #[must_use]
+    pub fn suggesting(mut self, remedies: impl IntoIterator<Item = impl Into<Command>>) -> Self {
+        self.remedies.extend(remedies.into_iter().map(Into::into));
+        self
+    }
+
+    /// Their messages.
+    #[must_use]
+    pub fn messages(refusals: &[Self]) -> Vec<String> {
+        refusals.iter().map(Self::to_string).collect()
+    }
+
+    /// Their messages as one sentence.
+    #[must_use]
+    pub fn join(refusals: &[Self]) -> String {
+        Self::messages(refusals).join("; ")
+    }
+
+    /// For `serialize_with`, where a result has a list of strings.
+    ///
+    /// # Errors
+    ///
+    /// Those of the serializer.
+    pub fn serialize_messages<S: Serializer>(refusals: &[Self], serializer: S) -> Result<S::Ok, S::Error> {
+        Self::messages(refusals).serialize(serializer)
+    }
+}
+
+impl Display for Refusal {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        formatter.write_str(&self.message)
+    }
+}
+
+impl From<Refusal> for String {
+    fn from(refusal: Refusal) -> Self {
+        refusal.message
+    }
+}
+
+/// Problems fail the run; warnings do not.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Findings {
+    /// What is refused.
+    pub problems: Vec<Refusal>,
+    /// Sentences without a period, for what is allowed but not advisable.
+    pub warnings: Vec<String>,
+}
+
+impl Findings {
+    /// Adds these as problems, or else as warnings.
+    pub fn refuse_if(&mut self, refuses: bool, refusals: impl IntoIterator<Item = Refusal>) {
+        if refuses {
+            self.problems.extend(refusals);
+        } else {
+            self.warnings.extend(refusals.into_iter().map(String::from));
+        }
+    }
+
+    /// Turns the problems into warnings.
+    pub fn only_warn(&mut self) {
+        self.warnings.extend(self.problems.drain(..).map(String::from));
+    }
+
+    /// Fails if there are problems.
+    ///
+    /// # Errors
+    ///
+    /// All problems in one message, and the warnings. The kind is `quorum_risk` if any problem has it, or else that of the first.
+    pub fn report(&self) -> Result<(), Failure> {
+        let kinds = self.problems.iter().map(|refusal| refusal.code.kind());
+        let Some(kind) = kinds.min_by_key(|kind| *kind != ErrorKind::QuorumRisk) else { return Ok(()) };
+        let count = self.problems.len();
+        let intro = if count == 1 { String::new() } else { format!("{count} problems: ") };
+        let problems = Refusal::join(&self.problems);
+        // The last one may end with a question: did you mean log-level?
+        let end = if problems.ends_with('?') { "" } else { "." };
+        let failure = Failure::new(kind, format!("{intro}{problems}{end} Nothing was changed on any host."));
+        let failure = failure.with("problems", Refusal::messages(&self.problems)).with("refusals", &self.problems);
+        Err(Failure { warnings: self.warnings.clone(), ..failure })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Playbook;
+    use etcd_facts::Force;
+    use serde_json::json;
+
+    #[test]
+    fn a_failure_has_the_refusals_as_data_and_the_kind_of_the_worst() {
+        let lost =
+            refusal!(DataLost, "a", recover = Playbook::Recover.run().limit("a"); "{} is empty: {recover}", "/d");
+        let mut findings = Findings { problems: vec![lost], ..Findings::default() };
+        let failure = findings.report().unwrap_err();
+        let message = "/d is empty: ./etcd-recover.yml -l a";
+        let remedy = json!({ "playbook": "etcd_recover", "limit": "a", "tags": [], "variables": {}, "force": [] });
+        let refusal = json!({ "code": "data_lost", "subject": "a", "remedies": [remedy], "message": message });
+        assert_eq!(json!(failure.details), json!({ "problems": [message], "refusals": [refusal] }));
+        assert_eq!(failure.kind, ErrorKind::Conflict);
+
+        findings.problems.push(refusal!(VoterDown, "etcd"; "b is down").or("anyway:", Force::Remove));
+        let failure = findings.report().unwrap_err();
+        let problems = format!("2 problems: {message}; b is down; anyway: -e etcd_force=remove");
+        assert_eq!(failure.msg, format!("{problems}. Nothing was changed on any host."));
+        assert_eq!(failure.kind, ErrorKind::QuorumRisk);
+    }
+}
