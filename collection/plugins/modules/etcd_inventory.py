@@ -324,6 +324,14 @@ removal:
     remaining clusters, which are not part of the run.
   type: dict
   returned: O(removes)
+refusals:
+  description: >
+    What is refused: for each problem its stable C(code), its C(subject) (a cluster, hosts, or empty),
+    its C(message), and the C(remedies) that this suggests. A remedy has a C(playbook) (null for the same
+    command again), C(limit), C(tags), C(variables) and C(force).
+  type: list
+  returned: when refused
+  elements: str
 situations:
   description: "Deprecated: C(hosts) of M(quorum.etcd.etcd_plan)."
   type: dict

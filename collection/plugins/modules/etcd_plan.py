@@ -481,6 +481,15 @@ problems:
   type: list
   returned: O(state=preflight)
   elements: str
+refusals:
+  description: >
+    What is refused: for each problem its stable C(code), its C(subject) (a cluster, hosts, or empty),
+    its C(message), and the C(remedies) that this suggests. A remedy has a C(playbook) (null for the same
+    command again), C(limit), C(tags), C(variables) and C(force). If O(state=recover) succeeds, the
+    problems that it cannot repair.
+  type: list
+  returned: when refused, and with O(state=recover)
+  elements: str
 advice:
   description: The same for what is allowed, but not advisable.
   type: list

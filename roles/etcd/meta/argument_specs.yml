@@ -221,10 +221,8 @@ argument_specs:
       etcd_force:
         description:
           - >
-            Overrides refusals. Each message names the value to use; separate several with commas: V(restart),
-            V(foreign_ca), V(new_ca), V(renew_ca), V(remove), V(in_use), V(unreachable), V(replace), V(damaged),
-            V(restore), V(other_cluster), V(unhashed), V(foreign), V(found), V(release), V(outage), V(learner),
-            V(downgrade), V(v2_store), V(compact) or V(root_password).
+            Overrides refusals. Each message names the value to use; separate several with commas. The
+            reference page on overrides lists them.
         type: str
         default: ""
       etcd_targets_dir:

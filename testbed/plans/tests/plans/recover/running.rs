@@ -169,7 +169,7 @@ fn removed_members_join_again(gone: Member, aside: usize) {
     let never = Member { certificate: false, ..gone };
     let plan = Scene::new(&[MEMBER, never, MEMBER]).plan();
     assert_eq!(plan["join"] == json!([]), gone.data != Data::Whole);
-    if gone.data != Data::Whole {
+    if gone.data == LOST.data {
         leaves(&plan, Code::NotAMember, &["./etcd.yml -l 10.0.0.2 -e etcd_init=existing"]);
     }
 }

@@ -1,6 +1,6 @@
 //! Runs with several clusters, and their parameters.
 
-use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, leaves, says};
+use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, leaves};
 use etcd_advice::Code;
 use serde_json::json;
 
