@@ -2,7 +2,7 @@
 
 use crate::answers::Answers;
 use crate::observed::{LiveMember, Observed, read};
-use ansible_protocol::Findings;
+use etcd_advice::Findings;
 use etcd_facts::Cluster;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
