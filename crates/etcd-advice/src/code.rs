@@ -156,9 +156,9 @@ codes! {
             "those with 3.4 would accept an empty one";
         CommonPassword: InvalidOption, "a root password that is part of names or paths, such as `etcd`",
             "secrets are masked in results, and the names and paths would be masked too";
-        EtcdTooOld: Conflict, "an etcd older than 3.4",
+        VersionTooOld: Conflict, "an etcd older than 3.4",
             "it lacks what this collection relies on";
-        EtcdMissing: Conflict, "a host that needs etcd, with `etcd_install_method: none`, or with `{version}` in `etcd_archive` and no release in `etcd_version`",
+        ExecutableMissing: Conflict, "a host that needs etcd, with `etcd_install_method: none`, or with `{version}` in `etcd_archive` and no release in `etcd_version`",
             "there is nothing to install it from";
         VersionMismatch: Conflict, "`etcd_version` other than the installed version, on a host with data",
             "`./etcd-upgrade.yml` upgrades members, one at a time; once another member has that version, this is only a warning";

@@ -109,8 +109,6 @@ const OPTIONS: &[Opt] = &[
     Opt::new("create_directory", Kind::Bool, &["With O(state=requested), create missing directories of the files, with their owner."]).default(Default::Bool(false)),
 ];
 
-/// The module's table.
-
 /// The options, with their rules.
 pub const TABLE: ModuleSpec = ModuleSpec {
     name: "etcd_cert",

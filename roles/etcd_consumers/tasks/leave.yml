@@ -41,7 +41,8 @@
 - name: Keep an endpoint for each application
   ansible.builtin.import_tasks: wait.yml
   vars:
-    _etcd_consumers_remaining: "{{ _etcd_consumers_plan.endpoints | select('in', _etcd_consumers_plan.serving) | default(_etcd_consumers_plan.endpoints, true) }}"
+    _etcd_consumers_remaining: >-
+      {{ _etcd_consumers_plan.endpoints | select('in', _etcd_consumers_plan.serving) | default(_etcd_consumers_plan.endpoints, true) }}
     _etcd_consumers_skipped: "{{ _etcd_consumers_plan.missed }}"
     _etcd_consumers_advice: no member was removed. Correct that, and run the same command again
   when: _etcd_consumers_delegate | length > 0

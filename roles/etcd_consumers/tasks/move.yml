@@ -29,6 +29,7 @@
     _etcd_consumers_advice: >-
       no member was changed. The members of cluster {{ _etcd_parsed_cluster }} would stop listening on {{ _etcd_ending_urls | join(', ') }}:
       {{ 'correct that, and run the same command again' if _etcd_consumers_remaining | length > 0
-      else 'change one member first, with ./etcd.yml -l ' ~ inventory_hostname ~ ', and then run the same command again' if _etcd_consumers_plan.serving | length > 1
+      else 'change one member first, with ./etcd.yml -l ' ~ inventory_hostname ~ ', and then run the same command again'
+      if _etcd_consumers_plan.serving | length > 1
       else 'add a second member with the new port first, or stop the applications during the change' }}
   when: inventory_hostname == _etcd_first and _etcd_consumers_plan.serving | length > 0

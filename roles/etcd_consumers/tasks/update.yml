@@ -7,7 +7,8 @@
       members have: copy its ca.key and ca.crt there, and run the same command again
   when: >-
     inventory_hostname == _etcd_first and _etcd_authority is undefined and _etcd_inventory.missing_authorities | length > 0
-    and not ansible_check_mode and (_etcd_consumers_plan.due | selectattr('certify') | length > 0 or _etcd_consumers_own.controller | selectattr('certified') | length > 0)
+    and not ansible_check_mode and (_etcd_consumers_plan.due | selectattr('certify') | length > 0
+    or _etcd_consumers_own.controller | selectattr('certified') | length > 0)
 
 - name: Write the files of applications without hosts
   ansible.builtin.include_tasks: controller.yml

@@ -45,7 +45,7 @@ impl ClusterStart<'_> {
                 (false, _) => format!(", or install an official release: {}", release::options(&seen.architecture)),
             };
             let (version, host) = (seen.version.as_deref()?, &member.host);
-            Some(refusal!(EtcdTooOld, host;
+            Some(refusal!(VersionTooOld, host;
                 "etcd {version} on {host} is too old: install {major}.{minor} or newer first{archive}"))
         })
     }
@@ -111,11 +111,11 @@ impl ClusterStart<'_> {
                 let has = seen.version.as_ref().map(|version| format!("etcd {version}"));
                 let has = has.unwrap_or_else(|| "no etcd".to_owned());
                 let wanted = member.version.as_ref().map(|version| format!(" (etcd_version asks for {version})"));
-                Some(refusal!(EtcdMissing, member.host;
+                Some(refusal!(ExecutableMissing, member.host;
                     "{} has {has}{} and etcd_install_method is none: install etcd first, or set etcd_install_method to package or archive; for one outside of the usual directories, set etcd_binary to its path",
                     member.host, wanted.unwrap_or_default()))
             }
-            "archive" if !releases::names_archive(member) => Some(refusal!(EtcdMissing, member.host;
+            "archive" if !releases::names_archive(member) => Some(refusal!(ExecutableMissing, member.host;
                 "{} needs etcd, and etcd_archive has {{version}}: set etcd_version to the release, such as 3.6.14",
                 member.host)),
             _ => None,

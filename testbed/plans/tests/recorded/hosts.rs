@@ -125,7 +125,7 @@ fn data_under_a_missing_mount_is_not_started_recovered_or_restored() {
 fn an_old_etcd_is_refused_and_a_newer_one_is_a_warning() {
     let run = Run::on("other_versions");
     run.converge().refused(
-        &[Code::EtcdTooOld, Code::MixedPasswords],
+        &[Code::VersionTooOld, Code::MixedPasswords],
         &["etcd 3.3.27 on 192.0.2.11 is too old: install 3.4 or newer first"],
     );
     let plan = run.limit(&[SECOND]).tags(&["etcd_assert"]).converge().accepted();
@@ -135,7 +135,7 @@ fn an_old_etcd_is_refused_and_a_newer_one_is_a_warning() {
 #[test]
 fn no_etcd_and_no_installation_method() {
     Run::on("other_versions").set(json!({ "etcd_install_method": "none" })).converge().refused(
-        &[Code::EtcdMissing, Code::EtcdTooOld, Code::MixedPasswords],
+        &[Code::ExecutableMissing, Code::VersionTooOld, Code::MixedPasswords],
         &["192.0.2.13 has no etcd", "set etcd_install_method to package or archive"],
     );
 }

@@ -17,7 +17,7 @@ fn an_old_version_is_refused_and_a_new_one_is_a_warning() {
             (host, seen)
         })
     };
-    refused(planned(three(), &with("3.3.25")), &[Code::EtcdTooOld], &["etcd 3.3.25 on 10.0.0.1 is too old"]);
+    refused(planned(three(), &with("3.3.25")), &[Code::VersionTooOld], &["etcd 3.3.25 on 10.0.0.1 is too old"]);
     assert_eq!(planned(three(), &with("3.9.0")).unwrap().warnings.len(), 3);
 }
 

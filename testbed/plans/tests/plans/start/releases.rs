@@ -132,7 +132,7 @@ fn an_archive_for_the_architecture_replaces_an_etcd_that_is_too_old() {
     });
     refused(
         planned(three(), &hosts),
-        &[Code::EtcdTooOld],
+        &[Code::VersionTooOld],
         &["etcd 3.3.25 on 10.0.0.1 is too old", "linux-arm64.tar.gz -e etcd_version=3."],
     );
     let archive = json!({ "etcd_install_method": "archive", "etcd_archive": "/etcd.tar.gz" });
@@ -151,9 +151,9 @@ fn only_hosts_that_install_etcd_need_its_version() {
     };
     assert!(planned(with(&archive), &hosts(json!("3.6.14"))).is_ok());
     let needed = ["10.0.0.1 needs etcd, and etcd_archive has {version}"];
-    refused(planned(with(&archive), &hosts(Value::Null)), &[Code::EtcdMissing], &needed);
+    refused(planned(with(&archive), &hosts(Value::Null)), &[Code::ExecutableMissing], &needed);
     archive["etcd_version"] = json!("3.6");
-    refused(planned(with(&archive), &hosts(Value::Null)), &[Code::EtcdMissing], &needed);
+    refused(planned(with(&archive), &hosts(Value::Null)), &[Code::ExecutableMissing], &needed);
     archive["etcd_version"] = json!("3.6.14");
     assert!(planned(with(&archive), &hosts(Value::Null)).is_ok());
 }
