@@ -162,7 +162,7 @@ mod tests {
     #[test]
     fn further_keys_are_accepted() {
         let extra = json!({"wal-dir": "/wal", "listen-metrics-urls": "http://0.0.0.0:2381"});
-        assert_eq!(invalid([(&"a".to_owned(), &of("etcd_config_extra", extra))]), Vec::<String>::new());
+        assert_eq!(invalid([(&"a".to_owned(), &of("etcd_config_extra", extra))]), []);
     }
 
     #[test]

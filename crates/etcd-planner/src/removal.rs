@@ -225,7 +225,7 @@ impl<'a> ClusterRemoval<'a> {
         let roster = view.and_then(|view| {
             let read = Roster::from_value(view);
             read.map_err(|failure| {
-                findings.problems.push(Refusal::new(Code::UnexpectedFacts, &cluster.name, failure.msg))
+                findings.problems.push(Refusal::new(Code::UnexpectedFacts, &cluster.name, failure.msg));
             })
             .ok()
         });

@@ -131,9 +131,9 @@ impl ClusterRecovery<'_> {
             let sentence = refusal!(RepairIncomplete, name;
                 "cluster {name} has the alarm CORRUPT and rejects writes: it is disarmed once all members serve and have the same data");
             if gone.is_empty() {
-                recovery.left.push(sentence)
+                recovery.left.push(sentence);
             } else {
-                recovery.found.push(sentence.message)
+                recovery.found.push(sentence.message);
             }
             return;
         };
