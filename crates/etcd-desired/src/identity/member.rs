@@ -101,7 +101,9 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
         }),
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         renews_ca: authority.is_some_and(|found| authority::renews(variables, found)),
-        preflight: text_or_default(variables, "etcd_preflight") != "skip",
+        preflight: params
+            .of_play("etcd_preflight")
+            .map_or_else(|| text_or_default(variables, "etcd_preflight") != "skip", |value| value != "skip"),
         cert_names: names.allowed(authority),
         peer_name: peer_name.filter(|_| !authority::has_own_peers(variables)),
         seq,

@@ -75,3 +75,11 @@ fn a_join_is_announced_with_the_size_of_the_database() {
     let join = steps.iter().position(|step| step["name"] == "join").unwrap();
     says(&steps[join - 1]["lines"], &["192.0.2.13 is joining, with a copy of a database of"]);
 }
+
+#[test]
+fn the_inventory_or_the_play_asks_for_the_preflight() {
+    let (run, warn) = (Run::on("fresh"), json!({ "etcd_preflight": "warn" }));
+    for run in [run.set(warn.clone()), run.with(json!({ "play": warn }))] {
+        assert_eq!(of(&run.converge().accepted()["steps"], THIRD).first(), Some(&"preflight"));
+    }
+}
