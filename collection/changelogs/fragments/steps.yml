@@ -7,4 +7,5 @@ minor_changes:
   - "``etcd_force=bootstrap`` is the new name of ``etcd_force=found``, which stays."
 bugfixes:
   - etcd - the plan of check mode names the renewal of a CA, and check mode no longer warns of a new CA that it has not created.
+  - etcd - ``--check`` with ``etcd_force=renew_ca`` no longer fails if the CA has not expired yet.
   - etcd_status - with an expired CA, it no longer advises ``-t etcd_cert``, which is refused then.

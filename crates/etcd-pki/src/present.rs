@@ -49,7 +49,8 @@ pub(crate) fn run(
             diff
         }));
     }
-    let leaf = match given.certificate {
+    // Check mode has no certificate of a CA that it would renew, so nothing can be verified against that.
+    let leaf = match given.certificate.filter(|_| given.authorities.is_some()) {
         Some(text) => {
             let chain = given_chain(text)?;
             verify(&chain, wanted, host, now)?;

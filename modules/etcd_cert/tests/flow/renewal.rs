@@ -275,3 +275,20 @@ fn a_short_validity_does_not_conflict_with_defaults_of_other_states() {
     let installed = scene.present(&Value::Null).unwrap();
     assert!(installed.changed && installed.values["ca_changed"] == true);
 }
+
+/// A CA that has not expired still signs in check mode, while its renewed certificate does not exist.
+#[test]
+fn check_mode_predicts_a_certificate_of_a_ca_that_it_would_renew() {
+    let mut scene = Scene::new();
+    scene.converge();
+    let before = scene.snapshot();
+    scene.check = true;
+    scene.set("replace_foreign", json!(true));
+    let requested = scene.requested_of(&json!(null)).unwrap();
+    let certificate = scene.signed(&requested.values["csr"]).unwrap().values["certificate"].clone();
+    assert!(certificate.is_string());
+    assert!(
+        crate::scene::call(&scene.host_options("present", &json!({ "certificate": certificate }))).unwrap().changed
+    );
+    assert_eq!(scene.snapshot(), before);
+}

@@ -52,7 +52,7 @@ impl Scene {
         options
     }
 
-    fn host_options(&self, state: &str, more: &Value) -> Value {
+    pub(crate) fn host_options(&self, state: &str, more: &Value) -> Value {
         let owner = std::fs::metadata(self.dir.path()).unwrap();
         let mut options = json!({
             "common_name": self.common_name, "subject_alt_names": self.names,
