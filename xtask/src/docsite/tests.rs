@@ -17,6 +17,9 @@ const RULEBOOK: [&str; 3] = ["etcd_alerts_host", "etcd_alerts_port", "etcd_alert
 /// The facts that role `etcd_consumers` sets.
 const FACTS: [&str; 2] = ["etcd_consumers_changed", "etcd_consumers_endpoints"];
 
+/// The role that the others share, which has no variables of its own.
+const INTERNAL_ROLE: &str = "etcd_common";
+
 /// How the names of metrics end.
 const METRICS: [&str; 8] = ["_fits", "_keys", "_seconds", "_success", "_bytes", "_revision", "_verified", "_info"];
 
@@ -30,7 +33,7 @@ fn unknown(text: &str) -> Vec<String> {
     }
     let playbooks = files(&root().join("collection/playbooks"), "yml").unwrap();
     known.extend(playbooks.iter().map(|path| path.file_stem().unwrap().to_string_lossy().into_owned()));
-    known.extend(RULEBOOK.into_iter().chain(FACTS).map(ToOwned::to_owned));
+    known.extend(RULEBOOK.into_iter().chain(FACTS).chain([INTERNAL_ROLE]).map(ToOwned::to_owned));
     let is_known = |name: &str| known.contains(name) || METRICS.iter().any(|end| name.ends_with(end));
     words(text).filter(|word| word.starts_with("etcd_") && !is_known(word)).map(ToOwned::to_owned).collect()
 }
