@@ -26,7 +26,7 @@ steps:
     leaves: [etcd-2 file /etc/etcd/etcd.conf]
     alters: [etcd-2 file /etc/etcd/etcd.conf]
     recap: 1
-    omits: ["{{ addresses[0] }} : ok=", "{{ addresses[2] }} : ok="]
+    omits: ["{{ addresses[0] }} :", "{{ addresses[2] }} :"]
     pending: true
 
   - name: etcd_conf writes the files, restarts nothing, and reports what a restart would apply

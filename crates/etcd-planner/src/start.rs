@@ -202,7 +202,7 @@ pub(crate) fn plan(
         // The others depend on the answers.
         plan.steps.retain(|action| action <= Action::PlanAgain);
     } else if !scope.check_mode {
-        plan.summary = planners.iter().flat_map(|planner| planner.summary(&plan.steps)).collect();
+        plan.summary = planners.iter().flat_map(|planner| planner.summary(scope, &plan.steps)).collect();
     }
     plan
 }

@@ -3,6 +3,7 @@
 use super::{ClusterStart, Scope};
 use crate::hosts;
 use crate::joining::Entry;
+use crate::live::Listing;
 use crate::observed::{Observed, runs};
 use crate::status::size;
 use crate::steps::{Action, StepList};
@@ -257,7 +258,7 @@ impl ClusterStart<'_> {
     }
 
     /// The end of a run: its changes, and how to use the cluster. Empty without changes.
-    pub(super) fn summary(&self, steps: &StepList) -> Vec<String> {
+    pub(super) fn summary(&self, scope: Scope<'_>, steps: &StepList) -> Vec<String> {
         let mut lines = steps.summary(&self.cluster.hosts);
         let is_outdated =
             |(host, seen): &(&&str, &Observed)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host);
@@ -265,17 +266,23 @@ impl ClusterStart<'_> {
         if !outdated.is_empty() {
             lines.push(format!("restart for earlier changes: {}", ansible_protocol::listed(&outdated)));
         }
-        if lines.is_empty() {
+        let mut lines: Vec<String> = lines.into_iter().map(|line| format!("done - {line}")).collect();
+        // After a run that only writes files, the cluster may not exist, or listen elsewhere.
+        if lines.is_empty() || !scope.steps.launch {
             return lines;
         }
-        let members: Vec<&str> = self.cluster.members.iter().map(|member| member.name.as_str()).collect();
-        let name = &self.cluster.name;
-        let done = lines.into_iter().map(|line| format!("done - {line}"));
-        done.chain([
-            format!("cluster {name} has the members {}", members.join(", ")),
-            format!("its endpoints are {}", self.cluster.endpoints.join(",")),
+        let is_member = |member: &&Member| {
+            let is_listed = self.listed.as_ref().is_some_and(|list| list.by_url(&member.peer_url).is_some());
+            is_listed || steps.has(Action::Start, &member.host) || scope.steps.member && self.starts_late(member)
+        };
+        let members = self.cluster.members.iter().filter(is_member);
+        let (names, urls): (Vec<&str>, Vec<&str>) =
+            members.map(|member| (member.name.as_str(), member.client_url.as_str())).unzip();
+        lines.extend([
+            format!("cluster {} has the members {}", self.cluster.name, names.join(", ")),
+            format!("its endpoints are {}", urls.join(",")),
             "on their hosts, etcdctl connects from a login shell of root, as in sudo -i etcdctl member list".to_owned(),
-        ])
-        .collect()
+        ]);
+        lines
     }
 }

@@ -83,3 +83,18 @@ fn the_inventory_or_the_play_asks_for_the_preflight() {
         assert_eq!(of(&run.converge().accepted()["steps"], THIRD).first(), Some(&"preflight"));
     }
 }
+
+fn summary(run: &Run) -> String {
+    run.converge().accepted()["steps"].as_array().unwrap().last().unwrap()["lines"].to_string()
+}
+
+#[test]
+fn the_summary_names_only_members_that_exist() {
+    let prepared = summary(&Run::on("fresh").tags(&["etcd_config"]));
+    assert!(prepared.contains("issue its certificate") && !prepared.contains("etcd-1"), "{prepared}");
+    let run = Run::on("removed")
+        .set(json!({ "etcd_init": "existing" }))
+        .set_on("192.0.2.14", json!({ "etcd_seq": 4, "etcd_election_timeout": 5000 }));
+    let joined = summary(&run.limit(&[THIRD]));
+    assert!(joined.contains("has the members etcd-1, etcd-2, etcd-3\"") && !joined.contains("192.0.2.14"), "{joined}");
+}
