@@ -2,6 +2,9 @@
 
 use serde::Serialize;
 
+/// The record of the host's member.
+pub(crate) const MEMBER_RECORD: &str = "/etc/etcd/member.json";
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(tag = "state", rename_all = "snake_case")]
 pub(crate) enum File {

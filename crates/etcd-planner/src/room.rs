@@ -40,10 +40,15 @@ pub(crate) fn for_defragmentation(member: &Member, seen: &Observed, listed: &Liv
         member.data_dir, member.host, free(space.data), member.name, size(in_use), at_least(lacking)))
 }
 
+/// The size of the largest database of the cluster.
+pub(crate) fn largest_database(live: &Live) -> Option<i64> {
+    live.members.iter().filter_map(|listed| Some(listed.status.as_ref()?.db_size)).max()
+}
+
 /// Why a host cannot become a member, which gets the largest database of the cluster and creates two WAL files.
 pub(crate) fn for_joining(member: &Member, seen: &Observed, live: &Live) -> Option<Refusal> {
     let space = seen.space?;
-    let database = live.members.iter().filter_map(|listed| Some(listed.status.as_ref()?.db_size)).max()?;
+    let database = largest_database(live)?;
     let of_data = space::lacking(space, u64::try_from(database).ok()?).map(|lacking| (&member.data_dir, lacking));
     let of_wal = || {
         let lacking = WAL_RESERVE.checked_sub(space.wal?).filter(|lacking| *lacking > 0)?;

@@ -2,14 +2,12 @@
 
 use super::Plan;
 use super::note::{Note, Phase};
-use crate::files::File;
+use crate::files::{File, MEMBER_RECORD};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// The record of a restore. It is kept after the restore, because it contains the location of the previous data.
 const NOTE: &str = "/var/lib/etcd-restore/restore.json";
-/// The record of the host's member.
-const MEMBER: &str = "/etc/etcd/member.json";
 /// While this drop-in exists, the unit does not start, neither at boot nor manually nor by another run.
 const FENCE: &str = "/etc/systemd/system/etcd.service.d/restore.conf";
 
@@ -84,7 +82,7 @@ impl Plan {
         let noted = |phase| note.map(|note| note.file(phase));
         Files {
             // The restored member has another ID. The record of the host's member is written again once it serves.
-            stop: note.iter().flat_map(|note| [note.file(note.phase), fence(), File::absent(MEMBER)]).collect(),
+            stop: note.iter().flat_map(|note| [note.file(note.phase), fence(), File::absent(MEMBER_RECORD)]).collect(),
             // The record is kept until the restore is checked, because only it shows what is left to do.
             start: noted(starts).into_iter().chain([File::absent(FENCE)]).collect(),
             end: ends.map_or_else(|| note.map(|_| File::absent(NOTE)), noted).into_iter().collect(),

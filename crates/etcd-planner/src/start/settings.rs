@@ -1,7 +1,7 @@
 //! The values that the steps on a host pass to modules.
 
 use super::{ClusterStart, Scope, passwords, peers, schedules};
-use crate::files::File;
+use crate::files::{File, MEMBER_RECORD};
 use crate::hosts;
 use crate::joining::Entry;
 use crate::observed::Observed;
@@ -9,8 +9,6 @@ use ansible_protocol::Object;
 use etcd_facts::{DataState, Force, Member};
 use serde::Serialize;
 
-/// The record of the host's member.
-const RECORD: &str = "/etc/etcd/member.json";
 const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
 
 /// The values for one host.
@@ -97,7 +95,7 @@ impl ClusterStart<'_> {
             token: self.token.clone(),
             version: installed.or_else(|| member.version.clone().filter(|_| scope.check_mode || !scope.steps.install)),
             keeps: directories.chain(passwords::is_kept(seen, scope).then(|| PASSWORD_FILE.to_owned())).collect(),
-            deletes: Vec::from_iter(forgets.then(|| File::absent(RECORD))),
+            deletes: Vec::from_iter(forgets.then(|| File::absent(MEMBER_RECORD))),
             restriction: self.restriction(member, seen, scope),
             replaces: hosts::replaced(member, seen),
             bootstraps: self.bootstraps(member, seen),

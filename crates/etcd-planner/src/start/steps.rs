@@ -5,6 +5,7 @@ use crate::hosts;
 use crate::joining::Entry;
 use crate::live::Listing;
 use crate::observed::{Observed, runs};
+use crate::room;
 use crate::status::size;
 use crate::steps::{Action, StepList};
 use etcd_facts::{DataState, Fact, Member};
@@ -20,9 +21,8 @@ impl ClusterStart<'_> {
             self.certify(member, seen, scope, steps);
             self.configure(member, seen, scope, steps);
             self.authenticate(member, seen, scope, steps);
-            match self.joining.entries.get(&member.host).filter(|entry| entry.starts) {
-                None if scope.steps.launch => self.launch(member, seen, scope, steps),
-                _ => {}
+            if scope.steps.launch && !self.starts_late(member) {
+                self.launch(member, seen, scope, steps);
             }
             if let Some(entry) = self.joining.entries.get(&member.host).filter(|_| scope.steps.member) {
                 self.join(member, seen, entry, scope, steps);
@@ -222,8 +222,7 @@ impl ClusterStart<'_> {
             } else {
                 "it is not a member yet"
             };
-            let members = self.live.iter().flat_map(|live| &live.members);
-            let database = members.filter_map(|listed| Some(listed.status.as_ref()?.db_size)).max().unwrap_or(0);
+            let database = self.live.as_ref().and_then(room::largest_database).unwrap_or(0);
             step.changes(format!("join cluster {}", self.cluster.name), why)
                 .announce(format!("joining, with a copy of a database of {}", size(database)));
         } else {
