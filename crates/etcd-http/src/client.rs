@@ -9,10 +9,10 @@ use hyper::ext::ReasonPhrase;
 use hyper_util::rt::TokioIo;
 use rustls::ClientConfig;
 use rustls::pki_types::ServerName;
-use std::io::{Error, Result};
+use std::io::{Error, ErrorKind, Result};
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite};
 use tokio::net::{TcpStream, lookup_host};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -64,6 +64,17 @@ impl Client {
     ///
     /// Fails if no response arrives.
     pub async fn get(&self, url: &str) -> Result<Response> {
+        match self.request(url, b"").await {
+            // Health checks in shell scripts may close the connection after the status line. hyper needs the end of the headers.
+            Err(error) if error.kind() == ErrorKind::UnexpectedEof => {
+                self.request(url, b"\r\n\r\n").await.or(Err(error))
+            }
+            response => response,
+        }
+    }
+
+    /// `end` is read after all that the server has sent.
+    async fn request(&self, url: &str, end: &'static [u8]) -> Result<Response> {
         let uri: Uri = url.parse().map_err(Error::other)?;
         let authority = uri.authority().ok_or_else(|| Error::other("it has no host"))?;
         let host = authority.host().trim_matches(['[', ']']);
@@ -71,12 +82,12 @@ impl Client {
         let request = Request::get(path).version(Version::HTTP_10).header(HOST, authority.as_str());
         let request = request.body(Empty::new()).map_err(Error::other)?;
         if uri.scheme_str() != Some("https") {
-            return self.exchange(self.connect(host, uri.port_u16().unwrap_or(80)).await?, request).await;
+            return self.exchange(self.connect(host, uri.port_u16().unwrap_or(80)).await?, request, end).await;
         }
         let tls = TlsConnector::from(self.tls.clone().ok_or_else(|| Error::other("it needs TLS"))?);
         let stream = self.connect(host, uri.port_u16().unwrap_or(443)).await?;
         let name = ServerName::try_from(host.to_owned()).map_err(Error::other)?;
-        self.exchange(timeout(self.read_timeout, tls.connect(name, stream)).await??, request).await
+        self.exchange(timeout(self.read_timeout, tls.connect(name, stream)).await??, request, end).await
     }
 
     async fn connect(&self, host: &str, port: u16) -> Result<TcpStream> {
@@ -91,10 +102,12 @@ impl Client {
         Err(cause)
     }
 
-    async fn exchange<S>(&self, stream: S, request: Request<Empty<Bytes>>) -> Result<Response>
+    async fn exchange<S>(&self, stream: S, request: Request<Empty<Bytes>>, end: &'static [u8]) -> Result<Response>
     where
         S: AsyncRead + AsyncWrite + Send + Unpin + 'static,
     {
+        let (reader, writer) = tokio::io::split(stream);
+        let stream = tokio::io::join(reader.chain(end), writer);
         let mut options = http1::Builder::new();
         options.title_case_headers(true).ignore_invalid_headers_in_responses(true);
         let (mut sender, connection) = options.handshake(TokioIo::new(stream)).await.map_err(with_cause)?;
@@ -117,7 +130,9 @@ impl Client {
 
 /// hyper's own message lacks the cause, such as a TLS alert.
 fn with_cause(error: hyper::Error) -> Error {
-    Error::other(
+    let kind = if error.is_incomplete_message() { ErrorKind::UnexpectedEof } else { ErrorKind::Other };
+    Error::new(
+        kind,
         std::error::Error::source(&error).map_or_else(|| error.to_string(), |cause| format!("{error}: {cause}")),
     )
 }
@@ -125,7 +140,7 @@ fn with_cause(error: hyper::Error) -> Error {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use std::io::{ErrorKind, Read, Write};
+    use std::io::{Read, Write};
     use std::net::TcpListener;
     use test_case::test_case;
 
@@ -172,6 +187,22 @@ mod tests {
     fn a_long_body_is_not_read_to_its_end() {
         let response = get(&format!("HTTP/1.0 200 OK\r\n\r\n{}", "x".repeat(1 << 20)), true).unwrap();
         assert!(response.is_ok && !response.is_complete && response.body.len() < 1 << 16);
+    }
+
+    #[test_case("HTTP/1.0 200 OK", true; "without an end of the line")]
+    #[test_case("HTTP/1.0 200 OK\n", true; "as echo prints it")]
+    #[test_case("HTTP/1.0 503 Down\r\n", false; "another status")]
+    fn a_status_line_is_a_response(sent: &'static str, is_ok: bool) {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let url = format!("http://{}/", listener.local_addr().unwrap());
+        std::thread::spawn(move || {
+            for mut stream in listener.incoming().take(2).map(Result::unwrap) {
+                assert_ne!(stream.read(&mut [0; 1024]).unwrap(), 0);
+                stream.write_all(sent.as_bytes()).unwrap();
+            }
+        });
+        let client = Client::new(Duration::from_secs(20), Duration::from_secs(20));
+        assert_eq!(client.get_blocking(&url).unwrap().is_ok, is_ok);
     }
 
     #[test]
