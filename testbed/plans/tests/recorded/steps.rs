@@ -92,9 +92,9 @@ fn summary(run: &Run) -> String {
 fn the_summary_names_only_members_that_exist() {
     let prepared = summary(&Run::on("fresh").tags(&["etcd_config"]));
     assert!(prepared.contains("issue its certificate") && !prepared.contains("etcd-1"), "{prepared}");
-    let run = Run::on("removed")
-        .set(json!({ "etcd_init": "existing" }))
-        .set_on("192.0.2.14", json!({ "etcd_seq": 4, "etcd_election_timeout": 5000 }));
-    let joined = summary(&run.limit(&[THIRD]));
-    assert!(joined.contains("has the members etcd-1, etcd-2, etcd-3\"") && !joined.contains("192.0.2.14"), "{joined}");
+    let run = Run::on("removed").edit(|_, facts| facts["configuration_changes"] = json!(["/etc/etcd/etcd.conf"]));
+    let without = summary(&run.limit(&[FIRST, SECOND]));
+    assert!(without.contains("members etcd-1, etcd-2") && !without.contains("etcd-3"), "{without}");
+    let joined = summary(&run.set(json!({ "etcd_init": "existing" })).limit(&[THIRD]));
+    assert!(joined.contains("members etcd-1, etcd-2, etcd-3"), "{joined}");
 }
