@@ -128,4 +128,4 @@
           leaves: []
           says: ["the run has not inspected the inventory and the hosts: run the playbook from its start, without --start-at-task"]
       loop:
-        - [etcd-rm.yml, Stop and disable etcd]
+        - [etcd-rm.yml, Carry out the plan]

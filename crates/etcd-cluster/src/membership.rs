@@ -22,8 +22,6 @@ use crate::{guard, hex};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_config::version::Version;
 use etcd_facts::{Live, LiveMember};
-use serde::Deserialize;
-use serde_json::Value;
 
 /// The state of a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -126,18 +124,18 @@ impl Roster {
     ///
     /// # Errors
     ///
-    /// Fails with kind `invalid_option` if the value has another structure.
-    pub fn from_value(value: &Value) -> Result<Self, Failure> {
-        let strange = |error: &dyn std::fmt::Display| {
-            Failure::invalid_option(format!("this is not a cluster as etcd_info shows it: {error}"))
+    /// Fails with kind `invalid_option` if an ID is not valid.
+    pub fn from_facts(cluster: &Live) -> Result<Self, Failure> {
+        let id = |text: &str| {
+            u64::from_str_radix(text, 16).map_err(|_| {
+                Failure::invalid_option(format!("this is not a cluster as etcd_info shows it: {text:?} is not an id"))
+            })
         };
-        let cluster = Live::deserialize(value).map_err(|error| strange(&error))?;
-        let id = |text: &str| u64::from_str_radix(text, 16).map_err(|_| strange(&format!("{text:?} is not an id")));
         let versions =
             cluster.members.iter().filter_map(|member| member.status.as_ref()?.version.parse::<Version>().ok());
         let version = versions.min();
         let leader = cluster.leader.as_deref().map(id).transpose()?;
-        let peers = cluster.members.into_iter().map(|member| {
+        let peers = cluster.members.iter().cloned().map(|member| {
             let id = id(&member.id)?;
             Ok(Peer::of(member, id))
         });

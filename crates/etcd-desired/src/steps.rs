@@ -84,6 +84,8 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
     // Joining starts the member.
     let member = starts && selected(&["etcd_member"]) && !skip.iter().any(|tag| tag == "etcd_launch");
     let launch = starts && selected(&["etcd_launch"]);
+    // Only these tags themselves, because the tag of a whole play must not remove anything.
+    let clean = run.iter().any(|tag| CLEAN.contains(&tag.as_str()));
     Steps {
         install: selected(&["etcd_install"]),
         dirs: selected(&[
@@ -108,11 +110,13 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
         leave: selected(&["etcd_leave", "etcd_clean", "etcd_purge"]),
         data: selected(&["etcd_data", "etcd_clean", "etcd_purge"]),
         snapshot: ["etcd_snapshot", "etcd_data", "etcd_clean", "etcd_purge"].iter().any(|tag| selected(&[tag])),
+        deregister: clean || any_of(&["etcd_deregister", "deregister", "rm_metrics"]),
+        stop: clean || any_of(&["etcd_svc", "etcd_stop"]),
+        packages: clean || selected(&["etcd_pkg"]),
         member,
         launch,
         starts: member || launch,
-        // Only these tags themselves, because the tag of a whole play must not remove anything.
-        clean: run.iter().any(|tag| CLEAN.contains(&tag.as_str())),
+        clean,
         known: run.iter().all(|tag| tag == "all" || is_own(tag)),
     }
 }

@@ -179,6 +179,15 @@ pub struct Steps {
     pub data: bool,
     /// Take a last snapshot of a cluster that is removed.
     pub snapshot: bool,
+    /// Delete the scrape targets of removed members.
+    #[serde(default)]
+    pub deregister: bool,
+    /// Stop them.
+    #[serde(default)]
+    pub stop: bool,
+    /// Remove their packages.
+    #[serde(default)]
+    pub packages: bool,
     /// Start or restart members.
     pub launch: bool,
     /// Whether members are started, by joining or by launching.

@@ -1,25 +1,30 @@
 //! The results that a task registered on each host.
 
+use crate::observed::Observed;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// The facts from `etcd_info` by host, and the errors of hosts without facts.
-#[derive(Clone, Debug, Default, Deserialize)]
-#[serde(from = "BTreeMap<String, Value>")]
-pub(crate) struct Answers {
-    /// The value `etcd` that `etcd_info` returned.
-    pub(crate) found: BTreeMap<String, Value>,
+/// The facts that a module such as `etcd_info` returned on each host, and the errors of hosts without facts.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(from = "BTreeMap<String, Value>", bound = "T: DeserializeOwned")]
+pub(crate) struct Answers<T = Observed> {
+    /// The value `etcd` of the results.
+    pub(crate) found: BTreeMap<String, T>,
+    /// Why that value cannot be parsed.
+    pub(crate) unexpected: BTreeMap<String, String>,
     /// The errors of hosts that were reached.
     pub(crate) failed: BTreeMap<String, String>,
     /// The errors of hosts that could not be reached.
     pub(crate) unreachable: BTreeMap<String, String>,
 }
 
-impl From<BTreeMap<String, Value>> for Answers {
+impl<T: DeserializeOwned> From<BTreeMap<String, Value>> for Answers<T> {
     /// Converts the registered results. A result with `results` comes from a loop over hosts, with the host in `item`.
     fn from(registered: BTreeMap<String, Value>) -> Self {
-        let mut answers = Self::default();
+        let (found, [unexpected, failed, unreachable]) = Default::default();
+        let mut answers = Self { found, unexpected, failed, unreachable };
         for (host, result) in registered {
             match result.get("results").and_then(Value::as_array) {
                 Some(results) => {
@@ -36,10 +41,13 @@ impl From<BTreeMap<String, Value>> for Answers {
     }
 }
 
-impl Answers {
+impl<T: DeserializeOwned> Answers<T> {
     fn add(&mut self, host: &str, result: &Value) {
         if let Some(facts) = result.get("etcd") {
-            self.found.insert(host.to_owned(), facts.clone());
+            match T::deserialize(facts) {
+                Ok(facts) => drop(self.found.insert(host.to_owned(), facts)),
+                Err(error) => drop(self.unexpected.insert(host.to_owned(), error.to_string())),
+            }
             return;
         }
         let cause = || result["msg"].as_str().map(|msg| msg.trim().to_owned());
@@ -52,13 +60,14 @@ impl Answers {
 
     /// Whether the task ran for the host, successfully or not.
     pub(crate) fn asked(&self, host: &str) -> bool {
-        self.found.contains_key(host) || self.failed.contains_key(host) || self.unreachable.contains_key(host)
+        let errors = [&self.unexpected, &self.failed, &self.unreachable];
+        self.found.contains_key(host) || errors.iter().any(|errors| errors.contains_key(host))
     }
 
     /// Why a host has no facts, as the rest of a sentence that starts with the host's name.
     pub(crate) fn why_unknown(&self, host: &str) -> String {
         let because = |cause: &str| if cause.is_empty() { String::new() } else { format!(" ({cause})") };
-        match self.failed.get(host) {
+        match self.failed.get(host).or_else(|| self.unexpected.get(host)) {
             Some(cause) => format!("cannot be inspected{}", because(cause)),
             None => {
                 format!("cannot be reached over SSH{}", because(self.unreachable.get(host).map_or("", |cause| cause)))
@@ -81,7 +90,7 @@ mod tests {
             "d": { "skipped": true },
             "e": { "results": [{ "item": "x", "etcd": { "version": null } }, { "item": "y", "failed": true }] },
         });
-        let answers: Answers = serde_json::from_value(registered).unwrap();
+        let answers: Answers<Value> = serde_json::from_value(registered).unwrap();
         assert_eq!(answers.found.keys().collect::<Vec<_>>(), ["a", "x"]);
         assert_eq!(answers.failed["b"], "no such user");
         assert_eq!(answers.failed.keys().collect::<Vec<_>>(), ["b", "y"]);

@@ -23,7 +23,7 @@ pub struct Request {
 pub(crate) fn check(request: &Request, findings: &mut Findings) {
     for cluster in request.clusters.values() {
         let name = &cluster.name;
-        let seen = read(cluster, &request.observed.found, findings);
+        let seen = read(cluster, &request.observed, findings);
         let new = || seen.iter().filter(|(_, seen)| seen.backups.is_none());
         if new().next().is_none() {
             continue;

@@ -97,7 +97,7 @@ pub(crate) fn inspected<'a>(cluster: &Cluster, inspections: &'a Inspections) -> 
 pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Findings) -> BTreeMap<&'a str, Plan<'a>> {
     let mut plans = BTreeMap::new();
     for (name, cluster) in &request.clusters {
-        let seen = read(cluster, &request.observed.found, findings);
+        let seen = read(cluster, &request.observed, findings);
         // An isolated member may have an old member list.
         let view = seen.values().filter_map(|seen| seen.cluster.as_ref()).max_by_key(|live| live.leader.is_some());
         let views = seen.values().filter_map(|seen| seen.cluster.as_ref());

@@ -13,12 +13,11 @@ mod places;
 pub(crate) use executable::other_release;
 pub(crate) use foreign::replaced;
 
+use crate::answers::Answers;
 use crate::observed::Observed;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Host, Machine, Member};
-use serde::Deserialize;
-use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// The unit of a member.
@@ -138,10 +137,9 @@ impl HostCheck<'_> {
 }
 
 /// Finds hosts of the run that are the same machine.
-pub(crate) fn one_machine(observed: &BTreeMap<String, Value>) -> Vec<Refusal> {
-    let machine = |seen: &Value| Machine::deserialize(&seen["host"]["machine"]).ok();
-    let machines: Vec<(&str, Machine)> =
-        observed.iter().filter_map(|(host, seen)| Some((host.as_str(), machine(seen)?))).collect();
+pub(crate) fn one_machine(observed: &Answers) -> Vec<Refusal> {
+    let machines: Vec<(&str, &Machine)> =
+        observed.found.iter().map(|(host, seen)| (host.as_str(), &seen.host.machine)).collect();
     let mut problems = Vec::new();
     let mut named: Vec<&str> = Vec::new();
     for (host, machine) in &machines {

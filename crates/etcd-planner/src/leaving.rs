@@ -4,19 +4,23 @@ use ansible_protocol::Context;
 use etcd_advice::{Code, Playbook, Refusal};
 use etcd_cluster::membership::Roster;
 use etcd_facts::Force;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
-/// The step in the format of the roles.
+/// A member, and the host that removes it.
 #[derive(Debug, Serialize)]
 pub(crate) struct Leaving {
     pub(crate) cluster: String,
     pub(crate) cluster_id: String,
     /// The host that removes the member from the cluster.
-    #[serde(rename = "speaker")]
+    #[serde(flatten, serialize_with = "with_former_name")]
     pub(crate) delegate: String,
     pub(crate) id: String,
     pub(crate) label: String,
     pub(crate) forced: bool,
+}
+
+fn with_former_name<S: Serializer>(delegate: &str, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_map([("delegate", delegate), ("speaker", delegate)])
 }
 
 /// The members to remove in this run. In check mode only the first one: it is not really removed, so the next removal

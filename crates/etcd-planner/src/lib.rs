@@ -66,12 +66,7 @@ use ansible_protocol::{Context, Failure, Outcome, clock};
 use etcd_advice::{Findings, Refusal};
 use etcd_report::text as report;
 pub use params::Params;
-use params::{Restored, Start};
-use serde::Serialize;
-use start::Scope;
-use std::collections::BTreeMap;
-use std::hash::{BuildHasher, Hasher, RandomState};
-use steps::{Action, Task};
+use params::Restored;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
@@ -81,73 +76,37 @@ use steps::{Action, Task};
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::default();
     let outcome = match params {
-        Params::Start(start) => plan_start(&start, context, &mut findings)?,
+        Params::Start(start) => start::run(&start, context, &mut findings)?,
         Params::Restart(restart) => {
             let waves = waves::order(&restart.clusters, &restart.restarts);
             findings.warnings.extend(waves::interruptions(&restart.clusters, &waves));
             let count = waves.values().max().map_or(0, |last| last + 1);
             let steps = waves::steps(&restart.restarts, &waves);
             Outcome::new(false)
-                .with("steps", steps.tasks(context.check_mode))
+                .with("steps", steps.tasks_with_table(context.check_mode))
                 .with("table", steps.table())
                 .with("waves", waves)
                 .with("wave_count", count)
         }
-        Params::Remove(removal) => {
-            let mut removal = removal::plan(&removal, &mut findings);
-            findings.report()?;
-            findings.warnings.append(&mut removal.remarks);
-            Outcome::new(false)
-                .with("table", report::table(&removal.rows()))
-                .with("hosts", removal.hosts)
-                .with("leaving", leaving::in_turn(removal.leaving, context))
-                .with("snapshots", removal.snapshots)
-                .with("targets", removal.targets)
-        }
+        Params::Remove(request) => removal::run(&request, context, &mut findings)?,
         Params::Restore(restore) => {
             let plan = restoring::plan(restore, &mut findings);
             findings.report()?;
-            plan_restore(&plan, context)
+            plan.outcome(context)
         }
         Params::RestoreReady(ready) => {
             let plan = restoring::ready(ready.restore, &ready.predicted, &ready.returned, &ready.sent);
             findings.warnings.extend(plan.announcement(!ready.sent.is_empty()));
-            plan_restore(&plan, context)
+            plan.outcome(context)
         }
         Params::Restored(restored) => {
             let Restored { clusters, observed, restore, returned, emptied } = restored;
             let moved = [&returned, &emptied];
-            let proof = restoring::prove(&clusters, &restore, &observed.found, moved, &mut findings)?;
+            let proof = restoring::prove(&clusters, &restore, &observed, moved, &mut findings)?;
             Outcome::new(false).with("proof", proof)
         }
-        Params::Recover(recover) => {
-            let mut recovery = recovery::plan(&recover, &mut findings);
-            findings.report()?;
-            recovery.leaving = leaving::in_turn(std::mem::take(&mut recovery.leaving), context);
-            Outcome::new(false)
-                .with("hosts", recovery.tasks(&recover))
-                .with("report", recovery.report(&recover))
-                .with("remains", Refusal::join(&recovery.left))
-                .with("refusals", &recovery.left)
-                .with("recovery", &recovery)
-        }
-        Params::Upgrade(request) => {
-            let upgrade = upgrade::plan(&request, context.check_mode, &mut findings);
-            request.check(&findings)?;
-            // In check mode, the next plan would be the same.
-            let again = !context.check_mode && upgrade.continues(&request);
-            let acts = upgrade.acts(&request);
-            Outcome::new(false)
-                .with("report", upgrade.report(acts))
-                .with("acts", acts)
-                .with("saves", &upgrade.saves)
-                .with("table", report::table(&upgrade.rows))
-                .with("wave_count", upgrade.wave_count())
-                .with("waves", upgrade.waves)
-                .with("hosts", upgrade.hosts)
-                .with("clusters", upgrade.clusters)
-                .with("again", again)
-        }
+        Params::Recover(request) => recovery::run(&request, context, &mut findings)?,
+        Params::Upgrade(request) => upgrade::run(&request, context, &mut findings)?,
         Params::Status(asked) => {
             let clusters = status::of(&asked, &mut findings);
             findings.only_warn();
@@ -158,22 +117,8 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
                 .with("critical", status::is_critical(&clusters))
                 .with("status", clusters)
         }
-        Params::Maintain(request) => {
-            let maintenance = maintenance::plan(&request, &mut findings);
-            findings.report()?;
-            Outcome::new(false)
-                .with("table", report::table(&maintenance.rows))
-                .with("outage", maintenance.is_outage())
-                .with("hosts", maintenance.hosts)
-                .with("turns", maintenance.turns)
-        }
-        Params::Perf(asked) => {
-            let speeds = perf::of(&asked, context);
-            Outcome::new(false)
-                .with("report", speeds.report)
-                .with("perf", speeds.clusters)
-                .with("stopped", speeds.stopped)
-        }
+        Params::Maintain(request) => maintenance::run(&request, context, &mut findings)?,
+        Params::Perf(asked) => Outcome::new(false).with_fields(perf::of(&asked, context)),
         Params::Preflight(asked) => {
             let report = preflight::check(&asked, clock::now().as_second());
             report.react(&asked, &mut findings)?;
@@ -199,87 +144,4 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
     };
     Ok(Outcome { warnings: findings.warnings, ..outcome })
-}
-
-/// The results of planning a restore.
-fn plan_restore(plan: &restoring::Plan, context: &Context) -> Outcome {
-    Outcome::new(false)
-        .with("restore", plan)
-        .with("hosts", plan.tasks())
-        .with("failing", plan.failing(context.check_mode))
-}
-
-fn plan_start(start: &Start, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
-    let steps = start.steps;
-    let scope = Scope {
-        starts: start.starts,
-        steps,
-        unique: &unique(context),
-        batched: &start.batched,
-        inspected: start.inspected,
-        in_turns: start.forks < start.observed.found.len(),
-        check_mode: context.check_mode,
-    };
-    let plan = start::plan(&start.clusters, &start.observed.found, &start.outside.found, scope, findings);
-    let safe = start.starts && !plan.inspect_clusters;
-    // Problems with certificates only matter to runs that issue certificates.
-    let certificates = if steps.certify { plan.certificates } else { Vec::new() };
-    let writes_mistakes = plan.misidentifies && steps.conf;
-    let only_writes = !start.starts && (writes_mistakes || !certificates.is_empty());
-    if start.starts || plan.refuses || only_writes {
-        findings.problems.extend(certificates);
-        findings.report()?;
-    }
-    findings.only_warn();
-    let mut tasks = plan.steps.tasks(context.check_mode);
-    tasks.extend(Task::printing(Action::Summarize, plan.summary));
-    let prepares = (start.starts || !steps.known) && !safe || plan.installs && steps.install;
-    Ok(Outcome::new(false).with_fields(Started {
-        steps: tasks,
-        table: plan.steps.table(),
-        // A tag of another playbook may select any step.
-        acts: !plan.steps.is_empty() || !steps.known,
-        safe_to_start: safe,
-        prepares,
-        installs: plan.installs,
-        cleans: plan.cleans,
-        join_waves: start::join_waves(&plan.hosts),
-        ask: plan.ask,
-        other_members: &plan.other_members,
-        neighbours: &plan.other_members,
-        delegates: &plan.serving_hosts,
-        speakers: plan.delegates,
-        voices: &plan.serving_hosts,
-        hosts: &plan.hosts,
-    }))
-}
-
-/// The result of `state=start`, as the module documents it.
-#[derive(Serialize)]
-struct Started<'a> {
-    steps: Vec<Task>,
-    table: Vec<String>,
-    hosts: &'a BTreeMap<String, start::Settings>,
-    ask: Vec<String>,
-    other_members: &'a [start::OtherMember],
-    delegates: &'a BTreeMap<String, String>,
-    // The roles do not read the others, which earlier releases returned.
-    acts: bool,
-    safe_to_start: bool,
-    prepares: bool,
-    installs: bool,
-    cleans: bool,
-    join_waves: Vec<Vec<&'a str>>,
-    neighbours: &'a [start::OtherMember],
-    speakers: BTreeMap<String, String>,
-    voices: &'a BTreeMap<String, String>,
-}
-
-/// The random part of a new cluster's token. Check mode returns a placeholder.
-fn unique(context: &Context) -> String {
-    if context.check_mode {
-        return "UNIQUE".to_owned();
-    }
-    let random = RandomState::new().build_hasher().finish();
-    format!("{:08x}", random & 0xffff_ffff)
 }

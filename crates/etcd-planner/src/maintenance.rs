@@ -9,6 +9,8 @@ use crate::observed::LiveMember;
 use crate::report::Row;
 use crate::room::{self, Spaces};
 use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
+use crate::steps::{Name, StepList, Task};
+use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Force, Member};
 use serde::{Deserialize, Serialize};
@@ -47,14 +49,34 @@ const TAGS: [(&str, Operation); 6] = [
     ("etcd_start", Operation::Start),
 ];
 
+/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+enum Action {
+    /// Do the [`Turn`] of a cluster that serves.
+    Maintain,
+    Snapshot,
+    Stop,
+    Start,
+}
+
 /// The plan.
 #[derive(Debug, Default)]
-pub(crate) struct Maintenance {
+struct Maintenance {
+    steps: StepList<Action>,
     /// Clusters that one of their hosts maintains.
-    pub(crate) turns: Vec<Turn>,
-    /// What happens on each host.
-    pub(crate) hosts: BTreeMap<String, Step>,
-    pub(crate) rows: Vec<Row>,
+    turns: Vec<Turn>,
+}
+
+/// The result of `state=maintain`.
+#[derive(Serialize)]
+struct Planned<'a> {
+    steps: Vec<Task<Action>>,
+    table: Vec<String>,
+    turns: Vec<Turn>,
+    // The roles do not read the others, which earlier releases returned.
+    outage: bool,
+    hosts: BTreeMap<&'a str, Flags>,
 }
 
 /// The work on a cluster, in the words of module `etcd_maintenance`.
@@ -75,10 +97,9 @@ pub(crate) struct Turn {
     quota: i64,
 }
 
-/// What happens on a host.
-#[derive(Debug, Default, Serialize)]
-pub(crate) struct Step {
-    /// Whether it saves a snapshot of its cluster first.
+/// The steps of a host.
+#[derive(Serialize)]
+struct Flags {
     saves: bool,
     stops: bool,
     starts: bool,
@@ -93,8 +114,24 @@ impl Request {
     }
 }
 
+/// Plans `state=maintain`.
+pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let Maintenance { steps, turns } = plan(request, findings);
+    findings.report()?;
+    let mut tasks = steps.tasks(context.check_mode);
+    tasks.extend(Task::printing(Name::Summarize, steps.summary(|_| !context.check_mode)));
+    let flags = |host| {
+        let [saves, stops, starts] =
+            [Action::Snapshot, Action::Stop, Action::Start].map(|action| steps.has(action, host));
+        (host, Flags { saves, stops, starts })
+    };
+    let hosts = request.clusters.values().flat_map(|cluster| &cluster.hosts).map(String::as_str).map(flags).collect();
+    let outage = steps.iter().any(|(action, _)| matches!(action, Action::Stop | Action::Start));
+    Ok(Outcome::new(false).with_fields(Planned { steps: tasks, table: steps.table(), turns, outage, hosts }))
+}
+
 /// Plans the maintenance of all clusters.
-pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
+fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
     let mut maintenance = Maintenance::default();
     let operations = request.operations();
     let whole = operations.iter().find(|operation| matches!(operation, Operation::Stop | Operation::Start));
@@ -105,7 +142,6 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
     }
     for cluster in request.clusters.values() {
         let planner = ClusterStatus::new(cluster, &request.observed, findings);
-        maintenance.hosts.extend(cluster.hosts.iter().map(|host| (host.clone(), Step::default())));
         match whole {
             Some(Operation::Start) => planner.start(&mut maintenance, findings),
             Some(_) => planner.stop(&request.hosts, &mut maintenance, findings),
@@ -113,13 +149,6 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
         }
     }
     maintenance
-}
-
-impl Maintenance {
-    /// Whether whole clusters are stopped or started.
-    pub(crate) fn is_outage(&self) -> bool {
-        self.hosts.values().any(|step| step.stops || step.starts)
-    }
 }
 
 /// The step of a member. None if too little of its database is unused.
@@ -142,7 +171,7 @@ impl ClusterStatus<'_> {
         let name = &self.cluster.name;
         let quota = self.cluster.members.first().map_or(0, |member| member.quota);
         let mut turn = Turn { cluster: name.clone(), host: host.to_owned(), quota, ..Turn::default() };
-        let rows = maintenance.rows.len();
+        let mut rows = Vec::new();
         for operation in operations {
             match operation {
                 Operation::Compact => match self.compacted_by() {
@@ -150,7 +179,7 @@ impl ClusterStatus<'_> {
                     None => {
                         turn.compact = true;
                         let why = "deletes old revisions: clients that read or watch those start again";
-                        maintenance.rows.push(Row::new(host, format!("compact cluster {name}"), why));
+                        rows.push(Row::new(host, format!("compact cluster {name}"), why));
                     }
                 },
                 Operation::Defragment => {
@@ -162,15 +191,15 @@ impl ClusterStatus<'_> {
                     turn.defragment = true;
                     turn.unused_above =
                         self.cluster.members.first().map_or(WORTH, |member| member.unused.0.min(WORTH)) - 1;
-                    self.defragment(&member_rows, &mut turn, maintenance, findings);
+                    self.defragment(&member_rows, &mut turn, &mut rows, findings);
                 }
-                Operation::Disarm => self.disarm(&mut turn, maintenance, findings),
+                Operation::Disarm => self.disarm(&mut turn, &mut rows, findings),
                 Operation::MoveLeader => match self.next_leader() {
                     Err(problem) => findings.problems.push(problem),
                     Ok(None) => {}
                     Ok(Some(next)) => {
                         turn.leader.clone_from(&next.id);
-                        maintenance.rows.push(Row::new(
+                        rows.push(Row::new(
                             host,
                             format!("move the leader of cluster {name}"),
                             format!("to {}", next.label()),
@@ -180,19 +209,14 @@ impl ClusterStatus<'_> {
                 Operation::Stop | Operation::Start => {}
             }
         }
-        if maintenance.rows.len() > rows {
+        if !rows.is_empty() {
+            maintenance.steps.add(Action::Maintain, host).rows(rows);
             maintenance.turns.push(turn);
         }
     }
 
     /// Plans the defragmentation of the members whose disks have room for it.
-    fn defragment(
-        &self,
-        member_rows: &[MemberStatus],
-        turn: &mut Turn,
-        maintenance: &mut Maintenance,
-        findings: &mut Findings,
-    ) {
+    fn defragment(&self, member_rows: &[MemberStatus], turn: &mut Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
         let Some(live) = &self.live else { return };
         turn.space = room::spaces(self.cluster, &self.seen, live);
         for status in member_rows {
@@ -207,7 +231,7 @@ impl ClusterStatus<'_> {
             };
             // What a compaction leaves in use is known only afterwards, when the module checks it.
             findings.problems.extend(self.too_small_to_defragment(member).filter(|_| !turn.compact));
-            maintenance.rows.push(row);
+            rows.push(row);
         }
     }
 
@@ -222,7 +246,7 @@ impl ClusterStatus<'_> {
         })
     }
 
-    fn disarm(&self, turn: &mut Turn, maintenance: &mut Maintenance, findings: &mut Findings) {
+    fn disarm(&self, turn: &mut Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
         let Some(live) = &self.live else { return };
         let name = &self.cluster.name;
         if live.has_alarm("CORRUPT") {
@@ -231,7 +255,7 @@ impl ClusterStatus<'_> {
         }
         if live.has_alarm("NOSPACE") {
             turn.disarm.push("NOSPACE");
-            maintenance.rows.push(Row::new(
+            rows.push(Row::new(
                 &turn.host,
                 format!("disarm NOSPACE of cluster {name}"),
                 "if its databases are smaller than their quota",

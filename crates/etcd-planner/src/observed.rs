@@ -1,11 +1,11 @@
 //! The facts of the hosts and their clusters.
 
+use crate::answers::Answers;
 use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_facts::{Cluster, Fact, Facts, Force, Listed, Member, Place, Settings};
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
 use serde::Deserialize;
-use serde_json::Value;
 use std::collections::BTreeMap;
 use std::ops::Deref;
 
@@ -122,24 +122,17 @@ pub(crate) fn is_wanted_version(installed: &str, wanted: &str) -> bool {
     installed == wanted || installed.strip_prefix(wanted).is_some_and(|rest| rest.starts_with('.'))
 }
 
-/// Parses the facts of a cluster's hosts. Hosts without facts are left out.
+/// The facts of a cluster's hosts. Hosts without facts are left out.
 pub(crate) fn read<'a>(
     cluster: &'a Cluster,
-    observed: &BTreeMap<String, Value>,
+    observed: &Answers,
     findings: &mut Findings,
 ) -> BTreeMap<&'a str, Observed> {
-    let mut seen = BTreeMap::new();
-    for member in &cluster.members {
-        let Some(value) = observed.get(&member.host) else { continue };
-        match serde_json::from_value(value.clone()) {
-            Ok(of_host) => drop(seen.insert(member.host.as_str(), of_host)),
-            Err(error) => {
-                findings.problems.push(refusal!(UnexpectedFacts, member.host;
-                    "{} returned unexpected facts: {error}", member.host));
-            }
-        }
-    }
-    seen
+    let hosts = || cluster.members.iter().map(|member| member.host.as_str());
+    findings.problems.extend(hosts().filter_map(|host| {
+        Some(refusal!(UnexpectedFacts, host; "{host} returned unexpected facts: {}", observed.unexpected.get(host)?))
+    }));
+    hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone()))).collect()
 }
 
 /// The ID of the cluster whose data most hosts have. If there are several, prefers `founding`, the ID of a new cluster

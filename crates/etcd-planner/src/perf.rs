@@ -5,7 +5,7 @@ use ansible_protocol::{Context, Object};
 use etcd_advice::Playbook;
 use etcd_facts::perf::{Load, Operation, Perf, Timing};
 use etcd_facts::{Cluster, Member};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -23,9 +23,10 @@ pub struct Input {
 }
 
 /// The result for all clusters.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, Serialize)]
 pub(crate) struct Speeds {
     /// Each one's members as they were measured, its load and the findings.
+    #[serde(rename = "perf")]
     pub(crate) clusters: Object,
     pub(crate) report: Vec<String>,
     /// Why clusters were not written to, or not to the end.

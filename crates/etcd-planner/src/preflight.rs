@@ -17,7 +17,7 @@ use std::collections::BTreeMap;
 pub struct Input {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_preflight`.
-    pub(crate) observed: Answers,
+    pub(crate) observed: Answers<Preflight>,
     preflight: Reaction,
 }
 
@@ -62,21 +62,19 @@ pub(crate) struct Report {
 /// Checks all hosts that were measured. `now` is the controller's time, in seconds since 1970.
 pub(crate) fn check(asked: &Input, now: i64) -> Report {
     let mut report = Report::default();
-    let mut measured = Vec::new();
-    for (host, value) in &asked.observed.found {
-        match serde_json::from_value::<Preflight>(value.clone()) {
-            Ok(of_host) => measured.push((host.as_str(), of_host)),
-            Err(error) => report.problems.push(refusal!(UnexpectedFacts, host;
-                "{host} returned unexpected measurements: {error}")),
-        }
-    }
+    let Answers { found, unexpected, .. } = &asked.observed;
+    report.problems.extend(
+        unexpected
+            .iter()
+            .map(|(host, error)| refusal!(UnexpectedFacts, host; "{host} returned unexpected measurements: {error}")),
+    );
     for cluster in asked.clusters.values() {
         for member in &cluster.members {
             let host = member.host.as_str();
-            if let Some((_, own)) = measured.iter().find(|(name, _)| *name == host) {
-                let check = Measured { member, cluster, own, measured: &measured, observed: &asked.observed, now };
+            if let Some(own) = found.get(host) {
+                let check = Measured { member, cluster, own, observed: &asked.observed, now };
                 check.checks().into_iter().for_each(|check| report.add(host, check));
-            } else if asked.observed.asked(host) && !asked.observed.found.contains_key(host) {
+            } else if asked.observed.asked(host) && !unexpected.contains_key(host) {
                 report.add(host, missing(host, &asked.observed));
             }
         }
@@ -85,7 +83,7 @@ pub(crate) fn check(asked: &Input, now: i64) -> Report {
 }
 
 /// A host that was not measured.
-fn missing(host: &str, observed: &Answers) -> Check {
+fn missing(host: &str, observed: &Answers<Preflight>) -> Check {
     Check {
         name: "all",
         value: "unknown".into(),

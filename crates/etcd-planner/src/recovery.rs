@@ -23,6 +23,7 @@ mod running;
 /// The steps on each host, and the report.
 mod tasks;
 
+use crate::answers::Answers;
 use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
 use crate::restoring::under_way;
@@ -33,8 +34,8 @@ use etcd_facts::Tried;
 use etcd_facts::{Cluster, Force};
 pub(crate) use request::Input;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+pub(crate) use tasks::run;
 
 /// The options of the run, and the results of earlier steps.
 #[derive(Debug, Default)]
@@ -47,8 +48,6 @@ struct Request {
     tried: BTreeMap<String, Tried>,
     /// The clusters whose logins an earlier pass has tried to repair.
     logins_tried: BTreeSet<String>,
-    /// Why hosts that were reached could not be inspected.
-    failed: BTreeMap<String, String>,
     /// The hashes of the members' data, for each cluster that was queried.
     hashes: BTreeMap<String, Option<Hashes>>,
     /// The hosts of the run.
@@ -88,7 +87,7 @@ pub(crate) struct Recovery {
     found: Vec<String>,
     intends: Vec<String>,
     #[serde(serialize_with = "Refusal::serialize_messages")]
-    pub(crate) left: Vec<Refusal>,
+    left: Vec<Refusal>,
     /// Whether there is anything to do.
     acts: bool,
     /// Clusters whose members' data has to be compared before anything else is planned.
@@ -104,7 +103,7 @@ pub(crate) struct Recovery {
     /// Clusters whose `CORRUPT` alarm is disarmed.
     disarm: Vec<Delegation>,
     /// Members to remove from their cluster, in this order.
-    pub(crate) leaving: Vec<Leaving>,
+    leaving: Vec<Leaving>,
     /// Hosts whose data is renamed, and its owner.
     aside: BTreeMap<String, DataOwner>,
     /// Hosts whose member is started with force-new-cluster.
@@ -137,7 +136,7 @@ struct DataOwner {
 }
 
 /// Plans the repair of all clusters in the run.
-pub(crate) fn plan(asked: &Input, findings: &mut Findings) -> Recovery {
+fn plan(asked: &Input, findings: &mut Findings) -> Recovery {
     let Input { clusters, observed, request } = asked;
     let recovery = diagnose(clusters, request, observed, findings);
     let recovery = if request.passes >= PASSES && recovery.acts { recovery.given_up() } else { recovery };
@@ -147,11 +146,11 @@ pub(crate) fn plan(asked: &Input, findings: &mut Findings) -> Recovery {
 fn diagnose(
     clusters: &BTreeMap<String, Cluster>,
     request: &Request,
-    observed: &BTreeMap<String, Value>,
+    observed: &Answers,
     findings: &mut Findings,
 ) -> Recovery {
     let mut recovery = Recovery {
-        complete: clusters.values().flat_map(|cluster| &cluster.hosts).all(|host| observed.contains_key(host)),
+        complete: clusters.values().flat_map(|cluster| &cluster.hosts).all(|host| observed.found.contains_key(host)),
         logins_tried: request.logins_tried.clone(),
         ..Recovery::default()
     };
@@ -209,7 +208,7 @@ fn diagnose(
         };
         blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
     }
-    recovery.acts = recovery.does_something();
+    recovery.acts = !recovery.steps().is_empty();
     // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.
     if request.passes > 0 || recovery.acts || !recovery.compare.is_empty() {
         for (name, mut problem) in blocked {
@@ -227,19 +226,6 @@ fn diagnose(
 }
 
 impl Recovery {
-    fn does_something(&self) -> bool {
-        !(self.start.is_empty()
-            && self.logins.is_empty()
-            && self.reset.is_empty()
-            && self.stop.is_empty()
-            && self.disarm.is_empty()
-            && self.leaving.is_empty()
-            && self.aside.is_empty()
-            && self.alone.is_empty()
-            && self.join.is_empty()
-            && self.space.is_empty())
-    }
-
     /// Ends the run with a message about the remaining work.
     fn given_up(mut self) -> Self {
         self.left.push(refusal!(RepairIncomplete, "", recover = Playbook::Recover;

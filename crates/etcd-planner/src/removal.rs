@@ -7,13 +7,16 @@ mod ending;
 mod leaving;
 /// What remains on the hosts.
 mod staying;
+/// The steps of the role.
+mod steps;
 
 use crate::answers::Answers;
 use crate::files::File;
 use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
-use crate::observed::{Observed, read};
-use crate::report::Row;
+use crate::observed::{Live, Observed, read};
+use crate::steps::{StepList, Task};
+use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Code, Command, Findings, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_facts::{Cluster, Member};
@@ -22,6 +25,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use steps::Action;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
@@ -85,20 +89,36 @@ impl Request {
 }
 
 /// The plan.
-#[derive(Debug, Default)]
-pub(crate) struct Removal {
-    pub(crate) hosts: BTreeMap<String, HostRemoval>,
+#[derive(Debug, Default, Serialize)]
+struct Removal {
+    #[serde(skip)]
+    steps: StepList<Action>,
+    hosts: BTreeMap<String, HostRemoval>,
     /// Members to remove from a remaining cluster, in this order.
-    pub(crate) leaving: Vec<Leaving>,
+    leaving: Vec<Leaving>,
     /// The hosts that take the last snapshots of removed clusters.
-    pub(crate) snapshots: Vec<Snapshot>,
+    snapshots: Vec<Snapshot>,
     /// The files with scrape targets to delete.
-    pub(crate) targets: Vec<File>,
+    targets: Vec<File>,
     /// Warnings about what remains on hosts, and how to remove it later.
-    pub(crate) remarks: Vec<String>,
+    #[serde(skip)]
+    remarks: Vec<String>,
+    /// What remains of each cluster after the run.
+    #[serde(skip)]
+    results: Vec<String>,
 }
 
-/// The steps on a host. The default is none.
+/// The result of `state=remove`.
+#[derive(Serialize)]
+struct Planned {
+    steps: Vec<Task<Action>>,
+    table: Vec<String>,
+    summary: Vec<String>,
+    #[serde(flatten)]
+    removal: Removal,
+}
+
+/// What becomes of a host. The default is nothing.
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct HostRemoval {
     /// Whether the host can be reached.
@@ -137,12 +157,26 @@ struct ClusterRemoval<'a> {
     seen: BTreeMap<&'a str, Observed>,
     outside: BTreeMap<&'a str, Observed>,
     /// The view of a host that knows the leader.
-    view: Option<&'a Value>,
+    view: Option<&'a Live>,
     roster: Option<Roster>,
 }
 
+/// Plans `state=remove`.
+pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let mut removal = plan(request, findings);
+    findings.report()?;
+    findings.warnings.append(&mut removal.remarks);
+    removal.leaving = crate::leaving::in_turn(removal.leaving, context);
+    let mut summary = removal.steps.summary(|_| !context.check_mode);
+    if !summary.is_empty() {
+        summary.append(&mut removal.results);
+    }
+    let (steps, table) = (removal.steps.tasks_with_table(context.check_mode), removal.steps.table());
+    Ok(Outcome::new(false).with_fields(Planned { steps, table, summary, removal }))
+}
+
 /// Plans the removal for every cluster of the run.
-pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Removal {
+fn plan(request: &Request, findings: &mut Findings) -> Removal {
     let mut removal = Removal::default();
     let members = match request.members.as_ref().map(named).transpose() {
         Ok(members) => members,
@@ -151,7 +185,7 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Removal {
             return removal;
         }
     };
-    findings.problems.extend(hosts::one_machine(&request.observed.found));
+    findings.problems.extend(hosts::one_machine(&request.observed));
     let (mut unknown, mut known) = (members.clone().unwrap_or_default(), Vec::new());
     for cluster in request.clusters.values() {
         let planner = ClusterRemoval::new(cluster, request, findings);
@@ -159,6 +193,7 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Removal {
             let others = planner.take_out_named(members, &mut removal, findings);
             unknown.retain(|name| others.contains(&name.as_str()));
             known.extend(planner.described());
+            planner.steps(&mut removal);
             continue;
         }
         findings.problems.extend(hosts::problems(cluster, &planner.seen, Purpose::Remove));
@@ -169,6 +204,7 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Removal {
             planner.shrink(&mut removal, findings);
         }
         planner.remark(&mut removal);
+        planner.steps(&mut removal);
     }
     // Some may have left in an interrupted run. If it is all of them, a name is probably mistyped.
     let mistyped = members.is_some_and(|members| members.len() == unknown.len());
@@ -179,8 +215,11 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Removal {
     if !removal.hosts.is_empty() {
         // With `run_once`, an unreachable monitoring host would end the run for all hosts.
         let first = request.hosts.iter().find(|host| request.observed.asked(host));
-        if let Some(going) = first.and_then(|host| removal.hosts.get_mut(host)) {
+        if let Some((host, going)) = first.and_then(|host| Some((host, removal.hosts.get_mut(host)?))) {
             going.monitors.clone_from(&request.monitors);
+            if !request.monitors.is_empty() && (request.all || request.steps.deregister) {
+                removal.steps.add(Action::Deregister, host);
+            }
         }
     }
     for host in &request.hosts {
@@ -189,41 +228,14 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Removal {
     removal
 }
 
-impl Removal {
-    /// The steps on each host, for the table of the plan.
-    pub(crate) fn rows(&self) -> Vec<Row> {
-        let snapshots = self.snapshots.iter().map(|snapshot| {
-            Row::new(&snapshot.host, "save a last snapshot", format!("cluster {} is removed", snapshot.cluster))
-        });
-        let hosts = self.hosts.iter().filter_map(|(host, going)| {
-            let steps = [
-                (going.restarts, "restart, so that its clients look for the remaining members"),
-                (going.cleans, "stop, and delete the configuration"),
-                (going.deletes_data, "delete the data"),
-                (going.removes_packages, "remove the packages"),
-            ];
-            let steps: Vec<&str> = steps.into_iter().filter_map(|(happens, step)| happens.then_some(step)).collect();
-            let why = if going.ends { "its whole cluster is removed" } else { "its cluster goes on without it" };
-            (!steps.is_empty()).then(|| Row::new(host, steps.join(", "), why))
-        });
-        let leaving = self.leaving.iter().map(|leaving| {
-            Row::new(
-                &leaving.label,
-                format!("leave cluster {}", leaving.cluster),
-                format!("{} removes it", leaving.delegate),
-            )
-        });
-        snapshots.chain(leaving).chain(hosts).collect()
-    }
-}
-
 impl<'a> ClusterRemoval<'a> {
     fn new(cluster: &'a Cluster, request: &'a Request, findings: &mut Findings) -> Self {
-        let (observed, outside) = (&request.observed.found, &request.outside.found);
-        let views = cluster.hosts.iter().filter_map(|host| observed.get(host).or_else(|| outside.get(host)));
-        let view = views.map(|seen| &seen["cluster"]).find(|view| !view["leader"].is_null());
+        let (observed, outside) = (&request.observed, &request.outside);
+        let views =
+            cluster.hosts.iter().filter_map(|host| observed.found.get(host).or_else(|| outside.found.get(host)));
+        let view = views.filter_map(|seen| seen.cluster.as_ref()).find(|view| view.leader.is_some());
         let roster = view.and_then(|view| {
-            let read = Roster::from_value(view);
+            let read = Roster::from_facts(view);
             read.map_err(|failure| {
                 findings.problems.push(Refusal::new(Code::UnexpectedFacts, &cluster.name, failure.msg));
             })
@@ -241,7 +253,7 @@ impl<'a> ClusterRemoval<'a> {
 
     /// The running cluster's id.
     fn id(&self) -> Option<&'a str> {
-        self.view.and_then(|view| view["id"].as_str())
+        self.view.map(|view| view.id.as_str())
     }
 
     fn peer(&self, member: &Member) -> Option<&Peer> {

@@ -126,7 +126,7 @@ struct ClusterRestore<'a> {
 /// Plans the restore or the rollback.
 pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
     let Input { clusters, observed, request } = asked;
-    let observed = &observed.found;
+    let observed = &observed;
     let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
     let [cluster] = clusters.values().collect::<Vec<_>>()[..] else {
         findings.problems.push(refusal!(InvalidRestore, names.join(","),

@@ -59,3 +59,8 @@ pub(crate) fn for_joining(member: &Member, seen: &Observed, live: &Live) -> Opti
         "{directory} on {} has too little space for a new member, with a database of {} and its WAL: free at least {} there",
         member.host, size(database), at_least(lacking)))
 }
+
+/// The announcement of a snapshot.
+pub(crate) fn saving(live: Option<&Live>) -> String {
+    format!("saving a snapshot of a database of {}", size(live.and_then(largest_database).unwrap_or(0)))
+}

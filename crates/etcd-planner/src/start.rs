@@ -1,6 +1,8 @@
 //! Plans `state=start`, which brings members to their desired state. There is one function for each kind of risk, and
 //! each message contains the host, the cause and the next step.
 
+/// The steps that the role can take.
+mod action;
 /// Alarms of a running cluster.
 mod alarms;
 /// Problems with certificates.
@@ -17,6 +19,8 @@ mod names;
 mod passwords;
 /// The name that members require of each other.
 mod peers;
+/// The result of the module.
+mod result;
 /// The scheduled jobs of hosts that join.
 mod schedules;
 /// The values for the steps on each host.
@@ -26,6 +30,7 @@ mod steps;
 /// Versions of etcd.
 mod versions;
 
+use crate::answers::Answers;
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
 use crate::joining::Joining;
@@ -34,12 +39,13 @@ use crate::own;
 use crate::releases;
 use crate::restoring::under_way;
 use crate::room;
-use crate::steps::{Action, StepList};
+use crate::steps::StepList;
+pub(crate) use action::Action;
 use etcd_advice::{Findings, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Force, Member, Steps};
+pub(crate) use result::run;
 use serde::Serialize;
-use serde_json::Value;
-pub(crate) use settings::Settings;
+use settings::Settings;
 use std::collections::BTreeMap;
 
 /// A cluster of the inventory with the facts of its hosts.
@@ -64,7 +70,7 @@ struct ClusterStart<'a> {
 
 #[derive(Debug, Default)]
 pub(crate) struct Plan {
-    pub(crate) steps: StepList,
+    pub(crate) steps: StepList<Action>,
     /// The lines at the end of the run.
     pub(crate) summary: Vec<String>,
     /// The values for each observed host.
@@ -126,8 +132,8 @@ pub(crate) struct OtherMember {
 /// Plans all clusters. They only have to be queried if the run starts members, and not all members serve as configured.
 pub(crate) fn plan(
     clusters: &BTreeMap<String, Cluster>,
-    observed: &BTreeMap<String, Value>,
-    outside: &BTreeMap<String, Value>,
+    observed: &Answers,
+    outside: &Answers,
     scope: Scope<'_>,
     findings: &mut Findings,
 ) -> Plan {
@@ -198,7 +204,7 @@ pub(crate) fn plan(
         planner.steps(scope, queries, &mut plan.steps);
     }
     if queries {
-        plan.ask.iter().for_each(|host| _ = plan.steps.add(Action::InspectOthers, host));
+        plan.steps.add_all(Action::InspectOthers, &plan.ask);
         // The others depend on the answers.
         plan.steps.retain(|action| action <= Action::PlanAgain);
     } else if !scope.check_mode {
@@ -208,13 +214,7 @@ pub(crate) fn plan(
 }
 
 impl<'a> ClusterStart<'a> {
-    fn new(
-        cluster: &'a Cluster,
-        observed: &BTreeMap<String, Value>,
-        outside: &BTreeMap<String, Value>,
-        unique: &str,
-        findings: &mut Findings,
-    ) -> Self {
+    fn new(cluster: &'a Cluster, observed: &Answers, outside: &Answers, unique: &str, findings: &mut Findings) -> Self {
         let seen = read(cluster, observed, findings);
         let others = read(cluster, outside, findings);
         // Only a view with a leader counts. An isolated member may have an old member list.

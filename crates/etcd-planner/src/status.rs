@@ -88,7 +88,7 @@ pub(crate) fn has_process(seen: &Observed) -> bool {
 
 impl<'a> ClusterStatus<'a> {
     pub(crate) fn new(cluster: &'a Cluster, observed: &'a Answers, findings: &mut Findings) -> Self {
-        let seen = read(cluster, &observed.found, findings);
+        let seen = read(cluster, observed, findings);
         let (host, two) = leading(cluster, &seen).map_or_else(|problem| (None, Some(problem)), |host| (host, None));
         let live = host.and_then(|host| together(&seen, host));
         Self { cluster, observed, seen, host, live, two }

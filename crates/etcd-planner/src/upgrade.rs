@@ -19,7 +19,8 @@ use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
 use crate::report::{Row, table};
 use crate::restoring::under_way;
-use ansible_protocol::{Failure, Object};
+use crate::steps::{StepList, Task};
+use ansible_protocol::{Context, Failure, Object, Outcome};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
 use etcd_facts::{Cluster, DataState, Force, Member};
@@ -54,21 +55,58 @@ struct Previous {
     again: bool,
 }
 
+/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+enum Action {
+    /// Unpack the release. Nothing stops before all hosts have it, and each cluster is saved.
+    Install,
+    Snapshot,
+    /// For members that must not run with different versions: stop all, save their databases if there is no snapshot, check their
+    /// data, and start all with the new release.
+    StopAll,
+    SaveDatabase,
+    CheckData,
+    StartAll,
+    /// At most one member of each cluster is in a wave.
+    Upgrade {
+        wave: usize,
+    },
+}
+
 /// The plan.
 #[derive(Debug, Default)]
-pub(crate) struct Upgrade {
+struct Upgrade {
+    steps: StepList<Action>,
+    /// What later plans or runs do, for the table.
+    later: Vec<Row>,
     /// The plan for each host of the inventory.
-    pub(crate) hosts: BTreeMap<String, HostPlan>,
-    pub(crate) clusters: BTreeMap<String, ClusterPlan>,
-    /// The wave of each host that is upgraded while its cluster serves, counted from 0.
-    pub(crate) waves: BTreeMap<String, usize>,
+    hosts: BTreeMap<String, HostPlan>,
+    clusters: BTreeMap<String, ClusterPlan>,
     /// The host on which a snapshot is saved before, for each cluster that serves.
-    pub(crate) saves: BTreeMap<String, String>,
-    pub(crate) rows: Vec<Row>,
+    saves: BTreeMap<String, String>,
     /// How many clusters of a single member have waves.
     singles: usize,
     /// Whether an interrupted upgrade is continued, after which the cluster has to be planned again.
     resumes: bool,
+}
+
+/// The result of `state=upgrade`.
+#[derive(Serialize)]
+struct Planned<'a> {
+    steps: Vec<Task<Action>>,
+    /// The table or, if the run does not carry the plan out, the versions of the clusters.
+    report: Vec<String>,
+    table: Vec<String>,
+    hosts: &'a BTreeMap<String, HostPlan>,
+    clusters: &'a BTreeMap<String, ClusterPlan>,
+    /// Whether the run goes on with another plan after this one.
+    again: bool,
+    // The roles do not read the others, which earlier releases returned.
+    acts: bool,
+    saves: &'a BTreeMap<String, String>,
+    wave_count: usize,
+    waves: BTreeMap<&'a str, usize>,
 }
 
 /// The plan for one host.
@@ -128,10 +166,35 @@ struct ClusterUpgrade<'a> {
     check_mode: bool,
 }
 
+/// Plans `state=upgrade`.
+pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let upgrade = plan(request, context.check_mode, findings);
+    request.check(findings)?;
+    // After its last step, a run only checks the clusters.
+    let acts = request.previous.is_none_or(|previous| previous.again) && !upgrade.steps.is_empty();
+    let remains = upgrade.resumes || upgrade.clusters.values().any(|cluster| !cluster.remaining.is_empty());
+    let table = table(&[upgrade.steps.rows(), upgrade.later.clone()].concat());
+    let wave = |(action, host)| if let Action::Upgrade { wave } = action { Some((host, wave)) } else { None };
+    let waves: BTreeMap<&str, usize> = upgrade.steps.iter().filter_map(wave).collect();
+    Ok(Outcome::new(false).with_fields(Planned {
+        steps: if acts { upgrade.steps.tasks(context.check_mode) } else { Vec::new() },
+        report: if acts { table.clone() } else { upgrade.versions() },
+        table,
+        hosts: &upgrade.hosts,
+        clusters: &upgrade.clusters,
+        // In check mode, the next plan would be the same.
+        again: !context.check_mode && request.pause_after == 0 && remains,
+        acts,
+        saves: &upgrade.saves,
+        wave_count: waves.values().max().map_or(0, |last| last + 1),
+        waves,
+    }))
+}
+
 /// Plans the next step of all clusters.
-pub(crate) fn plan(request: &Request, check_mode: bool, findings: &mut Findings) -> Upgrade {
+fn plan(request: &Request, check_mode: bool, findings: &mut Findings) -> Upgrade {
     let mut upgrade = Upgrade::default();
-    findings.problems.extend(hosts::one_machine(&request.observed.found));
+    findings.problems.extend(hosts::one_machine(&request.observed));
     for cluster in request.clusters.values() {
         match ClusterUpgrade::new(cluster, request, check_mode, findings) {
             Ok(planner) => planner.plan(&mut upgrade, findings),
@@ -142,22 +205,6 @@ pub(crate) fn plan(request: &Request, check_mode: bool, findings: &mut Findings)
 }
 
 impl Upgrade {
-    /// How many waves there are.
-    pub(crate) fn wave_count(&self) -> usize {
-        self.waves.values().max().map_or(0, |last| last + 1)
-    }
-
-    /// Whether the run carries out this plan. After its last step, it only checks the clusters.
-    pub(crate) fn acts(&self, request: &Request) -> bool {
-        request.previous.is_none_or(|previous| previous.again) && self.hosts.values().any(|host| host.upgrades)
-    }
-
-    /// Whether the run goes on with another step after this one.
-    pub(crate) fn continues(&self, request: &Request) -> bool {
-        let remains = self.resumes || self.clusters.values().any(|cluster| !cluster.remaining.is_empty());
-        request.pause_after == 0 && remains
-    }
-
     /// The first wave of a cluster. One with a single member does not serve meanwhile, so these take turns.
     fn first_wave(&mut self, members: usize) -> usize {
         if members != 1 {
@@ -167,11 +214,8 @@ impl Upgrade {
         self.singles - 1
     }
 
-    /// The plan as a table or, if the run does not carry it out, the versions of the clusters.
-    pub(crate) fn report(&self, acts: bool) -> Vec<String> {
-        if acts {
-            return table(&self.rows);
-        }
+    /// The versions of the clusters.
+    fn versions(&self) -> Vec<String> {
         let line = |(name, cluster): (&String, &ClusterPlan)| {
             let versions = cluster.versions.iter().map(|(version, hosts)| format!("{version} on {}", hosts.join(", ")));
             format!("cluster {name} has etcd {}", versions.collect::<Vec<_>>().join("; "))
@@ -182,7 +226,7 @@ impl Upgrade {
 
 impl Request {
     /// Fails if there are problems. After the first step, the message does not claim that nothing was changed.
-    pub(crate) fn check(&self, findings: &Findings) -> Result<(), Failure> {
+    fn check(&self, findings: &Findings) -> Result<(), Failure> {
         let checked = findings.report();
         if self.previous.is_none() {
             return checked;
@@ -205,7 +249,7 @@ impl<'a> ClusterUpgrade<'a> {
         check_mode: bool,
         findings: &mut Findings,
     ) -> Result<Self, Refusal> {
-        let seen = read(cluster, &request.observed.found, findings);
+        let seen = read(cluster, &request.observed, findings);
         let live = leading(cluster, &seen)?.and_then(|host| together(&seen, host));
         Ok(Self { cluster, request, seen, live, check_mode })
     }

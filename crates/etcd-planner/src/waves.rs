@@ -1,6 +1,7 @@
 //! The order of restarts. Each wave has at most one member of each cluster, and the leader comes last.
 
-use crate::steps::{Action, StepList};
+use crate::start::Action;
+use crate::steps::StepList;
 use etcd_facts::{Cluster, Restart};
 use std::collections::BTreeMap;
 
@@ -41,7 +42,7 @@ pub(crate) fn interruptions(clusters: &BTreeMap<String, Cluster>, waves: &BTreeM
 }
 
 /// The restarts as steps.
-pub(crate) fn steps(restarts: &BTreeMap<String, Restart>, waves: &BTreeMap<String, usize>) -> StepList {
+pub(crate) fn steps(restarts: &BTreeMap<String, Restart>, waves: &BTreeMap<String, usize>) -> StepList<Action> {
     let mut steps = StepList::default();
     for (host, &wave) in waves {
         let reasons = restarts.get(host).map(|restart| restart.restart_needed.join(", ")).unwrap_or_default();

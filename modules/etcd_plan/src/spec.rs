@@ -133,7 +133,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   run_once: true
 "#,
     returns: &[
-        Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it prints. Empty if there is nothing to do.").when("O(state=start) or O(state=restart)"),
+        Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it prints. Empty if there is nothing to do.").when("O(state=start), O(state=restart), O(state=remove), O(state=restore), O(state=restore_ready), O(state=recover), O(state=upgrade) or O(state=maintain)"),
+        Ret::new("summary", "list", "The lines at the end of the run. Empty in check mode, and without changes.").when("O(state=remove)"),
         Ret::new("consumers", "dict", "For each cluster, the C(endpoints) that its applications get, the applications that are C(due) for an update, and those that are C(behind) and keep the users of old passwords.").when("O(state=consumers)"),
         Ret::new("delegates", "dict", "For each cluster, a host whose member serves. It may be outside of the run.").when("O(state=start)"),
         Ret::new("other_members", "list", "Members outside of the run whose files must list new members: C(host) and C(cluster).").when("O(state=start)"),
@@ -152,7 +153,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("restore", "dict", "The plan: whether it C(moves) data, is a C(rollback) and C(sends) the snapshot; why it is C(refused), empty if all hosts are ready; the C(token) and C(initial_cluster) of the restored cluster; C(bump), how far revisions are raised; the C(snapshot), and the C(source), C(fetched) and C(digest) of its copies. Pass all of it to the next call.").when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("failing", "dict", "The messages for a run that fails while it is C(replacing) data, or C(starting) members.").when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("proof", "dict", "The result of the check: a C(message), and C(password), whether the cluster accepts the root password of the inventory.").when("O(state=restored)"),
-        Ret::new("leaving", "list", "Members that leave a remaining cluster, in this order; in check mode only the first one.").when("O(state=remove)"),
+        Ret::new("leaving", "list", "Members that leave a remaining cluster, in this order, each with the C(delegate) that removes it; in check mode only the first one.").when("O(state=remove)"),
         Ret::new("snapshots", "list", "Where the last snapshots of removed clusters are taken: C(cluster) and C(host).").when("O(state=remove)"),
         Ret::new("targets", "list", "The files with the removed members' scrape targets, to delete with M(quorum.etcd.etcd_conf).").when("O(state=remove)"),
         Ret::new("recovery", "dict", "The plan: whether it C(acts); C(compare), the clusters whose data is compared before anything else; C(leaving), C(disarm) and C(space), with the hosts that change the clusters; the cluster to C(restore); and the number of C(passes) so far. Pass all of it to the next call.").when("O(state=recover)"),

@@ -12,4 +12,4 @@ _etcd_consumers_restored_at: "{{ _etcd_consumers_plan.restored_at }}"
 _etcd_consumers_users: "{{ _etcd_authenticated.auth.consumers | default({}) }}"
 
 # A member that remains when others leave.
-_etcd_consumers_delegate: "{{ _etcd_remove_plan.leaving | map(attribute='speaker') | select('in', _etcd_peers.hosts) | first | default('') }}"
+_etcd_consumers_delegate: "{{ _etcd_remove_plan.leaving | map(attribute='delegate') | select('in', _etcd_peers.hosts) | first | default('') }}"

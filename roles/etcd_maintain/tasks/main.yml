@@ -46,11 +46,13 @@
       ignore_unreachable: true
       tags: [etcd_maintain_conf]
 
-    - name: Maintain clusters that serve
-      ansible.builtin.import_tasks: maintain.yml
-      tags: *maintains
-
-    - name: Stop or start whole clusters
-      ansible.builtin.import_tasks: outage.yml
-      when: _etcd_maintain_plan.outage
+    - name: Carry out the plan
+      ansible.builtin.include_tasks:
+        file: "{{ _etcd_maintain_step.name }}.yml"
+        apply:
+          tags: [always]
+      loop: "{{ _etcd_maintain_plan.steps }}"
+      loop_control:
+        loop_var: _etcd_maintain_step
+        label: "{{ _etcd_maintain_step.name }}"
       tags: *maintains

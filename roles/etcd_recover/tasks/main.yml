@@ -1,5 +1,5 @@
 ---
-# Inspects, reports, repairs, and inspects again, until it can repair no more.
+# Inspects, reports, repairs, and inspects again, until it can repair no more. Each step of a plan is a file in this directory.
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -45,7 +45,7 @@
 
     - name: Repair the clusters
       ansible.builtin.include_tasks: pass.yml
-      when: _etcd_recover_all.acts
+      when: _etcd_recover_plan.steps is truthy
 
     - name: Restore the snapshot
       ansible.builtin.include_role:

@@ -1,16 +1,10 @@
 ---
-# One by one. Each removal is checked again with the current state of the cluster.
-- name: Remove the members from the cluster
-  quorum.etcd.etcd_member:
-    state: absent
-    id: "{{ item.id }}"
-    cluster_id: "{{ item.cluster_id }}"
-    force: "{{ item.forced }}"
-    endpoints: "{{ _etcd_inventory.hosts[item.speaker].endpoints }}"
-    login_password: "{{ hostvars[item.speaker].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
-  loop: "{{ _etcd_remove_plan.leaving }}"
-  loop_control:
-    label: "{{ item.label }}"
-  delegate_to: "{{ item.speaker }}"
-  run_once: true
-  any_errors_fatal: true
+- name: Leave the cluster
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: leave.yml
+    rolespec_validate: false
+    public: false
+  vars:
+    _etcd_leaving: "{{ _etcd_remove_plan.leaving }}"
+  tags: [etcd_leave]

@@ -1,5 +1,6 @@
 ---
-# Each step has its own file and tag. safeguard.yml checks what is safe.
+# Each step of the plan is a file in this directory. Its tasks keep their tags, because the plan does not know whether a tag of another
+# playbook selects this role.
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -55,64 +56,22 @@
     - name: Pause before the first change
       ansible.builtin.pause:
         seconds: 3
-      when: not ansible_check_mode
+      when: _etcd_remove_plan.steps is truthy and not ansible_check_mode
       tags: [etcd_pause]
 
-    # A loop on one host, because with run_once an unreachable host would end the run for all.
-    - name: Remove the members' scrape targets
-      quorum.etcd.etcd_conf:
-        files: "{{ _etcd_remove_plan.targets }}"
-      loop: "{{ _etcd_remove_this.monitors }}"
-      delegate_to: "{{ item }}"
-      # A monitoring host may be down for a while, and the removal does not wait for it.
-      ignore_unreachable: true
-      tags: [etcd_deregister, deregister, rm_metrics]
+    - name: Carry out the plan
+      ansible.builtin.include_tasks: "{{ _etcd_remove_step.name }}.yml"
+      loop: "{{ _etcd_remove_plan.steps }}"
+      loop_control:
+        loop_var: _etcd_remove_step
+        label: "{{ _etcd_remove_step.name }}"
+      tags: [always]
 
-    - name: Take a last snapshot
-      ansible.builtin.import_tasks: snapshot.yml
-      tags: [always, etcd_snapshot]
-
-    - name: Take the members out of the files of applications
-      ansible.builtin.include_role:
-        name: quorum.etcd.etcd_consumers
-        tasks_from: leave.yml
-        rolespec_validate: false
-        apply:
-          any_errors_fatal: true
-          tags: [etcd_leave]
-      when: _etcd_inventory.consumers[_etcd_parsed_cluster] is defined and _etcd_remove_plan.leaving | length > 0
-      tags: [etcd_leave]
-
-    # If it does not serve again, no member has left yet. It can leave in the next run, as a member that is down.
-    - name: Restart the last one that leaves, so that its clients look for the remaining members
-      quorum.etcd.etcd_service:
-        state: restarted
-        restart_when: always
-        enabled: true
-      when: _etcd_remove_this.restarts
-      any_errors_fatal: true
-      tags: [etcd_leave]
-
-    - name: Leave the cluster
-      ansible.builtin.import_tasks: leave.yml
-      tags: [etcd_leave]
-
-    - name: Stop and disable etcd
-      quorum.etcd.etcd_service:
-        kill: "{{ _etcd_remove_this.gone }}"
-        force: "{{ _etcd_remove_this.forced }}"
-      when: _etcd_remove_this.reachable
-      register: _etcd_remove_stopped
-      tags: [etcd_svc, etcd_stop]
-
-    - name: Clean up the host
-      ansible.builtin.import_tasks: data.yml
-      tags: [etcd_data]
-
-    - name: Remove the packages
-      ansible.builtin.package:
-        # The default also stands for the names in other distributions.
-        name: "{{ _etcd_parsed_packages + (['etcd', 'etcdctl', 'etcdutl'] if _etcd_parsed_packages == ['etcd-server', 'etcd-client'] else []) }}"
-        state: absent
-      when: _etcd_remove_this.removes_packages
-      tags: [etcd_pkg]
+    - name: Show the result
+      ansible.builtin.debug:
+        msg: "{{ _etcd_remove_plan.summary }}"
+      # After a failure, not all of it is true.
+      when: _etcd_remove_plan.summary is truthy and ansible_play_hosts | length == ansible_play_hosts_all | length
+      run_once: true
+      # --list-tags does not read included files.
+      tags: [etcd_deregister, deregister, rm_metrics, etcd_snapshot, etcd_leave, etcd_svc, etcd_stop, etcd_data, etcd_pkg]

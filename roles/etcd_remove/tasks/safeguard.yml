@@ -34,9 +34,3 @@
   become: false
   run_once: true
   register: _etcd_remove_plan
-
-- name: Show the plan
-  ansible.builtin.debug:
-    msg: "{{ _etcd_remove_plan.table }}"
-  when: ansible_check_mode and _etcd_remove_plan.table | length > 0
-  run_once: true

@@ -13,6 +13,7 @@
   run_once: true
   any_errors_fatal: true
   register: _etcd_remove_saved
+  tags: [always, etcd_snapshot]
 
 - name: Report where the last snapshot is
   ansible.builtin.debug:
@@ -22,3 +23,4 @@
     label: "{{ item.item.cluster }}"
   run_once: true
   when: not ansible_check_mode
+  tags: [always, etcd_snapshot]

@@ -72,11 +72,11 @@
         - name: Pause before the first change
           ansible.builtin.pause:
             seconds: 3
-          when: _etcd_restore_all.moves and not ansible_check_mode
+          when: "'stop' in _etcd_restore_steps and not ansible_check_mode"
           tags: [etcd_pause]
 
         - name: Replace the data
-          when: _etcd_restore_all.moves
+          when: "'stop' in _etcd_restore_steps"
           block:
             - name: Replace the data
               ansible.builtin.import_tasks: replace.yml

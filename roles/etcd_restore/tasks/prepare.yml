@@ -9,7 +9,7 @@
   changed_when: false
   ignore_errors: true
   register: _etcd_restore_predicted
-  when: _etcd_restore_this.restores
+  when: "'restore' in _etcd_restore_steps"
 
 - name: Predict the rollback
   quorum.etcd.etcd_data:
@@ -18,7 +18,7 @@
   changed_when: false
   ignore_errors: true
   register: _etcd_restore_returns
-  when: _etcd_restore_this.returns
+  when: "'roll_back' in _etcd_restore_steps"
 
 - name: Check what the hosts have predicted
   quorum.etcd.etcd_plan:
@@ -36,8 +36,8 @@
     file: send.yml
     apply:
       tags: [etcd_restore, etcd_rollback]
-  when: _etcd_restore_all.sends
+  when: "'send' in _etcd_restore_steps"
 
 - name: End the run if a host is not ready
   ansible.builtin.include_tasks: give_up.yml
-  when: _etcd_restore_all.refused != ''
+  when: "'give_up' in _etcd_restore_steps"

@@ -4,7 +4,7 @@
   quorum.etcd.etcd_conf:
     directories: "{{ _etcd_restore_directories }}"
     files: "{{ _etcd_restore_this.files.stop }}"
-  when: _etcd_restore_this.noted
+  when: "'record' in _etcd_restore_steps"
 
 - name: Stop all members
   quorum.etcd.etcd_service:
@@ -16,7 +16,7 @@
 - name: Restore the member
   quorum.etcd.etcd_snapshot:
     predicted: ["{{ _etcd_restore_verified }}", "{{ _etcd_restore_stopped }}"]
-  when: _etcd_restore_this.restores
+  when: "'restore' in _etcd_restore_steps"
 
 - name: Roll back
   ansible.builtin.include_tasks:

@@ -6,10 +6,10 @@
     force: true
     predicted: ["{{ _etcd_restore_stopped }}"]
   register: _etcd_restore_emptied
-  when: _etcd_restore_this.empties
+  when: "'empty' in _etcd_restore_steps"
 
 - name: Put the previous data back
   quorum.etcd.etcd_data:
     predicted: ["{{ _etcd_restore_stopped }}"]
   register: _etcd_restore_returned
-  when: _etcd_restore_this.returns
+  when: "'roll_back' in _etcd_restore_steps"

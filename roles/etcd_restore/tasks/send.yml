@@ -11,7 +11,7 @@
       run_once: true
       when: _etcd_restore_file.host != '' and not ansible_check_mode
 
-    - name: Send the snapshot
+    - name: Send the snapshot of {{ _etcd_restore_all.snapshot.size | human_readable }}
       quorum.etcd.etcd_send:
         src: "{{ _etcd_restore_all.source }}"
         dest: "{{ _etcd_restore_copy }}"

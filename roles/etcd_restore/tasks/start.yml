@@ -9,7 +9,7 @@
   quorum.etcd.etcd_service:
     state: started
     predicted: ["{{ _etcd_restore_stopped }}"]
-  when: _etcd_restore_this.starts
+  when: "'start' in _etcd_restore_steps"
   register: _etcd_restore_started
   failed_when: _etcd_restore_started.failed | default(false) and _etcd_restore_started.error.kind | default('') != 'auth'
 
@@ -45,7 +45,7 @@
   quorum.etcd.etcd_conf:
     directories: "{{ _etcd_restore_directories }}"
     files: "{{ _etcd_restore_this.files.end }}"
-  when: _etcd_restore_this.noted
+  when: "'record' in _etcd_restore_steps"
 
 - name: Remove the copy of the snapshot
   quorum.etcd.etcd_send:

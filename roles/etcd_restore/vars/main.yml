@@ -3,7 +3,9 @@
 
 # The first tasks register this variable. A run that skips those tasks ends with this message.
 _etcd_restore_plan: "{{ undef(hint=_etcd_not_inspected) }}"
-# The steps for the cluster, and for this host.
+# The names of this host's steps.
+_etcd_restore_steps: "{{ _etcd_restore_plan.steps | selectattr('hosts', 'contains', inventory_hostname) | map(attribute='name') }}"
+# The values for the steps on the cluster, and on this host.
 _etcd_restore_all: "{{ _etcd_restore_plan.restore }}"
 _etcd_restore_this: "{{ _etcd_restore_plan.hosts[inventory_hostname] }}"
 

@@ -1,5 +1,5 @@
 ---
-# One step after the other: plan it, carry it out, and plan again, which also checks the result.
+# One version after the other: plan, carry out the steps, and plan again, which also checks the result. Each step is a file in this directory.
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -55,6 +55,6 @@
       ansible.builtin.import_tasks: plan.yml
       tags: [always, etcd_upgrade_plan]
 
-    - name: Take the first step
-      ansible.builtin.include_tasks: step.yml
-      when: _etcd_upgrade_plan.acts
+    - name: Upgrade to the first version
+      ansible.builtin.include_tasks: pass.yml
+      when: _etcd_upgrade_plan.steps is truthy

@@ -3,7 +3,7 @@
 
 # The first tasks register this variable. A run that skips those tasks ends with this message.
 _etcd_upgrade_plan: "{{ undef(hint=_etcd_not_inspected) }}"
-# The step for this host.
+# The values for the steps on this host.
 _etcd_upgrade_this: "{{ _etcd_upgrade_plan.hosts[inventory_hostname] }}"
 # The last plan of this run; empty at first.
 _etcd_upgrade_previous: {}

@@ -158,7 +158,7 @@ proptest! {
     fn the_json_agrees_with_the_view(roster in clusters(), versions in proptest::collection::vec(0..VERSIONS.len(), 9)) {
         let view = view(&roster, &versions);
         let direct = Roster::from(&view);
-        prop_assert_eq!(&Roster::from_value(&json!(view.facts())).unwrap(), &direct);
+        prop_assert_eq!(&Roster::from_facts(&view.facts()).unwrap(), &direct);
         prop_assert_eq!(direct.peers.len(), roster.peers.len());
         let known = view.members.iter().filter_map(|member| member.status.as_ref());
         prop_assert_eq!(direct.version, known.map(|status| status.version.parse().unwrap()).min());
@@ -260,10 +260,11 @@ fn a_learner_keeps_its_urls_if_a_change_could_promote_it(version: &str, allowed:
 }
 
 #[test]
-fn other_json_is_refused() {
-    for value in
-        [json!({}), json!({ "leader": "x", "members": [] }), json!({ "leader": null, "members": [{ "id": 1 }] })]
-    {
-        assert_eq!(Roster::from_value(&value).unwrap_err().kind, ErrorKind::InvalidOption, "{value}");
-    }
+fn an_id_that_is_not_hexadecimal_is_refused() {
+    let cluster = json!({
+        "id": "1", "leader": "x", "auth": null, "endpoint": "", "members": [], "alarms": [], "local_member": null, "hashes": null,
+        "contents": null, "usage": null,
+    });
+    let failure = Roster::from_facts(&serde_json::from_value(cluster).unwrap()).unwrap_err();
+    assert_eq!(failure.kind, ErrorKind::InvalidOption);
 }

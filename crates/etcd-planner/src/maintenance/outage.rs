@@ -1,10 +1,10 @@
 //! Stops a whole cluster for work on its hosts, and starts it again.
 
-use super::Maintenance;
+use super::{Action, Maintenance};
 use crate::force_new_cluster::interrupted;
 use crate::observed::{in_use, runs};
-use crate::report::Row;
 use crate::restoring::under_way;
+use crate::room;
 use crate::status::ClusterStatus;
 use etcd_advice::{Code, Command, Findings, Playbook, refusal};
 use etcd_facts::{DataState, Force};
@@ -45,23 +45,14 @@ impl ClusterStatus<'_> {
                 .warnings
                 .push(format!("no snapshot of cluster {name} is saved before it stops, because it has no leader"));
         }
-        for (host, seen) in &self.seen {
-            let Some(step) = maintenance.hosts.get_mut(*host) else { continue };
-            step.saves = saves == Some(host);
-            step.stops = runs(seen);
-            if step.saves {
-                maintenance.rows.push(Row::new(host, "save a snapshot", format!("cluster {name} is stopped")));
-            }
-            if step.stops {
-                maintenance.rows.push(Row::new(
-                    host,
-                    "stop etcd",
-                    format!(
-                        "until {maintain}, or the next boot",
-                        maintain = Playbook::Maintain.run().tag("etcd_start")
-                    ),
-                ));
-            }
+        if let Some(host) = saves {
+            let step = maintenance.steps.add(Action::Snapshot, host);
+            step.changes("save a snapshot", format!("cluster {name} is stopped"))
+                .announce(room::saving(self.live.as_ref()));
+        }
+        for (host, _) in self.seen.iter().filter(|(_, seen)| runs(seen)) {
+            let why = format!("until {}, or the next boot", Playbook::Maintain.run().tag("etcd_start"));
+            maintenance.steps.add(Action::Stop, host).changes("stop etcd", why);
         }
     }
 
@@ -90,9 +81,8 @@ impl ClusterStatus<'_> {
                     "{host} does not start, because it has no data that can be read: {status} says what it needs",
                     status = Playbook::Status
                 ));
-            } else if let Some(step) = maintenance.hosts.get_mut(*host) {
-                step.starts = true;
-                maintenance.rows.push(Row::new(host, "start etcd", "it does not run"));
+            } else {
+                maintenance.steps.add(Action::Start, host).changes("start etcd", "it does not run");
             }
         }
     }

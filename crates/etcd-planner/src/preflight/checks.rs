@@ -31,8 +31,7 @@ pub(super) struct Measured<'a> {
     pub(super) cluster: &'a Cluster,
     /// The measurements of this host, and those of all.
     pub(super) own: &'a Preflight,
-    pub(super) measured: &'a [(&'a str, Preflight)],
-    pub(super) observed: &'a Answers,
+    pub(super) observed: &'a Answers<Preflight>,
     /// The controller's time, in seconds since 1970.
     pub(super) now: i64,
 }
@@ -68,7 +67,7 @@ impl Measured<'_> {
 
     /// What a host of the cluster measured.
     fn of(&self, host: &str) -> Option<&Preflight> {
-        self.measured.iter().find(|(name, _)| *name == host).map(|(_, measured)| measured)
+        self.observed.found.get(host)
     }
 
     fn unknown(&self, name: &'static str, reason: &str) -> Check {

@@ -1,11 +1,11 @@
 //! A cluster with the facts of its hosts.
 
 use super::{DataOwner, Request};
+use crate::answers::Answers;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read};
 use etcd_advice::{Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, DataState, Member, Tried};
-use serde_json::Value;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -13,12 +13,13 @@ use std::collections::BTreeMap;
 pub(super) struct ClusterRecovery<'a> {
     pub(super) cluster: &'a Cluster,
     pub(super) request: &'a Request,
+    observed: &'a Answers,
     /// The facts of hosts that answered.
     pub(super) seen: BTreeMap<&'a str, Observed>,
     /// The combined view of all hosts that know a leader. `None` if there is none.
     pub(super) live: Option<Live>,
     /// The view of one of these hosts.
-    pub(super) view: Option<&'a Value>,
+    pub(super) view: Option<&'a Live>,
 }
 
 impl<'a> ClusterRecovery<'a> {
@@ -26,14 +27,14 @@ impl<'a> ClusterRecovery<'a> {
     pub(super) fn new(
         cluster: &'a Cluster,
         request: &'a Request,
-        observed: &'a BTreeMap<String, Value>,
+        observed: &'a Answers,
         findings: &mut Findings,
     ) -> Result<Self, Refusal> {
         let seen = read(cluster, observed, findings);
         let leading = leading(cluster, &seen)?;
-        let view = leading.and_then(|host| Some(&observed.get(host)?["cluster"]));
+        let view = leading.and_then(|host| observed.found.get(host)?.cluster.as_ref());
         let live = leading.and_then(|host| together(&seen, host));
-        Ok(Self { cluster, request, seen, live, view })
+        Ok(Self { cluster, request, observed, seen, live, view })
     }
 
     pub(super) fn seen(&self, member: &Member) -> Option<&Observed> {
@@ -57,7 +58,7 @@ impl<'a> ClusterRecovery<'a> {
 
     /// The error of a host that could not be inspected.
     fn failure(&self, host: &str) -> Option<&'a str> {
-        self.request.failed.get(host).map(|cause| cause.trim_end_matches('.'))
+        self.observed.failed.get(host).map(|cause| cause.trim_end_matches('.'))
     }
 
     /// Why a host has no facts, as the rest of a sentence that starts with the host's name.

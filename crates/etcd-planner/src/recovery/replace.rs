@@ -15,7 +15,7 @@ impl ClusterRecovery<'_> {
         replaced: &[(&Member, &LiveMember)],
         recovery: &mut Recovery,
     ) -> Option<Refusal> {
-        let mut roster = match Roster::from_value(self.view?) {
+        let mut roster = match Roster::from_facts(self.view?) {
             Ok(roster) => roster,
             Err(failure) => return Some(Refusal::new(Code::UnexpectedFacts, &self.cluster.name, failure.msg)),
         };

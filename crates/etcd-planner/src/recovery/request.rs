@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[serde(from = "Options")]
 pub struct Input {
     pub(super) clusters: BTreeMap<String, Cluster>,
-    pub(super) observed: BTreeMap<String, Value>,
+    pub(super) observed: Answers,
     pub(super) request: Request,
 }
 
@@ -53,6 +53,9 @@ struct Last {
     /// If this is not empty, the previous pass changed nothing.
     compare: Vec<Delegation>,
     join: BTreeSet<String>,
+    /// Results for other hosts are still registered from an earlier pass.
+    #[serde(default)]
+    start: BTreeSet<String>,
     #[serde(default)]
     logins_tried: BTreeSet<String>,
 }
@@ -64,7 +67,7 @@ impl Last {
         if !self.compare.is_empty() {
             return (self.passes, self.tried);
         }
-        self.tried.extend(started.into_iter().filter(|(_, tried)| tried.failed));
+        self.tried.extend(started.into_iter().filter(|(host, tried)| tried.failed && self.start.contains(host)));
         self.tried.retain(|host, _| !self.join.contains(host));
         (self.passes + 1, self.tried)
     }
@@ -78,8 +81,8 @@ impl From<Options> for Input {
         let (passes, tried) = recovery.map(|last| last.so_far(started)).unwrap_or_default();
         let results = compared.into_values().next().into_iter().flat_map(|compared| compared.results);
         let hashes = results.map(|of| (of.item.cluster, Hashes::read(&of.etcd["cluster"]["hashes"]))).collect();
-        let request = Request { from, snapshot, tried, logins_tried, failed: observed.failed, hashes, hosts, passes };
-        Self { clusters, observed: observed.found, request }
+        let request = Request { from, snapshot, tried, logins_tried, hashes, hosts, passes };
+        Self { clusters, observed, request }
     }
 }
 

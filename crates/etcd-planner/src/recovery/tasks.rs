@@ -1,10 +1,69 @@
-//! The steps on each host in the format of the role, and the report.
+//! The steps of role `etcd_recover`, and the report.
 
-use super::{DataOwner, Input, Recovery};
+use super::{DataOwner, Delegation, Input, Recovery};
+use crate::steps::{StepList, Task};
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_advice::{Findings, Refusal};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// The steps on one host.
+/// What a step does, in the order in which a pass does it. The role has a file of tasks with each name.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+pub(super) enum Action {
+    /// Before the first change of the run.
+    Pause,
+    RepairLogins,
+    ResetPassword,
+    /// Start members, which may be enough.
+    Start,
+    Stop,
+    /// The member has to serve before the data of any other one is changed.
+    ForceNewCluster,
+    RenameData,
+    Leave,
+    /// Late, so that the alarm remains while any member may have wrong data.
+    Disarm,
+    FreeSpace,
+    Join,
+    /// In check mode the member is still in the list, and its data still exists, so role `etcd` would predict something else.
+    PredictJoin,
+}
+
+/// The result of `state=recover`.
+#[derive(Serialize)]
+struct Planned<'a> {
+    steps: Vec<Task<Action>>,
+    hosts: BTreeMap<&'a str, Host<'a>>,
+    report: Vec<String>,
+    remains: String,
+    refusals: &'a [Refusal],
+    recovery: &'a Recovery,
+}
+
+/// Plans `state=recover`.
+pub(crate) fn run(asked: &Input, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let mut recovery = super::plan(asked, findings);
+    findings.report()?;
+    recovery.leaving = crate::leaving::in_turn(recovery.leaving, context);
+    let mut steps = recovery.steps();
+    if context.check_mode {
+        steps.retain(|action| action != Action::Join);
+        steps.add_all(Action::PredictJoin, &recovery.join);
+    } else if recovery.acts && recovery.passes == 0 {
+        steps.add_all(Action::Pause, &asked.request.hosts);
+    }
+    Ok(Outcome::new(false).with_fields(Planned {
+        steps: steps.tasks(context.check_mode),
+        hosts: recovery.hosts(asked),
+        report: recovery.report(asked),
+        remains: Refusal::join(&recovery.left),
+        refusals: &recovery.left,
+        recovery: &recovery,
+    }))
+}
+
+/// The plan for one host. The role reads only `data`; earlier releases returned the others.
 #[derive(Debug, Serialize)]
 pub(crate) struct Host<'a> {
     /// Whether the member is started, which may be enough.
@@ -25,8 +84,26 @@ pub(crate) struct Host<'a> {
 }
 
 impl Recovery {
-    /// The steps on each host of the run.
-    pub(crate) fn tasks<'a>(&'a self, asked: &'a Input) -> BTreeMap<&'a str, Host<'a>> {
+    /// The repairs of this pass.
+    pub(super) fn steps(&self) -> StepList<Action> {
+        fn delegates(clusters: &[Delegation]) -> impl Iterator<Item = &String> {
+            clusters.iter().map(|cluster| &cluster.host)
+        }
+        let mut steps = StepList::default();
+        steps.add_all(Action::RepairLogins, &self.logins);
+        steps.add_all(Action::ResetPassword, &self.reset);
+        steps.add_all(Action::Start, &self.start);
+        steps.add_all(Action::Stop, &self.stop);
+        steps.add_all(Action::ForceNewCluster, &self.alone);
+        steps.add_all(Action::RenameData, self.aside.keys());
+        steps.add_all(Action::Leave, self.leaving.iter().map(|leaving| &leaving.delegate));
+        steps.add_all(Action::Disarm, delegates(&self.disarm));
+        steps.add_all(Action::FreeSpace, delegates(&self.space));
+        steps.add_all(Action::Join, &self.join);
+        steps
+    }
+
+    fn hosts<'a>(&'a self, asked: &'a Input) -> BTreeMap<&'a str, Host<'a>> {
         let task = |host: &String| Host {
             starts: self.start.contains(host),
             repairs_logins: self.logins.contains(host),
@@ -41,7 +118,7 @@ impl Recovery {
     }
 
     /// The report before anything is changed. Problems that only the user can solve are reported at the end.
-    pub(crate) fn report(&self, asked: &Input) -> Vec<String> {
+    fn report(&self, asked: &Input) -> Vec<String> {
         if !self.compare.is_empty() {
             return Vec::new();
         }

@@ -1,12 +1,12 @@
 //! Checks whether the cluster has reached the requested state, after all its members were started.
 
 use super::{Plan, Snapshot};
+use crate::answers::Answers;
 use crate::observed::{Contents, Live, Observed, read};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Findings, Playbook};
 use etcd_facts::{Cluster, Force, Member};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The result of the check.
@@ -50,7 +50,7 @@ struct MovedTo {
 pub(crate) fn prove(
     clusters: &BTreeMap<String, Cluster>,
     plan: &Plan,
-    observed: &BTreeMap<String, Value>,
+    observed: &Answers,
     moved: [&BTreeMap<String, Moved>; 2],
     findings: &mut Findings,
 ) -> Result<Proof, Failure> {

@@ -3,6 +3,8 @@
 use super::Plan;
 use super::note::{Note, Phase};
 use crate::files::{File, MEMBER_RECORD};
+use crate::steps::{StepList, Task};
+use ansible_protocol::{Context, Outcome};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -11,7 +13,35 @@ const NOTE: &str = "/var/lib/etcd-restore/restore.json";
 /// While this drop-in exists, the unit does not start, neither at boot nor manually nor by another run.
 const FENCE: &str = "/etc/systemd/system/etcd.service.d/restore.conf";
 
-/// The steps on one host.
+/// What a step does. The role has them in this order, in blocks that report a failure by its phase.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+enum Action {
+    /// Copy the snapshot to the host.
+    Send,
+    /// End the run, because a host is not ready.
+    GiveUp,
+    /// Keep a record of each phase.
+    Record,
+    Stop,
+    Restore,
+    /// Rename the restored data of a host that had none before.
+    Empty,
+    /// Put the previous data back.
+    RollBack,
+    Start,
+}
+
+/// The result of `state=restore` and `state=restore_ready`.
+#[derive(Serialize)]
+struct Planned<'a> {
+    steps: Vec<Task<Action>>,
+    restore: &'a Plan,
+    hosts: BTreeMap<&'a str, Host<'a>>,
+    failing: Failing,
+}
+
+/// The plan for one host. The role does not read the booleans of its steps, which earlier releases returned.
 #[derive(Debug, Serialize)]
 pub(crate) struct Host<'a> {
     /// Whether the snapshot replaces its data.
@@ -48,26 +78,45 @@ pub(crate) struct Failing {
 }
 
 impl Plan {
-    /// The steps on each host of the cluster.
-    pub(crate) fn tasks(&self) -> BTreeMap<&str, Host<'_>> {
-        let hosts = || self.hosts.iter().map(String::as_str);
-        let delegate = hosts().find(|host| self.starts(host));
-        hosts().map(|host| (host, self.task(host, delegate == Some(host)))).collect()
+    pub(crate) fn outcome(&self, context: &Context) -> Outcome {
+        let steps = self.steps();
+        let delegate = self.hosts.iter().find(|host| steps.has(Action::Start, host));
+        let hosts = self.hosts.iter().map(|host| (host.as_str(), self.host(host, &steps, delegate == Some(host))));
+        Outcome::new(false).with_fields(Planned {
+            steps: steps.tasks(context.check_mode),
+            restore: self,
+            hosts: hosts.collect(),
+            failing: self.failing(context.check_mode),
+        })
     }
 
-    /// Whether the host has data at the end, and so starts its member.
-    fn starts(&self, host: &str) -> bool {
-        !self.empty.iter().any(|empty| empty == host)
+    fn steps(&self) -> StepList<Action> {
+        let mut steps = StepList::default();
+        for host in &self.hosts {
+            let (noted, has_data) = (self.notes.contains_key(host), !self.empty.contains(host));
+            let all = [
+                (Action::Send, self.sends),
+                (Action::GiveUp, !self.refused.is_empty()),
+                (Action::Record, noted),
+                (Action::Stop, self.moves),
+                (Action::Restore, self.moves && !self.rollback),
+                (Action::Empty, self.moves && !has_data),
+                (Action::RollBack, self.moves && self.rollback && noted && has_data),
+                (Action::Start, has_data),
+            ];
+            all.into_iter().filter(|(_, due)| *due).for_each(|(action, _)| _ = steps.add(action, host));
+        }
+        steps
     }
 
-    fn task(&self, host: &str, is_delegate: bool) -> Host<'_> {
-        let (note, starts) = (self.notes.get(host), self.starts(host));
+    fn host(&self, host: &str, steps: &StepList<Action>, is_delegate: bool) -> Host<'_> {
+        let note = self.notes.get(host);
         Host {
-            restores: self.moves && !self.rollback,
-            returns: self.moves && self.rollback && note.is_some() && starts,
-            empties: self.moves && !starts,
-            starts,
-            noted: note.is_some(),
+            restores: steps.has(Action::Restore, host),
+            returns: steps.has(Action::RollBack, host),
+            empties: steps.has(Action::Empty, host),
+            starts: steps.has(Action::Start, host),
+            noted: steps.has(Action::Record, host),
             time: note.map(|note| note.time.as_str()),
             former_member_id: note.and_then(|note| note.former_member_id.as_deref()),
             hash: is_delegate,
@@ -90,7 +139,7 @@ impl Plan {
     }
 
     /// The messages for a run that fails. In check mode, nothing has begun.
-    pub(crate) fn failing(&self, check_mode: bool) -> Failing {
+    fn failing(&self, check_mode: bool) -> Failing {
         let next = format!("cluster {} did not reach the requested state: {}", self.cluster, self.next);
         let and = |more: &str| if check_mode { next.clone() } else { format!("{next}. {more}") };
         Failing {

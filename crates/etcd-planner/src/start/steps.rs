@@ -1,14 +1,15 @@
 //! The steps that bring the members of a cluster to their desired state.
 
-use super::{ClusterStart, Scope};
+use super::{Action, ClusterStart, Scope};
 use crate::hosts;
 use crate::joining::Entry;
 use crate::live::Listing;
 use crate::observed::{Observed, runs};
 use crate::room;
 use crate::status::size;
-use crate::steps::{Action, StepList};
 use etcd_facts::{DataState, Fact, Member};
+
+type StepList = crate::steps::StepList<Action>;
 
 impl ClusterStart<'_> {
     /// Adds the steps of all its hosts. `queries` is whether the run has to query the clusters first.
@@ -258,14 +259,13 @@ impl ClusterStart<'_> {
 
     /// The end of a run: its changes, and how to use the cluster. Empty without changes.
     pub(super) fn summary(&self, scope: Scope<'_>, steps: &StepList) -> Vec<String> {
-        let mut lines = steps.summary(&self.cluster.hosts);
+        let mut lines = steps.summary(|host| self.cluster.hosts.contains(host));
         let is_outdated =
             |(host, seen): &(&&str, &Observed)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host);
         let outdated: Vec<&str> = self.seen.iter().filter(is_outdated).map(|(host, _)| *host).collect();
         if !outdated.is_empty() {
-            lines.push(format!("restart for earlier changes: {}", ansible_protocol::listed(&outdated)));
+            lines.push(format!("done - restart for earlier changes: {}", ansible_protocol::listed(&outdated)));
         }
-        let mut lines: Vec<String> = lines.into_iter().map(|line| format!("done - {line}")).collect();
         // After a run that only writes files, the cluster may not exist, or listen elsewhere.
         if lines.is_empty() || !scope.steps.launch {
             return lines;

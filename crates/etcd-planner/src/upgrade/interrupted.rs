@@ -3,8 +3,7 @@
 //! The member is started with the release that it has. If it does not serve, its host puts the old one back. Only then
 //! can the rest of the upgrade be planned.
 
-use super::{ClusterPlan, ClusterUpgrade, HostPlan, Upgrade, runs};
-use crate::report::Row;
+use super::{Action, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade, runs};
 use etcd_facts::{DataState, Member};
 use std::collections::BTreeMap;
 
@@ -41,9 +40,11 @@ impl ClusterUpgrade<'_> {
             HostPlan { upgrades: true, unguarded: true, from: next.clone(), to: next.clone(), ..HostPlan::default() };
         upgrade.hosts.insert(host.clone(), plan);
         let wave = upgrade.first_wave(self.cluster.members.len());
-        upgrade.waves.insert(host.clone(), wave);
         let why = format!("its upgrade was interrupted, and cluster {name} has no leader without it");
-        upgrade.rows.push(Row::new(host, format!("start etcd {version}, or put the old release back"), why));
+        upgrade
+            .steps
+            .add(Action::Upgrade { wave }, host)
+            .changes(format!("start etcd {version}, or put the old release back"), why);
         let plan = ClusterPlan { versions, next, remaining: Vec::new(), waiting: Vec::new() };
         upgrade.clusters.insert(name.clone(), plan);
         upgrade.resumes = true;

@@ -1,9 +1,10 @@
 //! The order in which the members of a cluster are upgraded, and the steps on each host.
 
 use super::route::Route;
-use super::{Candidate, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade};
+use super::{Action, Candidate, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade};
 use crate::observed::Live;
 use crate::report::Row;
+use crate::room;
 use etcd_advice::Findings;
 use etcd_config::upgrade::{Gate, Step};
 use etcd_config::version::Version;
@@ -62,15 +63,18 @@ impl ClusterUpgrade<'_> {
         }
         let first = if outage || due.is_empty() { 0 } else { upgrade.first_wave(candidates.len()) };
         let one_is_down = due.iter().any(|(turn, _)| *turn == Turn::Down);
+        let serves = candidates.iter().find(|candidate| candidate.listed.healthy && !due.is_empty());
+        let saves = serves.filter(|_| self.live.is_some()).map(|candidate| &candidate.member.host);
+        if let Some(host) = saves {
+            upgrade.steps.add(Action::Snapshot, host).announce(room::saving(Some(live)));
+            upgrade.saves.insert(self.cluster.name.clone(), host.clone());
+        }
         for (wave, (turn, candidate)) in due.iter().enumerate() {
             let host = &candidate.member.host;
             // A member that is down may have a later version already.
             let to = route.after(candidate.version);
             let keys = candidate.version.map(|from| self.keys(host, from, to)).unwrap_or_default();
             findings.problems.extend(keys.problems);
-            if !outage {
-                upgrade.waves.insert(host.clone(), first + wave);
-            }
             let plan = HostPlan {
                 upgrades: true,
                 ends_downgrade: ends && candidate.version == Some(to),
@@ -85,15 +89,29 @@ impl ClusterUpgrade<'_> {
                 ),
                 translated: keys.translated,
             };
-            upgrade.rows.push(plan.row(host, *turn, candidate.version == Some(to), route.verb()));
+            if plan.installs {
+                upgrade.steps.add(Action::Install, host);
+            }
+            if outage {
+                upgrade.steps.add(Action::StopAll, host);
+                if saves.is_none() && !self.check_mode {
+                    upgrade.steps.add(Action::SaveDatabase, host);
+                }
+                if plan.checks_v2_store {
+                    upgrade.steps.add(Action::CheckData, host);
+                }
+            }
+            let step =
+                upgrade.steps.add(if outage { Action::StartAll } else { Action::Upgrade { wave: first + wave } }, host);
+            step.rows([plan.row(host, *turn, candidate.version == Some(to), route.verb())]);
             if !plan.translated.is_empty() {
-                upgrade.rows.push(Row::new(host, "change its configuration", plan.translated.join(", ")));
+                step.changes("change its configuration", plan.translated.join(", "));
             }
             upgrade.hosts.insert(host.clone(), plan);
         }
         let waiting: Vec<String> = waiting.iter().map(|(_, candidate)| candidate.member.host.clone()).collect();
         let pause = format!("etcd_upgrade_pause_after is {}", self.request.pause_after);
-        upgrade.rows.extend(
+        upgrade.later.extend(
             waiting
                 .iter()
                 .map(|host| Row::new(host, format!("{} etcd to {next} in the next run", route.verb()), pause.as_str())),
@@ -101,11 +119,7 @@ impl ClusterUpgrade<'_> {
         let remaining: Vec<String> = route.steps.iter().skip(1).map(|step| step.to.to_string()).collect();
         if !remaining.is_empty() {
             let steps = format!("{} etcd to {}", route.verb(), remaining.join(", then to "));
-            upgrade.rows.push(Row::new(&self.cluster.name, steps, "the next steps of the whole cluster"));
-        }
-        let serves = candidates.iter().find(|candidate| candidate.listed.healthy && !due.is_empty());
-        if let Some(candidate) = serves.filter(|_| self.live.is_some()) {
-            upgrade.saves.insert(self.cluster.name.clone(), candidate.member.host.clone());
+            upgrade.later.push(Row::new(&self.cluster.name, steps, "the next steps of the whole cluster"));
         }
         let acts = !due.is_empty() || !waiting.is_empty();
         let plan =

@@ -16,9 +16,18 @@ use test_case::test_case;
 
 const HOSTS: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 
+/// The names of the steps. The role has a file for each.
+fn steps(plan: &Value) -> Vec<&str> {
+    let tasks = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles/etcd_upgrade/tasks");
+    let names = plan["steps"].as_array().unwrap().iter().map(|step| step["name"].as_str().unwrap());
+    names.inspect(|name| assert!(tasks.join(name).with_extension("yml").is_file(), "{name}")).collect()
+}
+
 #[test]
 fn the_leader_is_upgraded_last() {
     let plan = Scene::new(&["3.5.36"; 3], "3.6.17").plan();
+    assert_eq!(steps(&plan), ["install", "show", "snapshot", "upgrade", "upgrade", "upgrade"]);
+    assert_eq!(plan["steps"][5]["hosts"], json!([HOSTS[0]]));
     assert_eq!(plan["waves"], json!({ HOSTS[1]: 0, HOSTS[2]: 1, HOSTS[0]: 2 }));
     assert_eq!((&plan["wave_count"], &plan["again"], &plan["acts"]), (&json!(3), &json!(false), &json!(true)));
     assert_eq!((&plan["saves"], &plan["report"]), (&json!({ "etcd": HOSTS[0] }), &plan["table"]));

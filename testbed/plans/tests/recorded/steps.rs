@@ -1,4 +1,4 @@
-//! The steps of `etcd.yml`.
+//! The steps of the playbooks.
 
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
@@ -7,9 +7,14 @@ use serde_json::{Value, json};
 use std::path::Path;
 use test_case::test_case;
 
-/// The names of a host's steps. The role has a file for each step.
+/// The names of a host's steps in role `etcd`.
 pub(crate) fn of<'a>(steps: &'a Value, host: &str) -> Vec<&'a str> {
-    let tasks = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles/etcd/tasks");
+    in_role("etcd", steps, host)
+}
+
+/// The names of a host's steps. The role has a file for each step.
+fn in_role<'a>(role: &str, steps: &'a Value, host: &str) -> Vec<&'a str> {
+    let tasks = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles").join(role).join("tasks");
     let mut names = Vec::new();
     for step in steps.as_array().unwrap() {
         let name = step["name"].as_str().unwrap();
@@ -97,4 +102,51 @@ fn the_summary_names_only_members_that_exist() {
     assert!(without.contains("members etcd-1, etcd-2") && !without.contains("etcd-3"), "{without}");
     let joined = summary(&run.set(json!({ "etcd_init": "existing" })).limit(&[THIRD]));
     assert!(joined.contains("members etcd-1, etcd-2, etcd-3"), "{joined}");
+}
+
+#[test]
+fn a_cluster_is_saved_before_it_is_removed() {
+    let plan = Run::on("healthy").remove().accepted();
+    let saves = plan["snapshots"][0]["host"].as_str().unwrap();
+    assert_eq!(in_role("etcd_remove", &plan["steps"], saves), ["snapshot", "stop", "delete_data", "clean"]);
+    says(&plan["steps"][0]["lines"], &["is saving a snapshot of a database of"]);
+    says(&plan["summary"], &["done - delete the data (192.0.2.11, 192.0.2.12, 192.0.2.13)"]);
+}
+
+#[test_case(&["all"], &["leave"], &["stop", "delete_data", "clean"])]
+#[test_case(&["etcd_clean"], &["leave"], &["stop", "delete_data", "clean"])]
+#[test_case(&["etcd_leave"], &["leave"], &[])]
+#[test_case(&["etcd_stop"], &[], &["stop"])]
+#[test_case(&["etcd_safeguard"], &[], &[])]
+fn tags_select_the_steps_of_a_removal(tags: &[&str], delegate: &[&str], leaving: &[&str]) {
+    let plan = Run::on("healthy").limit(&[THIRD]).tags(tags).remove().accepted();
+    assert_eq!([FIRST, THIRD].map(|host| in_role("etcd_remove", &plan["steps"], host)), [delegate, leaving]);
+}
+
+#[test]
+fn a_removal_reports_the_remaining_members_and_only_real_changes() {
+    let plan = Run::on("healthy").limit(&[THIRD]).remove().accepted();
+    let last = plan["summary"].as_array().unwrap().last().unwrap().as_str().unwrap();
+    assert!(last.contains("etcd-1") && last.contains("etcd-2") && !last.contains("etcd-3"), "{last}");
+    assert_eq!([&plan["leaving"][0]["delegate"], &plan["leaving"][0]["speaker"]], [FIRST; 2]);
+    assert_eq!(Run::on("fresh").remove().accepted()["summary"], json!([]));
+}
+
+#[test]
+fn a_cluster_is_saved_before_it_is_stopped() {
+    let steps = &Run::on("healthy").maintain("etcd_stop").accepted()["steps"];
+    let saves = steps[1]["hosts"][0].as_str().unwrap();
+    assert_eq!(in_role("etcd_maintain", steps, saves), ["snapshot", "stop"]);
+    assert_eq!(steps[2]["hosts"], json!([FIRST, SECOND, THIRD]));
+    let steps = &Run::on("member_down").maintain("etcd_start").accepted()["steps"];
+    assert_eq!([FIRST, THIRD].map(|host| in_role("etcd_maintain", steps, host)), [vec![], vec!["start"]]);
+}
+
+#[test]
+fn a_member_without_data_leaves_before_it_joins() {
+    let steps = &Run::on("data_lost").recover().accepted()["steps"];
+    in_role("etcd_recover", steps, THIRD);
+    let names: Vec<&Value> = steps.as_array().unwrap().iter().map(|step| &step["name"]).collect();
+    assert_eq!(names, ["pause", "stop", "leave", "join"]);
+    assert_eq!(Run::on("healthy").recover().accepted()["steps"], json!([]));
 }

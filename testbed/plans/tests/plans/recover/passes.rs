@@ -34,6 +34,9 @@ fn a_member_that_could_not_be_started_is_not_forgotten() {
     assert_eq!(second["recovery"]["join"], json!(["10.0.0.2"]));
     let third = next(&Scene::new(&[MEMBER; 3]), &second, json!({}));
     assert_eq!((&third["recovery"]["passes"], &third["recovery"]["tried"]), (&json!(2), &json!({})));
+    // Its old failure is still registered while no pass starts members.
+    let fourth = next(&Scene::new(&[MEMBER; 3]), &third, failed(true));
+    assert_eq!(fourth["recovery"]["tried"], json!({}));
     // Another play has nothing to do with that, whatever is still registered.
     let other = scene.ask("first", true).ask("started", failed(true)).outcome();
     assert_eq!((&other["recovery"]["passes"], &other["recovery"]["tried"]), (&json!(0), &json!({})));

@@ -15,35 +15,7 @@
     # Each member checks each user's password.
     timeout: "{{ _etcd_parsed_timeout | int + 2 * _etcd_authentication.users | length }}"
     repair: true
-  when: _etcd_recover_this.repairs_logins
+  when: inventory_hostname in _etcd_recover_step.hosts
   # The next pass reports what is left, and makes the other repairs.
   ignore_errors: true
   register: _etcd_recover_logins
-
-- name: Reset the password of root
-  when: _etcd_recover_this.resets_password
-  any_errors_fatal: true
-  block:
-    # Without a login, it cannot check the other members. The plan has done that.
-    - name: Stop the member
-      quorum.etcd.etcd_service:
-        state: stopped
-        force: true
-
-    - name: Set the password of root with a temporary certificate
-      quorum.etcd.etcd_service:
-        state: password_reset
-        binary: "{{ _etcd_parsed_binary }}"
-
-  always:
-    - name: Start the member again
-      quorum.etcd.etcd_service:
-        state: started
-
-- name: Write the new root password
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: write_password.yml
-    rolespec_validate: false
-    public: false
-  when: _etcd_recover_this.resets_password

@@ -8,4 +8,4 @@
     delete_v2_store: "{{ 'v2_store' in _etcd_member.forced }}"
     downgrade: "{{ 'downgrade' in _etcd_member.forced }}"
     force: "{{ 'restart' in _etcd_member.forced or _etcd_upgrade_this.unguarded }}"
-  when: _etcd_upgrade_plan.waves[inventory_hostname] | default(-1) == _etcd_upgrade_wave
+  when: inventory_hostname in _etcd_upgrade_step.hosts

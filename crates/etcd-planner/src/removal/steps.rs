@@ -1,0 +1,82 @@
+//! The steps of role `etcd_remove`.
+
+use super::{ClusterRemoval, HostRemoval, Removal};
+use crate::observed::{Observed, runs};
+use crate::report::Row;
+use crate::room;
+use crate::steps::StepList;
+use serde::Serialize;
+
+/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+pub(super) enum Action {
+    /// Delete scrape targets.
+    Deregister,
+    /// Save a cluster that is removed as a whole.
+    Snapshot,
+    /// Take the members out of the files of applications.
+    UpdateConsumers,
+    /// Restart the last one that leaves, so that its clients look for the remaining members.
+    Restart,
+    Leave,
+    Stop,
+    DeleteData,
+    /// Delete configuration, certificates and units.
+    Clean,
+    RemovePackages,
+}
+
+impl ClusterRemoval<'_> {
+    /// Adds the steps for what was decided about the cluster and its hosts.
+    pub(super) fn steps(&self, removal: &mut Removal) {
+        let Removal { steps, hosts, leaving, snapshots, results, .. } = removal;
+        let name = &self.cluster.name;
+        for snapshot in snapshots.iter().filter(|snapshot| snapshot.cluster == *name) {
+            let step = steps.add(Action::Snapshot, &snapshot.host);
+            step.changes("save a last snapshot", format!("cluster {name} is removed"))
+                .announce(room::saving(self.view));
+        }
+        let leaving: Vec<_> = leaving.iter().filter(|leaving| leaving.cluster == *name).collect();
+        for leaving in &leaving {
+            let row =
+                Row::new(&leaving.label, format!("leave cluster {name}"), format!("{} removes it", leaving.delegate));
+            steps.add(Action::Leave, &leaving.delegate).rows([row]);
+        }
+        if let Some(roster) = self.roster.as_ref().filter(|_| !leaving.is_empty()) {
+            let stays = roster.peers.iter().filter(|peer| leaving.iter().all(|leaving| leaving.label != peer.label));
+            results.push(format!("cluster {name} has the members {}", super::labels(stays)));
+            let in_run = self.going().map(|member| &member.host);
+            steps.add_all(Action::UpdateConsumers, in_run.filter(|_| self.cluster.has_consumers));
+        }
+        for (host, seen) in &self.seen {
+            if let Some(going) = hosts.get(*host) {
+                self.on_host(host, seen, going, steps);
+            }
+        }
+    }
+
+    /// The steps also run where nothing seems to be left, because an interrupted run may have left a part.
+    fn on_host(&self, host: &str, seen: &Observed, going: &HostRemoval, steps: &mut StepList<Action>) {
+        let why = if going.ends { "its whole cluster is removed" } else { "its cluster goes on without it" };
+        let mut add = |action, what: &str, changes: bool| {
+            steps.add(action, host).rows(changes.then(|| Row::new(host, what, why)));
+        };
+        let (all, tags) = (self.request.all, self.request.steps);
+        if going.restarts {
+            add(Action::Restart, "restart, so that its clients look for the remaining members", true);
+        }
+        if all || tags.stop {
+            add(Action::Stop, "stop and disable etcd", runs(seen) || seen.unit.unit_file_state == "enabled");
+        }
+        if going.deletes_data {
+            add(Action::DeleteData, "delete the data", going.member_id.is_some());
+        }
+        if going.cleans {
+            add(Action::Clean, "delete the configuration", seen.configured().is_some());
+        }
+        if going.removes_packages && (all || tags.packages) {
+            add(Action::RemovePackages, "remove the packages", seen.version.is_some());
+        }
+    }
+}

@@ -1,0 +1,77 @@
+//! The steps that role `etcd` can take.
+
+use serde::Serialize;
+
+/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+pub(crate) enum Action {
+    /// Check whether the hosts of new members are ready for etcd.
+    Preflight,
+    /// Check that the CA key can be decrypted.
+    DecryptCaKey,
+    /// Remove the existing cluster.
+    Clean,
+    /// Stop and disable other instances of etcd.
+    StopForeign,
+    /// Query the clusters, also from members that are not in the run.
+    Inspect,
+    InspectOthers,
+    /// Plan with the results, and carry that plan out.
+    PlanAgain,
+    /// Rename the data of a member that was removed from its cluster.
+    RenameStaleData,
+    /// Wait until applications know an endpoint that remains.
+    KeepConsumers,
+    /// Change users, roles and permissions of a running cluster. It comes before any file, so a wrong password changes nothing.
+    Authenticate,
+    /// Write a new root password to members that the run does not configure.
+    WritePassword,
+    InstallPackages,
+    InstallArchive,
+    /// Write all files, or only those that a tag names.
+    Configure,
+    WriteDirectories,
+    /// The CA stays on the controller, and each key on its host.
+    RequestCertificate,
+    CreateCa,
+    RenewCa,
+    InstallCertificate,
+    /// Require the peer name, once all certificates have it.
+    RestrictPeers,
+    /// Start without waiting: the first member of a new cluster, and then all others if there are more hosts than forks.
+    StartFirst,
+    StartAll,
+    /// Start members, and wait until they serve.
+    Start,
+    /// Plan the restarts of members that run with older files, and carry them out.
+    PlanRestarts,
+    /// At most one member of each cluster is in a wave.
+    Restart {
+        wave: usize,
+    },
+    /// Configure the members of a new cluster as those of an existing one.
+    FinishBootstrap,
+    /// Like `Authenticate` and `WritePassword`, for a cluster that this run has started.
+    #[serde(rename = "authenticate")]
+    AuthenticateStarted,
+    #[serde(rename = "write_password")]
+    WritePasswordStarted,
+    /// Change the peer URL of the only member.
+    MoveMember,
+    /// Disarm `NOSPACE`.
+    Disarm,
+    /// Report a change that check mode cannot try, because it needs the new configuration.
+    Predict,
+    Join {
+        wave: usize,
+    },
+    /// Configure members that have joined like all others.
+    #[serde(rename = "finish_bootstrap")]
+    FinishJoin,
+    /// List new members in the files of members that are not in the run.
+    UpdateOthers,
+    /// Write scrape targets.
+    Register,
+    RefreshConsumers,
+}

@@ -1,0 +1,29 @@
+---
+- name: Clean up the host
+  when: inventory_hostname in _etcd_remove_step.hosts
+  tags: [etcd_data]
+  block:
+    - name: Remove configuration, certificates, unit and environment
+      quorum.etcd.etcd_conf:
+        config_state: absent
+        files: "{{ _etcd_remove_files }}"
+        units: [etcd-backup.timer, etcd-drill.timer, etcd-defrag.timer]
+        directories:
+          - {path: /etc/etcd, state: absent}
+          - {path: /var/lib/etcd-backup, state: absent}
+          - {path: /var/lib/etcd-status, state: absent}
+
+    - name: Remove snapshots of interrupted restores
+      quorum.etcd.etcd_send:
+        dest: "{{ _etcd_parsed_restore_dir }}/.quorum-restore-none.db"
+        state: absent
+
+    - name: Make systemd forget the unit
+      quorum.etcd.etcd_service:
+        kill: true
+        force: true
+      environment:
+        # This is the last module on the host, so its executable goes, too.
+        QUORUM_ETCD_UNINSTALL: 'true'
+      # In check mode the unit still exists, and its stop was reported already.
+      when: not ansible_check_mode
