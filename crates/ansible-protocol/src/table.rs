@@ -341,6 +341,24 @@ pub trait Module {
     fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure>;
 }
 
+/// Declares a [`Module`] whose work is one function of a library.
+#[macro_export]
+macro_rules! module {
+    ($name:ident, $spec:expr, $params:ty, $run:path) => {
+        /// The module.
+        pub struct $name;
+
+        impl $crate::Module for $name {
+            type Params = $params;
+            const SPEC: $crate::ModuleSpec = $spec;
+
+            fn run(params: $params, context: &$crate::Context) -> Result<$crate::Outcome, $crate::Failure> {
+                $run(params, context)
+            }
+        }
+    };
+}
+
 /// A module in the table of the multi-call executable.
 #[derive(Clone, Copy)]
 pub struct Entry {

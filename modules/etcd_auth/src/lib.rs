@@ -3,16 +3,4 @@
 /// The documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-
-/// The module.
-pub struct EtcdAuth;
-
-impl Module for EtcdAuth {
-    type Params = etcd_rbac::Params;
-    const SPEC: ModuleSpec = spec::SPEC;
-
-    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
-        etcd_rbac::run(params, context)
-    }
-}
+ansible_protocol::module!(EtcdAuth, spec::SPEC, etcd_rbac::Params, etcd_rbac::run);

@@ -3,16 +3,4 @@
 /// The documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-
-/// The module.
-pub struct EtcdConf;
-
-impl Module for EtcdConf {
-    type Params = etcd_files::Params;
-    const SPEC: ModuleSpec = spec::SPEC;
-
-    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
-        etcd_files::run(params, context)
-    }
-}
+ansible_protocol::module!(EtcdConf, spec::SPEC, etcd_files::Params, etcd_files::run);

@@ -4,16 +4,4 @@
 /// The documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-
-/// The module.
-pub struct EtcdConsumer;
-
-impl Module for EtcdConsumer {
-    type Params = etcd_consumers::Params;
-    const SPEC: ModuleSpec = spec::SPEC;
-
-    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
-        etcd_consumers::run(params, context)
-    }
-}
+ansible_protocol::module!(EtcdConsumer, spec::SPEC, etcd_consumers::Params, etcd_consumers::run);

@@ -4,16 +4,4 @@
 /// The option table and documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-
-/// The module.
-pub struct EtcdData;
-
-impl Module for EtcdData {
-    type Params = etcd_operations::data::Params;
-    const SPEC: ModuleSpec = spec::SPEC;
-
-    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
-        etcd_operations::data::run(params, context)
-    }
-}
+ansible_protocol::module!(EtcdData, spec::SPEC, etcd_operations::data::Params, etcd_operations::data::run);

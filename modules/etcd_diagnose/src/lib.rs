@@ -4,16 +4,4 @@
 /// The option table and documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-
-/// The module.
-pub struct EtcdDiagnose;
-
-impl Module for EtcdDiagnose {
-    type Params = ansible_protocol::Object;
-    const SPEC: ModuleSpec = spec::SPEC;
-
-    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
-        etcd_report::diagnose::run(params, context)
-    }
-}
+ansible_protocol::module!(EtcdDiagnose, spec::SPEC, ansible_protocol::Object, etcd_report::diagnose::run);

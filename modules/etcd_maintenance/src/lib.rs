@@ -3,16 +3,9 @@
 /// The option table and documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-
-/// The module.
-pub struct EtcdMaintenance;
-
-impl Module for EtcdMaintenance {
-    type Params = etcd_operations::maintenance::Params;
-    const SPEC: ModuleSpec = spec::SPEC;
-
-    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
-        etcd_operations::maintenance::run(params, context)
-    }
-}
+ansible_protocol::module!(
+    EtcdMaintenance,
+    spec::SPEC,
+    etcd_operations::maintenance::Params,
+    etcd_operations::maintenance::run
+);

@@ -3,16 +3,4 @@
 /// The option table and documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-
-/// The module.
-pub struct EtcdRelease;
-
-impl Module for EtcdRelease {
-    type Params = etcd_operations::release::Params;
-    const SPEC: ModuleSpec = spec::SPEC;
-
-    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
-        etcd_operations::release::run(params, context)
-    }
-}
+ansible_protocol::module!(EtcdRelease, spec::SPEC, etcd_operations::release::Params, etcd_operations::release::run);
