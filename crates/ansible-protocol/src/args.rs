@@ -205,7 +205,8 @@ impl Check {
 }
 
 /// The most similar known name for a mistyped one, if there is one.
-pub(crate) fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+#[must_use]
+pub fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     known
         .map(|candidate| (strsim::damerau_levenshtein(name, candidate), candidate))
         .filter(|(distance, candidate)| {
@@ -217,7 +218,8 @@ pub(crate) fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> O
 }
 
 /// The known name that differs from this one in a letter or two. One that continues the other was probably chosen on purpose.
-pub(crate) fn misspelt<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+#[must_use]
+pub fn misspelt<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
     known
         .filter(|candidate| !candidate.starts_with(name) && !name.starts_with(candidate))
         .map(|candidate| (strsim::damerau_levenshtein(name, candidate), candidate))

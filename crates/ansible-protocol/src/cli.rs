@@ -179,15 +179,3 @@ fn write_out(text: &str) -> ExitCode {
         Err(_) => ExitCode::from(1),
     }
 }
-
-/// The most similar known name for a mistyped one, for modules that check names themselves.
-#[must_use]
-pub fn nearest<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    args::nearest(name, known)
-}
-
-/// The known name that differs from this one in a letter or two, for names that others may use too.
-#[must_use]
-pub fn misspelt<'a>(name: &str, known: impl Iterator<Item = &'a str>) -> Option<&'a str> {
-    args::misspelt(name, known)
-}

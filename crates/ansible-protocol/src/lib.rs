@@ -36,12 +36,12 @@ mod task;
 /// JSON as YAML.
 mod yaml;
 
-pub use args::{Arguments, read_arguments};
-pub use cli::{main, misspelt, nearest};
+pub use args::{Arguments, misspelt, nearest, read_arguments};
+pub use cli::main;
 pub use coerce::boolean;
 pub use listing::listed;
 pub use mask::Masker;
-pub use preview::{Preview, parameters};
+pub use preview::Preview;
 pub use result::{Diff, ErrorKind, Failure, Outcome};
 pub use table::{Context, Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
 pub use task::Hooks;

@@ -1,6 +1,6 @@
 //! What a module would change, for other modules.
 
-use crate::{Failure, Masker, Module, ModuleSpec, Object, params, read_arguments};
+use crate::{Failure, Masker, ModuleSpec, Object, params, read_arguments};
 use serde::de::DeserializeOwned;
 
 /// What a module would change.
@@ -10,11 +10,6 @@ pub struct Preview {
     pub changes: Vec<String>,
     /// The warnings of the module.
     pub warnings: Vec<String>,
-}
-
-/// Converts the options of module `M` to its parameters. The masker knows their secrets.
-pub fn parameters<M: Module>(options: Object) -> (Result<M::Params, Failure>, Masker) {
-    M::SPEC.parameters(options)
 }
 
 impl ModuleSpec {

@@ -79,8 +79,6 @@ pub struct Key {
     pub now: Now,
     /// Whether only the first start of a member reads the key.
     pub bootstrap_only: bool,
-    /// Whether the key names a file that etcd reads at each TLS handshake. Then new content needs no restart, but another path does.
-    pub reload: bool,
 }
 
 impl Key {

@@ -3,11 +3,10 @@
 //! Files are compared by the values that etcd reads. Differences in order, comments, quotes and line breaks are
 //! ignored, and so is the difference between `24` and `"24"` for a string.
 
-use crate::catalogue::{KEYS, Key, Kind, find, normalise};
+use crate::catalogue::{KEYS, find, normalise};
 use crate::yaml;
 use ansible_protocol::Object;
 use serde_json::Value;
-use std::path::PathBuf;
 
 /// The string is not a valid configuration file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -102,26 +101,6 @@ pub fn pending_restart(config_now: &str, config_started: &str) -> Result<Vec<Str
     Ok(restart_keys(&changed_keys(&parse(config_started)?, &parse(config_now)?)))
 }
 
-/// The TLS files in the configuration: those that etcd reads at each handshake, and those that it reads only at its start.
-#[must_use]
-pub fn tls_files(config: &Object) -> (Vec<PathBuf>, Vec<PathBuf>) {
-    let (mut reloaded, mut read_once) = (Vec::new(), Vec::new());
-    for section in ["client-transport-security", "peer-transport-security"] {
-        let Some(Kind::Section(keys)) = find(section).map(|key| key.kind) else { continue };
-        let path = |key: &Key| {
-            let path = config.get(section)?.get(key.name)?.as_str()?;
-            (!path.is_empty()).then(|| PathBuf::from(path))
-        };
-        reloaded.extend(keys.iter().filter(|key| key.reload).filter_map(path));
-        read_once.extend(keys.iter().filter(|key| key.name == "trusted-ca-file").filter_map(path));
-    }
-    for paths in [&mut reloaded, &mut read_once] {
-        paths.sort();
-        paths.dedup();
-    }
-    (reloaded, read_once)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -168,16 +147,6 @@ mod tests {
     #[test_case("just text", false)]
     fn reads_only_mappings(text: &str, fine: bool) {
         assert_eq!(parse(text).is_ok(), fine);
-    }
-
-    #[test]
-    fn tells_files_read_once_from_files_read_at_every_handshake() {
-        let config = json!({
-            "client-transport-security": { "cert-file": "/c", "key-file": "/k", "trusted-ca-file": "/ca" },
-            "peer-transport-security": { "cert-file": "/c", "key-file": "/k2", "trusted-ca-file": "/ca" },
-        });
-        let paths = |paths: &[&str]| paths.iter().map(PathBuf::from).collect::<Vec<_>>();
-        assert_eq!(tls_files(&object(config)), (paths(&["/c", "/k", "/k2"]), paths(&["/ca"])));
     }
 
     /// Strings that YAML 1.1 would read as other types are quoted, and long lists of URLs stay on one line.

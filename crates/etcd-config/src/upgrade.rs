@@ -66,12 +66,6 @@ impl Step {
         self.from.series() == self.to.series()
     }
 
-    /// Whether the step leads to an older series, which needs etcd's downgrade protocol.
-    #[must_use]
-    pub fn is_downgrade(self) -> bool {
-        self.to.series() < self.from.series()
-    }
-
     /// The conditions of the step. Unknown for series that are newer than this table ([`is_newer`]).
     #[must_use]
     pub fn gates(self) -> &'static [Gate] {

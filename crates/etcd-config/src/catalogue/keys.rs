@@ -20,17 +20,12 @@ const FROM_36: Since = [-1, -1, 0, 0];
 const FROM_37: Since = [-1, -1, -1, 0];
 
 const fn key(name: &'static str, kind: Kind, since: Since) -> Key {
-    Key { name, kind, since, now: Now::Same, bootstrap_only: false, reload: false }
+    Key { name, kind, since, now: Now::Same, bootstrap_only: false }
 }
 
 /// A key that only the first start of a member reads.
 const fn bootstrap(name: &'static str, kind: Kind, since: Since) -> Key {
     Key { bootstrap_only: true, ..key(name, kind, since) }
-}
-
-/// A key that names a file which etcd reads at each TLS handshake.
-const fn reloaded(name: &'static str, since: Since) -> Key {
-    Key { reload: true, ..key(name, Text, since) }
 }
 
 /// A key that later releases have renamed or removed.
@@ -45,10 +40,11 @@ const NO_DISCOVERY: Now = Now::Gone("v2 discovery was removed, use discovery-con
 
 /// The keys of `client-transport-security` and `peer-transport-security`.
 pub const SECURITY: &[Key] = &[
-    reloaded("cert-file", ALL),
-    reloaded("key-file", ALL),
-    reloaded("client-cert-file", FROM_35),
-    reloaded("client-key-file", FROM_35),
+    // etcd reads these four files at each TLS handshake. So new content needs no restart, but another path does.
+    key("cert-file", Text, ALL),
+    key("key-file", Text, ALL),
+    key("client-cert-file", Text, FROM_35),
+    key("client-key-file", Text, FROM_35),
     key("trusted-ca-file", Text, ALL),
     key("client-cert-auth", Bool, ALL),
     key("auto-tls", Bool, ALL),

@@ -145,7 +145,7 @@ proptest! {
     #[test]
     fn every_supported_version_has_a_path_to_newer_ones(one in any_version(4..8), other in any_version(4..8)) {
         let steps = path(one.min(other), one.max(other), &Releases::known());
-        prop_assert!(steps.is_ok_and(|steps| steps.iter().all(|step| !step.is_downgrade())));
+        prop_assert!(steps.is_ok_and(|steps| steps.iter().all(|step| step.to.series() >= step.from.series())));
     }
 }
 
