@@ -14,7 +14,7 @@ use etcd_cluster::{block_on, hex};
 use jiff::Timestamp;
 use serde_json::Value;
 use std::time::Duration;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// The interval between two reads of the keys.
 const POLL: Duration = Duration::from_millis(500);
@@ -59,8 +59,7 @@ async fn await_turn(config: &Config, begun: Timestamp) -> Result<Turn, Failure> 
         cluster_id: 0,
         trouble: String::new(),
     };
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut poll = etcd_cluster::polling(POLL);
     loop {
         poll.tick().await;
         let until = Instant::now() + LOOK;

@@ -6,7 +6,7 @@ use crate::view::{self, ClusterView, MemberView};
 use crate::{guard, hex};
 use ansible_protocol::{ErrorKind, Failure};
 use std::time::Duration;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// How long to wait for an election before the cluster counts as leaderless.
 const ELECTION: Duration = Duration::from_secs(4);
@@ -26,8 +26,7 @@ pub struct Led {
 /// Fails if no endpoint answers. The message contains the cause for each endpoint.
 pub async fn find(session: &Session) -> Result<Led, Failure> {
     let patience = session.deadline().min(Instant::now() + ELECTION);
-    let mut poll = tokio::time::interval(Duration::from_millis(200));
-    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut poll = crate::polling(Duration::from_millis(200));
     loop {
         poll.tick().await;
         let view = match Box::pin(ClusterView::observe(session)).await {

@@ -34,6 +34,8 @@ pub mod turn;
 pub mod view;
 
 use ansible_protocol::{ErrorKind, Failure};
+use std::time::Duration;
+use tokio::time::{Interval, MissedTickBehavior};
 
 /// Runs a future on the current thread.
 ///
@@ -46,6 +48,14 @@ pub fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T
         .build()
         .map_err(|error| Failure::new(ErrorKind::Io, format!("cannot start the network runtime: {error}")))?
         .block_on(future)
+}
+
+/// The pace of a loop that waits for something. The first tick is at once, and a slow round causes no burst of ticks.
+#[must_use]
+pub fn polling(period: Duration) -> Interval {
+    let mut poll = tokio::time::interval(period);
+    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    poll
 }
 
 /// Formats an ID in hexadecimal, as etcdctl prints it.

@@ -114,8 +114,7 @@ async fn write_for(session: &Session, size: Size, seconds: u64, free: u64) -> Re
     let begun = Instant::now();
     let end = tokio::time::sleep(Duration::from_secs(seconds));
     tokio::pin!(end);
-    let mut checks = tokio::time::interval(CHECK);
-    checks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut checks = crate::polling(CHECK);
     let mut times = Times::default();
     let stopped = loop {
         tokio::select! {

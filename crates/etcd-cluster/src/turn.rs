@@ -14,7 +14,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
 use std::time::Duration;
 use tokio::sync::oneshot;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// The duration of the lease.
 const LASTS: Duration = Duration::from_secs(20);
@@ -94,8 +94,7 @@ pub async fn take(session: &Session, purpose: Purpose<'_>) -> Result<Asked, Fail
     let session = session.avoiding(purpose.avoid);
     let begun = Instant::now();
     let mut heard = begun;
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut poll = crate::polling(POLL);
     loop {
         poll.tick().await;
         let asked = Instant::now();
@@ -117,8 +116,7 @@ pub async fn take(session: &Session, purpose: Purpose<'_>) -> Result<Asked, Fail
 /// Waits until no run has the turn, or until the session's deadline. Returns early if the cluster cannot be asked.
 pub async fn until_free(session: &Session) {
     let mut heard = Instant::now();
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut poll = crate::polling(POLL);
     loop {
         poll.tick().await;
         let asked = Instant::now();

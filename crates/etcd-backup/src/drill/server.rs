@@ -16,7 +16,7 @@ use etcd_host::snapshot::{Access, Fingerprint, Permission};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// The interval between two attempts to query it.
 const POLL: Duration = Duration::from_millis(100);
@@ -115,8 +115,7 @@ impl Server {
 async fn answer(connection: &Connection, server: &mut Server, revision: i64) -> Result<Option<Answer>, Failure> {
     let base = Session::new(connection)?;
     let deadline = Instant::now() + Duration::from_secs(connection.timeout);
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut poll = etcd_cluster::polling(POLL);
     loop {
         poll.tick().await;
         if server.etcd.ended().is_some() {

@@ -15,7 +15,7 @@ use etcd_cluster::{hex, leader};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::time::Duration;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// A member's database before and after, in bytes.
 pub(crate) struct Sizes {
@@ -223,8 +223,7 @@ impl<'a> Work<'a> {
     async fn until_room(&self, member: &MemberView) -> Result<(), Failure> {
         let mut member = member.clone();
         let in_use = |member: &MemberView| member.status.as_ref().map(|status| status.db_size_in_use);
-        let mut poll = tokio::time::interval(Duration::from_secs(1));
-        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut poll = etcd_cluster::polling(Duration::from_secs(1));
         let mut unchanged = 0;
         while self.wanted.compact && unchanged < 5 && self.disks.check(&member).is_err() {
             poll.tick().await;
@@ -251,8 +250,7 @@ impl<'a> Work<'a> {
     /// Waits until all members serve. The one that was just defragmented may need a moment.
     async fn until_all_serve(&self, id: u64) -> Result<ClusterView, Failure> {
         let patience = self.session.deadline().min(Instant::now() + Duration::from_secs(30));
-        let mut poll = tokio::time::interval(Duration::from_millis(200));
-        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut poll = etcd_cluster::polling(Duration::from_millis(200));
         let mut previous = None;
         loop {
             poll.tick().await;

@@ -12,7 +12,7 @@ use etcd_cluster::downgrade;
 use etcd_cluster::leader::{self, Led};
 use etcd_cluster::view::{self, ClusterView, Health, MemberView};
 use std::time::Duration;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// The interval between checks while waiting.
 const POLL: Duration = Duration::from_millis(100);
@@ -60,8 +60,7 @@ impl<'a> Work<'a> {
     ///
     /// Returns why a step failed or was refused, or what was missing at the deadline.
     pub(crate) async fn converge(&mut self, mut led: Led) -> Result<ClusterView, Failure> {
-        let mut poll = tokio::time::interval(POLL);
-        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut poll = etcd_cluster::polling(POLL);
         let mut last: Option<(Step, Trouble)> = None;
         loop {
             // After a completed step, the next one follows at once.

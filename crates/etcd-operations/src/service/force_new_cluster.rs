@@ -22,7 +22,7 @@ use etcd_host::systemd::Unit;
 use serde_json::json;
 use std::path::Path;
 use std::time::Duration;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// Makes the stopped member the only one of its cluster. It is stopped again afterwards.
 ///
@@ -86,8 +86,7 @@ impl ForceNewCluster {
 
     async fn until_only_member(&mut self, params: &Params, identity: &Identity) -> Result<(), Failure> {
         let session = self.0.session(params)?;
-        let mut poll = tokio::time::interval(Duration::from_millis(100));
-        poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let mut poll = etcd_cluster::polling(Duration::from_millis(100));
         loop {
             poll.tick().await;
             let trouble = match self.attempt(&session, identity).await {

@@ -118,8 +118,7 @@ async fn without_answers(
 async fn follows(params: &Params, session: &Session) -> Option<bool> {
     // A member waits for up to twice its election timeout before it starts an election.
     let until = Instant::now() + ELECTION.max(params.started().election_timeout * 3);
-    let mut poll = tokio::time::interval(POLL * 5);
-    poll.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    let mut poll = etcd_cluster::polling(POLL * 5);
     loop {
         poll.tick().await;
         match has_leader(session, &params.own_urls()).await {

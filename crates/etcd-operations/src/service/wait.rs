@@ -70,8 +70,7 @@ pub async fn until_serving(
     run: Run<'_>,
     state: &impl Fn() -> Result<Unit, Failure>,
 ) -> Result<(ClusterView, u64), Trouble> {
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    let mut poll = etcd_cluster::polling(POLL);
     let mut session = session.clone();
     let mut previous: Option<Failure> = None;
     let mut announcement = Announcement { next: Instant::now() + ANNOUNCES, missing: false, repeated: false };

@@ -7,7 +7,7 @@ use etcd_cluster::view::{ClusterView, status};
 use etcd_cluster::{downgrade, leader};
 use etcd_config::version::Version;
 use std::cmp::Ordering;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// Waits until all members report that the cluster has agreed on the version, which takes a few seconds, and that no
 /// downgrade is under way. One to an older version is cancelled. Does nothing while a member has another version.
@@ -31,8 +31,7 @@ pub(super) async fn until_agreed(
         // It is not necessary.
         let _ = leader::transfer(&session.with_deadline(session.soon()), view, id).await;
     }
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut poll = etcd_cluster::polling(POLL);
     for url in view.members.iter().filter_map(|member| member.client_urls.first()) {
         loop {
             let state = match disagreement(session, view, url, version).await {

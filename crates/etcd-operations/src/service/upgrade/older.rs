@@ -9,7 +9,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
 use etcd_cluster::view::{ClusterView, Health, status};
 use etcd_config::version::Version;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 /// Waits until all members have converted their data for an older version. After an unfinished upgrade, it still has the
 /// old format.
@@ -18,8 +18,7 @@ use tokio::time::{Instant, MissedTickBehavior};
 ///
 /// Fails if etcd refuses the downgrade, or with kind `timeout` if the members are not ready by the session's deadline.
 pub(super) async fn prepare(session: &Session, view: &ClusterView, to: Version) -> Result<(), Failure> {
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut poll = etcd_cluster::polling(POLL);
     while let Some(member) = unprepared(session, view, to).await? {
         if Instant::now() >= session.deadline() {
             let msg = format!(

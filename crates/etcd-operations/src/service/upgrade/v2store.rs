@@ -16,7 +16,7 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
-use tokio::time::{Instant, MissedTickBehavior};
+use tokio::time::Instant;
 
 const POLL: Duration = Duration::from_millis(50);
 
@@ -164,8 +164,7 @@ async fn rewrite(
         config.insert("enable-v2".into(), json!(deletes));
     })?;
     let (session, url) = (etcd.session(params)?, etcd.url.clone());
-    let mut poll = tokio::time::interval(POLL);
-    poll.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    let mut poll = etcd_cluster::polling(POLL);
     let mut last = None;
     let result = loop {
         poll.tick().await;
