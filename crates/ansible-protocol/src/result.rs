@@ -90,6 +90,12 @@ impl Failure {
         self
     }
 
+    /// Whether the cause may be temporary, as during an election.
+    #[must_use]
+    pub fn is_passing(&self) -> bool {
+        matches!(self.kind, ErrorKind::NoLeader | ErrorKind::Unreachable | ErrorKind::Timeout)
+    }
+
     /// The JSON object to print.
     #[must_use]
     pub fn into_object(self) -> Object {

@@ -101,8 +101,7 @@ struct Memory {
 impl Memory {
     /// Whether a failure may pass, as one during an election does.
     fn is_passing(&self, failure: &Failure, config: &Config) -> bool {
-        let passes = matches!(failure.kind, ErrorKind::NoLeader | ErrorKind::Unreachable | ErrorKind::Timeout);
-        passes && self.heard.elapsed() < config.grace
+        failure.is_passing() && self.heard.elapsed() < config.grace
     }
 
     fn note(&mut self, claim: Option<i64>) {

@@ -105,7 +105,7 @@ pub async fn take(session: &Session, purpose: Purpose<'_>) -> Result<Asked, Fail
             }
             Ok(Tried::Held(_)) => heard = asked,
             Err(reason) if takes_no_claims(&reason) => return Ok(Asked::Untaken { reason, serves: true }),
-            Err(reason) if !is_passing(&reason) || heard.elapsed() >= ELECTION => {
+            Err(reason) if !reason.is_passing() || heard.elapsed() >= ELECTION => {
                 return Ok(Asked::Untaken { reason, serves: false });
             }
             Err(_) => {}
@@ -127,7 +127,7 @@ pub async fn until_free(session: &Session) {
         match holder.await {
             Ok(None) => return,
             Ok(Some(_)) => heard = asked,
-            Err(reason) if !is_passing(&reason) || heard.elapsed() >= ELECTION => return,
+            Err(reason) if !reason.is_passing() || heard.elapsed() >= ELECTION => return,
             Err(_) => {}
         }
         if asked >= session.deadline() {
@@ -246,11 +246,6 @@ async fn anywhere(session: &Session, time: Duration, ask: impl AsyncFn(MemberCli
 /// Whether the cluster rejects writes because of an alarm, but still serves reads.
 fn takes_no_claims(failure: &Failure) -> bool {
     ["space exceeded", "corrupt cluster"].iter().any(|part| failure.msg.contains(part))
-}
-
-/// Whether the error may be temporary, as during an election.
-fn is_passing(failure: &Failure) -> bool {
-    matches!(failure.kind, ErrorKind::NoLeader | ErrorKind::Unreachable | ErrorKind::Timeout)
 }
 
 fn waited_in_vain(purpose: Purpose<'_>, holder: &Value, waited: Duration) -> Failure {

@@ -185,8 +185,7 @@ pub async fn enable(client: &MemberClient, deadline: Instant) -> Result<(), Fail
         poll.tick().await;
         let enabled = client.call("enable authentication", async |mut etcd| etcd.auth_enable().await).await;
         let Err(failure) = enabled else { return Ok(()) };
-        let transient = matches!(failure.kind, ErrorKind::NoLeader | ErrorKind::Timeout | ErrorKind::Unreachable);
-        if !transient || Instant::now() >= deadline {
+        if !failure.is_passing() || Instant::now() >= deadline {
             return Err(failure);
         }
         // The first attempt may have succeeded in spite of the error.

@@ -126,10 +126,9 @@ async fn answer(connection: &Connection, server: &mut Server, revision: i64) -> 
             Ok(answer) => return Ok(Some(answer)),
             Err(failure) => failure,
         };
-        match failure.kind {
-            // It is starting, or has no leader yet.
-            ErrorKind::Unreachable | ErrorKind::NoLeader | ErrorKind::Timeout if Instant::now() < deadline => {}
-            _ => return Err(failure.context(format_args!("{} serves the restored data", server.program.display()))),
+        // A failure passes while it is starting, or has no leader yet.
+        if !failure.is_passing() || Instant::now() >= deadline {
+            return Err(failure.context(format_args!("{} serves the restored data", server.program.display())));
         }
     }
 }

@@ -140,7 +140,7 @@ impl<'a> Work<'a> {
             Err(failure) if Refusal::of(&failure.msg) == Some(Refusal::NotLeader) => {
                 Ok(Err(Trouble::Refused(Refusal::NotLeader, client.endpoint().to_owned())))
             }
-            Err(failure) if is_lost(&failure) => Ok(Err(Trouble::Lost(failure))),
+            Err(failure) if failure.is_passing() => Ok(Err(Trouble::Lost(failure))),
             Err(failure) => Err(failure),
         }
     }
@@ -222,10 +222,6 @@ fn is_temporary(step: Step, refusal: Refusal) -> bool {
 
 fn wants_new_login(learner: &MemberView) -> bool {
     matches!(&learner.health, Health::Unhealthy(_, trouble) if view::wants_new_login(trouble))
-}
-
-fn is_lost(failure: &Failure) -> bool {
-    matches!(failure.kind, ErrorKind::Timeout | ErrorKind::NoLeader | ErrorKind::Unreachable)
 }
 
 fn what(view: &ClusterView, step: Step, desired: &Desired) -> String {
