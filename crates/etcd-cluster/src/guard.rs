@@ -1,6 +1,6 @@
 //! Rules that protect the quorum. They are pure functions of a [`ClusterView`].
 
-use crate::view::{ClusterView, Health, MemberView};
+use crate::view::{ClusterView, MemberView};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::Playbook;
 
@@ -19,7 +19,7 @@ pub fn quorum(voters: usize) -> usize {
 /// Fails with kind `quorum_risk`. The message names the alarm, or each member that is down and why.
 pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Failure> {
     if let Some(alarm) = view.corruption() {
-        let who = view.member(id).map_or_else(|| crate::hex(id), MemberView::label);
+        let who = view.label(id);
         let msg = format!(
             "member {who} is not restarted: {alarm}; run {} first, which finds out whose data is right, then run the same command again",
             Playbook::Recover
@@ -31,8 +31,8 @@ pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Failure> {
     if down.is_empty() {
         return Ok(());
     }
-    let who = view.member(id).map_or_else(|| crate::hex(id), MemberView::label);
-    let reasons: Vec<String> = down.iter().map(|member| format!("{} {}", member.label(), trouble(member))).collect();
+    let who = view.label(id);
+    let reasons: Vec<String> = down.iter().map(|member| member.trouble()).collect();
     let voters = view.voters().count();
     Err(Failure::new(
         ErrorKind::QuorumRisk,
@@ -47,14 +47,6 @@ pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Failure> {
     ))
 }
 
-fn trouble(member: &MemberView) -> String {
-    match &member.health {
-        Health::Healthy => "serves".into(),
-        Health::Unstarted => "has never started".into(),
-        Health::Unhealthy(_, reason) => format!("is down ({reason})"),
-    }
-}
-
 /// The best member to transfer the leadership to: a healthy voter that no `CORRUPT` alarm names, with the highest applied index.
 #[must_use]
 pub fn successor(view: &ClusterView, id: u64) -> Option<u64> {
@@ -67,6 +59,7 @@ pub fn successor(view: &ClusterView, id: u64) -> Option<u64> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::view::Health;
     use crate::view::Status;
     use proptest::prelude::*;
 

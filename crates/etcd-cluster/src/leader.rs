@@ -2,8 +2,8 @@
 
 use crate::client::MemberClient;
 use crate::connection::Session;
+use crate::guard;
 use crate::view::{self, ClusterView, MemberView};
-use crate::{guard, hex};
 use ansible_protocol::{ErrorKind, Failure};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -70,34 +70,14 @@ async fn attempt(session: &Session, view: &ClusterView) -> Result<Option<MemberC
     Ok(same.then_some(client))
 }
 
-/// An entry of the member list.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Listed {
-    /// The member ID.
-    pub id: u64,
-    /// The member name. Empty until the member has started.
-    pub name: String,
-    /// The advertised peer URLs.
-    pub peer_urls: Vec<String>,
-    /// Whether the member is a learner.
-    pub is_learner: bool,
-}
-
-/// The current member list.
+/// The current member list. The health of its members is not checked.
 ///
 /// # Errors
 ///
 /// Fails if the member has no leader, or does not answer.
-pub async fn list(client: &MemberClient) -> Result<Vec<Listed>, Failure> {
+pub async fn list(client: &MemberClient) -> Result<Vec<MemberView>, Failure> {
     client.read_linearizable().await?;
-    let list = client.member_list().await?;
-    let listed = list.members().iter().map(|member| Listed {
-        id: member.id(),
-        name: member.name().to_owned(),
-        peer_urls: member.peer_urls().to_vec(),
-        is_learner: member.is_learner(),
-    });
-    Ok(listed.collect())
+    Ok(client.member_list().await?.members().iter().map(MemberView::listed).collect())
 }
 
 /// If this member is the leader, transfers the leadership to another voter. Returns whether it did: a single member has no successor.
@@ -120,7 +100,7 @@ pub async fn hand_over(session: &Session, view: &ClusterView, id: u64) -> Result
 pub async fn transfer(session: &Session, view: &ClusterView, to: u64) -> Result<bool, Failure> {
     let Some(leader) = view.leader.filter(|leader| *leader != to) else { return Ok(false) };
     let Some(url) = view.member(leader).and_then(|member| member.client_urls.first()) else { return Ok(false) };
-    let label = view.member(to).map_or_else(|| hex(to), MemberView::label);
+    let label = view.label(to);
     let client = session.connect(url).await?;
     let what = format!("transfer the leadership to {label}");
     client.call(&what, async |mut etcd| etcd.move_leader(to).await).await?;

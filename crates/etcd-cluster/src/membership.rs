@@ -17,7 +17,7 @@ mod tests;
 
 pub use etcd_http::address;
 
-use crate::view::{ClusterView, Health, MemberView};
+use crate::view::{ClusterView, MemberView};
 use crate::{guard, hex};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_config::version::Version;
@@ -105,19 +105,7 @@ impl From<&ClusterView> for Roster {
 
 impl From<&MemberView> for Peer {
     fn from(member: &MemberView) -> Self {
-        Self {
-            id: member.id,
-            name: member.name.clone(),
-            label: member.label(),
-            peer_urls: member.peer_urls.clone(),
-            client_urls: member.client_urls.clone(),
-            voter: member.is_voter(),
-            standing: match &member.health {
-                Health::Healthy => Standing::Serving,
-                Health::Unstarted => Standing::Unstarted,
-                Health::Unhealthy(_, reason) => Standing::Down(reason.clone()),
-            },
-        }
+        Self::of(member.facts(false), member.id)
     }
 }
 

@@ -88,7 +88,7 @@ pub struct MemberView {
 
 impl MemberView {
     /// The member as it is in the list, before it is queried.
-    fn listed(member: &Member) -> Self {
+    pub(crate) fn listed(member: &Member) -> Self {
         Self {
             id: member.id(),
             name: member.name().to_owned(),
@@ -111,6 +111,16 @@ impl MemberView {
     pub fn label(&self) -> String {
         let name = if self.name.is_empty() { self.peer_urls.join(",") } else { self.name.clone() };
         format!("{name} ({})", hex(self.id))
+    }
+
+    /// The label and the health, as in `etcd-2 (2b598bfbc0ad43e2) is down (REASON)`.
+    #[must_use]
+    pub fn trouble(&self) -> String {
+        match &self.health {
+            Health::Healthy => format!("{} serves", self.label()),
+            Health::Unstarted => format!("{} has never started", self.label()),
+            Health::Unhealthy(_, reason) => format!("{} is down ({reason})", self.label()),
+        }
     }
 
     /// The member for module results. `corrupt` is whether a `CORRUPT` alarm names it.
@@ -178,6 +188,12 @@ impl ClusterView {
         self.members.iter().find(|member| member.id == id)
     }
 
+    /// The label of the member with this ID, or only the ID if there is none.
+    #[must_use]
+    pub fn label(&self, id: u64) -> String {
+        self.member(id).map_or_else(|| hex(id), MemberView::label)
+    }
+
     /// The voters.
     pub fn voters(&self) -> impl Iterator<Item = &MemberView> {
         self.members.iter().filter(|member| member.is_voter())
@@ -192,7 +208,7 @@ impl ClusterView {
     /// Describes the `CORRUPT` alarm for messages. `None` if it is not active.
     #[must_use]
     pub fn corruption(&self) -> Option<String> {
-        let named = |alarm: Alarm| alarm.member_id.map(|id| self.member(id).map_or_else(|| hex(id), MemberView::label));
+        let named = |alarm: Alarm| alarm.member_id.map(|id| self.label(id));
         let alarms: Vec<Alarm> = self.alarms().into_iter().filter(|alarm| alarm.kind == CORRUPT).collect();
         if alarms.is_empty() {
             return None;

@@ -2,6 +2,7 @@
 
 use super::model::Etcd;
 use super::*;
+use crate::view::Health;
 use proptest::prelude::*;
 use serde_json::json;
 use test_case::test_case;

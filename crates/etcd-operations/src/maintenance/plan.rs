@@ -3,7 +3,7 @@
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::Playbook;
 use etcd_client::AlarmType;
-use etcd_cluster::view::{ClusterView, Health, MemberView};
+use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_facts::Space;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -111,19 +111,12 @@ pub(crate) fn may_begin(view: &ClusterView, backup: Option<&str>) -> Result<(), 
 ///
 /// Kind `quorum_risk`, with the members that do not serve.
 pub(crate) fn may_pause(view: &ClusterView, id: u64) -> Result<(), Failure> {
-    let down: Vec<String> = view
-        .members
-        .iter()
-        .filter_map(|member| match &member.health {
-            Health::Healthy => None,
-            Health::Unstarted => Some(format!("{} has never started", member.label())),
-            Health::Unhealthy(_, reason) => Some(format!("{} is down ({reason})", member.label())),
-        })
-        .collect();
+    let down: Vec<String> =
+        view.members.iter().filter(|member| !member.health.is_healthy()).map(MemberView::trouble).collect();
     if down.is_empty() {
         return Ok(());
     }
-    let who = view.member(id).map_or_else(|| etcd_cluster::hex(id), MemberView::label);
+    let who = view.label(id);
     let msg = format!(
         "cannot defragment {who}, because it does not answer requests meanwhile, and all others must serve: {}; bring all members back first, then run it again",
         down.join("; ")
@@ -200,6 +193,7 @@ pub(crate) fn nearly_full(view: &ClusterView, quotas: &Quotas) -> Option<String>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use etcd_cluster::view::Health;
     use etcd_cluster::view::Status;
     use proptest::prelude::*;
 

@@ -158,16 +158,16 @@ impl<'a> Work<'a> {
     /// At the deadline, removes a learner that has never started, and returns what was missing.
     async fn give_up(&mut self, view: &ClusterView, step: Step, trouble: Trouble) -> Failure {
         let seconds = self.started.elapsed().as_secs();
-        let member = |id| view.member(id).map_or_else(|| etcd_cluster::hex(id), MemberView::label);
         match (step, trouble) {
             (Step::AwaitStart(id), _) if view.member(id).is_some_and(|member| member.is_learner) => {
-                self.remove_unstarted(id, &format!("learner {} has not started within {seconds} s", member(id))).await
+                self.remove_unstarted(id, &format!("learner {} has not started within {seconds} s", view.label(id)))
+                    .await
             }
             (Step::AwaitStart(id), _) => {
                 let msg = format!(
                     "voter {} has not started within {seconds} s, but counts towards the quorum; start etcd there, then \
                      run it again",
-                    member(id)
+                    view.label(id)
                 );
                 Failure::new(ErrorKind::Timeout, msg)
             }
@@ -225,14 +225,13 @@ fn wants_new_login(learner: &MemberView) -> bool {
 }
 
 fn what(view: &ClusterView, step: Step, desired: &Desired) -> String {
-    let member = |id| view.member(id).map_or_else(|| etcd_cluster::hex(id), MemberView::label);
     match step {
         Step::Announce => format!("add {} as a learner", desired.label()),
-        Step::Update(id) => format!("change the peer URLs of {}", member(id)),
-        Step::Promote(id) => format!("promote {}", member(id)),
-        Step::MoveLeadership(id) => format!("move leadership away from {}", member(id)),
-        Step::Remove(id) => format!("remove {}", member(id)),
-        Step::AwaitStart(id) | Step::AwaitServing(id) => format!("wait for {}", member(id)),
+        Step::Update(id) => format!("change the peer URLs of {}", view.label(id)),
+        Step::Promote(id) => format!("promote {}", view.label(id)),
+        Step::MoveLeadership(id) => format!("move leadership away from {}", view.label(id)),
+        Step::Remove(id) => format!("remove {}", view.label(id)),
+        Step::AwaitStart(id) | Step::AwaitServing(id) => format!("wait for {}", view.label(id)),
         Step::Done => format!("find {}", desired.label()),
     }
 }
@@ -256,7 +255,7 @@ pub(crate) fn behind(view: &ClusterView, id: u64, seconds: u64) -> Failure {
     let msg = format!(
         "learner {} is not in sync with its leader after {seconds} s: it has log entry {} of {}; it stays a learner and \
          keeps catching up; run it again, with a higher etcd_timeout",
-        view.member(id).map_or_else(|| etcd_cluster::hex(id), MemberView::label),
+        view.label(id),
         shown(index(id)),
         shown(view.leader.and_then(index)),
     );
@@ -264,8 +263,7 @@ pub(crate) fn behind(view: &ClusterView, id: u64, seconds: u64) -> Failure {
 }
 
 fn not_serving(view: &ClusterView, id: u64, seconds: u64) -> Failure {
-    let trouble =
-        view.member(id).map(|member| etcd_cluster::membership::Peer::from(member).trouble()).unwrap_or_default();
+    let trouble = view.member(id).map(MemberView::trouble).unwrap_or_default();
     let msg = format!(
         "learner {trouble}, and did not recover within {seconds} s; it stays a learner; bring it back, then run it again"
     );
