@@ -6,6 +6,7 @@ use crate::{FOUND, status, to_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_facts::backup::{self, Listing, Other};
+use etcd_host::files::existing;
 use etcd_host::snapshot::{self, Snapshot};
 use etcd_snapshots::disk;
 use etcd_snapshots::series::{Entry, Series};
@@ -41,11 +42,8 @@ pub(crate) fn rotate(config: &Config, dir: &Path, taken: &Taken<'_>, warnings: &
     });
     for old in config.retention.expired(&entries, taken.name, clock::now()) {
         let path = dir.join(old);
-        match std::fs::remove_file(&path) {
-            Err(error) if error.kind() != io::ErrorKind::NotFound => {
-                warnings.push(format!("cannot delete the old snapshot {}: {error}", path.display()));
-            }
-            _ => {}
+        if let Err(error) = existing(std::fs::remove_file(&path)) {
+            warnings.push(format!("cannot delete the old snapshot {}: {error}", path.display()));
         }
     }
 }

@@ -6,9 +6,8 @@ use crate::format::{Content, Format};
 use crate::{keys, ownership, patroni};
 use ansible_protocol::{Diff, Failure, Object};
 use etcd_config::file::parse;
-use etcd_host::files::{parent, read_mode, resolve_owner, write_atomic};
+use etcd_host::files::{existing, parent, read_mode, resolve_owner, write_atomic};
 use serde_json::Value;
-use std::io::ErrorKind;
 use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
 
@@ -39,10 +38,8 @@ impl Change {
     pub(crate) fn of(file: &Endpoints, content: Content, owner: &(String, String)) -> Result<Option<Self>, Failure> {
         // A link stays.
         let path = file.path.canonicalize().unwrap_or_else(|_| file.path.clone());
-        let before = match std::fs::read_to_string(&path) {
-            Err(error) if error.kind() == ErrorKind::NotFound => None,
-            read => Some(read.map_err(|error| Failure::io(format!("read {}", path.display()), error))?),
-        };
+        let before = existing(std::fs::read_to_string(&path))
+            .map_err(|error| Failure::io(format!("read {}", path.display()), error))?;
         let after = updated(file, before.as_deref(), content);
         let after = after.map_err(|problem| failure(format!("{} {problem}", path.display())))?;
         let present = path.metadata().ok();

@@ -3,7 +3,6 @@
 //! All new files are written and synced under temporary names before the first one is renamed, so a full disk leaves
 //! all files unchanged.
 
-use crate::disk::open;
 use crate::params::Attributes;
 use crate::steps::Step;
 use ansible_protocol::Failure;
@@ -82,7 +81,7 @@ impl Work {
         match step {
             Step::RemoveLeftover(_) | Step::CreateDirectory(..) => {}
             Step::SetAttributes(path, attributes) => {
-                let file = if path.is_dir() { File::open(path)? } else { open(path)? };
+                let file = if path.is_dir() { File::open(path)? } else { files::open_unfollowed(path)? };
                 set_attributes(&file, *attributes)?;
                 self.done.push(format!("set owner and mode of {}", path.display()));
             }

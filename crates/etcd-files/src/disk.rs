@@ -4,11 +4,10 @@ use crate::content::{Content, is_executable};
 use crate::params::{Attributes, Wanted};
 use etcd_host::mounts::is_mount_point;
 use etcd_host::{files, temporary};
-use nix::fcntl::OFlag;
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{File, Metadata, OpenOptions};
+use std::fs::Metadata;
 use std::io::{self, Read, Seek};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 impl Attributes {
@@ -146,7 +145,7 @@ fn inspect(path: &Path, follow: bool, wanted: Option<&Content>) -> io::Result<En
     if !metadata.is_file() {
         return Ok(Entry::Other("is neither a file nor a directory".into()));
     }
-    let mut file = open(path)?;
+    let mut file = files::open_unfollowed(path)?;
     let attributes = Attributes::of(&file.metadata()?);
     if wanted == Some(&Content::Executable) && is_executable(&file)? {
         return Ok(Entry::File(attributes, Content::Executable));
@@ -159,12 +158,6 @@ fn inspect(path: &Path, follow: bool, wanted: Option<&Content>) -> io::Result<En
 
 fn trusted(link: &Metadata) -> bool {
     link.uid() == 0 || link.uid() == nix::unistd::geteuid().as_raw()
-}
-
-/// Opens a file without following links and without blocking.
-pub(crate) fn open(path: &Path) -> io::Result<File> {
-    let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK;
-    OpenOptions::new().read(true).custom_flags(flags.bits()).open(path)
 }
 
 /// Temporary files that interrupted runs have left next to the file.

@@ -1,13 +1,13 @@
 //! Merges keys into the existing configuration.
 
 use crate::desired::Desired;
-use crate::disk::open;
 use crate::params::Findings;
 use ansible_protocol::{Failure, Object};
 use etcd_advice::Playbook;
 use etcd_config::catalogue::{Kind, find, normalise};
 use etcd_config::file::parse;
 use etcd_config::version::Version;
+use etcd_host::files::open_unfollowed;
 use serde_json::Value;
 use std::io::{self, Read};
 use std::path::Path;
@@ -42,7 +42,7 @@ pub(crate) fn over(
 
 fn read(path: &Path) -> Result<(String, Object), String> {
     let mut text = String::new();
-    match open(path).and_then(|mut file| file.read_to_string(&mut text)) {
+    match open_unfollowed(path).and_then(|mut file| file.read_to_string(&mut text)) {
         Ok(_) => {}
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             let path = path.display();

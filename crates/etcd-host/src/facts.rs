@@ -15,9 +15,9 @@ mod processes;
 pub(crate) mod settings;
 
 use crate::datadir::{self, DataDir};
-use crate::mounts;
 use crate::snapshot::{self, SavedMember};
 use crate::systemd::Unit;
+use crate::{files, mounts};
 use etcd_facts::{Configured, Fact, Holds, Host, Listed, Machine};
 use std::path::Path;
 
@@ -83,10 +83,7 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
 fn listed(wanted: &Wanted<'_>) -> Option<Fact<Vec<Listed>>> {
     let DataDir::Member(identity) = datadir::observe(wanted.data_dir, wanted.wal_dir) else { return None };
     let db = wanted.data_dir.join("member/snap/db");
-    let file = match std::fs::File::open(&db) {
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return None,
-        file => file,
-    };
+    let file = files::existing(std::fs::File::open(&db)).transpose()?;
     let failed = |problem: &dyn std::fmt::Display| format!("{}: {problem}", db.display());
     let members = file.map_err(|error| failed(&error));
     let members = members.and_then(|file| snapshot::read_members(&file).map_err(|damage| failed(&damage)));
@@ -105,13 +102,8 @@ fn listed(wanted: &Wanted<'_>) -> Option<Fact<Vec<Listed>>> {
 }
 
 fn configured(path: &Path) -> Fact<Option<Configured>> {
-    let text = match std::fs::read_to_string(path) {
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Fact::Known(None),
-        text => text.map_err(|error| format!("{}: {error}", path.display())),
-    };
-    let settings =
-        text.and_then(|text| settings::of_file(&text).map_err(|error| format!("{}: {error}", path.display())));
-    Fact::from(settings.map(|settings| {
+    Fact::from(files::read_parsed(path, settings::of_file).map(|settings| {
+        let settings = settings?;
         let holds = holds(&settings.data_dir, settings.wal_dir.as_deref());
         Some(Configured { settings, holds })
     }))

@@ -1,14 +1,16 @@
-//! Atomic writes: a file has either its old or its new content.
+//! Reading files that may be missing, and atomic writes: a file has either its old or its new content.
 //!
 //! [`write_atomic`] replaces a file, [`create_atomic`] creates one that must not exist yet, and [`stage`] does the
 //! first half of either, so that several files can be replaced at almost the same time. Owner and mode are set before
 //! the content is written, so a secret is never readable by others. Temporary files of killed runs are removed.
 
 use crate::temporary;
+use nix::fcntl::OFlag;
 use serde_json::Value;
-use std::fs::{File, Permissions};
+use std::fmt::Display;
+use std::fs::{File, OpenOptions, Permissions};
 use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, PermissionsExt, chown, fchown};
+use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, chown, fchown};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 use tempfile::NamedTempFile;
@@ -93,6 +95,45 @@ impl Staged {
 /// Fails if the directory cannot be opened or synced.
 pub fn sync_dir(dir: &Path) -> io::Result<()> {
     File::open(dir)?.sync_all()
+}
+
+/// The result of an operation on a file. `None` if the file does not exist.
+///
+/// # Errors
+///
+/// Returns all other errors.
+pub fn existing<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        result => result.map(Some),
+    }
+}
+
+/// Whether the error says that the path does not exist, also because a part of it is no directory.
+#[must_use]
+pub fn is_missing(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory)
+}
+
+/// Reads and parses a text file. `None` if it does not exist.
+///
+/// # Errors
+///
+/// Returns the path and the cause if it cannot be read or parsed.
+pub fn read_parsed<T, E: Display>(path: &Path, parse: impl FnOnce(&str) -> Result<T, E>) -> Result<Option<T>, String> {
+    let failed = |error: &dyn Display| format!("{}: {error}", path.display());
+    let text = existing(std::fs::read_to_string(path)).map_err(|error| failed(&error))?;
+    text.map(|text| parse(&text).map_err(|error| failed(&error))).transpose()
+}
+
+/// Opens a file without following a link and without blocking.
+///
+/// # Errors
+///
+/// Fails if it cannot be opened, or is a link.
+pub fn open_unfollowed(path: &Path) -> io::Result<File> {
+    let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK;
+    OpenOptions::new().read(true).custom_flags(flags.bits()).open(path)
 }
 
 /// The parent directory, or `.` for a plain file name.

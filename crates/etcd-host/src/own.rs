@@ -77,11 +77,7 @@ pub fn path(config_file: &Path) -> PathBuf {
 ///
 /// Returns the path and the cause if it cannot be read.
 pub fn read(path: &Path) -> Result<Option<Note>, String> {
-    let text = match std::fs::read_to_string(path) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-        text => text.map_err(|error| format!("{}: {error}", path.display()))?,
-    };
-    serde_json::from_str(&text).map(Some).map_err(|error| format!("{}: {error}", path.display()))
+    files::read_parsed(path, |text| serde_json::from_str(text))
 }
 
 /// Creates the record for the observed data. `None` if there is no data of a member.
@@ -112,10 +108,7 @@ pub fn write(config_file: &Path, data_dir: &Path, wal_dir: Option<&Path>) -> io:
     if read(&path).is_ok_and(|found| found.as_ref() == Some(&note)) {
         return Ok(false);
     }
-    let config = match std::fs::metadata(config_file) {
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(false),
-        config => config?,
-    };
+    let Some(config) = files::existing(std::fs::metadata(config_file))? else { return Ok(false) };
     let text = serde_json::to_string_pretty(&note)? + "\n";
     files::write_atomic(&path, text.as_bytes(), Some((config.uid(), config.gid())), config.mode() & 0o777)?;
     Ok(true)

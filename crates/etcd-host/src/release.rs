@@ -3,7 +3,7 @@
 //!
 //! So a single rename switches the release that members start with.
 
-use crate::files::{parent, sync_dir, write_atomic};
+use crate::files::{existing, parent, sync_dir, write_atomic};
 use crate::programs;
 use etcd_config::upgrade;
 use etcd_config::version::{KNOWN, Version};
@@ -112,10 +112,7 @@ impl Releases {
         let path = self.directory.join(PREVIOUS);
         match previous {
             Some(version) => link(Path::new(&version.to_string()), &path),
-            None => match std::fs::remove_file(&path) {
-                Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-                removed => removed.and_then(|()| sync_dir(&self.directory)),
-            },
+            None => existing(std::fs::remove_file(&path))?.map_or(Ok(()), |()| sync_dir(&self.directory)),
         }
     }
 
@@ -212,11 +209,7 @@ pub fn link(target: &Path, path: &Path) -> io::Result<()> {
     name.push(LINK);
     let temporary = path.with_file_name(name);
     // A killed run may have left one.
-    if let Err(error) = std::fs::remove_file(&temporary)
-        && error.kind() != io::ErrorKind::NotFound
-    {
-        return Err(error);
-    }
+    existing(std::fs::remove_file(&temporary))?;
     symlink(target, &temporary)?;
     std::fs::rename(&temporary, path).inspect_err(|_| {
         let _ = std::fs::remove_file(&temporary);

@@ -307,11 +307,8 @@ fn load_pair(dir: &Path, key: Option<&str>) -> Result<Option<Authority>, String>
 }
 
 fn read(path: &Path) -> Result<Option<String>, String> {
-    match std::fs::read(path) {
-        Ok(bytes) => Ok(Some(pem::text(&bytes))),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(format!("cannot read {}: {error}", path.display())),
-    }
+    let text = files::existing(std::fs::read(path).map(|bytes| pem::text(&bytes)));
+    text.map_err(|error| format!("cannot read {}: {error}", path.display()))
 }
 
 fn warnings(dir: &Path, authority: &Authority, now: Timestamp) -> Vec<String> {

@@ -2,7 +2,7 @@
 
 use crate::series::{Entry, Series};
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_host::files::{parent, sync_dir};
+use etcd_host::files::{is_missing, parent, sync_dir};
 use etcd_host::snapshot::is_other_file;
 use etcd_host::space::FileSystem;
 pub(crate) use etcd_host::space::nearest;
@@ -31,11 +31,6 @@ pub(crate) fn check_file(path: &Path) -> Result<(), Failure> {
         return refuse("exists and is not a snapshot: use another path, or remove it");
     }
     Ok(())
-}
-
-/// Whether the path does not exist, also if one of its parents is a file.
-fn is_missing(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory)
 }
 
 /// Refuses a path that is not a directory, or cannot become one.

@@ -3,7 +3,7 @@
 //! It is a file in the `member` directory, so it moves with the data. etcd ignores it, because it reads only
 //! `member/snap` and `member/wal` there.
 
-use crate::files::sync_dir;
+use crate::files::{existing, is_missing, sync_dir};
 use std::fs::OpenOptions;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -16,7 +16,7 @@ fn mark(data_dir: &Path) -> PathBuf {
 #[must_use]
 pub fn is_marked_force_new_cluster(data_dir: &Path) -> bool {
     let found = std::fs::symlink_metadata(mark(data_dir));
-    !found.is_err_and(|error| matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory))
+    !found.is_err_and(|error| is_missing(&error))
 }
 
 /// Creates the marker durably.
@@ -41,11 +41,7 @@ pub fn mark_force_new_cluster(data_dir: &Path) -> io::Result<()> {
 ///
 /// Fails if it cannot be removed.
 pub fn unmark_force_new_cluster(data_dir: &Path) -> io::Result<()> {
-    match std::fs::remove_file(mark(data_dir)) {
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
-        removed => removed?,
-    }
-    sync_dir(&data_dir.join("member"))
+    existing(std::fs::remove_file(mark(data_dir)))?.map_or(Ok(()), |()| sync_dir(&data_dir.join("member")))
 }
 
 #[cfg(test)]

@@ -57,9 +57,7 @@ pub(super) fn observe(unit: &str, loaded: &[PathBuf]) -> io::Result<Vec<DropIn>>
         for above in DIRECTORIES {
             let directory = Path::new(above).join(&below);
             let entries = match std::fs::read_dir(&directory) {
-                Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory) => {
-                    continue;
-                }
+                Err(error) if crate::files::is_missing(&error) => continue,
                 entries => entries
                     .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", directory.display())))?,
             };

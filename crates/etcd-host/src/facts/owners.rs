@@ -46,9 +46,5 @@ pub(super) fn observe(trees: impl Iterator<Item = PathBuf>) -> io::Result<Owners
 
 /// `None` if the file no longer exists.
 fn there<T>(path: &Path, result: io::Result<T>) -> io::Result<Option<T>> {
-    match result {
-        Ok(found) => Ok(Some(found)),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-        Err(error) => Err(io::Error::new(error.kind(), format!("{}: {error}", path.display()))),
-    }
+    files::existing(result).map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path.display())))
 }

@@ -3,13 +3,14 @@
 use super::observe::Seen;
 use super::processes::processes_with;
 use super::work::refuse_restore_at_work;
+use crate::files::{is_missing, open_unfollowed};
 use ansible_protocol::{ErrorKind, Failure};
 use nix::errno::Errno;
-use nix::fcntl::{Flock, FlockArg, OFlag};
+use nix::fcntl::{Flock, FlockArg};
 use std::collections::BTreeSet;
-use std::fs::{File, OpenOptions};
+use std::fs::File;
 use std::io;
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 /// Ensures that no process uses the data or is about to replace it, and that no etcd starts while this value exists. It
@@ -51,11 +52,8 @@ impl Guard {
 
 /// Locks a file. `None` if it does not exist.
 fn lock(path: &Path) -> io::Result<Option<Flock<File>>> {
-    let flags = OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK;
-    let file = match OpenOptions::new().read(true).custom_flags(flags.bits()).open(path) {
-        Err(error) if matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory) => {
-            return Ok(None);
-        }
+    let file = match open_unfollowed(path) {
+        Err(error) if is_missing(&error) => return Ok(None),
         file => file?,
     };
     Flock::lock(file, FlockArg::LockExclusiveNonblock).map(Some).map_err(|(_, errno)| errno.into())

@@ -10,6 +10,7 @@ use etcd_facts::backup::Status;
 use etcd_facts::{Backups, Data, DataState, Fact, Facts, Installed, Log};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::Wanted;
+use etcd_host::files::read_parsed;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Files, Started};
 use etcd_host::systemd::{self, Unit};
@@ -182,10 +183,5 @@ fn backups(directory: &Path, config: &Path) -> Option<Backups> {
 
 /// Reads the record of a restore. An unreadable record is reported, not treated as missing.
 fn noted(path: &Path) -> Option<Value> {
-    let text = match std::fs::read_to_string(path) {
-        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return None,
-        text => text.map_err(|error| error.to_string()),
-    };
-    let read = text.and_then(|text| serde_json::from_str(&text).map_err(|error| error.to_string()));
-    Some(read.unwrap_or_else(|problem| json!({ "error": format!("{}: {problem}", path.display()) })))
+    read_parsed(path, |text| serde_json::from_str(text)).unwrap_or_else(|problem| Some(json!({ "error": problem })))
 }

@@ -5,6 +5,7 @@ use ansible_protocol::Object;
 use etcd_config::file;
 use etcd_facts::{Fact, Founding, Note};
 use etcd_host::datadir::DataDir;
+use etcd_host::files::read_parsed;
 use etcd_host::own::{self, Contradiction};
 use serde_json::Value;
 use std::path::PathBuf;
@@ -18,11 +19,7 @@ pub(crate) struct Own {
 impl Own {
     pub(crate) fn observe(params: &Params) -> Self {
         let file = &params.config_file;
-        let config = match std::fs::read_to_string(file) {
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
-            Err(error) => Err(format!("{}: {error}", file.display())),
-            Ok(text) => file::parse(&text).map(Some).map_err(|error| format!("{}: {error}", file.display())),
-        };
+        let config = read_parsed(file, file::parse);
         Self { note: own::read(&own::path(file)), config }
     }
 

@@ -4,6 +4,7 @@
 //! The module locks the directory, and the tool locks a file in it, because the tool may still run after the module was
 //! killed. A directory without locks is from an interrupted run, and the next run deletes it.
 
+use etcd_host::files::open_unfollowed;
 use etcd_host::storage::{RESTORE_MARK, restores_beside};
 use std::fs::{DirBuilder, File, OpenOptions, Permissions, TryLockError};
 use std::io;
@@ -85,8 +86,7 @@ pub(crate) fn former_owner(home: &Path, name: &str) -> Option<(u32, u32)> {
 
 /// Sets the owner and the permissions that etcd requires on all files, and syncs them, the directory itself last.
 pub(crate) fn finalize(path: &Path, owner: Option<(u32, u32)>, mode: u32) -> io::Result<()> {
-    let flags = nix::fcntl::OFlag::O_NOFOLLOW | nix::fcntl::OFlag::O_NONBLOCK;
-    let file = OpenOptions::new().read(true).custom_flags(flags.bits()).open(path)?;
+    let file = open_unfollowed(path)?;
     let is_dir = file.metadata()?.is_dir();
     if is_dir {
         for entry in std::fs::read_dir(path)? {
