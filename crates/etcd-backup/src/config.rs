@@ -57,9 +57,7 @@ const OPTIONS: &[Opt] = &[
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: NAME,
     summary: "Takes a snapshot of the cluster, on one member of those where it is called",
-    description: &[],
     options: OPTIONS,
-    fragments: &[],
     rules: &[
         Rule::RequiredTogether(&["client_cert", "client_key"]),
         Rule::RequiredTogether(&["login_user", "password_file"]),
@@ -67,9 +65,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     check_mode: Support::NotApplicable,
     diff_mode: Support::NotApplicable,
-    notes: &[],
-    examples: "",
-    returns: &[],
+    ..ModuleSpec::EMPTY
 };
 
 /// The configuration, checked.

@@ -16,7 +16,6 @@ use crate::config::Config;
 use crate::status::{backup_status, seconds as seconds_of};
 use crate::stored::{self, Whole};
 use crate::taken::DAMAGED;
-use crate::{object, path_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use compare::differences;
@@ -26,6 +25,7 @@ pub use known::drill_status;
 pub(crate) use known::not_started;
 use nix::unistd::User;
 use scratch::Scratch;
+use serde_json::json;
 use server::Answer;
 use std::fs::File;
 use std::path::Path;
@@ -170,20 +170,20 @@ fn restore(config: &Config, path: &Path, scratch: &Path, owner: Option<(u32, u32
     let url = "http://127.0.0.1:2380";
     // The scratch server must not use the ID of another cluster.
     let token = format!("drill-{}-{}", clock::compact(clock::now()), std::process::id());
-    let options = object(vec![
-        ("state", "restored".into()),
-        ("path", path_value(path)),
-        ("data_dir", path_value(&scratch.join(DATA))),
-        ("name", MEMBER.into()),
-        ("initial_cluster", format!("{MEMBER}={url}").into()),
-        ("initial_cluster_token", token.into()),
+    let options = json!({
+        "state": "restored",
+        "path": path.to_string_lossy(),
+        "data_dir": scratch.join(DATA).to_string_lossy(),
+        "name": MEMBER,
+        "initial_cluster": format!("{MEMBER}={url}"),
+        "initial_cluster_token": token,
         // Unchanged, because revisions are compared.
-        ("bump_revision", 0.into()),
-        ("owner", owner.map(|(user, _)| user.to_string()).into()),
-        ("group", owner.map(|(_, group)| group.to_string()).into()),
-        ("tool", config.value("tool")),
-        ("binary", config.value("etcd")),
-    ]);
+        "bump_revision": 0,
+        "owner": owner.map(|(user, _)| user.to_string()),
+        "group": owner.map(|(_, group)| group.to_string()),
+        "tool": config.value("tool"),
+        "binary": config.value("etcd"),
+    });
     etcd_snapshots::with_options(options.as_object().cloned().unwrap_or_default()).map(drop)
 }
 

@@ -1,7 +1,6 @@
 //! The keys through which the members agree on a backup.
 
 use crate::config::Config;
-use crate::object;
 use ansible_protocol::Failure;
 use ansible_protocol::clock;
 use etcd_client::{Client, GetOptions};
@@ -10,7 +9,7 @@ use etcd_cluster::claim::{self, BACKUPS};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use jiff::Timestamp;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -79,8 +78,7 @@ pub(crate) async fn read(client: &MemberClient) -> Result<Keys, Failure> {
 
 /// Claims the backup, and replaces an existing claim, unless another member has claimed or finished it since the keys were read.
 pub(crate) async fn claim(config: &Config, client: &MemberClient, seen: &Keys) -> Result<Option<Claim>, Failure> {
-    let value =
-        object(vec![("member", config.member.as_str().into()), ("claimed_at", clock::now().to_string().into())]);
+    let value = json!({ "member": config.member, "claimed_at": clock::now().to_string() });
     let (key, last_key) = (key("claim"), key("last"));
     let last = revision(seen.last.as_ref());
     let unchanged = [(key.as_str(), revision(seen.claim.as_ref())), (last_key.as_str(), last)];

@@ -46,7 +46,7 @@ mod turn;
 /// The destinations of copies on a member that has not taken the backup.
 mod untried;
 
-use ansible_protocol::{Failure, Object};
+use ansible_protocol::Failure;
 use command::What;
 pub use config::Config;
 pub use drill::drill_status;
@@ -67,23 +67,9 @@ pub const NAME: &str = "etcd-backup";
 /// The field of a failure that has the result so far.
 const FOUND: &str = "found";
 
-/// The JSON object of these entries.
-fn object(entries: Vec<(&str, Value)>) -> Value {
-    let mut object = Object::new();
-    for (name, value) in entries {
-        object.insert(name.to_owned(), value);
-    }
-    Value::Object(object)
-}
-
 /// The value as JSON. Strings, numbers and lists always convert.
 fn to_value(value: &impl Serialize) -> Value {
     serde_json::to_value(value).unwrap_or_default()
-}
-
-/// A path as JSON has it.
-fn path_value(path: &Path) -> Value {
-    path.to_string_lossy().into()
 }
 
 /// Does the task, and returns what to print.

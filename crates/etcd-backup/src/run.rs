@@ -3,12 +3,12 @@
 use crate::cluster::{self, Mine, Turn};
 use crate::config::Config;
 use crate::keys::{self, Recorded};
-use crate::{object, status, take, to_value};
+use crate::{status, take, to_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_facts::backup::Backup;
 use jiff::Timestamp;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::thread;
 use std::time::Instant;
@@ -44,12 +44,7 @@ fn attempt(config: &Config, begun: Timestamp) -> Result<(String, Backup), Failur
         Ok(last) => ("last", to_value(last)),
         Err(failure) => {
             let failed_at = clock::now().to_string();
-            let entries = vec![
-                ("member", config.member.as_str().into()),
-                ("failed_at", failed_at.into()),
-                ("error", failure.msg.as_str().into()),
-            ];
-            ("failed", object(entries))
+            ("failed", json!({ "member": config.member, "failed_at": failed_at, "error": failure.msg }))
         }
     };
     let recorded = keys::record(config, claim, name, &record);

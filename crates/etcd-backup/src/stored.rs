@@ -18,9 +18,6 @@ use std::fs::File;
 use std::io;
 use std::path::{Path, PathBuf};
 
-/// The tolerated difference between clocks, in seconds.
-const DAY: i64 = 24 * 60 * 60;
-
 /// Verifies the file on the disk, not in the page cache.
 ///
 /// # Errors
@@ -71,7 +68,7 @@ fn entries(config: &Config) -> Result<Vec<Stored>, Failure> {
         found.extend(entries.into_iter().map(|entry| Stored { cluster_id: id.to_owned(), entry }));
     }
     let now = clock::now();
-    found.sort_by(|a, b| (is_ahead(a, now), &b.entry).cmp(&(is_ahead(b, now), &a.entry)));
+    found.sort_by(|a, b| (a.entry.is_ahead(now), &b.entry).cmp(&(b.entry.is_ahead(now), &a.entry)));
     Ok(found)
 }
 
@@ -80,10 +77,6 @@ fn cluster_id(rest: &str) -> Option<&str> {
     let (id, _) = rest.split_once('-')?;
     let is_digit = |letter: u8| letter.is_ascii_digit() || (b'a'..=b'f').contains(&letter);
     (id.len() == 8 && id.bytes().all(is_digit)).then_some(id)
-}
-
-fn is_ahead(stored: &Stored, now: Timestamp) -> bool {
-    stored.entry.taken.as_second() > now.as_second().saturating_add(DAY)
 }
 
 /// An undamaged snapshot.
@@ -126,7 +119,7 @@ pub(crate) fn find(config: &Config) -> Result<Found, Failure> {
             Err(failure) => found.damaged.push(failure.msg),
         }
     }
-    let ahead = entries.iter().filter(|stored| is_ahead(stored, now));
+    let ahead = entries.iter().filter(|stored| stored.entry.is_ahead(now));
     found.ahead = ahead.map(|stored| path(stored).to_string_lossy().into_owned()).collect();
     let mut seen = vec![found.newest.as_ref().map_or("", |newest| newest.cluster_id.as_str())];
     for stored in &entries {

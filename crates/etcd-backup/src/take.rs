@@ -3,7 +3,7 @@
 use crate::cluster::Mine;
 use crate::config::Config;
 use crate::taken::{DAMAGED, Taken};
-use crate::{copy, object, remote, stored};
+use crate::{copy, remote, stored};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::hex;
@@ -12,7 +12,7 @@ use etcd_host::snapshot::Snapshot;
 use etcd_variables::Destination;
 use jiff::Timestamp;
 use secrecy::ExposeSecret;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::time::Instant;
 
@@ -27,13 +27,13 @@ const SAME: &[&str] = &["endpoints", "ca_cert", "client_cert", "client_key", "lo
 pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instant) -> Result<Backup, Failure> {
     let connection = config.connection()?;
     let series = config.series(mine.cluster_id);
-    let mut options = object(vec![
-        ("login_password", connection.login_password.as_ref().map(ExposeSecret::expose_secret).into()),
-        ("timeout", connection.timeout.into()),
-        ("dial_timeout", connection.dial_timeout.into()),
-        ("cluster_name", config.label(mine.cluster_id).into()),
-        ("from", "first".into()),
-    ]);
+    let mut options = json!({
+        "login_password": connection.login_password.as_ref().map(ExposeSecret::expose_secret),
+        "timeout": connection.timeout,
+        "dial_timeout": connection.dial_timeout,
+        "cluster_name": config.label(mine.cluster_id),
+        "from": "first",
+    });
     for name in SAME {
         options[*name] = config.value(name);
     }
