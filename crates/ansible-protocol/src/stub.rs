@@ -18,36 +18,9 @@ const GENERATED: &str =
 pub fn stub(spec: &ModuleSpec) -> String {
     let arguments: Map<String, Value> = spec.all_options().map(argument_entry).collect();
     let mut keywords = format!("argument_spec={}", python(&arguments.into(), 2));
-    for (name, rules) in [
-        (
-            "required_if",
-            rules(spec, |rule| match rule {
-                Rule::RequiredIf(name, value, required) => Some(json!([name, typed(spec, name, value), required])),
-                _ => None,
-            }),
-        ),
-        (
-            "mutually_exclusive",
-            rules(spec, |rule| match rule {
-                Rule::MutuallyExclusive(names) => Some(json!(names)),
-                _ => None,
-            }),
-        ),
-        (
-            "required_together",
-            rules(spec, |rule| match rule {
-                Rule::RequiredTogether(names) => Some(json!(names)),
-                _ => None,
-            }),
-        ),
-        (
-            "required_one_of",
-            rules(spec, |rule| match rule {
-                Rule::RequiredOneOf(names) => Some(json!(names)),
-                _ => None,
-            }),
-        ),
-    ] {
+    for name in ["required_if", "mutually_exclusive", "required_together", "required_one_of"] {
+        let all = spec.rules.iter().map(|rule| keyword(spec, rule));
+        let rules: Vec<Value> = all.filter(|(keyword, _)| *keyword == name).map(|(_, rule)| rule).collect();
         if !rules.is_empty() {
             let _ = write!(keywords, ",\n        {name}={}", python(&rules.into(), 2));
         }
@@ -205,8 +178,14 @@ fn looks_secret(name: &str) -> bool {
     ["key", "pass", "token", "secret"].iter().any(|part| name.contains(part))
 }
 
-fn rules(spec: &ModuleSpec, pick: impl Fn(&Rule) -> Option<Value>) -> Vec<Value> {
-    spec.rules.iter().filter_map(pick).collect()
+/// The argument of `AnsibleModule` that takes the rule, and the rule in its notation.
+fn keyword(spec: &ModuleSpec, rule: &Rule) -> (&'static str, Value) {
+    match rule {
+        Rule::RequiredIf(name, value, required) => ("required_if", json!([name, typed(spec, name, value), required])),
+        Rule::MutuallyExclusive(names) => ("mutually_exclusive", json!(names)),
+        Rule::RequiredTogether(names) => ("required_together", json!(names)),
+        Rule::RequiredOneOf(names) => ("required_one_of", json!(names)),
+    }
 }
 
 /// The value of a rule in the option's own type.
