@@ -20,7 +20,6 @@ use etcd_host::datadir::{self, DataDir, Identity};
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
 use serde_json::json;
-use std::path::Path;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -69,74 +68,65 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     }
     let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
     datadir::mark_force_new_cluster(&params.data_dir).map_err(marking)?;
-    let mut member = ForceNewCluster::start(params, &etcd)?;
-    let result = block_on(member.until_only_member(params, &identity));
-    member.0.etcd.stop();
+    let mut member = Transient::start(params, &etcd, "alone", isolate)?;
+    let result = block_on(until_only_member(&mut member, params, &identity));
+    member.etcd.stop();
     result?;
     Ok(outcome.with("cluster_id", hex(identity.cluster_id)))
 }
 
-/// etcd with `force-new-cluster`.
-struct ForceNewCluster(Transient);
-
-impl ForceNewCluster {
-    fn start(params: &Params, etcd: &Path) -> Result<Self, Failure> {
-        Transient::start(params, etcd, "alone", isolate).map(Self)
-    }
-
-    async fn until_only_member(&mut self, params: &Params, identity: &Identity) -> Result<(), Failure> {
-        let session = self.0.session(params)?;
-        let mut poll = etcd_cluster::polling(Duration::from_millis(100));
-        loop {
-            poll.tick().await;
-            let trouble = match self.attempt(&session, identity).await {
-                Ok(true) => return Ok(()),
-                Ok(false) => "it still has other members".to_owned(),
-                // Waiting does not help against a wrong password.
-                Err(failure) if failure.kind == ErrorKind::Auth => {
-                    let msg = format!(
-                        "cannot check the result of force-new-cluster on {}: {}; {}",
-                        params.data_dir.display(),
-                        failure.msg,
-                        next_steps(&params.host)
-                    );
-                    return Err(Failure::new(ErrorKind::Auth, msg));
-                }
-                Err(failure) => failure.msg,
-            };
-            if self.0.etcd.ended().is_some() || Instant::now() >= session.deadline() {
-                let said = self.0.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
+async fn until_only_member(member: &mut Transient, params: &Params, identity: &Identity) -> Result<(), Failure> {
+    let session = member.session(params)?;
+    let mut poll = etcd_cluster::polling(Duration::from_millis(100));
+    loop {
+        poll.tick().await;
+        let trouble = match attempt(member, &session, identity).await {
+            Ok(true) => return Ok(()),
+            Ok(false) => "it still has other members".to_owned(),
+            // Waiting does not help against a wrong password.
+            Err(failure) if failure.kind == ErrorKind::Auth => {
                 let msg = format!(
-                    "force-new-cluster failed on {}: {trouble}{said}; {}",
+                    "cannot check the result of force-new-cluster on {}: {}; {}",
                     params.data_dir.display(),
+                    failure.msg,
                     next_steps(&params.host)
                 );
-                return Err(Failure::new(ErrorKind::Io, msg));
+                return Err(Failure::new(ErrorKind::Auth, msg));
             }
+            Err(failure) => failure.msg,
+        };
+        if member.etcd.ended().is_some() || Instant::now() >= session.deadline() {
+            let said = member.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
+            let msg = format!(
+                "force-new-cluster failed on {}: {trouble}{said}; {}",
+                params.data_dir.display(),
+                next_steps(&params.host)
+            );
+            return Err(Failure::new(ErrorKind::Io, msg));
         }
     }
+}
 
-    /// Whether the member is the leader, is the only one in the member list, and commits writes. A request for alarms proves
-    /// the latter, because etcd handles it like a write. Older versions keep lost members in the list, which are
-    /// removed here.
-    async fn attempt(&self, session: &Session, identity: &Identity) -> Result<bool, Failure> {
-        let client = session.connect(&self.0.url).await?;
-        let (id, status) = view::status(&client).await?;
-        if id != identity.member_id || status.leader != id {
-            return Ok(false);
-        }
-        client.read_linearizable().await?;
-        let list = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
-        let others: Vec<u64> = list.members().iter().map(Member::id).filter(|other| *other != id).collect();
-        for id in &others {
-            client.call("remove a lost member", async |mut etcd| etcd.member_remove(*id).await).await?;
-        }
-        if others.is_empty() {
-            let alarms = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
-            client.with_deadline(session.soon()).call("commit a write", alarms).await?;
-        }
-        Ok(others.is_empty())
+/// Whether the member is the leader, is the only one in the member list, and commits writes. A request for alarms proves
+/// the latter, because etcd handles it like a write. Older versions keep lost members in the list, which are
+/// removed here.
+async fn attempt(member: &Transient, session: &Session, identity: &Identity) -> Result<bool, Failure> {
+    let client = session.connect(&member.url).await?;
+    let (id, status) = view::status(&client).await?;
+    if id != identity.member_id || status.leader != id {
+        return Ok(false);
     }
+    client.read_linearizable().await?;
+    let list = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
+    let others: Vec<u64> = list.members().iter().map(Member::id).filter(|other| *other != id).collect();
+    for id in &others {
+        client.call("remove a lost member", async |mut etcd| etcd.member_remove(*id).await).await?;
+    }
+    if others.is_empty() {
+        let alarms = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
+        client.with_deadline(session.soon()).call("commit a write", alarms).await?;
+    }
+    Ok(others.is_empty())
 }
 
 /// Makes etcd remove all other members, and listen for them only on loopback.
