@@ -62,11 +62,7 @@ impl Files {
 
     /// Reads the state of the host's files.
     pub(crate) fn observe(&self, now: Timestamp) -> Observed {
-        let public = match self.read_key() {
-            Found::Present(key) => Found::Present(key.public()),
-            Found::Absent => Found::Absent,
-            Found::Unreadable(why) => Found::Unreadable(why),
-        };
+        let public = parse(read(&self.key), |text| Key::from_pem(text).map(|key| key.public()));
         Observed {
             now,
             chain: parse(read(&self.certificate), Certificate::all_from_pem),

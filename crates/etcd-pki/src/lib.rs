@@ -65,10 +65,7 @@ pub fn facts(pem: &str) -> Result<etcd_facts::Certificate, String> {
 /// Returns the problems of the options, or why the certificate must not be replaced.
 pub fn preview(mut options: Object) -> Result<Outcome, Failure> {
     options.insert("state".to_owned(), "requested".into());
-    crate::run(
-        crate::TABLE.parameters::<crate::Params>(options).0?,
-        &Context { check_mode: true, ..Context::default() },
-    )
+    run(TABLE.parameters(options).0?, &Context { check_mode: true, ..Context::default() })
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -92,8 +89,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             Ok(outcome)
         }
         State::Signed => {
-            let (csr, dir) = (params.csr(), params.ca_dir());
-            let (dir, key) = (dir, params.ca_key());
+            let (csr, dir, key) = (params.csr(), params.ca_dir(), params.ca_key());
             let subject = params.subject_to_sign()?;
             signed::refuse_peer_addresses(&subject, params.peers()?.as_slice())?;
             signed::run(csr, (dir, key), &subject, params.validity_days, now, context)

@@ -43,11 +43,9 @@ pub(crate) fn run(
     let mut writes = Vec::new();
     let ca_changed = decision.authority;
     if ca_changed {
-        outcome.diff.extend(authority_write(given, wanted, host, &observed).map(|write| {
-            let diff = write.diff.clone();
-            writes.extend(given.authorities.map(|_| write));
-            diff
-        }));
+        let write = authority_write(given, wanted, host, &observed);
+        outcome.diff.push(write.diff.clone());
+        writes.extend(given.authorities.map(|_| write));
     }
     // Check mode has no certificate of a CA that it would renew, so nothing can be verified against that.
     let leaf = match given.certificate.filter(|_| given.authorities.is_some()) {
@@ -156,7 +154,7 @@ fn leaf_summary(observed: &Observed) -> String {
     }
 }
 
-fn authority_write(given: &Given<'_>, wanted: &Wanted, host: &Files, observed: &Observed) -> Option<Write> {
+fn authority_write(given: &Given<'_>, wanted: &Wanted, host: &Files, observed: &Observed) -> Write {
     let list = |all: &[Certificate]| all.iter().map(|one| format!("{}\n", one.describe())).collect::<String>();
     let before = match &observed.trusted {
         Found::Present(trusted) => list(trusted),
@@ -166,7 +164,7 @@ fn authority_write(given: &Given<'_>, wanted: &Wanted, host: &Files, observed: &
     let after = wanted.authorities.as_deref().map_or_else(|| "a new CA\n".to_owned(), list);
     let diff = Diff::of(host.authority.display().to_string(), before, after);
     let content = given.authorities.map(pem::certificates_only).unwrap_or_default();
-    Some(Write { path: host.authority.clone(), content, mode: host.mode, diff })
+    Write { path: host.authority.clone(), content, mode: host.mode, diff }
 }
 
 fn predicted(wanted: &Wanted, host: &Files, observed: &Observed) -> Diff {

@@ -113,7 +113,7 @@ pub fn verify(path: &Path, without_hash: bool) -> Result<Snapshot, Failure> {
 ///
 /// Fails if the file is not a valid etcd database, or its length does not match.
 pub fn read_contents(file: &File) -> Result<Contents, Damage> {
-    let bolt = Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))?;
+    let bolt = open(file)?;
     let size = file.metadata()?.len();
     match shape(size, bolt.size()) {
         Shape::Sealed => Contents::read(&bolt, true),
@@ -127,8 +127,7 @@ pub fn read_contents(file: &File) -> Result<Contents, Damage> {
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn read_revision(file: &File) -> Result<i64, Damage> {
-    let bolt = Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))?;
-    Contents::read(&bolt, false).map(|contents| contents.revision)
+    Contents::read(&open(file)?, false).map(|contents| contents.revision)
 }
 
 /// The index of the last log entry that was applied to this database. `None` if there is none. Reads nothing else, so
@@ -138,8 +137,7 @@ pub fn read_revision(file: &File) -> Result<i64, Damage> {
 ///
 /// Fails if the file is not a readable etcd database.
 pub fn read_applied(file: &File) -> Result<Option<u64>, Damage> {
-    let bolt = Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))?;
-    applied(&bolt)
+    applied(&open(file)?)
 }
 
 /// How often to read a changing database again. etcd commits about ten times a second, and reading is much faster.
@@ -167,15 +165,18 @@ pub fn read_cluster_version(file: &File) -> Result<Option<String>, Damage> {
 /// Reads a part of a database that may be in use: bbolt does not change the pages of its last committed transaction
 /// until the next one is committed.
 fn read_running<T>(file: &File, read: impl Fn(&Bolt<'_>) -> Result<T, Damage>) -> Result<T, Damage> {
-    let open = || Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"));
     for _ in 0..ATTEMPTS {
-        let bolt = open()?;
+        let bolt = open(file)?;
         let found = read(&bolt);
-        if open()?.transaction == bolt.transaction {
+        if open(file)?.transaction == bolt.transaction {
             return found;
         }
     }
     Err(Damage::structure("it changes faster than it can be read"))
+}
+
+fn open(file: &File) -> Result<Bolt<'_>, Damage> {
+    Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))
 }
 
 /// Whether the file is certainly not a snapshot, not even a damaged one, but something else or a member's database.
