@@ -19,7 +19,7 @@ mod users;
 /// Running restores that are going to replace the data.
 mod work;
 
-pub use apply::apply;
+pub use apply::{apply, in_order};
 pub use observe::{Place, Seen};
 pub use plan::{Asked, Plan, State, Step, plan};
 pub use restore::{Former, restore};

@@ -3,6 +3,7 @@
 use super::plan::Step;
 use crate::files::{parent, sync_dir};
 use ansible_protocol::Failure;
+use std::fmt::Display;
 use std::fs::DirBuilder;
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
@@ -14,11 +15,19 @@ use std::path::Path;
 ///
 /// Fails if a step fails. The message also contains the completed steps.
 pub fn apply(steps: &[Step]) -> Result<(), Failure> {
+    in_order(steps, carry_out, "the next run continues from there")
+}
+
+/// Carries out steps that change files, one after the other.
+///
+/// # Errors
+///
+/// Fails with the first step that fails. The message has the completed steps, and ends with `next`.
+pub fn in_order<S: Display>(steps: &[S], carry_out: impl Fn(&S) -> io::Result<()>, next: &str) -> Result<(), Failure> {
     let mut done: Vec<String> = Vec::new();
     for step in steps {
         carry_out(step).map_err(|error| {
             let before = if done.is_empty() { "nothing was changed".into() } else { done.join(", ") };
-            let next = "the next run continues from there";
             Failure::io(step, format_args!("{error}; before that: {before}; {next}")).with("changed", !done.is_empty())
         })?;
         done.push(step.to_string());
@@ -70,7 +79,7 @@ fn rename(from: &Path, to: &Path) -> io::Result<()> {
     std::fs::rename(from, to)
 }
 
-impl std::fmt::Display for Step {
+impl Display for Step {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self {
             Self::Move { from, to } => write!(formatter, "rename {} to {}", from.display(), to.display()),

@@ -7,6 +7,7 @@ use ansible_protocol::Failure;
 use etcd_config::version::Version;
 use etcd_host::files::{parent, sync_dir};
 use etcd_host::release::{CURRENT, create, link};
+use etcd_host::storage::in_order;
 use std::fs::rename;
 use std::io;
 use std::path::Path;
@@ -22,16 +23,7 @@ const FORMER: &str = "former";
 ///
 /// Fails if a step fails. The message also has the completed steps.
 pub(crate) fn apply(steps: &[Step], params: &Params, stage: &Path) -> Result<(), Failure> {
-    let mut done: Vec<String> = Vec::new();
-    for step in steps {
-        carry_out(step, params, stage).map_err(|error| {
-            let before = if done.is_empty() { "nothing was changed".into() } else { done.join(", ") };
-            let next = "correct that and run again, which continues from there";
-            Failure::io(step, format_args!("{error}; before that: {before}; {next}")).with("changed", !done.is_empty())
-        })?;
-        done.push(step.to_string());
-    }
-    Ok(())
+    in_order(steps, |step| carry_out(step, params, stage), "correct that and run again, which continues from there")
 }
 
 fn carry_out(step: &Step, params: &Params, stage: &Path) -> io::Result<()> {
