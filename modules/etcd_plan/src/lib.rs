@@ -3,16 +3,4 @@
 /// The option table and documentation.
 mod spec;
 
-use ansible_protocol::{Context, Failure, Module, ModuleSpec, Outcome};
-
-/// The module.
-pub struct EtcdPlan;
-
-impl Module for EtcdPlan {
-    type Params = etcd_planner::Params;
-    const SPEC: ModuleSpec = spec::SPEC;
-
-    fn run(params: Self::Params, context: &Context) -> Result<Outcome, Failure> {
-        etcd_planner::run(params, context)
-    }
-}
+ansible_protocol::module!(EtcdPlan, spec::SPEC, etcd_planner::Params, etcd_planner::run);
