@@ -371,7 +371,14 @@ steps:
     What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it
     prints. Empty if there is nothing to do.
   type: list
-  returned: O(state=start) or O(state=restart)
+  returned: >
+    O(state=start), O(state=restart), O(state=remove), O(state=restore), O(state=restore_ready),
+    O(state=recover), O(state=upgrade) or O(state=maintain)
+  elements: str
+summary:
+  description: The lines at the end of the run. Empty in check mode, and without changes.
+  type: list
+  returned: O(state=remove)
   elements: str
 consumers:
   description: >
@@ -481,7 +488,9 @@ proof:
   type: dict
   returned: O(state=restored)
 leaving:
-  description: Members that leave a remaining cluster, in this order; in check mode only the first one.
+  description: >
+    Members that leave a remaining cluster, in this order, each with the C(delegate) that removes it;
+    in check mode only the first one.
   type: list
   returned: O(state=remove)
   elements: str

@@ -129,7 +129,10 @@ fn a_removal_reports_the_remaining_members_and_only_real_changes() {
     let last = plan["summary"].as_array().unwrap().last().unwrap().as_str().unwrap();
     assert!(last.contains("etcd-1") && last.contains("etcd-2") && !last.contains("etcd-3"), "{last}");
     assert_eq!([&plan["leaving"][0]["delegate"], &plan["leaving"][0]["speaker"]], [FIRST; 2]);
-    assert_eq!(Run::on("fresh").remove().accepted()["summary"], json!([]));
+    assert!(plan["summary"].to_string().contains("stop and disable"));
+    let stopped = Run::on("member_down").edit(|_, facts| facts["unit"]["unit_file_state"] = json!("disabled"));
+    let summary = stopped.limit(&[THIRD]).remove().accepted()["summary"].to_string();
+    assert!(summary.contains("delete the data") && !summary.contains("stop and disable"), "{summary}");
 }
 
 #[test]
