@@ -176,6 +176,10 @@ codes! {
             "it needs the HTTP gateway on the client port";
         AllPortsChange: Conflict, "another `etcd_port` on all members at once, while an application runs",
             "it would know no endpoint; change one member first, or `-e etcd_force=in_use`";
+        EndpointsUnknown: Conflict, "another `etcd_port` in a cluster with applications that serves, and cannot be queried",
+            "they may know no endpoint that remains; `-e etcd_force=in_use` overrides it";
+        ConsumerLeftOut: Conflict, "an application that cannot be inspected on a host that is up",
+            "it is left as it is, and the run fails after it has updated the others";
         InvalidArchive: Conflict, "a release archive that is damaged, too large for the disk, for another architecture, or of another version than `etcd_version`",
             "it is checked in a temporary directory, and nothing is installed";
     }

@@ -1,8 +1,13 @@
 //! Plans `state=consumers`: the endpoints that applications get, which of them are updated, and whose old passwords still have to work.
 
+/// Endpoints that go away.
+mod ending;
+
 use crate::answers::Answers;
 use crate::observed::{LiveMember, Observed, read};
-use etcd_advice::Findings;
+use ansible_protocol::Failure;
+use ending::{Ending, Leaving, Moving};
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -18,12 +23,28 @@ pub struct Request {
     observed: Answers,
     /// Empty until the applications are inspected.
     consumers: Inspections,
+    /// Empty until the run has waited for them.
+    waited: Inspections,
+    /// The hosts of the run, and those of its current batch that have not failed.
+    hosts: Vec<String>,
+    batch: Vec<String>,
+    /// The directories in which a certificate authority would be created.
+    missing_authorities: Vec<String>,
+    /// Empty unless members are about to restart with other client URLs.
+    moving: BTreeMap<String, Moving>,
+    /// Empty unless members are about to leave.
+    leaving: Vec<Leaving>,
 }
 
 #[derive(Debug, Deserialize)]
 struct Desired {
     /// The client URLs of the members that stay.
     endpoints: Vec<String>,
+    /// The applications on their hosts, and those whose files are on the controller.
+    #[serde(default)]
+    hosts: Vec<Place>,
+    #[serde(default)]
+    controller: Vec<Place>,
 }
 
 /// What a loop over applications has registered, by the member's host that ran it.
@@ -59,6 +80,9 @@ pub(crate) struct Place {
     /// Its positions in `etcd_consumers`, and in the list of certificates.
     index: usize,
     number: usize,
+    /// Whether it has a certificate.
+    #[serde(skip_serializing)]
+    certified: bool,
 }
 
 /// The plan for the applications of a cluster.
@@ -75,11 +99,47 @@ pub(crate) struct Plan<'a> {
     deletes_users: bool,
     /// The applications with something to do.
     due: Vec<Due<'a>>,
+    /// The applications whose files are written on the controller.
+    controller: &'a [Place],
+    /// The applications that have to know one of the remaining endpoints before the others go away.
+    waits: Vec<&'a Place>,
+    remaining: Vec<String>,
     /// The applications that may still use an old password on one of their hosts, and so keep its user.
     behind: BTreeSet<&'a str>,
     /// The hosts on which the inspection has failed; and those together with the unreachable ones.
     failed: BTreeSet<&'a str>,
     missed: BTreeSet<&'a str>,
+    /// What a refresh leaves to the user. It fails only a host of this cluster, and only after the updates.
+    #[serde(rename = "remains", serialize_with = "Refusal::serialize_messages")]
+    pub(crate) refusals: Vec<Refusal>,
+}
+
+impl Plan<'_> {
+    /// Leaves all applications as they are.
+    fn update_none(&mut self) {
+        self.due.clear();
+        self.controller = &[];
+        self.deletes_users = false;
+    }
+
+    /// The refusal to certify applications with a new authority.
+    fn without_authority(&self, name: &str, missing: &[String]) -> Option<Refusal> {
+        let certifies = self.due.iter().any(|due| due.certify) || self.controller.iter().any(|place| place.certified);
+        (certifies && !missing.is_empty()).then(|| {
+            refusal!(CaMissing, name;
+                "{} has no certificate authority, and the applications of cluster {name} need certificates of the one that the members have: copy its ca.key and ca.crt there, and run the same command again",
+                missing.join(", "))
+        })
+    }
+
+    /// The refusal for applications whose inspection has failed.
+    fn left_out(&self, name: &str) -> Option<Refusal> {
+        let hosts = Vec::from_iter(self.failed.iter().copied()).join(", ");
+        (!hosts.is_empty()).then(|| {
+            refusal!(ConsumerLeftOut, name, refresh = Playbook::Consumers.run().limit(name);
+                "the applications on {hosts} were left as they are, for the reasons above; all others are up to date: correct that, and run {refresh}")
+        })
+    }
 }
 
 #[derive(Debug, Serialize)]
@@ -104,7 +164,8 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
         let views = views.filter(|live| live.leader.is_some() || view.is_some_and(|best| best.leader.is_none()));
         let voters: Vec<&LiveMember> =
             views.flat_map(|live| &live.members).filter(|member| !member.is_learner).collect();
-        let desired = request.applications.get(name).map(|desired| desired.endpoints.clone()).unwrap_or_default();
+        let applications = request.applications.get(name);
+        let desired = applications.map(|desired| desired.endpoints.clone()).unwrap_or_default();
         let mut endpoints = desired.clone();
         endpoints.retain(|url| voters.iter().any(|voter| voter.client_urls.contains(url)));
         let serving: BTreeSet<&String> =
@@ -117,7 +178,7 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
         let missed = hosts(|result| result.failed || result.unreachable);
         let behind = results.iter().filter(|result| result.outdated || missed.contains(result.item.host.as_str()));
         let due = results.iter().filter(|result| !result.actions.is_empty());
-        let plan = Plan {
+        let mut plan = Plan {
             endpoints: if endpoints.is_empty() { desired } else { endpoints },
             serving: serving.into_iter().cloned().collect(),
             restored_at: seen.values().find_map(restored_at).unwrap_or_default(),
@@ -125,13 +186,55 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
             creates_users: !check_mode && auth != Some("off"),
             deletes_users: !check_mode || auth == Some("on"),
             due: due.map(|result| Due { item: &result.item, certify: result.certify }).collect(),
+            controller: applications.map(|desired| desired.controller.as_slice()).unwrap_or_default(),
+            waits: Vec::new(),
+            remaining: Vec::new(),
             behind: behind.map(|result| result.item.name.as_str()).collect(),
             failed: hosts(|result| result.failed),
             missed,
+            refusals: Vec::new(),
         };
+        let first = cluster.members.iter().find(|member| request.batch.contains(&member.host));
+        if let Some((first, applications)) = first.zip(applications) {
+            let ending = Ending { request, cluster, first, places: &applications.hosts };
+            findings.problems.extend(decide(&ending, &seen, check_mode, &mut plan));
+        }
         plans.insert(name.as_str(), plan);
     }
     plans
+}
+
+/// Completes the plan for what the run is about to do. Returns the refusal that ends the run on all hosts.
+fn decide<'a>(
+    ending: &Ending<'a>,
+    seen: &BTreeMap<&str, Observed>,
+    check_mode: bool,
+    plan: &mut Plan<'a>,
+) -> Option<Refusal> {
+    let (request, name) = (ending.request, &ending.cluster.name);
+    if !request.moving.is_empty() {
+        return ending.change_port(seen, plan);
+    }
+    let unsigned = plan.without_authority(name, &request.missing_authorities).filter(|_| !check_mode);
+    if request.leaving.is_empty() {
+        if unsigned.is_some() {
+            plan.update_none();
+        }
+        plan.refusals.extend(unsigned.or_else(|| plan.left_out(name)));
+        return None;
+    }
+    let untold = ending.untold(plan);
+    if !ending.loses_members() {
+        // The removal has chosen no member of it to create users with.
+        plan.update_none();
+        return untold;
+    }
+    untold.or(unsigned).or_else(|| ending.leave(plan))
+}
+
+/// Fails if there are problems. The run may have changed hosts by now, so each refusal says itself what is as it was.
+pub(crate) fn report(findings: &Findings) -> Result<(), Failure> {
+    findings.report().map_err(|failure| Failure { msg: Refusal::join(&findings.problems), ..failure })
 }
 
 /// The time in the host's record of a restore, once its members may serve.

@@ -189,8 +189,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Consumers(request) => {
             let plans = consumers::plan(&request, context.check_mode, &mut findings);
-            findings.report()?;
-            Outcome::new(false).with("consumers", plans)
+            consumers::report(&findings)?;
+            let refusals: Vec<&Refusal> = plans.values().flat_map(|plan| &plan.refusals).collect();
+            Outcome::new(false).with("refusals", refusals).with("consumers", &plans)
         }
         Params::Fetch(fetch) => {
             let plan = fetching::choose(&fetch.clusters, &fetch.listed, context.check_mode, &mut findings);

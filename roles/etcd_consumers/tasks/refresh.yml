@@ -56,7 +56,5 @@
 
 - name: Report applications that were left out
   ansible.builtin.fail:
-    msg: >-
-      the applications on {{ _etcd_consumers_plan.failed | join(', ') }} were left as they are, for the reasons above; all others are up to
-      date: correct that, and run ansible-playbook quorum.etcd.etcd_consumers
-  when: inventory_hostname == _etcd_first and _etcd_consumers_plan.failed | length > 0
+    msg: "{{ _etcd_consumers_plan.remains | join('; ') }}"
+  when: inventory_hostname == _etcd_first and _etcd_consumers_plan.remains | length > 0

@@ -6,6 +6,10 @@ _etcd_consumers_own: "{{ _etcd_inventory.consumers[_etcd_parsed_cluster] | defau
 # The plan for them, and the name of the results of etcd_info that it is made from.
 _etcd_consumers_plan: "{{ _etcd_consumers_plans.consumers[_etcd_parsed_cluster] }}"
 _etcd_consumers_observed: _etcd_consumers_cluster
+# What makes endpoints go away, and the name of the results of waiting for the applications. Only move.yml, leave.yml and wait.yml set them.
+_etcd_consumers_moving: {}
+_etcd_consumers_leaving: []
+_etcd_consumers_awaited: ''
 _etcd_consumers_restored_at: "{{ _etcd_consumers_plan.restored_at }}"
 
 # The user in etcd of each application, if this run has asked the cluster.
