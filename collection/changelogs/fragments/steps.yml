@@ -11,3 +11,4 @@ bugfixes:
   - etcd - the plan of check mode names the renewal of a CA, and check mode no longer warns of a new CA that it has not created.
   - etcd - ``--check`` with ``etcd_force=renew_ca`` no longer fails if the CA has not expired yet.
   - etcd_status - with an expired CA, it no longer advises ``-t etcd_cert``, which is refused then.
+  - etcd_remove - a run whose tags select no step of the role no longer saves a last snapshot.

@@ -127,9 +127,45 @@ options:
         O(state=status) and O(state=consumers).
     type: dict
     default: {}
+  waited:
+    description:
+      - >
+        What such a loop returned while it waited for the C(waits) of RV(consumers). With
+        O(state=consumers).
+    type: dict
+    default: {}
+  batch:
+    description:
+      - >
+        The hosts of the current batch. The first one of each cluster looks after its applications; nothing
+        is refused for other clusters. With O(state=consumers).
+    type: list
+    elements: str
+    default: []
+  missing_authorities:
+    description:
+      - The directories that still have no certificate authority. With O(state=consumers).
+    type: list
+    elements: str
+    default: []
+  moving:
+    description:
+      - >
+        RV(hosts) of O(state=start), if members are about to restart with other client URLs. With
+        O(state=consumers).
+    type: dict
+    default: {}
+  leaving:
+    description:
+      - >
+        RV(leaving), if members are about to leave; O(hosts) are then those of the removal. With
+        O(state=consumers).
+    type: list
+    elements: dict
+    default: []
   local_consumers:
     description:
-      - The same for applications whose files are on the controller.
+      - Like O(consumers), for applications whose files are on the controller.
     type: dict
     default: {}
   page:
@@ -383,7 +419,9 @@ summary:
 consumers:
   description: >
     For each cluster, the C(endpoints) that its applications get, the applications that are C(due) for
-    an update, and those that are C(behind) and keep the users of old passwords.
+    an update, those whose files are written on the C(controller), and those that are C(behind) and keep
+    the users of old passwords; C(waits), those that have to know one of the C(remaining) endpoints
+    before members move or leave; and C(remains), the problems that only the user can solve.
   type: dict
   returned: O(state=consumers)
 delegates:
@@ -528,10 +566,10 @@ refusals:
   description: >
     What is refused: for each problem its stable C(code), its C(subject) (a cluster, hosts, or empty),
     its C(message), and the C(remedies) that this suggests. A remedy has a C(playbook) (null for the same
-    command again), C(limit), C(tags), C(variables) and C(force). If O(state=recover) succeeds, the
-    problems that it cannot repair.
+    command again), C(limit), C(tags), C(variables) and C(force). If O(state=recover) or
+    O(state=consumers) succeeds, the problems that it cannot repair.
   type: list
-  returned: when refused, and with O(state=recover)
+  returned: when refused, and with O(state=recover) or O(state=consumers)
   elements: str
 advice:
   description: The same for what is allowed, but not advisable.
@@ -689,6 +727,29 @@ def main():
             "consumers": {
                 "type": "dict",
                 "default": {},
+            },
+            "waited": {
+                "type": "dict",
+                "default": {},
+            },
+            "batch": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
+            },
+            "missing_authorities": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
+            },
+            "moving": {
+                "type": "dict",
+                "default": {},
+            },
+            "leaving": {
+                "type": "list",
+                "elements": "dict",
+                "default": [],
             },
             "local_consumers": {
                 "type": "dict",

@@ -47,6 +47,8 @@ pub(crate) struct Inventory {
     pub(crate) authorities: Authorities,
     /// Whether the run issues certificates, so that problems of the authorities are errors.
     pub(crate) certifies: bool,
+    /// Whether it removes members, so that the inventory has more than the cluster will.
+    pub(crate) removes: bool,
     /// The hosts with the default root password.
     pub(crate) default_passwords: BTreeSet<String>,
     /// The hosts and variables that could not be rendered.

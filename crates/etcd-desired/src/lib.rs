@@ -109,7 +109,9 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     findings.problems.extend(play::strategy(&context.strategy));
     findings.report()?;
     let monitored = params.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
-    let mut steps = steps::select(&steps::effective(&params.run_tags, params.selected), &params.skip_tags);
+    // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
+    let selected = params.selected.filter(|selected| !(params.removes && *selected));
+    let mut steps = steps::select(&steps::effective(&params.run_tags, selected), &params.skip_tags);
     steps.register &= monitored;
     let mut secrets = Secrets::read(&params.secrets)?;
     secrets.override_with(&Secrets::read(&params.play_secrets)?);
@@ -138,6 +140,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         play,
         corrections,
         certifies: params.configures && steps.certify,
+        removes: params.removes,
     };
     findings.problems.extend(steps::mixed(&params.run_tags));
     findings.problems.extend(unreadable::problems(unreadable.iter().chain(&secrets.unreadable)));

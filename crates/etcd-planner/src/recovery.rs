@@ -52,8 +52,9 @@ struct Request {
     hashes: BTreeMap<String, Option<Hashes>>,
     /// The hosts of the run.
     hosts: Vec<String>,
-    /// The number of passes that this run has made.
+    /// The number of passes that this run has made, and their summary.
     passes: u32,
+    done: Vec<String>,
 }
 
 /// The maximum number of passes in a run.
@@ -88,6 +89,8 @@ pub(crate) struct Recovery {
     intends: Vec<String>,
     #[serde(serialize_with = "Refusal::serialize_messages")]
     left: Vec<Refusal>,
+    /// The summary of this pass and the earlier ones.
+    done: Vec<String>,
     /// Whether there is anything to do.
     acts: bool,
     /// Clusters whose members' data has to be compared before anything else is planned.

@@ -170,6 +170,8 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     let mut summary = removal.steps.summary(|_| !context.check_mode);
     if !summary.is_empty() {
         summary.append(&mut removal.results);
+    } else if !context.check_mode && removal.hosts.values().any(|host| host.cleans) {
+        summary.push("no member was left to remove".to_owned());
     }
     let (steps, table) = (removal.steps.tasks_with_table(context.check_mode), removal.steps.table());
     Ok(Outcome::new(false).with_fields(Planned { steps, table, summary, removal }))

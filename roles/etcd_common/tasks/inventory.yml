@@ -12,7 +12,7 @@
       play: _etcd_play
       # A mistyped variable would have no effect.
       prefix: etcd_
-      selected: "{{ _etcd_configures | default(false) }}"
+      selected: "{{ _etcd_configures | default(false) or _etcd_removes | default(false) }}"
       options:
         groups: groups
         host: inventory_hostname

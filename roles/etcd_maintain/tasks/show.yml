@@ -1,5 +1,5 @@
 ---
-- name: Announce the next step
+- name: Show the next step
   ansible.builtin.debug:
     msg: "{{ _etcd_maintain_step.lines }}"
   run_once: true

@@ -7,3 +7,9 @@
     login_password: "{{ _etcd_parsed_root_password }}"
   when: inventory_hostname in _etcd_maintain_step.hosts
   any_errors_fatal: true
+  register: _etcd_maintain_saved
+
+- name: Report where the snapshot is
+  ansible.builtin.debug:
+    msg: "{{ _etcd_maintain_saved.snapshot.path }}"
+  when: _etcd_maintain_saved is not skipped and not ansible_check_mode

@@ -1,6 +1,5 @@
 ---
-# Each step of the plan is a file in this directory. Its tasks keep their tags, because the plan does not know whether a tag of another
-# playbook selects this role.
+# Each step of the plan is a file in this directory. Its tasks keep their tags, so that only a run that selects them removes anything.
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -9,7 +8,6 @@
     public: true
   vars:
     _etcd_removes: true
-  tags: [always, etcd_safeguard]
 
 # ansible-core 2.17 renders all defaults for each task, so they only use variables that are known at the start.
 - name: Remove etcd members

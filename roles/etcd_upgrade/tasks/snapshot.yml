@@ -9,7 +9,12 @@
 - name: Fetch the snapshot
   quorum.etcd.etcd_fetch:
     src: "{{ _etcd_upgrade_saved.snapshot.path }}"
-    dest: "{{ _etcd_upgrade_backups }}/{{ _etcd_upgrade_saved.snapshot.path | basename }}"
+    dest: &fetched "{{ _etcd_upgrade_backups }}/{{ _etcd_upgrade_saved.snapshot.path | basename }}"
     size: "{{ _etcd_upgrade_saved.snapshot.size }}"
     sha256: "{{ _etcd_upgrade_saved.snapshot.sha256 }}"
+  when: _etcd_upgrade_saved is not skipped and not ansible_check_mode
+
+- name: Report where the snapshot is on the controller
+  ansible.builtin.debug:
+    msg: *fetched
   when: _etcd_upgrade_saved is not skipped and not ansible_check_mode

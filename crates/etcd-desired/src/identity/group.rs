@@ -99,7 +99,7 @@ pub(super) fn shared_addresses(clusters: &BTreeMap<String, Cluster>) -> Vec<Refu
 pub(super) fn advice(params: &Inventory, cluster: &Cluster) -> Vec<String> {
     let mut warnings = Vec::new();
     let count = cluster.members.len();
-    if count > 0 && count.is_multiple_of(2) {
+    if count > 0 && count.is_multiple_of(2) && !params.removes {
         let tolerated = count - (count / 2 + 1);
         warnings.push(format!(
             "cluster {} has {count} members: it survives the loss of {tolerated}, no more than with {}; use an odd number",

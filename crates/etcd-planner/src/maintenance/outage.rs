@@ -47,7 +47,7 @@ impl ClusterStatus<'_> {
         }
         if let Some(host) = saves {
             let step = maintenance.steps.add(Action::Snapshot, host);
-            step.changes("save a snapshot", format!("cluster {name} is stopped"))
+            step.changes("save a snapshot", format!("cluster {name} will be stopped"))
                 .announce(room::saving(self.live.as_ref()));
         }
         for (host, _) in self.seen.iter().filter(|(_, seen)| runs(seen)) {

@@ -48,8 +48,9 @@ impl ClusterRecovery<'_> {
                 continue;
             };
             let host = &member.host;
+            let renames = if self.owner(member).is_some() { " rename its data directory," } else { "" };
             recovery.intends.push(format!(
-                "{host}: remove {} from cluster {}, rename its data directory, and join again with the same name and address",
+                "{host}: remove {} from cluster {},{renames} and join again with the same name and address",
                 listed.label(),
                 self.cluster.name
             ));

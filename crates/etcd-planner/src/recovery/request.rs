@@ -58,6 +58,8 @@ struct Last {
     start: BTreeSet<String>,
     #[serde(default)]
     logins_tried: BTreeSet<String>,
+    #[serde(default)]
+    done: Vec<String>,
 }
 
 impl Last {
@@ -76,12 +78,13 @@ impl Last {
 impl From<Options> for Input {
     fn from(options: Options) -> Self {
         let Options { clusters, observed, hosts, from, snapshot, started, compared, recovery } = options;
-        let logins_tried = recovery.as_ref().map(|last| last.logins_tried.clone()).unwrap_or_default();
+        let (logins_tried, done) =
+            recovery.as_ref().map(|last| (last.logins_tried.clone(), last.done.clone())).unwrap_or_default();
         // In the first pass, registered results come from an earlier play.
         let (passes, tried) = recovery.map(|last| last.so_far(started)).unwrap_or_default();
         let results = compared.into_values().next().into_iter().flat_map(|compared| compared.results);
         let hashes = results.map(|of| (of.item.cluster, Hashes::read(&of.etcd["cluster"]["hashes"]))).collect();
-        let request = Request { from, snapshot, tried, logins_tried, hashes, hosts, passes };
+        let request = Request { from, snapshot, tried, logins_tried, hashes, hosts, passes, done };
         Self { clusters, observed, request }
     }
 }

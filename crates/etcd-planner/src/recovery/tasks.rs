@@ -1,6 +1,7 @@
 //! The steps of role `etcd_recover`, and the report.
 
 use super::{DataOwner, Delegation, Input, Recovery};
+use crate::report::Row;
 use crate::steps::{StepList, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Findings, Refusal};
@@ -47,6 +48,9 @@ pub(crate) fn run(asked: &Input, context: &Context, findings: &mut Findings) -> 
     findings.report()?;
     recovery.leaving = crate::leaving::in_turn(recovery.leaving, context);
     let mut steps = recovery.steps();
+    // A plan that compares data is not carried out.
+    let repairs = steps.summary(|_| recovery.compare.is_empty());
+    recovery.done = [asked.request.done.as_slice(), &repairs].concat();
     if context.check_mode {
         steps.retain(|action| action != Action::Join);
         steps.add_all(Action::PredictJoin, &recovery.join);
@@ -86,20 +90,27 @@ pub(crate) struct Host<'a> {
 impl Recovery {
     /// The repairs of this pass.
     pub(super) fn steps(&self) -> StepList<Action> {
-        fn delegates(clusters: &[Delegation]) -> impl Iterator<Item = &String> {
-            clusters.iter().map(|cluster| &cluster.host)
+        fn delegates(clusters: &[Delegation]) -> Vec<&String> {
+            clusters.iter().map(|cluster| &cluster.host).collect()
         }
+        let all = [
+            (Action::RepairLogins, "repair the logins", Vec::from_iter(&self.logins)),
+            (Action::ResetPassword, "reset the password of root", Vec::from_iter(&self.reset)),
+            (Action::Start, "start etcd", Vec::from_iter(&self.start)),
+            (Action::Stop, "stop etcd", Vec::from_iter(&self.stop)),
+            (Action::ForceNewCluster, "force-new-cluster", Vec::from_iter(&self.alone)),
+            (Action::RenameData, "rename the data directory", self.aside.keys().collect()),
+            (Action::Disarm, "disarm CORRUPT", delegates(&self.disarm)),
+            (Action::FreeSpace, "compact, defragment and disarm NOSPACE", delegates(&self.space)),
+            (Action::Join, "join as a new member", Vec::from_iter(&self.join)),
+        ];
         let mut steps = StepList::default();
-        steps.add_all(Action::RepairLogins, &self.logins);
-        steps.add_all(Action::ResetPassword, &self.reset);
-        steps.add_all(Action::Start, &self.start);
-        steps.add_all(Action::Stop, &self.stop);
-        steps.add_all(Action::ForceNewCluster, &self.alone);
-        steps.add_all(Action::RenameData, self.aside.keys());
-        steps.add_all(Action::Leave, self.leaving.iter().map(|leaving| &leaving.delegate));
-        steps.add_all(Action::Disarm, delegates(&self.disarm));
-        steps.add_all(Action::FreeSpace, delegates(&self.space));
-        steps.add_all(Action::Join, &self.join);
+        for (action, what, hosts) in all {
+            hosts.into_iter().for_each(|host| _ = steps.add(action, host).changes(what, ""));
+        }
+        for leaving in &self.leaving {
+            steps.add(Action::Leave, &leaving.delegate).rows([Row::new(&leaving.label, "leave the cluster", "")]);
+        }
         steps
     }
 
@@ -117,7 +128,7 @@ impl Recovery {
         asked.request.hosts.iter().map(|host| (host.as_str(), task(host))).collect()
     }
 
-    /// The report before anything is changed. Problems that only the user can solve are reported at the end.
+    /// The report before each pass, and after the last one. Problems that only the user can solve are reported at the end.
     fn report(&self, asked: &Input) -> Vec<String> {
         if !self.compare.is_empty() {
             return Vec::new();
@@ -131,6 +142,7 @@ impl Recovery {
             return found.chain(self.intends.iter().map(|text| format!("plan: {text}"))).collect();
         }
         let clusters: Vec<&str> = asked.clusters.keys().map(String::as_str).collect();
-        if self.left.is_empty() { vec![format!("no problems found in {}", clusters.join(", "))] } else { Vec::new() }
+        let fine = self.left.is_empty().then(|| format!("no problems found in {}", clusters.join(", ")));
+        self.done.iter().cloned().chain(fine).collect()
     }
 }

@@ -5,6 +5,7 @@ use crate::observed::{Observed, runs};
 use crate::report::Row;
 use crate::room;
 use crate::steps::StepList;
+use etcd_advice::Playbook;
 use serde::Serialize;
 
 /// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
@@ -34,7 +35,7 @@ impl ClusterRemoval<'_> {
         let name = &self.cluster.name;
         for snapshot in snapshots.iter().filter(|snapshot| snapshot.cluster == *name) {
             let step = steps.add(Action::Snapshot, &snapshot.host);
-            step.changes("save a last snapshot", format!("cluster {name} is removed"))
+            step.changes("save a last snapshot", format!("cluster {name} will be removed"))
                 .announce(room::saving(self.view));
         }
         let leaving: Vec<_> = leaving.iter().filter(|leaving| leaving.cluster == *name).collect();
@@ -46,6 +47,8 @@ impl ClusterRemoval<'_> {
         if let Some(roster) = self.roster.as_ref().filter(|_| !leaving.is_empty()) {
             let stays = roster.peers.iter().filter(|peer| leaving.iter().all(|leaving| leaving.label != peer.label));
             results.push(format!("cluster {name} has the members {}", super::labels(stays)));
+            let converge = Playbook::Etcd.run().limit(name).tag("etcd_conf");
+            results.push(format!("delete the hosts of removed members from the inventory, then run {converge}"));
             let in_run = self.going().map(|member| &member.host);
             steps.add_all(Action::UpdateConsumers, in_run.filter(|_| self.cluster.has_consumers));
         }

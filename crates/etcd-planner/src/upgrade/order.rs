@@ -90,7 +90,10 @@ impl ClusterUpgrade<'_> {
                 translated: keys.translated,
             };
             if plan.installs {
-                upgrade.steps.add(Action::Install, host);
+                upgrade
+                    .steps
+                    .add(Action::Install, host)
+                    .announce(format!("installing etcd {to} from a release archive"));
             }
             if outage {
                 upgrade.steps.add(Action::StopAll, host);

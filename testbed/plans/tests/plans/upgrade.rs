@@ -26,8 +26,8 @@ fn steps(plan: &Value) -> Vec<&str> {
 #[test]
 fn the_leader_is_upgraded_last() {
     let plan = Scene::new(&["3.5.36"; 3], "3.6.17").plan();
-    assert_eq!(steps(&plan), ["install", "show", "snapshot", "upgrade", "upgrade", "upgrade"]);
-    assert_eq!(plan["steps"][5]["hosts"], json!([HOSTS[0]]));
+    assert_eq!(steps(&plan), ["show", "install", "show", "snapshot", "upgrade", "upgrade", "upgrade"]);
+    assert_eq!(plan["steps"][6]["hosts"], json!([HOSTS[0]]));
     assert_eq!(plan["waves"], json!({ HOSTS[1]: 0, HOSTS[2]: 1, HOSTS[0]: 2 }));
     assert_eq!((&plan["wave_count"], &plan["again"], &plan["acts"]), (&json!(3), &json!(false), &json!(true)));
     assert_eq!((&plan["saves"], &plan["report"]), (&json!({ "etcd": HOSTS[0] }), &plan["table"]));
@@ -204,7 +204,7 @@ fn members_with_different_passwords_are_upgraded_together() {
     assert_eq!((&plan["wave_count"], &plan["waves"]), (&json!(0), &json!({})));
     let together = |plan: &Value| HOSTS.iter().all(|host| plan["hosts"][*host]["outage"] == true);
     assert!(together(&plan), "{plan}");
-    assert_eq!(steps(&plan), ["install", "show", "snapshot", "stop_all", "start_all"]);
+    assert_eq!(steps(&plan), ["show", "install", "show", "snapshot", "stop_all", "start_all"]);
     // An interrupted run leaves all members stopped, some of them with the new version.
     for (index, version) in ["3.5.36", "3.4.23", "3.5.36"].into_iter().enumerate() {
         scene = scene.with(index, |member| *member = down(version.parse().unwrap()));
@@ -212,7 +212,7 @@ fn members_with_different_passwords_are_upgraded_together() {
     let plan = scene.plan();
     assert!(together(&plan), "{plan}");
     assert_eq!(plan["hosts"][HOSTS[1]]["to"], "3.5.36");
-    assert_eq!(steps(&plan), ["install", "stop_all", "save_database", "start_all"]);
+    assert_eq!(steps(&plan), ["show", "install", "stop_all", "save_database", "start_all"]);
     // Some may have been started.
     assert!(together(&scene.with(0, |member| member.upgrading = true).plan()), "{plan}");
     // A single member has no others to disagree with.

@@ -153,3 +153,11 @@ fn a_member_without_data_leaves_before_it_joins() {
     assert_eq!(names, ["pause", "stop", "leave", "join"]);
     assert_eq!(Run::on("healthy").recover().accepted()["steps"], json!([]));
 }
+
+#[test_case(false, &[]; "of another role")]
+#[test_case(true, &["snapshot", "stop", "delete_data", "clean"]; "inherited")]
+fn a_tag_of_the_play_selects_all_steps_of_a_removal_or_none(selected: bool, wanted: &[&str]) {
+    let plan = Run::on("healthy").tags(&["site"]).with(json!({ "selected": selected })).remove().accepted();
+    let names = plan["steps"].as_array().unwrap().iter().map(|step| &step["name"]);
+    assert_eq!(names.filter(|name| *name != "show").collect::<Vec<_>>(), wanted);
+}
