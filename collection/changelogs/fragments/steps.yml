@@ -12,3 +12,5 @@ bugfixes:
   - etcd - ``--check`` with ``etcd_force=renew_ca`` no longer fails if the CA has not expired yet.
   - etcd_status - with an expired CA, it no longer advises ``-t etcd_cert``, which is refused then.
   - etcd_remove - a run whose tags select no step of the role no longer saves a last snapshot.
+  - A restart, a removal or a defragmentation of the leader no longer waits until its timeout and fails if the chosen successor loses the
+    election to another member.

@@ -87,7 +87,7 @@ pub async fn list(client: &MemberClient) -> Result<Vec<MemberView>, Failure> {
 /// Fails if the leader rejects the transfer, or it does not finish in time.
 pub async fn hand_over(session: &Session, view: &ClusterView, id: u64) -> Result<bool, Failure> {
     match guard::successor(view, id) {
-        Some(successor) if view.leader == Some(id) => transfer(session, view, successor).await,
+        Some(successor) if view.leader == Some(id) => Ok(step_down(session, view, id, successor).await?.is_some()),
         _ => Ok(false),
     }
 }
@@ -98,24 +98,40 @@ pub async fn hand_over(session: &Session, view: &ClusterView, id: u64) -> Result
 ///
 /// Fails if the leader rejects the transfer, or it does not finish in time.
 pub async fn transfer(session: &Session, view: &ClusterView, to: u64) -> Result<bool, Failure> {
-    let Some(leader) = view.leader.filter(|leader| *leader != to) else { return Ok(false) };
-    let Some(url) = view.member(leader).and_then(|member| member.client_urls.first()) else { return Ok(false) };
+    let Some(mut leader) = view.leader.filter(|leader| *leader != to) else { return Ok(false) };
+    while leader != to {
+        let Some(elected) = step_down(session, view, leader, to).await? else { return Ok(false) };
+        leader = elected;
+    }
+    Ok(true)
+}
+
+/// Asks the leader to transfer the leadership. Returns the new leader, which is another one than `to` if that loses its election.
+/// `None` if the leader's address is not known.
+async fn step_down(session: &Session, view: &ClusterView, leader: u64, to: u64) -> Result<Option<u64>, Failure> {
+    let Some(url) = view.member(leader).and_then(|member| member.client_urls.first()) else { return Ok(None) };
     let label = view.label(to);
     let client = session.connect(url).await?;
     let what = format!("transfer the leadership to {label}");
-    client.call(&what, async |mut etcd| etcd.move_leader(to).await).await?;
-    let mut poll = tokio::time::interval(Duration::from_millis(20));
-    loop {
-        poll.tick().await;
-        let (_, status) = view::status(&client).await?;
-        if status.leader != 0 && status.leader != leader {
-            return Ok(true);
+    let elected = async {
+        let mut poll = crate::polling(Duration::from_millis(20));
+        while poll.tick().await < session.deadline() {
+            // A login fails during the election.
+            if let Ok((_, status)) = view::status(&client).await
+                && ![0, leader].contains(&status.leader)
+            {
+                return Ok(Some(status.leader));
+            }
         }
-        if Instant::now() >= session.deadline() {
-            let msg = format!(
-                "the leadership was not transferred to {label} in time, and nothing else was done: run the same command again"
-            );
-            return Err(Failure::new(ErrorKind::Timeout, msg));
-        }
+        let msg = format!(
+            "the leadership was not transferred to {label} in time, and nothing else was done: run the same command again"
+        );
+        Err(Failure::new(ErrorKind::Timeout, msg))
+    };
+    // etcd answers only once `to` leads, so never if another member is elected.
+    tokio::select! {
+        biased;
+        Err(failure) = client.call(&what, async |mut etcd| etcd.move_leader(to).await) => Err(failure),
+        elected = elected => elected,
     }
 }

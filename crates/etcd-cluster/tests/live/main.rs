@@ -4,6 +4,7 @@
 
 mod auth;
 mod connect;
+mod leader;
 mod snapshot;
 mod turn;
 mod view;
