@@ -126,8 +126,10 @@ fn tags_select_the_steps_of_a_removal(tags: &[&str], delegate: &[&str], leaving:
 #[test]
 fn a_removal_reports_the_remaining_members_and_only_real_changes() {
     let plan = Run::on("healthy").limit(&[THIRD]).remove().accepted();
-    let last = plan["summary"].as_array().unwrap().last().unwrap().as_str().unwrap();
-    assert!(last.contains("etcd-1") && last.contains("etcd-2") && !last.contains("etcd-3"), "{last}");
+    let [.., members, next] = plan["summary"].as_array().unwrap().as_slice() else { panic!("{}", plan["summary"]) };
+    let members = members.as_str().unwrap();
+    assert!(members.contains("etcd-1") && members.contains("etcd-2") && !members.contains("etcd-3"), "{members}");
+    assert!(next.as_str().unwrap().ends_with("./etcd.yml -l etcd -t etcd_conf"), "{next}");
     assert_eq!([&plan["leaving"][0]["delegate"], &plan["leaving"][0]["speaker"]], [FIRST; 2]);
     assert!(plan["summary"].to_string().contains("stop and disable"));
     let stopped = Run::on("member_down").edit(|_, facts| facts["unit"]["unit_file_state"] = json!("disabled"));
