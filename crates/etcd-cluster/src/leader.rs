@@ -87,7 +87,9 @@ pub async fn list(client: &MemberClient) -> Result<Vec<MemberView>, Failure> {
 /// Fails if the leader rejects the transfer, or it does not finish in time.
 pub async fn hand_over(session: &Session, view: &ClusterView, id: u64) -> Result<bool, Failure> {
     match guard::successor(view, id) {
-        Some(successor) if view.leader == Some(id) => Ok(step_down(session, view, id, successor).await?.is_some()),
+        Some(successor) if view.leader == Some(id) => {
+            Ok(Box::pin(step_down(session, view, id, successor)).await?.is_some())
+        }
         _ => Ok(false),
     }
 }
@@ -100,7 +102,7 @@ pub async fn hand_over(session: &Session, view: &ClusterView, id: u64) -> Result
 pub async fn transfer(session: &Session, view: &ClusterView, to: u64) -> Result<bool, Failure> {
     let Some(mut leader) = view.leader.filter(|leader| *leader != to) else { return Ok(false) };
     while leader != to {
-        let Some(elected) = step_down(session, view, leader, to).await? else { return Ok(false) };
+        let Some(elected) = Box::pin(step_down(session, view, leader, to)).await? else { return Ok(false) };
         leader = elected;
     }
     Ok(true)
@@ -131,7 +133,7 @@ async fn step_down(session: &Session, view: &ClusterView, leader: u64, to: u64) 
     // etcd answers only once `to` leads, so never if another member is elected.
     tokio::select! {
         biased;
-        Err(failure) = client.call(&what, async |mut etcd| etcd.move_leader(to).await) => Err(failure),
-        elected = elected => elected,
+        Err(failure) = Box::pin(client.call(&what, async |mut etcd| etcd.move_leader(to).await)) => Err(failure),
+        elected = Box::pin(elected) => elected,
     }
 }
