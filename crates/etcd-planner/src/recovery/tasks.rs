@@ -93,10 +93,11 @@ impl Recovery {
         fn delegates(clusters: &[Delegation]) -> Vec<&String> {
             clusters.iter().map(|cluster| &cluster.host).collect()
         }
+        // The role goes on if a login is not repaired, or a member does not start.
         let all = [
-            (Action::RepairLogins, "repair the logins", Vec::from_iter(&self.logins)),
+            (Action::RepairLogins, "try to repair the logins", Vec::from_iter(&self.logins)),
             (Action::ResetPassword, "reset the password of root", Vec::from_iter(&self.reset)),
-            (Action::Start, "start etcd", Vec::from_iter(&self.start)),
+            (Action::Start, "try to start etcd", Vec::from_iter(&self.start)),
             (Action::Stop, "stop etcd", Vec::from_iter(&self.stop)),
             (Action::ForceNewCluster, "force-new-cluster", Vec::from_iter(&self.alone)),
             (Action::RenameData, "rename the data directory", self.aside.keys().collect()),
