@@ -48,7 +48,12 @@ impl ClusterRemoval<'_> {
             let stays = roster.peers.iter().filter(|peer| leaving.iter().all(|leaving| leaving.label != peer.label));
             results.push(format!("cluster {name} has the members {}", super::labels(stays)));
             let converge = Playbook::Etcd.run().limit(name).tag("etcd_conf");
-            results.push(format!("delete the hosts of removed members from the inventory, then run {converge}"));
+            // A host that is not cleaned up yet has to stay in the inventory for that.
+            if self.request.members.is_some() {
+                results.push(format!("to take the removed members out of the files of the others, run {converge}"));
+            } else if self.going().all(|member| hosts.get(&member.host).is_some_and(|going| going.cleans)) {
+                results.push(format!("delete the hosts of removed members from the inventory, then run {converge}"));
+            }
             let in_run = self.going().map(|member| &member.host);
             steps.add_all(Action::UpdateConsumers, in_run.filter(|_| self.cluster.has_consumers));
         }

@@ -163,3 +163,14 @@ fn a_tag_of_the_play_selects_all_steps_of_a_removal_or_none(selected: bool, want
     let names = plan["steps"].as_array().unwrap().iter().map(|step| &step["name"]);
     assert_eq!(names.filter(|name| *name != "show").collect::<Vec<_>>(), wanted);
 }
+
+#[test]
+fn only_hosts_that_are_cleaned_up_are_to_be_deleted_from_the_inventory() {
+    let run = Run::on("healthy");
+    let mut named = run.set(json!({ "etcd_rm_members": "etcd-3" }));
+    named.hosts.remove(THIRD);
+    for run in [run.limit(&[THIRD]).tags(&["etcd_leave"]), named] {
+        let summary = run.remove().accepted()["summary"].to_string();
+        assert!(summary.contains("leave cluster etcd") && !summary.contains("delete the hosts"), "{summary}");
+    }
+}
