@@ -2,7 +2,7 @@
 minor_changes:
   - etcd - runs only the steps of its plan, announces installations and joins, and ends a run that has changed something with a summary.
   - etcd_remove, etcd_maintain, etcd_upgrade, etcd_recover - run only the steps of their plans. Snapshots are announced with their size, and a
-    removal or a maintenance ends with a summary.
+    removal, a maintenance or a recovery ends with a summary.
   - etcd_plan - returns ``steps``, and has ``state=consumers``. ``delegates`` and ``other_members`` are the new names of the returns
     ``voices`` and ``neighbours``, which stay.
   - etcd_conf - files can have a ``template`` of the collection.

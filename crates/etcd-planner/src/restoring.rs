@@ -126,7 +126,6 @@ struct ClusterRestore<'a> {
 /// Plans the restore or the rollback.
 pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
     let Input { clusters, observed, request } = asked;
-    let observed = &observed;
     let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
     let [cluster] = clusters.values().collect::<Vec<_>>()[..] else {
         findings.problems.push(refusal!(InvalidRestore, names.join(","),
@@ -135,8 +134,8 @@ pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
             names.join(" and ")));
         return Plan::default();
     };
-    let seen = read(cluster, observed, findings);
-    findings.problems.extend(hosts::one_machine(observed));
+    let seen = read(cluster, &observed, findings);
+    findings.problems.extend(hosts::one_machine(&observed));
     findings.problems.extend(hosts::problems(cluster, &seen, Purpose::Repair));
     let mut notes = BTreeMap::new();
     for (host, seen) in &seen {
