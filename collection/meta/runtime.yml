@@ -18,6 +18,8 @@ action_groups:
 
 plugin_routing:
   modules:
+    etcd_adopt:
+      action_plugin: quorum.etcd.reading
     etcd_auth:
       action_plugin: quorum.etcd.native
     etcd_backup:
@@ -47,6 +49,8 @@ plugin_routing:
     etcd_preflight:
       action_plugin: quorum.etcd.native
     etcd_release:
+      action_plugin: quorum.etcd.native
+    etcd_resolve:
       action_plugin: quorum.etcd.native
     etcd_service:
       action_plugin: quorum.etcd.native

@@ -6,9 +6,9 @@
 Option `read` either names the options to fill with what a task registered on each host of the batch, as in
 `read: {observed: info}`; or has `hosts`, and the `variables`, the `secrets` and the variables of the `play` to read, each by the
 name of the variable that lists them. With `group`, that includes all other hosts of the groups that these hosts name in its
-`variable`. With `prefix`, the names of all variables of these hosts that begin with it are read, too. With `own`, options of this host
-are taken from what a task has registered for all: the fields that `inspection` names. Its `options` are variables of this host, by
-their names, unless they are empty. Expressions would do the same, but take a millisecond each on every host.
+`variable`, or else of the `default` one. With `prefix`, the names of all variables of these hosts that begin with it are read, too.
+With `own`, options of this host are taken from what a task has registered for all: the fields that `inspection` names.
+Its `options` are variables of this host, by their names, unless they are empty. Expressions would do the same, but take a millisecond each on every host.
 With `selected`, the option of that name says whether the tags of the run would select the task without its own tags.
 A variable that cannot be rendered does not end the run here, where neither it nor its host would be named: the module gets the
 reason in its place, and reports those of all hosts together. Secrets are passed in hexadecimal: the module hides them, and would
@@ -74,9 +74,9 @@ class ActionModule(Native):
             as_text = {name: self._read(of, host, name, task_vars, secret=True) for name in private if name in of}
             secrets[host] = {name: value.encode().hex() for name, value in as_text.items()}
             if host in own and "group" in read:
-                named = found[host].get(read["group"]["variable"])
+                named, usual = found[host].get(read["group"]["variable"]), read["group"]["default"]
                 # A dictionary says why it cannot be read.
-                hosts.extend(() if isinstance(named, dict) else groups.get(str(named or read["group"]["default"]), ()))
+                hosts.extend(() if isinstance(named, dict) else groups.get(str(named or usual), groups.get(usual, ())))
         if "prefix" in read:
             module_args["named"] = sorted(names.union(self._settings(task_vars, read["prefix"])))
         for name in self._names(task_vars[read["play"]]):

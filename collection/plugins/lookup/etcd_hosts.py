@@ -15,6 +15,11 @@ description:
   - Ansible skips a play without hosts, and succeeds. With this as its C(hosts), the run fails if the group C(etcd) is missing or empty.
   - It also fails if C(--limit) leaves no host of the group, unless the playbook has other plays than those of this collection.
   - C(--syntax-check), C(--list-tags) and C(--list-tasks) need no hosts.
+options:
+  _terms:
+    description: With V(all), an inventory without that group stands for all its hosts.
+    type: list
+    elements: str
 """
 
 EXAMPLES = r"""
@@ -25,7 +30,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 _raw:
-  description: The name of the group, V(etcd).
+  description: The name of the group, V(etcd) or V(all).
   type: list
   elements: str
 """
@@ -50,8 +55,10 @@ class LookupModule(LookupBase):
         if any(context.CLIARGS.get(option) for option in ("syntax", "listtags", "listtasks")):
             return [GROUP]
         members = known["groups"].get(GROUP)
+        if not members and "all" in terms and known["groups"].get("all"):
+            return ["all"]
         if not members:
-            step = "put the members into it, each with its etcd_seq" if known["groups"].get("all") else "name one that can be read with -i"
+            step = "put the members into it" if known["groups"].get("all") else "name one that can be read with -i"
             raise AnsibleError(f"the inventory has no hosts in a group named {GROUP}: {step}")
         # Until the play has its pattern, these are all hosts within the limit.
         if set(members).isdisjoint(known["ansible_play_hosts_all"]) and all(map(self._is_ours, context.CLIARGS["args"])):

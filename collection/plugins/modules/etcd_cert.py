@@ -30,6 +30,13 @@ options:
         Corrects owners and modes.
       - "V(signed), on the controller: checks the request and returns the certificate. Changes no files."
       - "V(present), on the host: verifies that certificate, key and CA match, then installs them."
+      - >
+        V(copied), on the host: checks the chain, the key, the names, the usages and the dates of your own
+        certificate, then installs it.
+      - >
+        V(rotated), on the controller: takes the next of four steps in each directory of O(ca_dirs): adds a
+        new CA to C(ca.crt); makes it the one that signs; removes the old one from C(ca.crt); ends the
+        rotation. All hosts must have one step before the next.
     type: str
     default: present
     choices:
@@ -37,6 +44,8 @@ options:
       - requested
       - signed
       - present
+      - copied
+      - rotated
   ca_dirs:
     description:
       - The directories with C(ca.key) and C(ca.crt).
@@ -143,6 +152,29 @@ options:
         exist yet.
       - To rotate a CA, list the old and the new certificate while both are in use.
     type: str
+  sign_command:
+    description:
+      - >
+        With O(state=signed), a shell command that signs instead of the CA in O(ca_dir). It reads the
+        request on its standard input, has C(ETCD_CERT_COMMON_NAME), C(ETCD_CERT_NAMES) and C(ETCD_CERT_USAGE) in
+        its environment, and prints the certificate in PEM format, or in cfssl's JSON.
+    type: str
+  key:
+    description:
+      - With O(state=copied), the private key of O(certificate) in PEM format.
+    type: str
+  certificate_src:
+    description:
+      - With O(state=copied), a file on the host, instead of O(certificate).
+    type: path
+  key_src:
+    description:
+      - The same instead of O(key).
+    type: path
+  ca_src:
+    description:
+      - The same instead of O(ca_certificate).
+    type: path
   key_file:
     description:
       - The private key.
@@ -425,7 +457,7 @@ def main():
             "state": {
                 "type": "str",
                 "default": "present",
-                "choices": ["authority", "requested", "signed", "present"],
+                "choices": ["authority", "requested", "signed", "present", "copied", "rotated"],
             },
             "ca_dirs": {
                 "type": "list",
@@ -490,6 +522,23 @@ def main():
             "ca_certificate": {
                 "type": "str",
             },
+            "sign_command": {
+                "type": "str",
+            },
+            "key": {
+                "type": "str",
+                "no_log": True,
+            },
+            "certificate_src": {
+                "type": "path",
+            },
+            "key_src": {
+                "type": "path",
+                "no_log": False,
+            },
+            "ca_src": {
+                "type": "path",
+            },
             "key_file": {
                 "type": "path",
                 "default": "/etc/etcd/server.key",
@@ -544,6 +593,7 @@ def main():
         },
         required_if=[
             ["state", "authority", ["ca_dirs"]],
+            ["state", "rotated", ["ca_dirs"]],
             ["state", "requested", ["common_name", "subject_alt_names"]],
             ["state", "signed", ["ca_dir", "common_name", "subject_alt_names"]],
         ],

@@ -130,6 +130,14 @@ options:
         Options of M(quorum.etcd.etcd_cert) with its C(state=requested): tell whether the host needs
         another certificate, or other files with it.
     type: dict
+  copies:
+    description:
+      - >
+        Options of M(quorum.etcd.etcd_cert) with C(state=copied), for each certificate. Whether they would
+        change anything is reported like that of O(certificate).
+    type: list
+    elements: dict
+    default: []
   configuration:
     description:
       - >
@@ -473,6 +481,11 @@ def main():
             },
             "certificate": {
                 "type": "dict",
+            },
+            "copies": {
+                "type": "list",
+                "elements": "dict",
+                "default": [],
             },
             "configuration": {
                 "type": "dict",

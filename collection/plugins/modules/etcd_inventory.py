@@ -151,6 +151,27 @@ options:
         has the tag C(etcd_purge).
     type: bool
     default: false
+  resolves:
+    description:
+      - >
+        Whether the caller can resolve host names on the hosts. If the inventory has such names, the module
+        then returns only RV(unresolved). Otherwise it refuses them.
+    type: bool
+    default: false
+  resolved:
+    description:
+      - >
+        RV(unresolved) as C(asked), and as C(results) a list of pairs of a host and what
+        M(quorum.etcd.etcd_resolve) returned there as C(etcd).
+    type: dict
+  plain_peers:
+    description:
+      - >
+        The hosts whose members keep a peer URL with http in this round of a move to TLS, as
+        M(quorum.etcd.etcd_plan) returned them.
+    type: list
+    elements: str
+    default: []
   file:
     description:
       - >
@@ -252,6 +273,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+unresolved:
+  description: With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any.
+  type: dict
+  returned: success
 clusters:
   description: >
     Each cluster: C(members), C(hosts), C(endpoints), C(initial_cluster), C(names), C(token), and
@@ -483,6 +508,18 @@ def main():
             "removes": {
                 "type": "bool",
                 "default": False,
+            },
+            "resolves": {
+                "type": "bool",
+                "default": False,
+            },
+            "resolved": {
+                "type": "dict",
+            },
+            "plain_peers": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
             },
             "file": {
                 "type": "dict",

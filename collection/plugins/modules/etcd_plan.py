@@ -21,14 +21,15 @@ options:
   state:
     description:
       - >
-        What to plan: V(start), to bring members to their desired state; V(restart), the order of restarts;
-        V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous
-        data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster
-        has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one
-        step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for;
-        V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(backup),
-        whether backups can be set up; V(consumers), the endpoints and updates of applications; V(fetch), to
-        choose the newest undamaged snapshot of each cluster.
+        What to plan: V(start), to bring members to their desired state; V(takeover), to take over members
+        that another installer has set up; V(restart), the order of restarts; V(remove), to remove members or
+        clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready),
+        whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state;
+        V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of
+        clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and
+        what is slow; V(preflight), whether hosts are ready for etcd; V(backup), whether backups can be set up;
+        V(consumers), the endpoints and updates of applications; V(fetch), to choose the newest undamaged
+        snapshot of each cluster.
     type: str
     required: true
     choices:
@@ -47,6 +48,7 @@ options:
       - backup
       - consumers
       - fetch
+      - takeover
   clusters:
     description:
       - The clusters, as M(quorum.etcd.etcd_inventory) returned them.
@@ -102,6 +104,21 @@ options:
       - Whether the run has queried the clusters, as the steps of its first plan asked. With O(state=start).
     type: bool
     default: false
+  round:
+    description:
+      - The C(number) of RV(next_round), in the round that it has asked for. With O(state=start).
+    type: int
+    default: 0
+  instances:
+    description:
+      - The result of M(quorum.etcd.etcd_adopt) on each host. With O(state=takeover).
+    type: dict
+    default: {}
+  desired:
+    description:
+      - The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=takeover).
+    type: dict
+    default: {}
   forks:
     description:
       - On how many hosts Ansible runs a task at a time. With O(state=start).
@@ -402,6 +419,21 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+next_round:
+  description: >
+    With O(state=start), while a cluster moves to TLS or its CA is rotated: the C(number) of the round
+    that follows the steps, and the C(plain_peers) to read the inventory with. Otherwise null.
+  type: dict
+  returned: success
+unmanaged:
+  description: With O(state=backup) and O(state=maintain), the hosts whose members another installer has set up.
+  type: list
+  returned: success
+  elements: str
+tokens:
+  description: With O(state=takeover), the C(initial-cluster-token) for each host that is taken over.
+  type: dict
+  returned: success
 steps:
   description: >
     What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it
@@ -674,6 +706,7 @@ def main():
                     "backup",
                     "consumers",
                     "fetch",
+                    "takeover",
                 ],
             },
             "clusters": {
@@ -710,6 +743,18 @@ def main():
             "inspected": {
                 "type": "bool",
                 "default": False,
+            },
+            "round": {
+                "type": "int",
+                "default": 0,
+            },
+            "instances": {
+                "type": "dict",
+                "default": {},
+            },
+            "desired": {
+                "type": "dict",
+                "default": {},
             },
             "forks": {
                 "type": "int",

@@ -60,6 +60,11 @@ options:
         3.5.22 or 3.6.1.
       - V(alone) is an alias of V(force_new_cluster).
       - >
+        The states of a takeover are for role C(etcd_adopt). V(takeover_prepared) saves the unit and the
+        files of a member that another installer has set up, in F(/var/lib/etcd-takeover). V(taken_over)
+        restarts the member with the F(etcd.service) that waits there, or else with the old unit again.
+        V(takeover_settled) finishes or undoes an interrupted takeover.
+      - >
         With V(password_reset), root's password in the whole cluster becomes O(login_password), whatever it
         was. The unit must be stopped, and stays so. The member runs once with a temporary certificate for
         root, for clients on loopback only, and needs its cluster's quorum for that.
@@ -79,6 +84,9 @@ options:
       - force_new_cluster
       - upgraded
       - password_reset
+      - takeover_prepared
+      - taken_over
+      - takeover_settled
       - alone
   restart_when:
     description:
@@ -261,7 +269,18 @@ def main():
             "state": {
                 "type": "str",
                 "default": "started",
-                "choices": ["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "alone"],
+                "choices": [
+                    "started",
+                    "restarted",
+                    "stopped",
+                    "force_new_cluster",
+                    "upgraded",
+                    "password_reset",
+                    "takeover_prepared",
+                    "taken_over",
+                    "takeover_settled",
+                    "alone",
+                ],
             },
             "restart_when": {
                 "type": "str",

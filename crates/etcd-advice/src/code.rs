@@ -42,11 +42,13 @@ codes! {
     "Creating and changing" {
         InvalidVariable: InvalidOption, "a variable with a wrong type or value, or variables that contradict each other",
             "one message lists all problems of all hosts, before any host is changed";
-        InvalidSeq: InvalidOption, "`etcd_seq` missing or given twice",
+        InvalidSeq: InvalidOption, "an `etcd_seq` that is no number, or is given twice",
             "a member's name is made of it";
-        InvalidAddress: InvalidOption, "no usable IP address, two members on one address, or one port for clients and peers",
+        InvalidName: InvalidOption, "a member name with unusable characters, or one name for two members",
+            "etcd, certificates and file names identify a member by it";
+        InvalidAddress: InvalidOption, "no usable IP address, a host name with none or with several, two members on one address, or one port for clients and peers",
             "members could not listen, or could not reach each other";
-        GroupMismatch: InvalidOption, "a cluster's group that does not exist, or does not have exactly the hosts with that `etcd_cluster`",
+        GroupMismatch: InvalidOption, "a cluster's group that does not have exactly the hosts with that `etcd_cluster`",
             "the group is the list of members";
         PlayVariable: InvalidOption, "a variable that is set only for the play, not in the inventory",
             "some tasks would see it, and others would not";
@@ -86,15 +88,35 @@ codes! {
             "recreating members could lose the data";
         PortInUse: Conflict, "another process that listens on the member's port",
             "it may be an etcd with another data directory";
-        ForeignInstance: Conflict, "another etcd instance on the host: any process of any unit, also on loopback, or another member configured under `etcd.service`",
+        ForeignInstance: Conflict, "another etcd instance on the host of a new cluster, on the ports of a member, or configured under `etcd.service`",
             "its unit, configuration and certificate would be overwritten; the message names its data and its keys; `-e etcd_force=foreign` stops and disables an instance without keys";
-        PlainHttp: Conflict, "a cluster whose members use http",
-            "members that move to TLS one by one would lose each other; the message says how to move the data";
+        PlainHttp: Conflict, "a cluster whose members use http, while the inventory asks for TLS",
+            "its clients would be locked out; `etcd_tls: false` keeps it, and `etcd_plain_clients: true` [moves it to TLS](../guides/hardening.md)";
+        MigrationIncomplete: Conflict, "a move to TLS without all hosts, all steps, or while members do not serve",
+            "members would lose each other";
+        Weakens: Conflict, "`etcd_tls: false`, `etcd_authentication: false` or `etcd_plain_clients: true` for a cluster that is better protected",
+            "a variable in the wrong group must not open a cluster";
+        ClientsLockedOut: Conflict, "enabling authentication while the cluster has clients for which the inventory has no user",
+            "they would fail at once; `-e etcd_force=in_use` overrides it";
+        RotationUnsafe: Conflict, "`-t etcd_ca_rotate` without all hosts, for a CA that is not ours, or with applications that the run cannot update",
+            "those that are left out would be locked out";
+        ClusterRenamed: Conflict, "another `etcd_cluster` for members that require the old name of each other",
+            "they would reject the new certificates";
+        NotTakenOver: Conflict, "a change of a member that another installer has set up",
+            "its unit and its files would be overwritten without a way back; see [adoption](../guides/adoption.md)";
+        NothingToAdopt: Conflict, "`etcd-adopt.yml` on hosts without a running member, or with another inventory at the path of the new one",
+            "it reads running processes, and never overwrites your file";
+        TakeoverImpossible: Conflict, "a takeover of kubeadm's static pods, of a member without a unit, or while not all members serve",
+            "a member that does not come back could not be restored, or the cluster would lose its quorum";
+        TakeoverDiffers: Conflict, "a takeover with an inventory that does not describe the running members",
+            "a takeover keeps names, addresses, data, release, certificates and authentication; `-e etcd_force=settings` accepts other settings";
+        SharedExecutable: Conflict, "an upgrade of an executable that a second instance on the host runs too",
+            "that one would change its release at its next start; `-e etcd_force=release` overrides it";
         SameMachine: Conflict, "one machine under two names of the inventory",
             "two members would have the same files";
         DropIn: Conflict, "drop-ins of `etcd.service` that change the command, its user, or the environment, files and network it has",
             "etcd would not run as configured; only the effective values count; other drop-ins, such as limits, are kept and stay in force, and every run names them";
-        AddressMissing: Conflict, "an address that no interface of the host has, unless `etcd_config_extra` makes it listen on others",
+        AddressMissing: Conflict, "an address to listen on that no interface of the host has",
             "etcd could not bind to it";
         AddressChanged: Conflict, "a member whose address in the inventory is not the one that its cluster has",
             "the other members would not find it; change it in the cluster first, one member at a time; the only member of a cluster is moved while it is down";
@@ -134,7 +156,7 @@ codes! {
             "it would be deleted with the container, and no later job could add a member";
         CaUnsuitable: InvalidOption, "an authority whose files cannot be used, or that may not issue what members need: name constraints, usages, path length, critical extensions",
             "members would reject each other; names for convenience, such as `localhost`, are left out instead";
-        CertificateFailed: Conflict, "a host whose certificate cannot be checked or requested",
+        CertificateFailed: Conflict, "a certificate that cannot be checked or requested; your own files with a wrong chain, key, name, usage or date",
             "the message names the cause";
         CaExpired: InvalidOption, "an authority that has expired",
             "its certificates would be rejected; `-e etcd_force=renew_ca,restart` renews it";

@@ -15,6 +15,8 @@ const USUAL_SCRIPTS: &str = "~/.ansible/collections/ansible_collections/quorum/e
 pub enum Playbook {
     #[serde(rename = "etcd")]
     Etcd,
+    #[serde(rename = "etcd_adopt")]
+    Adopt,
     #[serde(rename = "etcd_backup")]
     Backup,
     #[serde(rename = "etcd_consumers")]
@@ -49,6 +51,9 @@ pub struct Command {
     /// The address that the script `etcd-rm` is run with, instead of a playbook.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub member: Option<String>,
+    /// `-i`, if that is not the user's own.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub inventory: Option<String>,
 }
 
 impl Playbook {
@@ -81,7 +86,13 @@ impl Command {
     /// Limits it to these hosts or groups, separated by commas.
     #[must_use]
     pub fn limit(self, hosts: impl Display) -> Self {
-        Self { limit: Some(hosts.to_string()), ..self }
+        Self { limit: Some(crate::invocation::pattern(hosts.to_string())), ..self }
+    }
+
+    /// Runs it with this inventory instead of the user's.
+    #[must_use]
+    pub fn inventory(self, path: impl Display) -> Self {
+        Self { inventory: Some(path.to_string()), ..self }
     }
 
     /// Adds a tag.
@@ -128,7 +139,8 @@ impl Command {
         let tags = (!self.tags.is_empty()).then(|| ("-t", self.tags.join(",")));
         let variables = self.variables.iter().map(|(name, value)| ("-e", assignment(name, value)));
         let force = (!force.is_empty()).then(|| ("-e", format!("etcd_force={}", force.join(","))));
-        let inventories = invocation.inventories.iter().filter(|_| self.playbook.is_some() || self.member.is_some());
+        let inventories = if self.inventory.is_some() { self.inventory.as_slice() } else { &invocation.inventories };
+        let inventories = inventories.iter().filter(|_| self.playbook.is_some() || self.member.is_some());
         let options =
             limit.chain(tags).chain(variables).chain(force).chain(inventories.map(|path| ("-i", path.clone())));
         words.extend(options.map(|(option, value)| format!("{option} {}", quoted(&value))));

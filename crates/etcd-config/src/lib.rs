@@ -5,6 +5,8 @@
 pub mod catalogue;
 /// Reading, writing and comparing configuration files.
 pub mod file;
+/// The settings of a running etcd.
+pub mod flags;
 /// The name that members require of their peers.
 pub mod peers;
 /// Upgrades and downgrades: their steps and conditions, and releases with known problems.

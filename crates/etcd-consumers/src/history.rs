@@ -1,7 +1,7 @@
 //! Since when each endpoint has been in a consumer's file. It has served at least as long.
 
-use crate::changed_at;
 use crate::consumer::Consumer;
+use crate::{changed_at, patroni};
 use ansible_protocol::Failure;
 use etcd_host::files::{parent, write_atomic};
 use etcd_http::address::without_scheme;
@@ -9,15 +9,26 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
+/// The entry with the time at which the file changed from http to https.
+const TLS: &str = "tls";
+
 /// The file with the times, beside the consumer's stamp.
 pub(crate) fn path(stamp: &Path) -> PathBuf {
     PathBuf::from(format!("{}.endpoints", stamp.display()))
 }
 
+fn recorded(stamp: &Path) -> BTreeMap<String, SystemTime> {
+    serde_json::from_slice(&std::fs::read(path(stamp)).unwrap_or_default()).unwrap_or_default()
+}
+
+/// When Patroni's file changed from http to https, if it ever did.
+pub(crate) fn secured_at(stamp: &Path) -> Option<SystemTime> {
+    recorded(stamp).get(TLS).copied()
+}
+
 /// The time of each of these endpoints: as recorded, or else that of the consumer's file if that has it, or else now.
 pub(crate) fn read(consumer: &Consumer, stamp: &Path, endpoints: &[String]) -> BTreeMap<String, SystemTime> {
-    let record = std::fs::read(path(stamp)).unwrap_or_default();
-    let recorded: BTreeMap<String, SystemTime> = serde_json::from_slice(&record).unwrap_or_default();
+    let recorded = recorded(stamp);
     let file = consumer.endpoints_file();
     let text = file.and_then(|file| std::fs::read_to_string(file).ok()).unwrap_or_default();
     let words: Vec<&str> = text.split(|letter: char| letter.is_whitespace() || ",/\"'".contains(letter)).collect();
@@ -31,9 +42,12 @@ pub(crate) fn read(consumer: &Consumer, stamp: &Path, endpoints: &[String]) -> B
 /// Records the times, before the consumer's file gets these endpoints.
 pub(crate) fn write(consumer: &Consumer, stamp: &Path, endpoints: &[String]) -> Result<(), Failure> {
     let path = path(stamp);
+    let mut times = read(consumer, stamp, endpoints);
+    let secured = patroni::moves_to_tls(consumer, endpoints).then(SystemTime::now).or_else(|| secured_at(stamp));
+    times.extend(secured.map(|time| (TLS.to_owned(), time)));
     let write = || {
         std::fs::create_dir_all(parent(&path))?;
-        write_atomic(&path, &serde_json::to_vec(&read(consumer, stamp, endpoints))?, None, 0o644)
+        write_atomic(&path, &serde_json::to_vec(&times)?, None, 0o644)
     };
     write().map_err(|error| Failure::io(format!("write {}", path.display()), error))
 }

@@ -135,6 +135,9 @@ impl Params {
         outcome = outcome.with("application", application.release());
         outcome = outcome.with("outdated", application.is_outdated(change.is_some(), reaction));
         outcome.warnings = warnings;
+        if consumer.is_patroni() && patroni::moves_to_tls(consumer, &self.endpoints) {
+            outcome.warn(format!("Patroni of {} goes on with http, because {}", consumer.name, patroni::RESTART));
+        }
         let password = consumer.has_password();
         outcome.warnings.extend(change.as_ref().filter(|_| password).and_then(Change::exposure));
         let secret = password || file.is_some_and(ownership::is_shared);

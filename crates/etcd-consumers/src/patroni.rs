@@ -55,6 +55,15 @@ fn file(consumer: &Consumer) -> Value {
     Value::Object(text.and_then(|text| parse(&text).ok()).unwrap_or_default())
 }
 
+/// Whether its file has the cluster with http, and gets these endpoints with https.
+pub(crate) fn moves_to_tls(consumer: &Consumer, endpoints: &[String]) -> bool {
+    let section = &file(consumer)["etcd3"];
+    section.is_object() && section["protocol"] != "https" && endpoints.iter().any(|url| url.starts_with("https://"))
+}
+
+/// How to restart it without a failover.
+pub(crate) const RESTART: &str = "it reads its certificate only when it starts: patronictl pause, restart Patroni on each host, and patronictl resume";
+
 fn seconds(value: &Value) -> Option<u64> {
     value.as_u64().or_else(|| value.as_str()?.parse().ok())
 }

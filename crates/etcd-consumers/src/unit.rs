@@ -126,6 +126,9 @@ impl<'a> Application<'a> {
             return Ok(Duration::ZERO);
         }
         let started = self.unit.as_ref().map(|unit| UNIX_EPOCH + Duration::from_micros(unit.started_at));
+        if history::secured_at(&self.stamp).is_some_and(|secured| started.is_some_and(|started| started < secured)) {
+            return Err(failure(format!("Patroni of {name} still uses http, because {}", patroni::RESTART)));
+        }
         let Some(known) = Discovery::observe(consumer, started).knows_at(since) else {
             return Err(failure(format!(
                 "Patroni of {name} has etcd3.use_proxies, so it knows only the endpoints that it has started with, and none of them remains: restart it"

@@ -50,9 +50,15 @@ struct Known<'a> {
     certificates: Vec<(String, Option<Object>)>,
 }
 
-/// Whether the cluster has any.
-pub(crate) fn are_named(cluster: &Cluster, secrets: &Secrets) -> bool {
-    list(cluster, secrets).is_ok_and(|items| !items.is_empty())
+/// Notes in the cluster what the planner needs to know about them.
+pub(crate) fn summarize(cluster: &mut Cluster, secrets: &Secrets) {
+    let items = list(cluster, secrets).unwrap_or_default();
+    cluster.has_consumers = !items.is_empty();
+    let consumers = items.iter().filter_map(|item| etcd_consumers::read(item).ok());
+    for consumer in consumers.filter(|consumer| consumer.state == State::Present) {
+        cluster.has_local_certificates |= consumer.hosts.is_empty() && consumer.certificate_directory().is_some();
+        cluster.consumer_prefixes.extend(consumer.user.iter().flat_map(|user| user.readwrite.clone()));
+    }
 }
 
 /// The consumers of all clusters that have any. `groups` are those that the variable names, and `leaving` whether a host's
@@ -105,6 +111,11 @@ pub(crate) fn of(
                 problems.push(format!(
                     "its user has no password, and etcd reads names in certificates only with client-cert-auth: set {COMMON_NAMES} in etcd_config_extra"
                 ));
+            }
+            let issuer = members.first().map(|member| &member.security).filter(|security| !security.issues());
+            if let Some(security) = issuer.filter(|_| one.certificates.iter().any(|(_, options)| options.is_some())) {
+                let cause = if security.tls { "etcd_cert_method is files" } else { "etcd_tls is false" };
+                problems.push(format!("no run can issue its certificate, because {cause}: remove certificate"));
             }
             let is_patroni = one.consumer.state == State::Present && one.consumer.is_patroni();
             let of = format!("{VARIABLE}[{index}] ({}) of cluster {name}", one.consumer.name);

@@ -1,5 +1,7 @@
 //! Turns hosts and variables into clusters of named members with URLs.
 
+/// The addresses of a member.
+mod addresses;
 /// The certificate authorities.
 mod authority;
 /// The configuration and certificate of a member.
@@ -10,9 +12,15 @@ mod group;
 mod jobs;
 /// One member, from its host's variables.
 mod member;
+/// The addresses of host names.
+mod resolution;
+/// TLS and authentication.
+pub(crate) mod security;
 
 pub(crate) use authority::Authorities;
 pub(crate) use configuration::environment;
+pub(crate) use member::urls;
+pub(crate) use resolution::{Resolved, Unresolved};
 
 use crate::archive::Archive;
 use crate::parsing::is_set_by_play;
@@ -20,7 +28,7 @@ use crate::variables;
 use ansible_protocol::Object;
 use configuration::Certificate;
 use etcd_advice::{Findings, Refusal};
-use etcd_facts::{Cluster, Force, Member, Steps};
+use etcd_facts::{ClientFiles, Cluster, Force, Member, Steps};
 use etcd_variables::{Read, default_of, named, text, text_or_default, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -53,9 +61,33 @@ pub(crate) struct Inventory {
     pub(crate) default_passwords: BTreeSet<String>,
     /// The hosts and variables that could not be rendered.
     pub(crate) unreadable: BTreeSet<(String, String)>,
+    /// What the hosts know about host names.
+    pub(crate) resolved: Option<Resolved>,
+    /// The hosts whose members keep a peer URL with http in this round of a move to TLS.
+    pub(crate) plain_peers: Vec<String>,
 }
 
 impl Inventory {
+    /// The names of the clusters that the run's hosts belong to.
+    fn cluster_names(&self) -> BTreeSet<String> {
+        self.play_hosts.iter().map(|host| cluster_of(self, host)).collect()
+    }
+
+    /// The host names that are still to be resolved, by all hosts of their clusters.
+    pub(crate) fn unresolved(&self) -> Option<Unresolved> {
+        let mut wanted = Unresolved::default();
+        for hosts in self.cluster_names().iter().filter_map(|name| group::hosts(self, name).ok()) {
+            let readable = hosts.iter().filter(|host| !self.is_unreadable(host, &["etcd_address", "ansible_host"]));
+            let names: Vec<String> = readable
+                .flat_map(|host| addresses::names(host, self.hosts.get(host).unwrap_or(&Object::new())))
+                .collect();
+            wanted.hosts.extend(hosts.into_iter().filter(|_| !names.is_empty()));
+            wanted.names.extend(names);
+        }
+        (!wanted.names.is_empty() && !self.resolved.as_ref().is_some_and(|resolved| resolved.covers(&wanted)))
+            .then_some(wanted)
+    }
+
     /// The variables from which names, paths and addresses are derived.
     pub(crate) fn named(&self) -> Vec<&Value> {
         let lists = ["etcd_packages", "etcd_roles"];
@@ -78,7 +110,7 @@ impl Inventory {
 
 /// Creates a cluster from its members.
 fn cluster(name: String, token: Option<String>, mut members: Vec<Member>) -> Cluster {
-    members.sort_by_key(|member| member.seq);
+    members.sort_by_cached_key(|member| (member.seq.is_none(), member.seq, member.name.clone()));
     let list = |of: fn(&Member) -> &String| members.iter().map(|member| of(member).clone()).collect();
     let entries: Vec<String> = members.iter().map(|member| format!("{}={}", member.name, member.peer_url)).collect();
     Cluster {
@@ -92,6 +124,11 @@ fn cluster(name: String, token: Option<String>, mut members: Vec<Member>) -> Clu
         bootstrap_problems: Vec::new(),
         changes_password: false,
         has_consumers: false,
+        has_local_certificates: false,
+        consumer_prefixes: Vec::new(),
+        has_users: false,
+        ungrouped: false,
+        rotates: false,
     }
 }
 
@@ -136,6 +173,18 @@ pub(crate) struct Host<'a> {
     quota: i64,
     /// `etcd_config_extra`.
     config_extra: Value,
+    /// The options of `etcd_cert` for each certificate that is copied from the user's files.
+    copies: Vec<Value>,
+    /// `ca_cert`, `client_cert` and `client_key`.
+    #[serde(flatten)]
+    files: &'a ClientFiles,
+    /// The certificate whose facts `etcd_info` returns.
+    cert_file: &'a str,
+    /// Whether the inventory asks for authentication, and whether to check if the member has it all the same.
+    authentication: bool,
+    logins: bool,
+    /// The client URL and the peer URL with the addresses that it listens on.
+    listeners: Vec<&'a str>,
 }
 
 impl Host<'_> {
@@ -145,6 +194,7 @@ impl Host<'_> {
         names["configuration"]["files"].take();
         names["dependents"].take();
         names["parsed"].take();
+        names["copies"].take();
         names
     }
 
@@ -162,13 +212,9 @@ impl Host<'_> {
 
 /// The clusters that the run's hosts belong to, with all their members.
 pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<String, Cluster> {
-    let mut names: Vec<String> = params.play_hosts.iter().map(|host| cluster_of(params, host)).collect();
-    names.sort();
-    names.dedup();
     let mut clusters = BTreeMap::new();
-    for name in names {
-        let Some(hosts) = params.groups.get(&name) else {
-            findings.problems.push(group::missing_group(params, &name));
+    for name in params.cluster_names() {
+        let Ok(hosts) = &group::hosts(params, &name).map_err(|problem| findings.problems.push(problem)) else {
             continue;
         };
         findings.problems.extend(group::group_mismatches(params, &name, hosts));
@@ -179,9 +225,10 @@ pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<
         }
         findings.problems.extend(group::differing_settings(params, &name, hosts));
         let members: Vec<Member> =
-            hosts.iter().filter_map(|host| member::read(params, &name, host, findings)).collect();
+            hosts.iter().filter_map(|host| member::read(params, &name, hosts, host, findings)).collect();
         let token = hosts.iter().find_map(|host| member::token(params.hosts.get(host)?));
-        let cluster = cluster(name.clone(), token, members);
+        let cluster =
+            Cluster { ungrouped: !params.groups.contains_key(&name), ..cluster(name.clone(), token, members) };
         findings.problems.extend(group::duplicates(&cluster));
         // Hosts with a problem have no member, and would not be counted.
         if cluster.members.len() == hosts.len() {
@@ -217,12 +264,19 @@ pub(crate) fn hosts<'a>(
     clusters: &'a BTreeMap<String, Cluster>,
     releases: &Path,
     steps: Steps,
+    findings: &mut Findings,
 ) -> BTreeMap<&'a str, Host<'a>> {
     let members = clusters.values().flat_map(|cluster| cluster.members.iter().map(move |member| (cluster, member)));
     BTreeMap::from_iter(members.map(|(cluster, member)| {
         let named = params.hosts.get(&member.host).and_then(|variables| text(variables, "etcd_archive"));
         let archive = named.map(|named| Archive::of(&named, releases));
-        (member.host.as_str(), Host { archive, ..host(params, cluster, member, steps) })
+        let mut host = Host { archive, ..host(params, cluster, member, steps) };
+        match security::copies(params.hosts.get(&member.host).unwrap_or(&Object::new()), member) {
+            Ok(copies) => host.copies = copies,
+            Err(problem) => findings.refuse_if(params.certifies, [problem]),
+        }
+        host.inspection.extend((steps.certify && !host.copies.is_empty()).then_some("copies"));
+        (member.host.as_str(), host)
     }))
 }
 
@@ -235,7 +289,12 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
     let variables = params.hosts.get(&member.host).unwrap_or(&empty);
     let authority = params.authorities.of(variables);
     let mut inspection = vec!["binary", "endpoints", "data_dir", "wal_dir", "probe", "cluster_without_data"];
-    inspection.extend(steps.certify.then_some("certificate"));
+    let security = &member.security;
+    inspection.extend((steps.certify && security.issues()).then_some("certificate"));
+    inspection.extend((!security.authentication).then_some("logins"));
+    if security.files != ClientFiles::default() {
+        inspection.extend(["ca_cert", "client_cert", "client_key", "cert_file"]);
+    }
     inspection.extend(steps.conf.then_some("configuration"));
     // With the step for authentication, the password is set before the file is written.
     inspection.extend((steps.conf && !steps.auth).then_some("password_file"));
@@ -267,5 +326,17 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
         parsed: params.corrections.get(&member.host).cloned().unwrap_or_default(),
         quota: member.quota,
         config_extra: value_or_default(variables, "etcd_config_extra"),
+        copies: Vec::new(),
+        files: &security.files,
+        cert_file: &security.files.client_cert,
+        authentication: security.authentication,
+        logins: !security.authentication,
+        listeners: member
+            .listen_client_urls
+            .first()
+            .into_iter()
+            .chain([&member.listen_peer_url])
+            .map(String::as_str)
+            .collect(),
     }
 }

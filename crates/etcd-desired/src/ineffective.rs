@@ -1,8 +1,9 @@
 //! Warnings about settings that have no effect. They are not refused, because they may belong to something else.
 
+use crate::identity::security;
 use ansible_protocol::{Object, listed, misspelt};
 use etcd_config::catalogue::{self, KEYS};
-use etcd_facts::Cluster;
+use etcd_facts::{CertMethod, Cluster};
 use etcd_variables::{ROLES, named, text, text_or_default};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -14,7 +15,7 @@ const FACTS: &[&str] = &["etcd_consumers_changed", "etcd_consumers_endpoints"];
 
 /// Ours, and what other installers or etcd itself call the same thing; all without the prefix.
 const SYNONYMS: &[(&str, &[&str])] = &[
-    ("address", &["ip", "host", "ip_address", "listen_address", "advertise_address", "access_address"]),
+    ("address", &["ip", "host", "ip_address", "advertise_address", "access_address"]),
     ("archive", &["download_url", "url", "package_repo"]),
     ("backup_keep", &["backup_retention", "backup_retention_count"]),
     ("backup_keep_days", &["backup_retention_days"]),
@@ -29,7 +30,9 @@ const SYNONYMS: &[(&str, &[&str])] = &[
     ("port", &["client_port", "port_client", "listen_port"]),
     ("quota_backend_bytes", &["quota", "quota_bytes"]),
     ("root_password", &["password", "pass", "root_pass"]),
-    ("seq", &["name", "member_name", "id"]),
+    ("seq", &["id"]),
+    ("name", &["member_name"]),
+    ("tls", &["secure", "ssl", "tls_enable", "use_tls"]),
     ("version", &["ver", "release"]),
 ];
 
@@ -78,6 +81,16 @@ pub(crate) fn overridden(cluster: &Cluster, hosts: &BTreeMap<String, Object>, mo
         ];
         let method = text_or_default(variables, "etcd_install_method");
         reasons.push(("etcd_archive", method != "archive", "etcd_install_method is not archive"));
+        let security = security::read(variables);
+        let is = |method| security.method == method;
+        reasons.extend([
+            ("etcd_cert_method", !security.tls, "etcd_tls is false"),
+            ("etcd_plain_clients", !security.tls, "etcd_tls is false"),
+            ("etcd_cert_file", !is(CertMethod::Files), "etcd_cert_method is not files"),
+            ("etcd_cert_command", !is(CertMethod::Command), "etcd_cert_method is not command"),
+            ("etcd_cert_names", is(CertMethod::Files), "etcd_cert_method is files"),
+            ("etcd_roles", !security.authentication, "etcd_authentication is false"),
+        ]);
         let reasons = reasons.into_iter().filter(|(name, applies, _)| *applies && is_changed(variables, name));
         let reasons = reasons.map(|(name, _, reason)| (name.to_owned(), reason.to_owned()));
         reasons.chain(replaced_by_keys(variables)).for_each(|reason| found.entry(reason).or_default().push(host));

@@ -27,6 +27,8 @@ mod places;
 mod play;
 /// The clusters and hosts of a run that removes members.
 mod removal;
+/// What a rotation of the CA needs of the inventory.
+mod rotation;
 /// The passwords.
 mod secrets;
 /// The parts of the roles that the tags select.
@@ -97,6 +99,11 @@ pub struct Params {
     removed_members: Option<Value>,
     /// The snapshot file, as the user specifies it.
     file: Option<file::Named>,
+    /// Whether the caller can have the hosts resolve names, and what they have answered.
+    resolves: bool,
+    resolved: Option<identity::Resolved>,
+    /// The hosts whose members keep a peer URL with http for now.
+    plain_peers: Vec<String>,
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -141,7 +148,12 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         corrections,
         certifies: params.configures && steps.certify,
         removes: params.removes,
+        resolved: params.resolved,
+        plain_peers: params.plain_peers,
     };
+    if let Some(unresolved) = inventory.unresolved().filter(|_| params.resolves) {
+        return Ok(Outcome::new(false).with("unresolved", unresolved));
+    }
     findings.problems.extend(steps::mixed(&params.run_tags));
     findings.problems.extend(unreadable::problems(unreadable.iter().chain(&secrets.unreadable)));
     findings.warnings.extend(steps::mistyped(&params.run_tags, &params.skip_tags));
@@ -153,13 +165,20 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     findings.refuse_if(params.configures, logins);
     for cluster in clusters.values_mut() {
         cluster.changes_password = cluster.hosts.iter().any(|host| secrets.has_previous(host));
-        cluster.has_consumers = consumers::are_named(cluster, &secrets);
+        cluster.has_users = cluster
+            .hosts
+            .iter()
+            .filter_map(|host| secrets.value(host, secrets::USERS)?.as_array())
+            .any(|users| !users.is_empty());
+        cluster.rotates = steps.rotate;
+        consumers::summarize(cluster, &secrets);
         findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
     }
+    findings.problems.extend(steps.rotate.then(|| rotation::refusals(&inventory, &clusters)).into_iter().flatten());
     let file =
         params.file.as_ref().and_then(|file| file.location().map_err(|problem| findings.problems.push(problem)).ok());
     findings.report()?;
-    let hosts = identity::hosts(&inventory, &clusters, &files.releases, steps);
+    let hosts = identity::hosts(&inventory, &clusters, &files.releases, steps, &mut findings);
     let names: Vec<Value> = hosts.values().map(identity::Host::names).collect();
     findings.problems.extend(
         secrets.common(&inventory.play_hosts, &json!([clusters, names, inventory.named(), file, files]).to_string()),

@@ -7,6 +7,9 @@ use etcd_facts::Steps;
 /// The tags that remove members and clusters.
 const CLEAN: [&str; 2] = ["etcd_clean", "etcd_purge"];
 
+/// The tags that need all steps of role `etcd`.
+const WHOLE: [&str; 3] = ["all", "etcd_ca_rotate", "etcd_takeover"];
+
 /// The tags of all roles.
 pub const TAGS: &[&str] = &[
     "add_metrics",
@@ -15,6 +18,7 @@ pub const TAGS: &[&str] = &[
     "etcd_auth",
     "etcd_backup_conf",
     "etcd_backup_run",
+    "etcd_ca_rotate",
     "etcd_cert",
     "etcd_cert_copy",
     "etcd_cert_issue",
@@ -51,6 +55,7 @@ pub const TAGS: &[&str] = &[
     "etcd_start",
     "etcd_stop",
     "etcd_svc",
+    "etcd_takeover",
     "etcd_upgrade_plan",
     "register",
     "rm_metrics",
@@ -70,7 +75,7 @@ pub(crate) fn effective(run: &[String], selected: Option<bool>) -> Vec<String> {
 pub fn select(run: &[String], skip: &[String]) -> Steps {
     let is_own = |tag: &String| TAGS.contains(&tag.as_str());
     let own = run.iter().any(is_own);
-    let all = !own || run.iter().any(|tag| tag == "all");
+    let all = !own || run.iter().any(|tag| WHOLE.contains(&tag.as_str()));
     let named = |list: &[String], tag: &str| list.iter().any(|name| name == tag);
     let selected = |tags: &[&str]| {
         let wanted = |tag: &str| (named(run, tag) || all) && !named(skip, tag);
@@ -117,6 +122,7 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
         launch,
         starts: member || launch,
         clean,
+        rotate: named(run, "etcd_ca_rotate"),
         known: run.iter().all(|tag| tag == "all" || is_own(tag)),
     }
 }

@@ -18,7 +18,7 @@ pub(crate) struct Target {
 pub(crate) fn files(clusters: &BTreeMap<String, Cluster>, directory: &Path) -> Vec<Target> {
     let members = clusters.values().flat_map(|cluster| cluster.members.iter().map(move |member| (cluster, member)));
     let file = |(cluster, member): (&Cluster, &Member)| Target {
-        path: directory.join(format!("{}.yml", member.name)),
+        path: directory.join(format!("{}.yml", member.qualified_name(cluster))),
         mode: "0644",
         content: content(&cluster.name, member),
     };

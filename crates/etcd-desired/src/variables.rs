@@ -1,5 +1,6 @@
 //! Checks of a host's variables that are possible before anything is changed.
 
+use crate::identity::{security, urls};
 use ansible_protocol::{Object, listed};
 use etcd_advice::{Code, Refusal, refusal};
 use etcd_config::catalogue::{self, Severity};
@@ -18,7 +19,7 @@ const OWN_KEYS: &[(&str, &str)] = &[
     ("initial-advertise-peer-urls", "etcd_address and etcd_peer_port"),
     ("initial-cluster", "the group's hosts"),
     ("initial-cluster-state", "etcd_init"),
-    ("name", "etcd_cluster and etcd_seq"),
+    ("name", "etcd_name, or etcd_cluster and etcd_seq"),
 ];
 
 /// The values of a host's `etcd_force`.
@@ -46,8 +47,12 @@ type Problem = (&'static str, String);
 /// Valid values that contradict each other or the role.
 fn contradictions(variables: &Object) -> impl Iterator<Item = (Problem, Code)> {
     let others = [renewal(variables), archive(variables), snapshot_dir(variables)];
-    let others = others.into_iter().flatten().map(|problem| (problem, Code::InvalidVariable));
-    let config = config(variables).into_iter().map(|problem| (problem, Code::InvalidConfig));
+    let others = others
+        .into_iter()
+        .flatten()
+        .chain(security::incomplete(variables))
+        .map(|problem| (problem, Code::InvalidVariable));
+    let config = config(variables).into_iter().chain(schemes(variables)).map(|problem| (problem, Code::InvalidConfig));
     others.chain(quota(variables).zip(Some(Code::QuotaTooSmall))).chain(config)
 }
 
@@ -93,6 +98,27 @@ fn quota(variables: &Object) -> Option<Problem> {
     let bytes = value.as_u64().filter(|bytes| (1..=LEAST).contains(bytes))?;
     let unit = if bytes <= 100 { "GB" } else { "MB" };
     Some((name, format!("{key} is {bytes} bytes, so etcd would refuse every write: add the unit, as in {bytes}{unit}")))
+}
+
+/// Refuses listeners in `etcd_config_extra` with another scheme than the URLs that the member advertises.
+fn schemes(variables: &Object) -> Vec<Problem> {
+    let security = security::read(variables);
+    let (wanted, other) = if security.tls { ("https://", "http://") } else { ("http://", "https://") };
+    let problem = |key: &str| {
+        let urls = urls(variables, key)?;
+        let has = |scheme: &str| urls.iter().any(|url| url.starts_with(scheme));
+        let serves_both = key == "listen-client-urls" && security.plain_clients && has(wanted);
+        let wrong = urls.iter().find(|url| url.starts_with(other)).filter(|_| !serves_both)?;
+        Some((
+            "etcd_config_extra",
+            format!(
+                ": {key} has {wrong}, but etcd_tls is {}: remove that key, or use {}",
+                security.tls,
+                wanted.trim_end_matches("://")
+            ),
+        ))
+    };
+    ["listen-client-urls", "listen-peer-urls"].into_iter().filter_map(problem).collect()
 }
 
 /// Refuses to save the last snapshot in the data directory that is deleted.

@@ -155,6 +155,16 @@ pub struct Usage {
     pub revision: i64,
 }
 
+impl Usage {
+    /// The prefix of the keys of one of [`Self::clients`].
+    #[must_use]
+    pub fn prefix_of(client: &str) -> String {
+        let (who, namespace) = client.rsplit_once(" in ").unwrap_or((client, ""));
+        let scope = who.strip_prefix("Patroni cluster ").map(|scope| format!("{scope}/")).unwrap_or_default();
+        format!("{}/{scope}", namespace.trim_end_matches('/'))
+    }
+}
+
 /// The live leases of a cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Leases {

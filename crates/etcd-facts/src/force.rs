@@ -50,7 +50,7 @@ forces! {
         "removing or replacing a member while another voter is down",
         "one more failure may cost the quorum";
     InUse = "in_use",
-        "stopping, removing or restoring a cluster that clients use; taking away the last endpoint that a running Patroni knows",
+        "stopping, removing or restoring a cluster that clients use; taking away the last endpoint that a running Patroni knows; enabling authentication, or rotating the CA, although clients would be locked out",
         "they fail, or lose what they wrote";
     Unreachable = "unreachable",
         "stopping or removing a cluster, or `etcd_recover_from`, without an unreachable host; removing members while a host of an application is down",
@@ -97,6 +97,8 @@ forces! {
     RootPassword = "root_password",
         "a recovery while no member accepts `etcd_root_password`",
         "it becomes root's password, and clients with the old one fail";
+    Weaken = "weaken", "`etcd_plain_clients` for members that so far serve only TLS", "clients need no certificate, and keys and passwords can be read on the network";
+    Settings = "settings", "a [takeover](../guides/adoption.md#take-it-over) that changes or drops settings of etcd", "members behave differently than before";
 }
 
 impl Force {

@@ -151,11 +151,17 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// The `http` URLs that other members, or clients on other hosts, use.
+    /// The `http` URLs that other members use, and those of clients on other hosts if they have none with TLS.
     pub fn plain_urls(&self) -> impl Iterator<Item = &str> {
-        let is_plain = |url: &&str| url.get(..7).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http://"));
-        let all = self.advertise_peer_urls.iter().chain(&self.listen_peer_urls).chain(&self.advertise_client_urls);
-        all.map(String::as_str).filter(is_plain)
+        let is_plain = |url: &&String| url.get(..7).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http://"));
+        let only_plain = self.advertise_client_urls.iter().all(|url| is_plain(&url));
+        let clients = self.advertise_client_urls.iter().filter(move |_| only_plain);
+        self.advertise_peer_urls
+            .iter()
+            .chain(&self.listen_peer_urls)
+            .chain(clients)
+            .filter(is_plain)
+            .map(String::as_str)
     }
 }
 

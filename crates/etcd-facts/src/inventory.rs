@@ -1,6 +1,6 @@
 //! Clusters and members as described by the inventory. `etcd_inventory` returns them, and `etcd_plan` reads them.
 
-use crate::Force;
+use crate::{Force, Rotation, Security};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -9,13 +9,13 @@ use std::net::IpAddr;
 /// A cluster of the inventory.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Cluster {
-    /// The name, which is that of the inventory group.
+    /// The name.
     pub name: String,
     /// The `initial-cluster-token` that the inventory sets, if any.
     pub token: Option<String>,
     /// The value of etcd's `initial-cluster`: `NAME=PEER_URL` of all members, separated by commas.
     pub initial_cluster: String,
-    /// The members' hosts, sorted by `etcd_seq`.
+    /// The members' hosts, sorted by `etcd_seq`, and then by member name.
     pub hosts: Vec<String>,
     /// The members' client URLs, in the same order.
     pub endpoints: Vec<String>,
@@ -32,6 +32,21 @@ pub struct Cluster {
     /// Whether `etcd_consumers` names applications.
     #[serde(default)]
     pub has_consumers: bool,
+    /// Whether one of them has its certificate on the controller, from where the user distributes it.
+    #[serde(default)]
+    pub has_local_certificates: bool,
+    /// The prefixes that their users may write.
+    #[serde(default)]
+    pub consumer_prefixes: Vec<String>,
+    /// Whether `etcd_users` names users.
+    #[serde(default)]
+    pub has_users: bool,
+    /// Whether the inventory has no group of its name.
+    #[serde(default)]
+    pub ungrouped: bool,
+    /// Whether the run rotates its CA.
+    #[serde(default)]
+    pub rotates: bool,
 }
 
 impl Cluster {
@@ -39,6 +54,12 @@ impl Cluster {
     #[must_use]
     pub fn is_forced(&self, force: Force) -> bool {
         self.members.iter().any(|member| member.is_forced(force))
+    }
+
+    /// Whether the inventory asks for authentication.
+    #[must_use]
+    pub fn authenticates(&self) -> bool {
+        self.members.iter().all(|member| member.security.authentication)
     }
 
     /// The client URLs, the member's own first.
@@ -51,7 +72,14 @@ impl Cluster {
     /// The keys in the settings of a member's scheduled jobs that follow from the members of the inventory.
     #[must_use]
     pub fn job_settings(&self, member: &Member) -> Value {
-        json!({ "member": member.name, "endpoints": self.endpoints_of(member) })
+        let files = &member.security.files;
+        json!({
+            "member": member.name,
+            "endpoints": self.endpoints_of(member),
+            "ca_cert": files.ca_cert,
+            "client_cert": files.client_cert,
+            "client_key": files.client_key,
+        })
     }
 }
 
@@ -62,7 +90,7 @@ pub struct Member {
     pub host: String,
     /// The member name.
     pub name: String,
-    /// The address that it listens on.
+    /// The address at which clients reach it.
     pub address: IpAddr,
     /// The advertised client URL.
     pub client_url: String,
@@ -127,10 +155,32 @@ pub struct Member {
     /// The name that it requires in the certificates of its peers. `None` if the inventory has its own settings for those.
     pub peer_name: Option<String>,
     /// `etcd_seq`, the member's number in the cluster.
-    pub seq: u32,
+    pub seq: Option<u32>,
+    /// The address at which other members reach it, if that is not `address`.
+    #[serde(default)]
+    pub peer_address: Option<IpAddr>,
+    /// `listen-client-urls`, unless `etcd_config_extra` has that key.
+    #[serde(default)]
+    pub listen_client_urls: Vec<String>,
+    /// The same for `listen-peer-urls`.
+    #[serde(default)]
+    pub listen_peer_url: String,
+    /// `advertise-client-urls`: one URL, or one with https and one with http.
+    #[serde(default)]
+    pub advertise_client_urls: Vec<String>,
+    /// TLS and authentication.
+    #[serde(default)]
+    pub security: Security,
 }
 
 impl Member {
+    /// Its name with that of its cluster, because members of several clusters may have the same one.
+    #[must_use]
+    pub fn qualified_name(&self, cluster: &Cluster) -> String {
+        let prefix = format!("{}-", cluster.name);
+        format!("{prefix}{}", self.name.strip_prefix(&prefix).unwrap_or(&self.name))
+    }
+
     /// Whether `etcd_force` has this value for the host.
     #[must_use]
     pub fn is_forced(&self, force: Force) -> bool {
@@ -147,6 +197,9 @@ pub struct Trust {
     pub trusted: Vec<String>,
     /// Whole days until it expires; negative once it has expired. `None` if it cannot be read.
     pub remaining_days: Option<i64>,
+    /// How far its rotation has come, if one has begun.
+    #[serde(default)]
+    pub rotation: Option<Rotation>,
 }
 
 impl Trust {
@@ -203,6 +256,9 @@ pub struct Steps {
     /// Refresh applications.
     #[serde(default)]
     pub consumers: bool,
+    /// Rotate the CA.
+    #[serde(default)]
+    pub rotate: bool,
     /// Whether the tags are all of the roles. A tag of another playbook may select any step.
     pub known: bool,
 }

@@ -15,14 +15,20 @@ mod force;
 mod host;
 /// The facts that `etcd_info` returns.
 mod info;
+/// A running etcd of any origin.
+mod instance;
 /// The clusters that `etcd_inventory` returns.
 mod inventory;
 /// Whom a member lets in.
 mod logins;
+/// Host names on a host.
+mod lookup;
 /// How fast members and clusters are.
 pub mod perf;
 /// What `etcd_preflight` measures.
 mod preflight;
+/// TLS and authentication.
+mod security;
 /// The results of `etcd_service`.
 mod service;
 /// The results of `etcd_snapshot`.
@@ -40,9 +46,12 @@ pub use info::{
     Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log, Note, Unit,
     UnitEtcd,
 };
+pub use instance::Instance;
 pub use inventory::{Cluster, Member, Steps, Trust};
 pub use logins::Logins;
+pub use lookup::Lookup;
 pub use preflight::{Connection, Disk, Preflight};
+pub use security::{CertMethod, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};
 pub use snapshot::{Restored, SavedMember, Snapshot};
 pub use space::Space;

@@ -130,6 +130,12 @@ impl Found<'_> {
         }
     }
 
+    /// Whether it offers clients both schemes. The member then needs its certificate for peers that have TLS before it does.
+    fn moves_to_tls(&self) -> bool {
+        let (advertised, _) = urls(self.config, "advertise-client-urls");
+        advertised.iter().any(Url::is_tls) && !advertised.iter().all(Url::is_tls)
+    }
+
     /// Compares the URLs with each other, and with the TLS files of their section.
     fn transport(&mut self, section: &str, lists: &[&str]) {
         let file = |key: &str| self.config.get(section).and_then(|section| text(section.as_object()?, key));
@@ -147,6 +153,12 @@ impl Found<'_> {
             let (good, _) = urls(self.config, key);
             let (tls, plain): (Vec<&Url>, Vec<&Url>) = good.iter().partition(|url| url.is_tls());
             match (tls.first(), plain.first()) {
+                // One port serves both while clients move to TLS.
+                (Some(_), Some(_))
+                    if can_tls
+                        && section == CLIENT
+                        && plain.iter().all(|url| url.is_local() || tls.iter().any(|other| url.collides(other))) => {}
+                (None, Some(_)) if section == PEER && self.moves_to_tls() => {}
                 (Some(tls), Some(plain)) => {
                     self.refuse(key, format_args!("mixes {} and {}: use https for all of them", tls.text, plain.text));
                 }

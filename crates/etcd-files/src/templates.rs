@@ -72,7 +72,7 @@ mod tests {
 
     #[test]
     fn all_templates_render() {
-        let values = json!({ "name": "a-1", "cluster": "a", "sandbox": true, "endpoints": "e", "schedule": "daily", "timeout": 1, "metrics_dir": "" });
+        let values = json!({ "name": "a-1", "cluster": "a", "sandbox": true, "tls": true, "peer_files": true, "authentication": true, "endpoints": "e", "schedule": "daily", "timeout": 1, "metrics_dir": "" });
         for name in NAMES {
             let text = render(name, &values).unwrap();
             assert!(

@@ -4,7 +4,7 @@
 //! The facts come from `/proc`, `/etc` and the kernel. What cannot be read is [`Fact::Unknown`], never empty.
 
 /// The addresses of the interfaces.
-mod addresses;
+pub mod addresses;
 /// The drop-ins of the unit.
 mod drop_ins;
 /// The owners of the member's files.
@@ -18,8 +18,9 @@ use crate::datadir::{self, DataDir};
 use crate::snapshot::{self, SavedMember};
 use crate::systemd::Unit;
 use crate::{files, mounts};
-use etcd_facts::{Configured, Fact, Holds, Host, Listed, Machine};
-use std::path::Path;
+use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Listed, Machine};
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
 
 /// Reads a file, and trims it. Errors contain the path.
 fn line(path: &str) -> Fact<String> {
@@ -77,6 +78,30 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
         data_mount: mounts::holding(wanted.data_dir).into(),
         wal_mount: apart.map(|wal| mounts::holding(wal).into()),
     }
+}
+
+/// A running etcd, with what it was started with.
+#[derive(Clone, Debug)]
+pub struct Running {
+    /// The process.
+    pub process: EtcdProcess,
+    /// Its environment, which may have secrets.
+    pub environment: BTreeMap<String, String>,
+    /// Its working directory.
+    pub directory: PathBuf,
+    /// The content of its configuration file, if it has one.
+    pub config: Option<Result<String, String>>,
+    /// The member list in its database.
+    pub members: Vec<Listed>,
+}
+
+/// All processes that run as etcd members.
+///
+/// # Errors
+///
+/// Fails if `/proc` cannot be read.
+pub fn running() -> std::io::Result<Vec<Running>> {
+    processes::running()
 }
 
 /// The member list in the member's database.

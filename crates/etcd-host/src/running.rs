@@ -94,12 +94,15 @@ pub fn pending(files: &Files, unit: &Unit) -> Vec<String> {
         None if newer(&files.config_file, unit) => pending.push("configuration".into()),
         None => {}
     }
-    for (name, path) in [("unit", &unit_file), ("certificate authority", &files.ca_file)] {
+    let peer_ca_file = files.ca_file.with_file_name("peer-ca.crt");
+    for (name, path) in
+        [("unit", &unit_file), ("certificate authority", &files.ca_file), ("certificate authority", &peer_ca_file)]
+    {
         let differs = match started_with(files, path) {
             Some(started) => std::fs::read_to_string(path).is_ok_and(|now| now != started),
             None => newer(path, unit),
         };
-        if differs {
+        if differs && !pending.iter().any(|known| known == name) {
             pending.push(name.into());
         }
     }

@@ -1,11 +1,21 @@
 //! The file of the member's unit, and the executable that it starts.
 
+use crate::systemd::Unit;
 use std::path::PathBuf;
 
+/// The name of the unit.
+pub const NAME: &str = "etcd.service";
 /// The path of the file that the collection writes.
 pub const PATH: &str = "/etc/systemd/system/etcd.service";
 /// The start of its first line.
 pub const HEADER: &str = "# Managed by quorum.etcd";
+
+/// The drop-ins that apply only to this unit.
+#[must_use]
+pub fn own_drop_ins(unit: &Unit) -> Vec<PathBuf> {
+    let is_own = |path: &&PathBuf| path.parent().is_some_and(|parent| parent.ends_with(format!("{}.d", unit.name)));
+    unit.drop_in_paths.iter().filter(is_own).cloned().collect()
+}
 
 /// The executable of the unit's command, if that is an absolute path.
 #[must_use]

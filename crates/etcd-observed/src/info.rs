@@ -28,7 +28,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, hex, turn};
-use etcd_facts::{Hashes, Live, Trouble};
+use etcd_facts::{Hashes, Live, Place, Trouble};
 use etcd_host::datadir::{self, DataDir};
 use host::Host;
 use serde::Deserialize;
@@ -67,6 +67,7 @@ pub struct Params {
     password_file: Option<PathBuf>,
     metrics: bool,
     certificate: Option<Object>,
+    copies: Vec<Object>,
     configuration: Option<Object>,
     authentication: Option<Object>,
     perf: Option<Object>,
@@ -203,7 +204,9 @@ async fn ask_cluster(params: &Params, host: &mut Host) -> Said {
 /// The version of the host's member, and whether it is a learner. Fails if the member is not healthy. Needs no login.
 async fn serving(params: &Params, host: &Host) -> Result<(String, bool), Failure> {
     // Without systemd, only the connection shows whether it runs.
-    if host.unit.is_known() && !host.unit.is_running() {
+    // Before a takeover, the member may have another unit, or none.
+    let has_process = host.facts.processes.known().into_iter().flatten().any(|process| process.place == Place::Here);
+    if host.unit.is_known() && !host.unit.is_running() && !has_process {
         return Err(Failure::new(ErrorKind::Unreachable, format!("{} does not run", params.unit)));
     }
     let session = Session::new(&params.own_connection(&host.client_urls))?;
@@ -253,7 +256,8 @@ async fn describe(
     if let Some(revision) = params.contents_at {
         live.contents = contents::contents(session, view, revision).await?;
     }
-    if params.usage {
+    // Enabling authentication locks out the clients that it has by then.
+    if params.usage || params.authentication.is_some() && live.auth.as_deref() == Some("off") {
         live.usage = usage::usage(session, view).await?;
     }
     Ok(())

@@ -1,5 +1,6 @@
 //! Observes hosts, members and clusters.
 
 pub mod info;
+pub mod lookup;
 pub mod perf;
 pub mod preflight;

@@ -29,7 +29,7 @@ mod report;
 /// The steps of a plan.
 mod steps;
 /// The system user that etcd runs as.
-mod user;
+pub(crate) mod user;
 
 pub use params::Params;
 

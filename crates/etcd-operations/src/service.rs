@@ -20,6 +20,8 @@ pub mod restart;
 pub mod start;
 /// Stops a member, also after it has left its cluster.
 mod stop;
+/// The states of a takeover.
+mod takeover;
 /// A run of etcd with a temporary configuration.
 mod transient;
 /// The state `upgraded`: another release of etcd.
@@ -54,6 +56,9 @@ enum State {
     ForceNewCluster,
     Upgraded,
     PasswordReset,
+    TakeoverPrepared,
+    TakenOver,
+    TakeoverSettled,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
@@ -165,6 +170,9 @@ impl Step {
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    if matches!(params.state, State::TakeoverPrepared | State::TakenOver | State::TakeoverSettled) {
+        return takeover::run(&params, context);
+    }
     let mut unit = systemd::show(&params.name)?;
     if context.check_mode && params.predicted.iter().any(predicted::Written::stops) {
         unit.active_state = "inactive".into();

@@ -2,7 +2,7 @@
 
 use crate::certificate::Certificate;
 use crate::key::Key;
-use crate::{chain, issue, pem, renewal};
+use crate::{chain, issue, pem, renewal, rotation};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
 use etcd_advice::Playbook;
 use etcd_facts::Force;
@@ -15,8 +15,8 @@ use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
-const KEY: &str = "ca.key";
-const CERTIFICATE: &str = "ca.crt";
+pub(crate) const KEY: &str = "ca.key";
+pub(crate) const CERTIFICATE: &str = "ca.crt";
 /// The directory in which a new CA is written. Its files are linked into place once both are complete, so an
 /// interrupted run can be finished.
 const STAGING: &str = ".ca.quorum-new";
@@ -168,7 +168,7 @@ pub(crate) fn open(dir: &Path, key: Option<&str>, now: Timestamp) -> Result<Opti
 
 /// Allows one run at a time in a directory. On file systems without locks, hard links still never replace an existing
 /// file.
-fn lock(dir: &Path) -> Result<Option<File>, Failure> {
+pub(crate) fn lock(dir: &Path) -> Result<Option<File>, Failure> {
     match File::open(dir) {
         Ok(file) => {
             let _ = file.lock();
@@ -289,7 +289,11 @@ fn load_pair(dir: &Path, key: Option<&str>) -> Result<Option<Authority>, String>
         ));
     }
     let all = Certificate::all_from_pem(&certificate).map_err(|problem| format!("{CERTIFICATE}: {problem}"))?;
+    // An interrupted rotation may not have replaced the key yet.
+    let rotated = read(&rotation::new_key(dir))?.and_then(|key| Key::from_pem(&key).ok());
+    let rotated = rotated.filter(|key| all.first().is_some_and(|first| first.public == key.public()));
     let key = match given {
+        _ if rotated.is_some() => rotated,
         None if pem::is_vaulted(&key) => None,
         given => Some(Key::from_pem(given.unwrap_or(&key)).map_err(|problem| format!("{KEY}: {problem}"))?),
     };

@@ -4,9 +4,9 @@ use crate::authority::{self, ENDS_SOON_DAYS};
 use crate::certificate::Certificate;
 use crate::chain::{self, anchor};
 use crate::decide::Found;
-use crate::{disk, names, peer};
+use crate::{disk, names, peer, pem, provided, rotation};
 use ansible_protocol::clock;
-use etcd_facts::{Fact, Installed, Issuer};
+use etcd_facts::{Fact, Installed, Issuer, Rotation};
 use std::collections::BTreeSet;
 use std::path::Path;
 
@@ -34,6 +34,8 @@ pub struct Authority {
     pub renewable: bool,
     /// The message about it if it has expired.
     pub expired: Option<String>,
+    /// How far its rotation has come, if one has begun.
+    pub rotation: Option<Rotation>,
     all: Vec<Certificate>,
 }
 
@@ -78,6 +80,7 @@ pub fn inspect(directory: &Path) -> CaDirectory {
                 remaining_days: own.remaining_days(now),
                 renewable: own.remaining_days(now) < ENDS_SOON_DAYS && own.is_signed_by(own),
                 expired: authority::refuse_expired(directory, own, now).err().map(|failure| failure.msg),
+                rotation: rotation::progress(directory, &found.all),
                 pem: found.pem,
                 vaulted: found.key.is_none(),
                 all: found.all,
@@ -85,6 +88,33 @@ pub fn inspect(directory: &Path) -> CaDirectory {
         }
         Err(failure) => CaDirectory::Unusable(failure.msg),
     }
+}
+
+/// Reads the certificates of a CA whose key is elsewhere.
+#[must_use]
+pub fn inspect_certificates(file: &Path) -> CaDirectory {
+    let now = clock::now();
+    let read = provided::read(file).and_then(|text| {
+        let unusable = |problem: String| format!("cannot use the CA in {}: {problem}", file.display());
+        let all = Certificate::all_from_pem(&text).map_err(unusable)?;
+        let own = all.first().ok_or("it has no certificate")?;
+        let dates =
+            (!own.is_valid_at(now)).then(|| format!("it is valid only from {} to {}", own.not_before, own.not_after));
+        let problems: Vec<String> = own
+            .limits
+            .forbids()
+            .map(ToString::to_string)
+            .into_iter()
+            .chain(dates)
+            .chain(chain::problems(&all))
+            .collect();
+        if !problems.is_empty() {
+            return Err(unusable(problems.join("; ")));
+        }
+        let (pem, remaining_days) = (pem::certificates_only(&text), own.remaining_days(now));
+        Ok(Authority { pem, vaulted: false, remaining_days, renewable: false, expired: None, rotation: None, all })
+    });
+    read.map_or_else(CaDirectory::Unusable, CaDirectory::Usable)
 }
 
 /// Whether the string is a valid host name or address for a certificate.

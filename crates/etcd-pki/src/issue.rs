@@ -140,7 +140,7 @@ fn content_start(der: &[u8]) -> Option<usize> {
 }
 
 /// Verifies that the request is for exactly the subject that the controller expects. Returns its public key.
-fn check_request(request: &str, subject: &Subject) -> Result<Vec<u8>, String> {
+pub(crate) fn check_request(request: &str, subject: &Subject) -> Result<Vec<u8>, String> {
     let blocks = crate::pem::blocks(request, |label| label.ends_with("CERTIFICATE REQUEST"))?;
     let block = blocks.first().ok_or("it is not a certificate request in PEM format")?;
     let (_, parsed) = X509CertificationRequest::from_der(&block.contents).map_err(|error| error.to_string())?;

@@ -1,6 +1,6 @@
 //! Keys, requests and certificates of etcd members, and the CA that signs them.
 //!
-//! One module with four states, run in this order: `authority` on the controller, `requested` on the host, `signed` on
+//! A certificate is issued by four states of one module, in this order: `authority` on the controller, `requested` on the host, `signed` on
 //! the controller, `present` on the host. A host's private key therefore never leaves the host, and the CA's key never
 //! leaves the controller. Only the request, the certificate and the CA's certificate are transferred.
 
@@ -12,10 +12,14 @@ pub mod ca;
 mod certificate;
 /// Chains of certificates.
 mod chain;
+/// The state `copied`.
+mod copied;
 /// Whether a host needs a certificate, and why.
 mod decide;
 /// The files on the host.
 mod disk;
+/// Signing by the user's command.
+mod external;
 /// Creates certificates and requests.
 mod issue;
 /// Private keys.
@@ -34,10 +38,14 @@ pub mod peer;
 mod pem;
 /// The state `present`.
 mod present;
+/// The user's own files.
+pub mod provided;
 /// Extends the validity of a CA.
 mod renewal;
 /// The state `requested`.
 mod requested;
+/// The state `rotated`.
+mod rotation;
 /// The state `signed`.
 mod signed;
 
@@ -68,6 +76,22 @@ pub fn preview(mut options: Object) -> Result<Outcome, Failure> {
     run(TABLE.parameters(options).0?, &Context { check_mode: true, ..Context::default() })
 }
 
+/// The same for `state=copied`. A key on the controller is not needed for that.
+///
+/// # Errors
+///
+/// Returns why the files cannot be used.
+pub fn preview_copy(mut options: Object) -> Result<Outcome, Failure> {
+    options.insert("state".to_owned(), "copied".into());
+    if !options.contains_key("certificate_src") {
+        options.shift_remove("key_src");
+    }
+    let mut outcome = run(TABLE.parameters(options).0?, &Context { check_mode: true, ..Context::default() })?;
+    // The host may not have the user etcd yet.
+    outcome.warnings.retain(|warning| !warning.starts_with(params::NO_OWNER));
+    Ok(outcome)
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
 /// # Errors
@@ -78,6 +102,13 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     params.check(context)?;
     match params.state {
         State::Authority => authority::ensure(&params.authority_request(now), context),
+        State::Rotated => rotation::advance(&params.authority_request(now), context),
+        State::Copied => {
+            let (files, warning) = params.files(context)?;
+            let mut outcome = copied::run(&params.texts()?, &params.wanted()?, &files, now, context)?;
+            outcome.warnings.extend(warning);
+            Ok(outcome)
+        }
         State::Requested => {
             let (files, warning) = params.files(context)?;
             let (wanted, subject, unnamed) = params.with_sources()?;
@@ -92,7 +123,10 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             let (csr, dir, key) = (params.csr(), params.ca_dir(), params.ca_key());
             let subject = params.subject_to_sign()?;
             signed::refuse_peer_addresses(&subject, params.peers()?.as_slice())?;
-            signed::run(csr, (dir, key), &subject, params.validity_days, now, context)
+            match params.sign_command() {
+                Some(command) => external::run(command, csr, &subject, now, context),
+                None => signed::run(csr, (dir, key), &subject, params.validity_days, now, context),
+            }
         }
         State::Present => {
             let given = present::Given { certificate: params.certificate(), authorities: params.ca_certificate() };

@@ -11,9 +11,11 @@ const OPTIONS: &[Opt] = &[
             "V(requested), on the host: returns what the host needs, why, and the signing request for it. Corrects owners and modes.",
             "V(signed), on the controller: checks the request and returns the certificate. Changes no files.",
             "V(present), on the host: verifies that certificate, key and CA match, then installs them.",
+            "V(copied), on the host: checks the chain, the key, the names, the usages and the dates of your own certificate, then installs it.",
+            "V(rotated), on the controller: takes the next of four steps in each directory of O(ca_dirs): adds a new CA to C(ca.crt); makes it the one that signs; removes the old one from C(ca.crt); ends the rotation. All hosts must have one step before the next.",
         ],
     )
-    .choices(&["authority", "requested", "signed", "present"])
+    .choices(&["authority", "requested", "signed", "present", "copied", "rotated"])
     .default(Default::Str("present")),
     Opt::new("ca_dirs", Kind::List(&Kind::Path), &["The directories with C(ca.key) and C(ca.crt)."]),
     Opt::new("ca_dir", Kind::Path, &["The directory with C(ca.key) and C(ca.crt) to sign with. With O(state=requested), the directory in which the CA will be created."]),
@@ -79,6 +81,11 @@ const OPTIONS: &[Opt] = &[
             "To rotate a CA, list the old and the new certificate while both are in use.",
         ],
     ),
+    Opt::new("sign_command", Kind::Str, &["With O(state=signed), a shell command that signs instead of the CA in O(ca_dir). It reads the request on its standard input, has C(ETCD_CERT_COMMON_NAME), C(ETCD_CERT_NAMES) and C(ETCD_CERT_USAGE) in its environment, and prints the certificate in PEM format, or in cfssl's JSON."]),
+    Opt::new("key", Kind::Str, &["With O(state=copied), the private key of O(certificate) in PEM format."]).no_log(),
+    Opt::new("certificate_src", Kind::Path, &["With O(state=copied), a file on the host, instead of O(certificate)."]),
+    Opt::new("key_src", Kind::Path, &["The same instead of O(key)."]),
+    Opt::new("ca_src", Kind::Path, &["The same instead of O(ca_certificate)."]),
     Opt::new("key_file", Kind::Path, &["The private key."]).default(Default::Str("/etc/etcd/server.key")),
     Opt::new("cert_file", Kind::Path, &["The certificate."]).default(Default::Str("/etc/etcd/server.crt")),
     Opt::new("ca_file", Kind::Path, &["The CA certificates."]).default(Default::Str("/etc/etcd/ca.crt")),
@@ -116,6 +123,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
     fragments: &[],
     rules: &[
         Rule::RequiredIf("state", "authority", &["ca_dirs"]),
+        Rule::RequiredIf("state", "rotated", &["ca_dirs"]),
         Rule::RequiredIf("state", "requested", &["common_name", "subject_alt_names"]),
         Rule::RequiredIf("state", "signed", &["ca_dir", "common_name", "subject_alt_names"]),
     ],

@@ -1,11 +1,12 @@
 //! The module's options, and their conversion to what each state needs.
 
 use crate::certificate::Certificate;
+use crate::copied::Texts;
 use crate::decide::Wanted;
 use crate::disk::Files;
 use crate::issue::Subject;
 use crate::names::Name;
-use crate::{authority, ca, chain, names, peer};
+use crate::{authority, ca, chain, names, peer, provided};
 use ansible_protocol::{Context, ErrorKind, Failure};
 use etcd_host::files::{read_mode, resolve_owner};
 use jiff::Timestamp;
@@ -20,6 +21,9 @@ const MOST_DAYS: i64 = 36_525;
 /// The longest common name X.509 allows.
 const LONGEST_NAME: usize = 64;
 
+/// The start of a warning in check mode.
+pub(crate) const NO_OWNER: &str = "cannot check the owner of the certificate files";
+
 /// The option `state`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -32,6 +36,10 @@ pub(crate) enum State {
     Signed,
     /// Install the files.
     Present,
+    /// Install the user's own files.
+    Copied,
+    /// Take the rotation of the CA one step further.
+    Rotated,
 }
 
 /// The option `usage`.
@@ -76,6 +84,11 @@ pub struct Params {
     replace_foreign: bool,
     trust_beside: bool,
     create_directory: bool,
+    sign_command: Option<String>,
+    key: Option<String>,
+    certificate_src: Option<PathBuf>,
+    key_src: Option<PathBuf>,
+    ca_src: Option<PathBuf>,
 }
 
 /// The CAs that a host trusts, to be trusted in addition to the new one in this directory.
@@ -148,6 +161,33 @@ impl Params {
         }
         let (common_name, days) = (self.ca_common_name.as_str(), self.ca_validity_days);
         authority::Request { dirs, common_name, days, now, trusted, renews: self.renew_ca, key: self.ca_key() }
+    }
+
+    pub(crate) fn sign_command(&self) -> Option<&str> {
+        given(self.sign_command.as_ref())
+    }
+
+    /// The user's own files, from the options or from the host.
+    pub(crate) fn texts(&self) -> Result<Texts, Failure> {
+        let text = |content: Option<&str>, path: Option<&PathBuf>| match content {
+            Some(content) => Ok(Some(content.to_owned())),
+            None => path
+                .map(|path| provided::read(path))
+                .transpose()
+                .map_err(|problem| Failure::new(ErrorKind::Tls, problem)),
+        };
+        let missing = |options: &str| Failure::invalid_option(format!("state copied needs {options}"));
+        Ok(Texts {
+            certificate: text(self.certificate(), self.certificate_src.as_ref())?
+                .ok_or_else(|| missing("certificate or certificate_src"))?,
+            authorities: text(self.ca_certificate(), self.ca_src.as_ref())?
+                .ok_or_else(|| missing("ca_certificate or ca_src"))?,
+            key: text(given(self.key.as_ref()), self.key_src.as_ref())?,
+            origin: self.certificate_src.as_ref().map_or_else(
+                || format!("the certificate for {}", self.cert_file.display()),
+                |path| path.display().to_string(),
+            ),
+        })
     }
 
     pub(crate) fn csr(&self) -> Option<&str> {
@@ -237,9 +277,7 @@ impl Params {
     pub(crate) fn files(&self, context: &Context) -> Result<(Files, Option<String>), Failure> {
         let (owner, warning) = match resolve_owner(&self.owner, &self.group) {
             Ok(owner) => (Some(owner), None),
-            Err(problem) if context.check_mode => {
-                (None, Some(format!("cannot check the owner of the certificate files: {problem}")))
-            }
+            Err(problem) if context.check_mode => (None, Some(format!("{NO_OWNER}: {problem}"))),
             Err(problem) => return Err(Failure::io("set the owner of the certificate files", problem)),
         };
         let files = Files {

@@ -21,11 +21,11 @@ pub(crate) struct Given<'a> {
 }
 
 /// A file to write, with its diff.
-struct Write {
-    path: PathBuf,
-    content: String,
-    mode: u32,
-    diff: Diff,
+pub(crate) struct Write {
+    pub(crate) path: PathBuf,
+    pub(crate) content: String,
+    pub(crate) mode: u32,
+    pub(crate) diff: Diff,
 }
 
 /// Verifies all files, then writes those that differ.
@@ -70,7 +70,12 @@ pub(crate) fn run(
     };
     let moves_key = writes.iter().any(|write| write.path == host.key);
     if !context.check_mode {
-        install(&writes, host)?;
+        replace(&writes, host)?;
+        if moves_key {
+            let pending = host.pending_key();
+            std::fs::remove_file(&pending)
+                .map_err(|error| Failure::io(format!("remove {}", pending.display()), error))?;
+        }
     }
     if leaf.is_some() && !moves_key {
         outcome.diff.extend(remove_pending_key(host, context)?);
@@ -146,7 +151,7 @@ fn certificate_write(text: &str, chain: &[Certificate], host: &Files, observed: 
     Some(Write { path: host.certificate.clone(), content: pem::certificates_only(text), mode: host.mode, diff })
 }
 
-fn leaf_summary(observed: &Observed) -> String {
+pub(crate) fn leaf_summary(observed: &Observed) -> String {
     match &observed.chain {
         Found::Present(chain) => chain.first().map(Certificate::summary).unwrap_or_default(),
         Found::Absent => String::new(),
@@ -194,12 +199,11 @@ fn nothing_given(reasons: &[crate::decide::Reason], host: &Files) -> Failure {
 /// Writes and syncs all files under temporary names before it renames the first one. etcd reads key and certificate at
 /// each handshake, and finds them mismatched for microseconds only. The key is renamed first: if the run is interrupted
 /// then, the next one issues a certificate for it.
-fn install(writes: &[Write], host: &Files) -> Result<(), Failure> {
+pub(crate) fn replace(writes: &[Write], host: &Files) -> Result<(), Failure> {
     if writes.is_empty() {
         return Ok(());
     }
     host.check_directories()?;
-    let moves_key = writes.iter().any(|write| write.path == host.key);
     let failed = |path: &PathBuf, error| Failure::io(format!("write {}", path.display()), error);
     let mut staged = Vec::new();
     for write in writes {
@@ -211,10 +215,6 @@ fn install(writes: &[Write], host: &Files) -> Result<(), Failure> {
     }
     for write in writes {
         files::sync_dir(files::parent(&write.path)).map_err(|error| failed(&write.path, error))?;
-    }
-    if moves_key {
-        let pending = host.pending_key();
-        std::fs::remove_file(&pending).map_err(|error| Failure::io(format!("remove {}", pending.display()), error))?;
     }
     Ok(())
 }

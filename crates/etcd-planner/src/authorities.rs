@@ -15,7 +15,7 @@ pub(crate) struct ForeignCertificates<'a>(pub(crate) Vec<(&'a Member, &'a Instal
 impl<'a> ForeignCertificates<'a> {
     pub(crate) fn of(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> Self {
         let stray = |member: &'a Member| {
-            let seen = seen.get(member.host.as_str())?;
+            let seen = seen.get(member.host.as_str()).filter(|_| member.security.issues())?;
             let installed = seen.installed().filter(|certificate| certificate.valid)?;
             let is_stray = match &installed.issued_by {
                 Some(issuer) => !is_trusted(member, issuer)? && !is_renewed(member, seen, issuer),

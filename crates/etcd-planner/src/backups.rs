@@ -12,9 +12,9 @@ use std::collections::BTreeMap;
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
 pub struct Request {
-    clusters: BTreeMap<String, Cluster>,
+    pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
-    observed: Answers,
+    pub(crate) observed: Answers,
     /// Whether the run takes a backup. If not, it may prepare hosts that get their cluster later.
     starts: bool,
 }
@@ -29,12 +29,13 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
             continue;
         }
         if let Some(plain) = hosts::plain(cluster, &seen) {
-            findings
-                .problems
-                .push(refusal!(BackupImpossible, name; "backups need TLS, and {plain}").suggesting(plain.remedies));
+            findings.problems.push(
+                refusal!(BackupImpossible, name; "cannot set up backups of cluster {name}, because {plain}")
+                    .suggesting(plain.remedies),
+            );
             continue;
         }
-        let is_bare = |seen: &Observed| seen.certificate.is_none();
+        let is_bare = |seen: &Observed| !(seen.is_set_up() || seen.serving && seen.unmanaged().is_some());
         let bare: BTreeMap<&str, Observed> =
             new().filter(|(_, seen)| is_bare(seen)).map(|(host, seen)| (*host, seen.clone())).collect();
         let foreign = hosts::problems(cluster, &bare, Purpose::Repair);
@@ -47,7 +48,7 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
             let hosts: Vec<&str> = bare.into_keys().collect();
             refusal!(BackupImpossible, name, converge = Playbook::Etcd;
                 "it has no member on {}: run {converge} first", listed(&hosts))
-        } else if seen.len() == cluster.members.len() && !seen.values().any(runs) {
+        } else if seen.len() == cluster.members.len() && !seen.values().any(|seen| runs(seen) || seen.serving) {
             refusal!(BackupImpossible, name, converge = Playbook::Etcd;
                 "etcd.service runs on none of its hosts: start it with {converge}")
         } else {

@@ -16,7 +16,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
 pub struct Request {
-    clusters: BTreeMap<String, Cluster>,
+    pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The applications of each cluster that has any, as `etcd_inventory` returned them.
     applications: BTreeMap<String, Desired>,
     /// The results of `etcd_info` on any members.
@@ -133,7 +133,14 @@ impl Plan<'_> {
     }
 
     /// The refusal for applications whose inspection has failed.
-    fn left_out(&self, name: &str) -> Option<Refusal> {
+    fn left_out(&self, cluster: &Cluster) -> Option<Refusal> {
+        let name = &cluster.name;
+        if cluster.rotates && !self.missed.is_empty() {
+            let hosts = Vec::from_iter(self.missed.iter().copied()).join(", ");
+            return Some(
+                refusal!(RotationUnsafe, name; "the applications on {hosts} were left as they are, for the reasons above, so the rotation of the CA pauses: correct that, and run the same command again"),
+            );
+        }
         let hosts = Vec::from_iter(self.failed.iter().copied()).join(", ");
         (!hosts.is_empty()).then(|| {
             refusal!(ConsumerLeftOut, name, refresh = Playbook::Consumers.run().limit(name);
@@ -183,7 +190,7 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
             serving: serving.into_iter().cloned().collect(),
             restored_at: seen.values().find_map(restored_at).unwrap_or_default(),
             // In check mode, the cluster may not exist yet. Authentication that is off stays off.
-            creates_users: !check_mode && auth != Some("off"),
+            creates_users: !check_mode && auth != Some("off") && cluster.authenticates(),
             deletes_users: !check_mode || auth == Some("on"),
             due: due.map(|result| Due { item: &result.item, certify: result.certify }).collect(),
             controller: applications.map(|desired| desired.controller.as_slice()).unwrap_or_default(),
@@ -220,7 +227,7 @@ fn decide<'a>(
         if unsigned.is_some() {
             plan.update_none();
         }
-        plan.refusals.extend(unsigned.or_else(|| plan.left_out(name)));
+        plan.refusals.extend(unsigned.or_else(|| plan.left_out(ending.cluster)));
         return None;
     }
     let untold = ending.untold(plan);

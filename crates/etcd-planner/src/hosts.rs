@@ -9,6 +9,8 @@ mod executable;
 mod foreign;
 /// Addresses and directories of a member.
 mod places;
+/// Members with another scheme than the inventory.
+mod schemes;
 
 pub(crate) use executable::other_release;
 pub(crate) use foreign::replaced;
@@ -61,7 +63,13 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
             problems.push(problem);
             continue;
         }
+        if check.is_unmanaged() {
+            continue;
+        }
         problems.extend(check.foreign(purpose));
+        if purpose == Purpose::Upgrade {
+            problems.extend(check.shared_executable());
+        }
         if purpose != Purpose::Remove {
             problems.extend(check.changed_by_drop_ins());
         }
@@ -72,13 +80,31 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
             problems.extend(check.places());
         }
     }
-    problems.extend(plain(cluster, seen));
+    let unmanaged = not_taken_over(cluster, seen);
+    let moves = purpose == Purpose::Converge && cluster.members.iter().all(|member| member.security.plain_clients);
+    problems.extend(plain(cluster, seen).filter(|_| !moves || unmanaged.is_some()).or(unmanaged));
+    problems.extend(schemes::weakened(cluster, &checks(cluster, seen).collect::<Vec<_>>()));
     problems
 }
 
 /// The message about members that use http, with the way to TLS.
 pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    foreign::plain(cluster, &checks(cluster, seen).collect::<Vec<_>>())
+    schemes::plain(cluster, &checks(cluster, seen).collect::<Vec<_>>())
+}
+
+/// Refuses to change members that another installer has set up.
+pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    let hosts: Vec<&str> =
+        checks(cluster, seen).filter(HostCheck::is_unmanaged).map(|check| check.member.host.as_str()).collect();
+    let name = &cluster.name;
+    (!hosts.is_empty()).then(|| {
+        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only status, diagnosis, backups and defragmentation work; all else needs a takeover: {takeover}", listed(&hosts))
+    })
+}
+
+/// The hosts of such members, which have none of the collection's files.
+pub(crate) fn unmanaged(observed: &Answers) -> Vec<&str> {
+    observed.found.iter().filter(|(_, seen)| seen.unmanaged().is_some()).map(|(host, _)| host.as_str()).collect()
 }
 
 /// Warnings that every run repeats. The others are members outside of the run.

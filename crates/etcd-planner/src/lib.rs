@@ -57,13 +57,15 @@ mod start;
 mod status;
 /// The steps of a plan.
 mod steps;
+/// Members that others have installed.
+mod takeover;
 /// Upgrades.
 mod upgrade;
 /// The order of restarts.
 mod waves;
 
 use ansible_protocol::{Context, Failure, Outcome, clock};
-use etcd_advice::{Findings, Refusal};
+use etcd_advice::{Findings, Invocation, Refusal};
 use etcd_report::text as report;
 pub use params::Params;
 use params::Restored;
@@ -75,6 +77,7 @@ use params::Restored;
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::default();
+    Invocation::concerns(params.clusters().into_iter().flat_map(|clusters| clusters.values()));
     let outcome = match params {
         Params::Start(start) => start::run(&start, context, &mut findings)?,
         Params::Restart(restart) => {
@@ -130,7 +133,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Backup(request) => {
             backups::check(&request, &mut findings);
             findings.report()?;
-            Outcome::new(false)
+            Outcome::new(false).with("unmanaged", hosts::unmanaged(&request.observed))
         }
         Params::Consumers(request) => {
             let plans = consumers::plan(&request, context.check_mode, &mut findings);
@@ -138,6 +141,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             let refusals: Vec<&Refusal> = plans.values().flat_map(|plan| &plan.refusals).collect();
             Outcome::new(false).with("refusals", refusals).with("consumers", &plans)
         }
+        Params::Takeover(request) => takeover::run(&request, context, &mut findings)?,
         Params::Fetch(fetch) => {
             let plan = fetching::choose(&fetch.clusters, &fetch.listed, context.check_mode, &mut findings);
             findings.report()?;

@@ -3,7 +3,7 @@
 use crate::observed::Observed;
 use crate::report::{Finding, Urgency};
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Fact, Force, Logins};
+use etcd_facts::{Cluster, Fact, Force, Logins};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A problem, with the hosts whose members have it.
@@ -26,7 +26,7 @@ pub(crate) enum Problem {
 }
 
 /// The problems of the members that serve.
-pub(crate) fn problems(seen: &BTreeMap<&str, Observed>) -> Vec<Problem> {
+pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<Problem> {
     let mut problems = Vec::new();
     let mut checked: Vec<(&str, &Logins)> = Vec::new();
     for (host, seen) in seen {
@@ -52,6 +52,7 @@ pub(crate) fn problems(seen: &BTreeMap<&str, Observed>) -> Vec<Problem> {
     if let Some(hosts) = hosts(&checked, |logins| !logins.empty_password.is_empty()) {
         problems.push(Problem::Empty { hosts, users: Vec::from_iter(open.iter().copied()).join(", ") });
     }
+    problems.retain(|problem| cluster.authenticates() || !matches!(problem, Problem::NotSetUp | Problem::Disabled));
     let rejecting = hosts(&checked, |logins| logins.enabled && !logins.accepted);
     if let Some(hosts) = rejecting.filter(|_| !open.contains("root")) {
         let partly = all().any(|logins| logins.accepted);
@@ -74,9 +75,10 @@ pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Ob
 }
 
 /// The problems for the status.
-pub(crate) fn findings(cluster: &str, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
-    let finding = |problem: Problem| Finding { urgency: problem.urgency(), message: problem.refusal(cluster).message };
-    problems(seen).into_iter().map(finding).collect()
+pub(crate) fn findings(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
+    let finding =
+        |problem: Problem| Finding { urgency: problem.urgency(), message: problem.refusal(&cluster.name).message };
+    problems(cluster, seen).into_iter().map(finding).collect()
 }
 
 impl Problem {

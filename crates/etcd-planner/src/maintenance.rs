@@ -74,6 +74,7 @@ struct Planned<'a> {
     steps: Vec<Task<Action>>,
     table: Vec<String>,
     turns: Vec<Turn>,
+    unmanaged: Vec<&'a str>,
     // The roles do not read the others, which earlier releases returned.
     outage: bool,
     hosts: BTreeMap<&'a str, Flags>,
@@ -127,7 +128,14 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     };
     let hosts = request.clusters.values().flat_map(|cluster| &cluster.hosts).map(String::as_str).map(flags).collect();
     let outage = steps.iter().any(|(action, _)| matches!(action, Action::Stop | Action::Start));
-    Ok(Outcome::new(false).with_fields(Planned { steps: tasks, table: steps.table(), turns, outage, hosts }))
+    Ok(Outcome::new(false).with_fields(Planned {
+        steps: tasks,
+        table: steps.table(),
+        turns,
+        unmanaged: crate::hosts::unmanaged(&request.observed),
+        outage,
+        hosts,
+    }))
 }
 
 /// Plans the maintenance of all clusters.
@@ -142,6 +150,10 @@ fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
     }
     for cluster in request.clusters.values() {
         let planner = ClusterStatus::new(cluster, &request.observed, findings);
+        if let Some(unmanaged) = crate::hosts::not_taken_over(cluster, &planner.seen).filter(|_| whole.is_some()) {
+            findings.problems.push(unmanaged);
+            continue;
+        }
         match whole {
             Some(Operation::Start) => planner.start(&mut maintenance, findings),
             Some(_) => planner.stop(&request.hosts, &mut maintenance, findings),

@@ -2,7 +2,7 @@
 
 use crate::answers::Answers;
 use crate::{
-    backups, consumers, fetching, maintenance, perf, preflight, recovery, removal, restoring, status, upgrade,
+    backups, consumers, fetching, maintenance, perf, preflight, recovery, removal, restoring, status, takeover, upgrade,
 };
 use ansible_protocol::Object;
 use etcd_facts::{Cluster, Steps};
@@ -46,6 +46,32 @@ pub enum Params {
     Consumers(consumers::Request),
     /// Choose the newest snapshots, to fetch them or to run drills.
     Fetch(Fetch),
+    /// Take over members that others have installed.
+    Takeover(takeover::Request),
+}
+
+impl Params {
+    /// The clusters of the run.
+    pub(crate) fn clusters(&self) -> Option<&Clusters> {
+        match self {
+            Self::Start(Start { clusters, .. })
+            | Self::Restart(Restart { clusters, .. })
+            | Self::Remove(removal::Request { clusters, .. })
+            | Self::Restore(restoring::Input { clusters, .. })
+            | Self::Restored(Restored { clusters, .. })
+            | Self::Recover(recovery::Input { clusters, .. })
+            | Self::Upgrade(upgrade::Request { clusters, .. })
+            | Self::Status(status::Input { clusters, .. })
+            | Self::Maintain(maintenance::Request { clusters, .. })
+            | Self::Perf(perf::Input { clusters, .. })
+            | Self::Preflight(preflight::Input { clusters, .. })
+            | Self::Backup(backups::Request { clusters, .. })
+            | Self::Consumers(consumers::Request { clusters, .. })
+            | Self::Fetch(Fetch { clusters, .. })
+            | Self::Takeover(takeover::Request { clusters, .. }) => Some(clusters),
+            Self::RestoreReady(_) => None,
+        }
+    }
 }
 
 /// The parameters of `state=start`.
@@ -64,6 +90,8 @@ pub struct Start {
     /// Whether the run has queried the clusters, as its first plan asked.
     pub(crate) inspected: bool,
     pub(crate) forks: usize,
+    /// How many rounds of a move to TLS or a rotation the run has had.
+    pub(crate) round: usize,
 }
 
 /// The parameters of `state=restart`.

@@ -15,7 +15,7 @@ const ENOUGH: u64 = 100;
 /// The request, with the results of `etcd_perf`.
 #[derive(Debug, Deserialize)]
 pub struct Input {
-    clusters: BTreeMap<String, Cluster>,
+    pub(crate) clusters: BTreeMap<String, Cluster>,
     /// What it has measured on each host.
     measured: BTreeMap<String, Value>,
     /// What it returned where it wrote to the clusters, before that.

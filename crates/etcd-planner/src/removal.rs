@@ -30,7 +30,7 @@ use steps::Action;
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
 pub struct Request {
-    clusters: BTreeMap<String, Cluster>,
+    pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info` on the hosts of the run.
     observed: Answers,
     /// The results of `etcd_info` on members outside of the run.

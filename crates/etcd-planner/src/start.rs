@@ -1,6 +1,8 @@
 //! Plans `state=start`, which brings members to their desired state. There is one function for each kind of risk, and
 //! each message contains the host, the cause and the next step.
 
+/// Changes of who is let in.
+mod access;
 /// The steps that the role can take.
 mod action;
 /// Alarms of a running cluster.
@@ -13,6 +15,8 @@ mod cleaning;
 mod data;
 /// Hosts without data.
 mod fresh;
+/// The move from http to TLS.
+mod migration;
 /// Names and addresses of members.
 mod names;
 /// Passwords that may not be set or written.
@@ -42,7 +46,7 @@ use crate::room;
 use crate::steps::StepList;
 pub(crate) use action::Action;
 use etcd_advice::{Findings, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, Force, Member, Steps};
+use etcd_facts::{Cluster, DataState, Force, Member, Rotation, Steps};
 pub(crate) use result::run;
 use serde::Serialize;
 use settings::Settings;
@@ -95,6 +99,15 @@ pub(crate) struct Plan {
     pub(crate) certificates: Vec<Refusal>,
     /// Whether members would get a wrong name or address, at the latest after the next boot.
     pub(crate) misidentifies: bool,
+    /// The round that follows these steps, in which the inventory is read again.
+    pub(crate) next_round: Option<Round>,
+}
+
+/// A round of a move to TLS, or of a rotation of the CA.
+#[derive(Debug, Serialize)]
+pub(crate) struct Round {
+    number: usize,
+    plain_peers: migration::Plain,
 }
 
 /// The hosts that join in each wave, at most one of each cluster.
@@ -119,6 +132,8 @@ pub(crate) struct Scope<'a> {
     pub(crate) inspected: bool,
     /// Whether there are more hosts than forks, so that a task begins on some only after it has ended on others.
     pub(crate) in_turns: bool,
+    /// How many rounds the run has had.
+    pub(crate) round: usize,
     pub(crate) check_mode: bool,
 }
 
@@ -155,6 +170,9 @@ pub(crate) fn plan(
         if starts {
             findings.problems.extend(planner.unprotected(scope));
         }
+        let incomplete = planner.incomplete(scope).filter(|_| starts);
+        plan.refuses |= incomplete.is_some();
+        findings.problems.extend(incomplete);
         if starts && planner.cleans() {
             findings.problems.extend(planner.partly_cleaned());
             findings.problems.extend(planner.not_recreated(scope));
@@ -163,7 +181,10 @@ pub(crate) fn plan(
         } else if starts && !planner.is_known(scope) {
             plan.inspect_clusters = true;
             plan.ask.extend(planner.ask(scope));
-        } else {
+        } else if !(starts && planner.other_round().is_some()) {
+            let locks_out = planner.locks_out(scope).or_else(|| planner.keeps_authentication());
+            plan.refuses |= locks_out.is_some();
+            findings.problems.extend(locks_out);
             let misidentified = planner.misidentified(starts);
             plan.misidentifies |= !misidentified.is_empty();
             findings.problems.extend(misidentified);
@@ -202,15 +223,36 @@ pub(crate) fn plan(
     let queries = plan.inspect_clusters && !scope.inspected;
     for planner in &planners {
         planner.steps(scope, queries, &mut plan.steps);
+        if starts && planner.migrates() {
+            planner.restrict_to_round(&mut plan.steps);
+        }
     }
+    let regroups = starts && planners.iter().any(|planner| planner.other_round().is_some());
+    if regroups && !queries {
+        plan.steps = StepList::default();
+    }
+    plan.next_round = next_round(&planners, scope, regroups).filter(|_| !queries);
     if queries {
         plan.steps.add_all(Action::InspectOthers, &plan.ask);
         // The others depend on the answers.
         plan.steps.retain(|action| action <= Action::PlanAgain);
-    } else if !scope.check_mode {
+    } else if !scope.check_mode && plan.next_round.is_none() {
         plan.summary = planners.iter().flat_map(|planner| planner.summary(scope, &plan.steps)).collect();
     }
     plan
+}
+
+/// The next round. With `regroups`, it is this one again, with other members that keep http.
+fn next_round(planners: &[ClusterStart<'_>], scope: Scope<'_>, regroups: bool) -> Option<Round> {
+    let mut authorities =
+        planners.iter().flat_map(|planner| &planner.cluster.members).filter_map(|member| member.authority.as_ref());
+    let rotates = scope.steps.rotate && authorities.any(|authority| authority.rotation != Some(Rotation::Replaced));
+    let migrates = scope.starts && planners.iter().any(ClusterStart::migrates);
+    let plain = |planner: &ClusterStart<'_>| {
+        if regroups { planner.other_round().unwrap_or_else(|| planner.kept_plain()) } else { planner.next_round() }
+    };
+    (regroups || (rotates || migrates) && !scope.check_mode)
+        .then(|| Round { number: scope.round + 1, plain_peers: planners.iter().flat_map(plain).collect() })
 }
 
 impl<'a> ClusterStart<'a> {
@@ -245,7 +287,10 @@ impl<'a> ClusterStart<'a> {
         let settled = |member: &Member, seen: &Observed| {
             seen.is_settled(member) && (all_in_run || !member.joins) && hosts::replaced(member, seen).is_empty()
         };
-        self.members_seen().all(|(member, seen)| settled(member, seen)) && !self.needs_other_certificates(scope)
+        self.members_seen().all(|(member, seen)| settled(member, seen))
+            && !self.needs_other_certificates(scope)
+            && !self.enables_authentication(scope)
+            && !self.migrates()
             || self.seen.values().all(Observed::looked)
     }
 
@@ -316,6 +361,7 @@ impl<'a> ClusterStart<'a> {
         let mut problems: Vec<Refusal> = self.contradicted().collect();
         problems.extend(self.foreign_data());
         problems.extend(self.renamed());
+        problems.extend(self.renames_cluster());
         problems.extend(self.moved(starts));
         problems.extend(self.copies());
         problems

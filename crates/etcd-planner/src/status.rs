@@ -167,11 +167,10 @@ impl<'a> ClusterStatus<'a> {
         let name = &self.cluster.name;
         let plain = hosts::plain(self.cluster, &self.seen).filter(|_| self.seen.values().any(has_process));
         plain.or_else(|| {
-            let others = self.seen.iter().filter(|(_, seen)| has_process(seen) && !runs(seen));
+            let others = self.seen.iter().filter(|(_, seen)| has_process(seen) && !runs(seen) && !seen.serving);
             let hosts: Vec<&str> = others.map(|(host, _)| *host).collect();
             (!hosts.is_empty() && !self.seen.values().any(runs)).then(|| {
-                refusal!(ForeignInstance, name, converge = Playbook::Etcd.run().limit(name);
-                    "cannot query cluster {name}, because etcd runs outside of etcd.service on {}: {converge} --check says how to go on",
+                refusal!(ForeignInstance, name, adopt = Playbook::Adopt.run().limit(name); "cannot query cluster {name}, because etcd runs outside of etcd.service on {}: have an inventory written that describes it: {adopt}",
                     hosts.join(", "))
             })
         })

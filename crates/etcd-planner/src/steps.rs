@@ -93,6 +93,11 @@ impl<A: Copy + Ord> StepList<A> {
         self.0.retain(|step| keeps(step.action));
     }
 
+    /// The same for the steps of some hosts.
+    pub(crate) fn retain_on(&mut self, hosts: &[String], keeps: impl Fn(A) -> bool) {
+        self.0.retain(|step| !hosts.contains(&step.host) || keeps(step.action));
+    }
+
     /// The changes, in the order in which they were planned.
     pub(crate) fn rows(&self) -> Vec<Row> {
         self.0.iter().flat_map(|step| step.changes.clone()).collect()

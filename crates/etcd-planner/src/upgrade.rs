@@ -32,7 +32,7 @@ use std::collections::BTreeMap;
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
 pub struct Request {
-    clusters: BTreeMap<String, Cluster>,
+    pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`, with the hashes of the members' data.
     observed: Answers,
     /// `etcd_upgrade_path`: whether one run may take several steps.

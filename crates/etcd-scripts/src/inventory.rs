@@ -1,6 +1,6 @@
 //! Clusters and members of the inventory.
 //!
-//! A cluster is the group with the name in `etcd_cluster` (default `etcd`). Its hosts must be in the group `etcd` too, because the playbooks
+//! A cluster is the group with the name in `etcd_cluster` (default `etcd`), or without one the hosts with that value. Its hosts must be in the group `etcd` too, because the playbooks
 //! only use that.
 
 use crate::address;
@@ -27,6 +27,8 @@ pub(crate) struct Inventory {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Cluster {
     pub(crate) name: String,
+    /// What selects its hosts after `-l`.
+    pub(crate) pattern: String,
     /// Sorted by their numbers.
     pub(crate) members: Vec<Member>,
     /// Why its members cannot be determined.
@@ -45,6 +47,8 @@ pub(crate) struct Member {
     /// All addresses that the inventory has for the host: its name, `ansible_host`, `etcd_address`.
     pub(crate) addresses: Vec<IpAddr>,
     pub(crate) port: u16,
+    /// Whether it has no TLS.
+    pub(crate) plain: bool,
     /// Whether it remains a learner, which has no vote.
     pub(crate) learner: bool,
     pub(crate) data_dir: String,
@@ -75,6 +79,11 @@ impl Inventory {
 }
 
 impl Cluster {
+    /// Whether its members are named by `etcd_seq`.
+    pub(crate) fn is_numbered(&self) -> bool {
+        self.members.iter().any(|member| member.seq.is_some())
+    }
+
     /// The highest number of its members.
     pub(crate) fn last_seq(&self) -> u32 {
         self.members.iter().filter_map(|member| member.seq).max().unwrap_or(0)
@@ -108,7 +117,22 @@ pub(crate) fn read(json: &Value) -> Inventory {
 
 fn cluster(groups: &Object, variables: &Object, candidates: &[String], name: &str) -> Cluster {
     let mut problems = Vec::new();
-    let hosts = hosts_of(groups, name);
+    let mut hosts = hosts_of(groups, name);
+    let mut pattern = name.to_owned();
+    if hosts.is_empty() {
+        let (own, others): (Vec<&String>, Vec<&String>) =
+            candidates.iter().partition(|host| cluster_of(variables, host).as_deref() == Ok(name));
+        // A mistyped name must not take a host out of its cluster.
+        let theirs: Vec<String> = others
+            .iter()
+            .filter_map(|host| cluster_of(variables, host).ok())
+            .flat_map(|other| hosts_of(groups, &other))
+            .collect();
+        if !own.iter().any(|host| theirs.contains(host)) {
+            hosts = own.into_iter().cloned().collect();
+            pattern = hosts.join(",");
+        }
+    }
     if hosts.is_empty() {
         problems.push(format!("etcd_cluster is {name} on some host, but the inventory has no group {name} with hosts: name the group after the cluster, or set etcd_cluster to the group's name"));
     }
@@ -130,7 +154,7 @@ fn cluster(groups: &Object, variables: &Object, candidates: &[String], name: &st
     }
     let mut members: Vec<Member> = hosts.iter().map(|host| member(name, host, &object(variables, host))).collect();
     members.sort_by_key(|member| member.seq.unwrap_or(u32::MAX));
-    Cluster { name: name.to_owned(), members, problems }
+    Cluster { name: name.to_owned(), pattern, members, problems }
 }
 
 fn member(cluster: &str, host: &str, variables: &Object) -> Member {
@@ -140,7 +164,8 @@ fn member(cluster: &str, host: &str, variables: &Object) -> Member {
     let flag = |name: &str, default: bool| truth(variables.get(name)).unwrap_or(default);
     Member {
         host: host.to_owned(),
-        name: seq.map(|seq| format!("{cluster}-{seq}")),
+        name: text(variables, "etcd_name").or_else(|| seq.map(|seq| format!("{cluster}-{seq}"))),
+        plain: !flag("etcd_tls", true),
         seq,
         address: address::parse(given.as_deref().unwrap_or(host)),
         addresses,

@@ -77,9 +77,7 @@ pub(crate) fn plan(request: &Request, inventory: &Inventory) -> Result<Plan, Vec
     let mut problems = request.options.problems.clone();
     if inventory.problems.is_empty() && inventory.clusters.is_empty() {
         let hint = if request.inventories.is_empty() { "set the inventory with -i, or " } else { "" };
-        problems.push(format!(
-            "the inventory has no hosts in a group named etcd: {hint}add the members to it, each with its etcd_seq"
-        ));
+        problems.push(format!("the inventory has no hosts in a group named etcd: {hint}add the members to it"));
         return Err(problems);
     }
     problems.extend(inventory.problems.iter().cloned());
@@ -212,6 +210,7 @@ fn change_problems(action: Action, change: &Change) -> Vec<String> {
 fn runs(request: &Request, inventory: &Inventory, changes: &[Change], gone: Option<&Gone>) -> Vec<Run> {
     let hosts: Vec<&str> =
         changes.iter().flat_map(|change| &change.chosen).map(|member| member.host.as_str()).collect();
+    let pattern = |name: &str| inventory.clusters.get(name).map_or("", |cluster| cluster.pattern.as_str());
     let limit = |pattern: String| vec!["-l".to_owned(), pattern];
     let mut runs = Vec::new();
     let mut add = |playbook: Playbook, mut words: Vec<String>| {
@@ -225,7 +224,10 @@ fn runs(request: &Request, inventory: &Inventory, changes: &[Change], gone: Opti
     if let Some(gone) = gone {
         let members: Vec<String> = gone.addresses.iter().map(ToString::to_string).collect();
         let variable = serde_json::json!({ "etcd_rm_members": members }).to_string();
-        add(Playbook::EtcdRemove, limit(gone.cluster.clone()).into_iter().chain(["-e".to_owned(), variable]).collect());
+        add(
+            Playbook::EtcdRemove,
+            limit(pattern(&gone.cluster).to_owned()).into_iter().chain(["-e".to_owned(), variable]).collect(),
+        );
     }
     match request.action {
         Action::Add => {
@@ -236,7 +238,7 @@ fn runs(request: &Request, inventory: &Inventory, changes: &[Change], gone: Opti
             add(Playbook::EtcdRemove, Vec::new());
         }
         Action::Remove if request.targets.is_empty() => {
-            let groups: Vec<&str> = changes.iter().map(|change| change.cluster.as_str()).collect();
+            let groups: Vec<&str> = changes.iter().map(|change| pattern(&change.cluster)).collect();
             add(Playbook::EtcdRemove, limit(groups.join(",")));
         }
         Action::Remove if !hosts.is_empty() => add(Playbook::EtcdRemove, limit(hosts.join(","))),

@@ -240,7 +240,11 @@ fn outcome(plan: &Plan) -> Vec<(&str, Vec<&Member>)> {
 
 fn endpoint(member: &Member) -> String {
     let address = member.address.map(|address| address::with_port(address, member.port));
-    format!("https://{}", address.unwrap_or_else(|| format!("{}:{}", member.host, member.port)))
+    format!(
+        "http{}://{}",
+        if member.plain { "" } else { "s" },
+        address.unwrap_or_else(|| format!("{}:{}", member.host, member.port))
+    )
 }
 
 #[cfg(test)]

@@ -59,7 +59,7 @@ pub(crate) fn choose<'a>(
                     continue;
                 }
                 members.push(member);
-                if request.action == Action::Add && member.seq.is_none() {
+                if request.action == Action::Add && member.name.is_none() && cluster.is_numbered() {
                     let next = numbers.next(cluster);
                     problems.push(format!(
                         "{0} has no etcd_seq: add etcd_seq: {next} in the group {1}",
@@ -86,7 +86,12 @@ impl<'a> Numbers<'a> {
     /// The line that the inventory needs for a new member.
     fn line(&mut self, inventory: &'a Inventory, host: &str) -> String {
         let mut entry = |cluster: &'a Cluster| {
-            format!("{host}: {{ etcd_seq: {} }} to the group {}", self.next(cluster), cluster.name)
+            let number =
+                if cluster.is_numbered() { format!(": {{ etcd_seq: {} }}", self.next(cluster)) } else { String::new() };
+            format!(
+                "{host}{number} to the group {}",
+                if cluster.pattern == cluster.name { &cluster.name } else { "etcd" }
+            )
         };
         format!("add {}", inventory.clusters.values().map(&mut entry).collect::<Vec<_>>().join(", or "))
     }

@@ -1,6 +1,7 @@
 //! The variables of the roles. Each is declared here and nowhere else: `cargo xtask docs` writes the roles' defaults and argument
 //! specifications, the tables of the manual and the list of variables that module `etcd_inventory` reads.
 
+mod adopt;
 mod backup;
 mod consumers;
 /// Where copies of snapshots go.
@@ -39,7 +40,7 @@ pub struct Role {
 }
 
 /// All roles, in the order of the manual.
-pub const ROLES: [Role; 9] = [
+pub const ROLES: [Role; 10] = [
     etcd::ROLE,
     status::ROLE,
     maintain::ROLE,
@@ -49,6 +50,7 @@ pub const ROLES: [Role; 9] = [
     backup::ROLE,
     restore::ROLE,
     recover::ROLE,
+    adopt::ROLE,
 ];
 
 /// A variable.
@@ -101,11 +103,6 @@ pub enum Read {
 impl Variable {
     const fn new(name: &'static str, kind: Kind, doc: &'static [&'static str]) -> Self {
         Self { option: Opt::new(name, kind, doc), values: Values::All, unit: None, read: Read::Role }
-    }
-
-    const fn required(mut self) -> Self {
-        self.option = self.option.required();
-        self
     }
 
     const fn default(mut self, default: Default) -> Self {

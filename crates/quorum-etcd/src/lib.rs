@@ -9,6 +9,7 @@ use ansible_protocol::Entry;
 
 /// The table the executable dispatches on, in the order of the names.
 pub const MODULES: &[Entry] = &[
+    Entry::of::<etcd_adopt::EtcdAdopt>(),
     Entry::of::<etcd_auth::EtcdAuth>(),
     Entry::of::<etcd_backup::EtcdBackup>(),
     Entry::of::<etcd_cert::EtcdCert>(),
@@ -24,6 +25,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_plan::EtcdPlan>(),
     Entry::of::<etcd_preflight::EtcdPreflight>(),
     Entry::of::<etcd_release::EtcdRelease>(),
+    Entry::of::<etcd_resolve::EtcdResolve>(),
     Entry::of::<etcd_service::EtcdService>(),
     Entry::of::<etcd_snapshot::EtcdSnapshot>(),
 ];

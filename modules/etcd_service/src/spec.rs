@@ -26,11 +26,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
                 "With V(stopped), the member is stopped, after the same checks as before a restart. O(force) skips the checks, accepts a missing unit, and resets a failed one, which is meant for members that have left their cluster.",
                 "With V(force_new_cluster), the member keeps its data and becomes the only one of its cluster. Use it only if the quorum is lost for good, and no other member can run any more. The unit must be stopped, and stays stopped. etcd runs once with C(force-new-cluster), on loopback and with a temporary copy of its configuration, until it has committed a write. The file F(member/alone) marks the data until the unit serves: do not start it together with the other members. The task fails during a restore, and if etcd would lose applied entries, which happens with the data of a killed member and etcd before 3.5.22 or 3.6.1.",
                 "V(alone) is an alias of V(force_new_cluster).",
+                "The states of a takeover are for role C(etcd_adopt). V(takeover_prepared) saves the unit and the files of a member that another installer has set up, in F(/var/lib/etcd-takeover). V(taken_over) restarts the member with the F(etcd.service) that waits there, or else with the old unit again. V(takeover_settled) finishes or undoes an interrupted takeover.",
                 "With V(password_reset), root's password in the whole cluster becomes O(login_password), whatever it was. The unit must be stopped, and stays so. The member runs once with a temporary certificate for root, for clients on loopback only, and needs its cluster's quorum for that.",
                 "With V(upgraded), the member is restarted with the release O(version), after the same checks as before a restart. M(quorum.etcd.etcd_release) must have unpacked it before. Keys of the configuration that the release has under other names are translated. If the member does not serve with it, the old release and configuration are put back, unless the cluster has outgrown them, and the task fails. A member with a newer release is refused. After an interruption, the next call continues. Once all members have the version, it waits until the cluster uses it.",
             ],
         )
-        .choices(&["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "alone"])
+        .choices(&["started", "restarted", "stopped", "force_new_cluster", "upgraded", "password_reset", "takeover_prepared", "taken_over", "takeover_settled", "alone"])
         .default(Default::Str("started")),
         Opt::new(
             "restart_when",

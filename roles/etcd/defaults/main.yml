@@ -11,6 +11,9 @@ etcd_election_timeout: 1000
 etcd_heartbeat_interval: 100
 etcd_quota_backend_bytes: 8589934592
 etcd_config_extra: {}
+etcd_tls: true
+etcd_plain_clients: false
+etcd_authentication: true
 etcd_root_password: Etcd.Root
 etcd_root_password_previous: ""
 etcd_users: []
@@ -22,6 +25,8 @@ etcd_packages:
 etcd_archive: ""
 etcd_binary: etcd
 etcd_sandbox: true
+etcd_cert_method: ca
+etcd_cert_remote_src: false
 etcd_cert_names: []
 etcd_cert_validity: 3650
 etcd_cert_renew_before: 30

@@ -8,28 +8,43 @@ argument_specs:
         Makes the hosts of a group the members of a cluster with TLS and authentication, and keeps their
         configuration up to date.
       - >
-        The hosts of a cluster are those of the group that C(etcd_cluster) names. Several clusters are
-        handled side by side.
+        The hosts of a cluster are those with the same C(etcd_cluster). Several clusters are handled side
+        by side.
     author:
       - The quorum.etcd authors
     options:
       etcd_seq:
         description:
           - >
-            The member's number, unique in its cluster. The member's name is the cluster's name, a hyphen, and
-            this number.
+            The member's number, unique in its cluster. The member's name is then the cluster's name, a hyphen,
+            and this number.
         type: int
-        required: true
+      etcd_name:
+        description:
+          - >
+            The member's name. By default it follows from C(etcd_seq), and without that it is the host's name
+            in the inventory.
+        type: str
       etcd_cluster:
         description:
-          - The name of the cluster, and of the inventory group with its hosts.
+          - The name of the cluster. An inventory group of that name must have exactly its hosts.
         type: str
         default: etcd
       etcd_address:
         description:
           - >
-            The IP address the member listens on. By default C(ansible_host), or the host's name in the
-            inventory.
+            The IP address or DNS name in the member's URLs. By default the IP address of C(ansible_host), or
+            of the host's name in the inventory, as the hosts resolve it.
+        type: str
+      etcd_listen_address:
+        description:
+          - >
+            The IP address that the member listens on, if that is not the one of C(etcd_address), as behind
+            NAT. V(0.0.0.0) stands for all.
+        type: str
+      etcd_peer_address:
+        description:
+          - The IP address or DNS name at which the other members reach it, if they have a separate network.
         type: str
       etcd_port:
         description:
@@ -106,6 +121,27 @@ argument_specs:
             checked like the rest.
         type: dict
         default: {}
+      etcd_tls:
+        description:
+          - >
+            Whether clients and members connect with TLS. With V(false), every run warns. A cluster that has
+            TLS keeps it.
+        type: bool
+        default: true
+      etcd_plain_clients:
+        description:
+          - >
+            Whether the client port serves http beside https, while clients move to TLS. With it, a run moves a
+            cluster that uses http to TLS.
+        type: bool
+        default: false
+      etcd_authentication:
+        description:
+          - >
+            Whether clients have to log in. With V(false), every run warns, and no user or role is created. A
+            cluster that has authentication keeps it.
+        type: bool
+        default: true
       etcd_root_password:
         description:
           - "The password of etcd's user root. Change it: every run warns about the default."
@@ -187,6 +223,54 @@ argument_specs:
             usable, and omits what a host does not support.
         type: bool
         default: true
+      etcd_cert_method:
+        description:
+          - >
+            Where a member's certificate comes from: V(ca) signs it with the authority in C(etcd_pki_dir),
+            V(files) copies C(etcd_cert_file), and V(command) has C(etcd_cert_command) sign it.
+        type: str
+        default: ca
+        choices:
+          - ca
+          - files
+          - command
+      etcd_cert_file:
+        description:
+          - >
+            With V(files), the member's certificate, followed by any intermediate ones. It must be valid for
+            servers and clients.
+        type: path
+      etcd_key_file:
+        description:
+          - Its private key. On the controller, it may be encrypted with ansible-vault.
+        type: path
+      etcd_ca_file:
+        description:
+          - With V(files) and V(command), the certificates of the authorities to trust, the issuing one first.
+        type: path
+      etcd_peer_cert_file:
+        description:
+          - A separate certificate for connections between members, with any C(etcd_cert_method).
+        type: path
+      etcd_peer_key_file:
+        description:
+          - Its private key.
+        type: path
+      etcd_peer_ca_file:
+        description:
+          - The authorities to trust for those connections. By default C(etcd_ca_file).
+        type: path
+      etcd_cert_remote_src:
+        description:
+          - Whether the files that are copied are on the member's host, and not on the controller.
+        type: bool
+        default: false
+      etcd_cert_command:
+        description:
+          - >
+            With V(command), a shell command on the controller that reads a signing request on its standard
+            input, and prints the certificate in PEM format, or in cfssl's JSON.
+        type: str
       etcd_pki_dir:
         description:
           - >

@@ -68,6 +68,7 @@
         - always
         - add_metrics
         - etcd_auth
+        - etcd_ca_rotate
         - etcd_cert
         - etcd_cert_copy
         - etcd_cert_issue
@@ -91,4 +92,12 @@
       loop_control:
         loop_var: _etcd_step
         label: "{{ _etcd_step.name }}"
+      tags: [always]
+
+    - name: Continue with the next round
+      ansible.builtin.include_tasks:
+        file: round.yml
+        apply:
+          tags: [always]
+      when: _etcd_continues
       tags: [always]

@@ -9,13 +9,15 @@ _etcd_this: "{{ _etcd_plan.hosts[inventory_hostname] }}"
 _etcd_asks: false
 # Whether the run ends with a summary. Role etcd_recover has a report of its own.
 _etcd_summarizes: true
+# Whether another round follows. Not after a host has failed.
+_etcd_continues: "{{ _etcd_plan.next_round is mapping and ansible_play_hosts | length == ansible_play_hosts_all | length }}"
 
 # The host that takes a step for its cluster: the first one that has the step, and has not failed.
 _etcd_delegate: "{{ _etcd_step.hosts | select('in', _etcd_peers.hosts) | select('in', ansible_play_batch) | first | default('') }}"
 # The host that queries the cluster for a joining host: the joining host itself, which in check mode has no certificate yet.
 _etcd_join_delegate: "{{ _etcd_plan.delegates[_etcd_parsed_cluster] if ansible_check_mode else omit }}"
 # What earlier steps would have changed.
-_etcd_predicted: "{{ [_etcd_conf | default({}), _etcd_request | default({})] if ansible_check_mode else [] }}"
+_etcd_predicted: "{{ [_etcd_conf | default({}), _etcd_request | default({}), _etcd_copied | default({})] if ansible_check_mode else [] }}"
 
 _etcd_directories: "{{ _etcd_member.configuration.directories | rejectattr('path', 'in', _etcd_this.keeps) | list }}"
 # Keys for the first start, and files of a former member. A member that serves has neither.

@@ -6,9 +6,9 @@
     data_dir: "{{ _etcd_member.data_dir }}"
     wal_dir: "{{ _etcd_member.wal_dir }}"
     cluster: false
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
+    ca_cert: "{{ _etcd_member.ca_cert }}"
+    client_cert: "{{ _etcd_member.client_cert }}"
+    client_key: "{{ _etcd_member.client_key }}"
   register: _etcd_backup_observed
 
 - name: Refuse timers that could only fail
@@ -23,3 +23,4 @@
   connection: local
   become: false
   run_once: true
+  register: _etcd_backup_checked

@@ -3,7 +3,7 @@
 
 # The directory for metrics must exist already.
 _etcd_backup_directories:
-  - {path: /etc/etcd}
+  - {path: /etc/etcd, preserve: true}
   - {path: /var/lib/etcd-backup}
   - {path: "{{ _etcd_parsed_backup_dir }}", mode: '0700'}
 
@@ -11,9 +11,9 @@ _etcd_backup_config:
   cluster: "{{ _etcd_parsed_cluster }}"
   member: "{{ _etcd_member.name }}"
   endpoints: "{{ _etcd_member.endpoints }}"
-  ca_cert: /etc/etcd/ca.crt
-  client_cert: /etc/etcd/server.crt
-  client_key: /etc/etcd/server.key
+  ca_cert: "{{ _etcd_member.ca_cert }}"
+  client_cert: "{{ _etcd_member.client_cert }}"
+  client_key: "{{ _etcd_member.client_key }}"
   login_user: root
   password_file: /etc/etcd/etcd.pass
   dir: "{{ _etcd_parsed_backup_dir }}"

@@ -11,6 +11,7 @@
     usage: "{{ _etcd_certificate.usage | default(omit) }}"
     peers: "{{ _etcd_certificate.peers }}"
     ca_key: "{{ lookup('ansible.builtin.file', _etcd_certificate.ca_dir ~ '/ca.key') if _etcd_member.ca_vaulted else omit }}"
+    sign_command: "{{ _etcd_certificate.sign_command | default(omit) }}"
     validity_days: "{{ _etcd_certificate.validity_days }}"
   when: _etcd_request.csr is truthy
   delegate_to: localhost

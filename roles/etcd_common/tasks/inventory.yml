@@ -1,40 +1,12 @@
 ---
 - name: Read the inventory
-  quorum.etcd.etcd_inventory:
-    current_dir: "{{ lookup('ansible.builtin.env', 'PWD') }}"
-    read:
-      # Of every member of the run's clusters, also of hosts that are not in the run.
-      hosts: ansible_play_hosts_all
-      group: {variable: etcd_cluster, default: etcd}
-      variables: _etcd_variables
-      secrets: _etcd_secrets
-      # A variable that is set only for the play would apply to some tasks and not to others.
-      play: _etcd_play
-      # A mistyped variable would have no effect.
-      prefix: etcd_
-      selected: "{{ _etcd_configures | default(false) or _etcd_removes | default(false) }}"
-      options:
-        groups: groups
-        host: inventory_hostname
-        play_hosts: ansible_play_hosts_all
-        pki_dir: etcd_pki_dir
-        targets_dir: etcd_targets_dir
-        role: _etcd_role
-        inventory_dir: inventory_dir
-        inventory_sources: ansible_inventory_sources
-        playbook_dir: playbook_dir
-        file: _etcd_reads
-        removes: _etcd_removes
-        removed_members: etcd_rm_members
-        configures: _etcd_configures
-        run_tags: ansible_run_tags
-        skip_tags: ansible_skip_tags
-  vars:
-    # The defaults of the controller's directories are results of this task.
-    _etcd_locating: true
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-  register: _etcd_inventory  # noqa: var-naming[no-role-prefix]
+  ansible.builtin.import_tasks: read_inventory.yml
+  tags: [always, etcd_assert]
+
+- name: Resolve its host names
+  ansible.builtin.include_tasks:
+    file: resolve.yml
+    apply:
+      tags: [always, etcd_assert]
+  when: _etcd_inventory.unresolved is defined
   tags: [always, etcd_assert]

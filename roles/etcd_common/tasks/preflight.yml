@@ -3,7 +3,7 @@
 - name: Measure the host
   quorum.etcd.etcd_preflight:
     paths: ["{{ _etcd_member.data_dir }}", "{{ _etcd_member.wal_dir }}"]
-    listen: "{{ _etcd_member.probe[:2] }}"
+    listen: "{{ _etcd_member.listeners }}"
     peers: "{{ _etcd_member.probe[2:] }}"
   ignore_unreachable: true
   ignore_errors: true

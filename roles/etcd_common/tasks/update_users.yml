@@ -2,6 +2,7 @@
 # For the users of applications. With a previous password, it changes that of root too.
 - name: Authenticate
   ansible.builtin.import_tasks: authenticate.yml
+  when: _etcd_member.authentication
 
 - name: Write the new root password
   ansible.builtin.import_tasks: write_password.yml

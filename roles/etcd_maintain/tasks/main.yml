@@ -39,7 +39,9 @@
     # Before anything else changes, because a schedule that is not valid is refused. The next run writes it to hosts that cannot be reached.
     - name: Schedule defragmentation
       quorum.etcd.etcd_conf:
-        files: "{{ _etcd_maintain_program + _etcd_maintain_files + _etcd_maintain_metrics }}"
+        directories: "{{ [{'path': '/etc/etcd', 'preserve': true}] if _etcd_maintain_is_guest else [] }}"
+        files: "{{ _etcd_maintain_program + _etcd_maintain_files + _etcd_maintain_metrics + ([_etcd_password_file] if _etcd_maintain_is_guest else []) }}"
+        root_password: "{{ _etcd_parsed_root_password if _etcd_maintain_is_guest else omit }}"
         units: [etcd-defrag.timer]
         schedules:
           etcd_defrag_schedule: "{{ _etcd_parsed_defrag_schedule }}"

@@ -2,6 +2,9 @@
 - name: Compact and defragment, disarm alarms and move the leader
   quorum.etcd.etcd_maintenance:
     endpoints: "{{ _etcd_inventory.hosts[item.host].endpoints }}"
+    ca_cert: "{{ _etcd_inventory.hosts[item.host].ca_cert }}"
+    client_cert: "{{ _etcd_inventory.hosts[item.host].client_cert }}"
+    client_key: "{{ _etcd_inventory.hosts[item.host].client_key }}"
     login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
     compact: "{{ item.compact }}"
     defragment: "{{ item.defragment }}"

@@ -2,12 +2,14 @@
 # Derived variables, not to be set.
 
 _etcd_maintain_scheduled: "{{ 'present' if _etcd_parsed_defrag_schedule else 'absent' }}"
+# Whether the timer is installed beside a member that another installer has set up.
+_etcd_maintain_is_guest: "{{ _etcd_maintain_scheduled == 'present' and inventory_hostname in _etcd_maintain_plan.unmanaged | default([]) }}"
 
 _etcd_maintain_arguments:
   endpoints: "{{ _etcd_member.endpoints }}"
-  ca_cert: /etc/etcd/ca.crt
-  client_cert: /etc/etcd/server.crt
-  client_key: /etc/etcd/server.key
+  ca_cert: "{{ _etcd_member.ca_cert }}"
+  client_cert: "{{ _etcd_member.client_cert }}"
+  client_key: "{{ _etcd_member.client_key }}"
   login_user: root
   defragment: true
   # Only its own host knows whether a member's disk has room.

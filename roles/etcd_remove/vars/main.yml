@@ -36,5 +36,8 @@ _etcd_remove_files:
   - {path: /etc/etcd/ca.crt, state: absent}
   - {path: /etc/etcd/server.crt, state: absent}
   - {path: /etc/etcd/server.key, state: absent}
+  - {path: /etc/etcd/peer-ca.crt, state: absent}
+  - {path: /etc/etcd/peer.crt, state: absent}
+  - {path: /etc/etcd/peer.key, state: absent}
   - {path: /etc/systemd/system/etcd.service, state: absent}
   - {path: /etc/profile.d/etcdctl.sh, state: absent}

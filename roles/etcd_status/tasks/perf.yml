@@ -7,9 +7,9 @@
     seconds: "{{ _etcd_parsed_perf_seconds }}"
     data_dir: "{{ _etcd_member.data_dir }}"
     endpoints: &endpoints "{{ _etcd_inventory.hosts[inventory_hostname].endpoints }}"
-    ca_cert: &ca_cert /etc/etcd/ca.crt
-    client_cert: &client_cert /etc/etcd/server.crt
-    client_key: &client_key /etc/etcd/server.key
+    ca_cert: &ca_cert "{{ _etcd_member.ca_cert }}"
+    client_cert: &client_cert "{{ _etcd_member.client_cert }}"
+    client_key: &client_key "{{ _etcd_member.client_key }}"
     login_user: root
     login_password: "{{ _etcd_parsed_root_password }}"
     timeout: &timeout "{{ _etcd_parsed_timeout }}"

@@ -14,6 +14,7 @@ pub(super) const TAGS: &[(&str, &[Tag])] = &[
     ("etcd_backup", BACKUP),
     ("etcd_restore", RESTORE),
     ("etcd_recover", RECOVER),
+    ("etcd_adopt", ADOPT),
 ];
 
 const ETCD: &[Tag] = &[
@@ -35,9 +36,12 @@ const ETCD: &[Tag] = &[
     (&["etcd_auth"], "manages root and further users, roles and permissions, and enables authentication"),
     (&["etcd_register", "register", "add_metrics"], "writes scrape targets to the hosts of group `infra`"),
     (&["etcd_consumers"], "gives applications their users, certificates and endpoints"),
+    (&["etcd_ca_rotate"], "only if named: all steps, and then replaces the CA with a new one, in three rounds"),
     (&["etcd_clean"], "only if named: removes members and clusters, as role `etcd_remove` does"),
     (&["etcd_purge"], "only if named: the same, regardless of `etcd_safeguard`"),
 ];
+
+const ADOPT: &[Tag] = &[(&["etcd_takeover"], "only if named: takes the members over, instead of describing them")];
 
 const STATUS: &[Tag] = &[
     (

@@ -26,6 +26,8 @@ use tower::{BoxError, ServiceExt, service_fn};
 const ONLY_GRPC: &str = "it serves only gRPC there, and no URL of listen-client-http-urls answers";
 /// A connection may take this part of the dial timeout. Behind a firewall, the rest is needed to ask over gRPC.
 const SHARE: u32 = 4;
+/// How long a page may take. The deadline of the call usually ends it sooner.
+const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Sends the HTTP requests of a channel to these listeners, if its endpoint does not answer them.
 pub(super) fn with_listeners(channel: Channel, endpoint: &str, session: &Session) -> Channel {
@@ -82,6 +84,15 @@ struct Listeners {
 impl Listeners {
     async fn route(&self, channel: Channel, request: Request<Body>) -> Result<Response<Body>, BoxError> {
         let path = (request.method() == Method::GET).then(|| request.uri().path().to_owned());
+        if let Some(path) = path.as_ref().filter(|_| self.endpoint.starts_with("http://")) {
+            // Without TLS, etcd takes all of HTTP/2 for gRPC.
+            let client = etcd_http::Client::new(self.dial_timeout, PATIENCE);
+            let body = match plain(&client, &self.endpoint, path).await {
+                Ok(body) => body,
+                Err(cause) => self.page(path).await.ok_or(cause)?,
+            };
+            return Ok(Response::new(Body::new(Full::new(body))));
+        }
         let answer = channel.oneshot(request).await;
         let Some(path) = path else { return answer };
         // Old releases reset the stream instead of answering with a status.
@@ -110,16 +121,19 @@ impl Listeners {
 
     async fn get(&self, url: &str, path: &str) -> Result<Bytes, BoxError> {
         let Some(tls) = self.tls.as_ref().filter(|_| url.starts_with("https://")) else {
-            // Without TLS, etcd has no HTTP/2, which is all that the channel has.
-            let client = etcd_http::Client::new(self.dial_timeout / SHARE, self.dial_timeout);
-            let response = client.get(&format!("{url}{path}")).await?;
-            return if response.is_complete { Ok(response.body.into()) } else { Err("the body is incomplete".into()) };
+            return plain(&etcd_http::Client::new(self.dial_timeout / SHARE, self.dial_timeout), url, path).await;
         };
         let endpoint = Endpoint::from_shared(url.to_owned())?.tls_config(tls.config.clone())?;
         let channel = endpoint.connect_timeout(self.dial_timeout / SHARE).connect().await?;
         let answer = channel.oneshot(Request::get(format!("{url}{path}")).body(Body::empty())?).await?;
         Ok(answer.into_body().collect().await?.to_bytes())
     }
+}
+
+/// The body of a page, over HTTP/1.
+async fn plain(client: &etcd_http::Client, url: &str, path: &str) -> Result<Bytes, BoxError> {
+    let response = client.get(&format!("{url}{path}")).await?;
+    if response.is_complete { Ok(response.body.into()) } else { Err("the body is incomplete".into()) }
 }
 
 /// The HTTP URLs of the member with this client URL, according to the configuration of this host's member.

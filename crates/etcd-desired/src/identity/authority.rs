@@ -1,15 +1,16 @@
 //! The certificate authorities of the clusters on the controller, and the names that they can certify.
 
+use super::addresses::Addresses;
+use super::security;
 use ansible_protocol::Object;
 use etcd_advice::{Refusal, refusal};
 use etcd_config::peers;
-use etcd_facts::Force;
+use etcd_facts::{CertMethod, Force};
 use etcd_pki::ca::{self, Authority, CaDirectory};
 use etcd_pki::peer;
 use etcd_variables::{full_path, text};
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
-use std::net::IpAddr;
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The content of all directories with certificate authorities.
@@ -23,16 +24,18 @@ impl Authorities {
     /// Reads the directories of these hosts; `pki_dir` is for hosts that set none.
     pub(crate) fn read(hosts: &BTreeMap<String, Object>, pki_dir: &Path) -> Self {
         let mut authorities = Self { default: pki_dir.join("ca"), found: BTreeMap::new() };
-        let dirs = BTreeSet::from_iter(hosts.values().map(|variables| authorities.dir(variables)));
-        authorities.found = BTreeMap::from_iter(dirs.into_iter().map(|dir| {
-            let found = ca::inspect(&dir);
-            (dir, found)
-        }));
+        for variables in hosts.values().filter(|variables| security::read(variables).issues()) {
+            let read = if signs_elsewhere(variables) { ca::inspect_certificates } else { ca::inspect };
+            authorities.found.entry(authorities.dir(variables)).or_insert_with_key(|path| read(path));
+        }
         authorities
     }
 
-    /// The directory of a host's authority.
+    /// The directory of a host's authority; or the file with its certificates, if a command signs.
     pub(crate) fn dir(&self, variables: &Object) -> PathBuf {
+        if signs_elsewhere(variables) {
+            return text(variables, "etcd_ca_file").and_then(|text| full_path(&text)).unwrap_or_default();
+        }
         let own = text(variables, "etcd_pki_dir").and_then(|text| full_path(&text));
         own.map_or_else(|| self.default.clone(), |dir| dir.join("ca"))
     }
@@ -40,7 +43,7 @@ impl Authorities {
     /// A host's authority, if it is usable.
     pub(crate) fn of(&self, variables: &Object) -> Option<&Authority> {
         match self.found.get(&self.dir(variables)) {
-            Some(CaDirectory::Usable(authority)) => Some(authority),
+            Some(CaDirectory::Usable(authority)) if security::read(variables).issues() => Some(authority),
             _ => None,
         }
     }
@@ -60,6 +63,11 @@ impl Authorities {
     pub(crate) fn problems(&self) -> Vec<Refusal> {
         let job = std::env::var_os("AWX_PRIVATE_DATA_DIR");
         let problem = |(dir, found): (&PathBuf, &CaDirectory)| match found {
+            // That the variable is missing is already reported.
+            CaDirectory::Unusable(_) if dir.as_os_str().is_empty() => None,
+            CaDirectory::Unusable(problem) if !dir.is_dir() && !dir.ends_with("ca") => {
+                Some(refusal!(CaUnsuitable, ""; "{problem}: correct etcd_ca_file"))
+            }
             CaDirectory::Unusable(problem) => Some(refusal!(CaUnsuitable, "";
                 "{problem}, or set etcd_pki_dir to a directory that has them in its subdirectory ca")),
             CaDirectory::Empty if is_temporary(dir, job.as_deref().map(Path::new)) => Some(refusal!(CaTemporary, "";
@@ -69,6 +77,10 @@ impl Authorities {
         };
         self.found.iter().filter_map(problem).collect()
     }
+}
+
+fn signs_elsewhere(variables: &Object) -> bool {
+    security::read(variables).method == CertMethod::Command
 }
 
 /// Whether a directory is deleted after this job of AWX, whose own directory is mounted as `/runner`.
@@ -105,13 +117,21 @@ pub(crate) struct Names {
 }
 
 impl Names {
-    pub(crate) fn of(host: &str, member: &str, address: IpAddr, variables: &Object, peer_name: Option<&str>) -> Self {
+    pub(super) fn of(
+        host: &str,
+        member: &str,
+        addresses: &Addresses,
+        variables: &Object,
+        peer_name: Option<&str>,
+    ) -> Self {
         let own = further(variables).into_iter().filter_map(|name| name.as_str()).map(ToOwned::to_owned);
-        let convenient = [member, host, "localhost", "127.0.0.1", "::1"];
+        let (client, peer) = (&addresses.client, &addresses.peer);
+        let client_address = client.address.to_string();
+        let convenient = [member, host, &client_address, "localhost", "127.0.0.1", "::1"];
         // A host's name in the inventory may not be a valid host name, or be the peer name of another cluster.
         let convenient = convenient.into_iter().filter(|name| ca::is_name(name) && !peer::is_reserved(name));
         Self {
-            needed: std::iter::once(address.to_string()).chain(own).collect(),
+            needed: [client.host.clone(), peer.host.clone(), peer.address.to_string()].into_iter().chain(own).collect(),
             convenient: convenient.chain(peer_name).map(ToOwned::to_owned).collect(),
         }
     }
@@ -131,7 +151,8 @@ impl Names {
     /// Why the authority cannot certify the member.
     pub(crate) fn problem(&self, host: &str, authority: &Authority) -> Option<Refusal> {
         let excluded = self.needed.iter().filter_map(|name| Some(format!("{name} ({})", authority.excludes(name)?)));
-        let excluded: Vec<String> = excluded.collect();
+        let mut excluded: Vec<String> = excluded.collect();
+        excluded.dedup();
         (!excluded.is_empty()).then(|| {
             refusal!(CaUnsuitable, host;
                 "the CA cannot certify {host} for {}: use other names or addresses, or another CA with etcd_pki_dir",
@@ -177,7 +198,17 @@ mod tests {
     fn a_member_cannot_get_the_peer_name_of_another_cluster() {
         let variables = serde_json::json!({ "etcd_cert_names": ["quorum-peer-b"] });
         assert!(name_problems("x", variables.as_object().unwrap())[0].code == etcd_advice::Code::ReservedCertName);
-        let names = Names::of("quorum-peer-b", "a-1", [192, 0, 2, 1].into(), &Object::new(), Some("quorum-peer-a"));
+        let none = Object::new();
+        let addresses = crate::identity::addresses::Locator {
+            host: "192.0.2.1",
+            member: "a-1",
+            variables: &none,
+            cluster: &[],
+            resolved: None,
+        }
+        .addresses()
+        .unwrap();
+        let names = Names::of("quorum-peer-b", "a-1", &addresses, &Object::new(), Some("quorum-peer-a"));
         assert_eq!(names.allowed(None), ["192.0.2.1", "a-1", "localhost", "127.0.0.1", "::1", "quorum-peer-a"]);
     }
 

@@ -1,13 +1,13 @@
 //! The options of `etcd_conf` and `etcd_cert` for a member that serves.
 
-use super::member::url;
+use super::security::PEER_FILES;
 use ansible_protocol::Object;
-use etcd_facts::{Cluster, Force, Member, Steps};
+use etcd_facts::{CertMethod, Cluster, Force, Member, Steps};
 use etcd_pki::ca::Authority;
-use etcd_variables::{flag, value_or_default};
+use etcd_variables::{flag, text, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::IpAddr;
 
 /// The password of root, with which timers and etcdctl log in.
 pub(super) const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
@@ -34,7 +34,12 @@ pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Memb
 fn unit(variables: &Object, member: &Member) -> Vec<Value> {
     let unit = rendered(
         "etcd.service",
-        &json!({ "name": member.name, "sandbox": flag(variables, "etcd_sandbox") != Some(false) }),
+        &json!({
+            "name": member.name,
+            "sandbox": flag(variables, "etcd_sandbox") != Some(false),
+            "tls": member.security.tls,
+            "peer_files": member.security.peer_files,
+        }),
     );
     vec![
         // Before each start, it checks that the data belongs to the member.
@@ -46,7 +51,10 @@ fn unit(variables: &Object, member: &Member) -> Vec<Value> {
 
 /// The environment of `etcdctl` in a shell.
 pub(crate) fn environment(cluster: &Cluster) -> Value {
-    let content = rendered("etcdctl.sh", &json!({ "endpoints": cluster.endpoints.join(",") }));
+    let tls = cluster.members.iter().all(|member| member.client_url.starts_with("https://"));
+    let values =
+        json!({ "endpoints": cluster.endpoints.join(","), "tls": tls, "authentication": cluster.authenticates() });
+    let content = rendered("etcdctl.sh", &values);
     json!({ "path": "/etc/profile.d/etcdctl.sh", "mode": "0755", "content": content })
 }
 
@@ -66,9 +74,9 @@ fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
     let mut config = json!({
         "name": member.name,
         "data-dir": member.data_dir,
-        "listen-client-urls": format!("{},{}", member.client_url, url(Ipv4Addr::LOCALHOST.into(), member.client_port)),
-        "listen-peer-urls": member.peer_url,
-        "advertise-client-urls": member.client_url,
+        "listen-client-urls": member.listen_client_urls.join(","),
+        "listen-peer-urls": member.listen_peer_url,
+        "advertise-client-urls": member.advertise_client_urls.join(","),
         "initial-advertise-peer-urls": member.peer_url,
         "initial-cluster": cluster.initial_cluster,
         "initial-cluster-state": "existing",
@@ -87,7 +95,14 @@ fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
         // Patroni needs it. In etcd 3.4 it is on by default only as a flag, and not with a configuration file.
         "enable-grpc-gateway": true,
     });
+    if member.security.peer_files {
+        let [cert, key, ca] = PEER_FILES;
+        config["peer-transport-security"] = json!({ "cert-file": cert, "key-file": key, "trusted-ca-file": ca });
+    }
     config["peer-transport-security"]["client-cert-auth"] = json!(true);
+    if let Some(keys) = config.as_object_mut().filter(|_| !member.security.tls) {
+        keys.retain(|key, _| !key.ends_with("-transport-security"));
+    }
     overlay(&mut config, &of("etcd_config_extra"));
     config
 }
@@ -124,6 +139,9 @@ pub(crate) struct Certificate<'a> {
     validity_days: Value,
     replace_foreign: bool,
     trust_beside: bool,
+    /// The user's command that signs it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    sign_command: Option<String>,
 }
 
 impl<'a> Certificate<'a> {
@@ -141,7 +159,7 @@ impl<'a> Certificate<'a> {
                 .members
                 .iter()
                 .filter(|other| other.host != member.host)
-                .map(|other| other.address)
+                .map(|other| other.peer_address.unwrap_or(other.address))
                 .collect(),
             ca_certificate: authority.filter(|_| !renews).map_or("", |authority| &authority.pem),
             ca_dir: &member.ca_dir,
@@ -150,6 +168,8 @@ impl<'a> Certificate<'a> {
             // The planner still refuses certificates of another CA.
             replace_foreign: renews || member.is_forced(Force::ForeignCa),
             trust_beside: member.is_forced(Force::NewCa),
+            sign_command: text(variables, "etcd_cert_command")
+                .filter(|_| member.security.method == CertMethod::Command),
         }
     }
 }

@@ -1,22 +1,30 @@
 //! Checks across the hosts of a cluster: its group, settings that must be equal, and values that must be unique.
 
-use super::member::token;
+use super::member::{is_local, token};
+use super::security;
 use super::{Inventory, cluster_of};
-use ansible_protocol::{Object, nearest};
+use ansible_protocol::{Object, listed};
 use etcd_advice::{Refusal, refusal};
-use etcd_facts::Cluster;
+use etcd_facts::{Cluster, Member};
 use etcd_variables::{flag, text_or_default};
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(super) fn missing_group(params: &Inventory, name: &str) -> Refusal {
-    let members: Vec<&str> =
-        params.play_hosts.iter().filter(|host| cluster_of(params, host) == name).map(String::as_str).collect();
-    let hint = nearest(name, params.groups.keys().map(String::as_str))
-        .map(|near| format!(" (did you mean {near}?)"))
-        .unwrap_or_default();
-    refusal!(GroupMismatch, name;
-        "etcd_cluster is {name} on {}, but the inventory has no group {name}{hint}: name the group after the cluster, or set etcd_cluster to the group's name",
-        members.join(", "))
+/// The hosts of a cluster: its group, or without one the hosts of the group `etcd` that name it.
+pub(super) fn hosts(params: &Inventory, name: &str) -> Result<Vec<String>, Refusal> {
+    if let Some(hosts) = params.groups.get(name) {
+        return Ok(hosts.clone());
+    }
+    let all = params.groups.get("etcd").unwrap_or(&params.play_hosts).iter().chain(&params.play_hosts);
+    let hosts: BTreeSet<&String> = all.filter(|host| cluster_of(params, host) == name).collect();
+    // A mistyped name must not take a host out of its cluster.
+    let others: BTreeSet<String> = params.hosts.keys().map(|host| cluster_of(params, host)).collect();
+    let is_theirs =
+        |other: &&String| params.groups.get(*other).is_some_and(|group| group.iter().any(|host| hosts.contains(host)));
+    let Some(other) = others.iter().find(is_theirs) else { return Ok(hosts.into_iter().cloned().collect()) };
+    let hosts: Vec<&str> = hosts.into_iter().map(String::as_str).collect();
+    Err(
+        refusal!(GroupMismatch, name; "etcd_cluster is {name} on {}, but the inventory has no group {name} (did you mean {other}?), and the group {other} is another cluster: correct etcd_cluster, or give each cluster a name and a group of its own", hosts.join(", ")),
+    )
 }
 
 /// Hosts whose `etcd_cluster` does not match their group.
@@ -55,6 +63,13 @@ pub(super) fn differing_settings(params: &Inventory, name: &str, hosts: &[String
         problems.push(refusal!(SettingsDiffer, name;
             "etcd_clean is {values} in cluster {name}: a cluster is replaced as a whole, or not at all"));
     }
+    for (variable, default) in [("etcd_tls", true), ("etcd_plain_clients", false), ("etcd_authentication", true)] {
+        if let Some(values) = differ("", &|variables| Some(flag(variables, variable).unwrap_or(default).to_string())) {
+            problems.push(
+                refusal!(SettingsDiffer, name; "{variable} is {values} in cluster {name}: all members need the same"),
+            );
+        }
+    }
     if let Some(values) = differ("the default", &token) {
         problems.push(refusal!(SettingsDiffer, name;
             "initial-cluster-token is {values} in cluster {name}: all members need the same"));
@@ -62,20 +77,23 @@ pub(super) fn differing_settings(params: &Inventory, name: &str, hosts: &[String
     problems
 }
 
+/// Members with the same number or name.
 pub(super) fn duplicates(cluster: &Cluster) -> Vec<Refusal> {
-    let mut by_seq: BTreeMap<u32, Vec<&str>> = BTreeMap::new();
+    let mut sharing: BTreeMap<Result<u32, &str>, Vec<&str>> = BTreeMap::new();
     for member in &cluster.members {
-        by_seq.entry(member.seq).or_default().push(&member.host);
+        let is_numbered = |seq: &u32| cluster.members.iter().filter(|other| other.seq == Some(*seq)).count() > 1;
+        sharing.entry(member.seq.filter(is_numbered).ok_or(&member.name)).or_default().push(&member.host);
     }
-    by_seq
-        .into_iter()
-        .filter(|(_, hosts)| hosts.len() > 1)
-        .map(|(seq, hosts)| {
-            refusal!(InvalidSeq, cluster.name;
-                "etcd_seq is {seq} on {} of cluster {}: give each member its own number", hosts.join(" and "),
-                cluster.name)
-        })
-        .collect()
+    let name = &cluster.name;
+    let refusal = |(shared, hosts): (Result<u32, &str>, Vec<&str>)| match shared {
+        Ok(seq) => {
+            refusal!(InvalidSeq, name; "etcd_seq is {seq} on {} of cluster {name}: give each member its own number", hosts.join(" and "))
+        }
+        Err(member) => {
+            refusal!(InvalidName, name; "the members of {} in cluster {name} would all be named {member}: give each its own etcd_name", hosts.join(" and "))
+        }
+    };
+    sharing.into_iter().filter(|(_, hosts)| hosts.len() > 1).map(refusal).collect()
 }
 
 /// Two members that would listen on the same address and port.
@@ -86,6 +104,7 @@ pub(super) fn shared_addresses(clusters: &BTreeMap<String, Cluster>) -> Vec<Refu
         for url in [member.client_url.as_str(), member.peer_url.as_str()] {
             if let Some(other) = taken.insert(url, &member.host)
                 && other != member.host
+                && !is_local(url)
             {
                 problems.push(refusal!(InvalidAddress, member.host;
                     "{other} and {} would both listen on {url}: correct etcd_address or the ports", member.host));
@@ -107,7 +126,19 @@ pub(super) fn advice(params: &Inventory, cluster: &Cluster) -> Vec<String> {
             count - 1
         ));
     }
-    if cluster.members.iter().any(|member| params.default_passwords.contains(&member.host)) {
+    warnings.extend(security::warnings(cluster));
+    let is_unnamed = |member: &&Member| {
+        member.seq.is_none() && !params.hosts.get(&member.host).is_some_and(|own| own.contains_key("etcd_name"))
+    };
+    let unnamed: Vec<&str> = cluster.members.iter().filter(is_unnamed).map(|member| member.host.as_str()).collect();
+    if !unnamed.is_empty() && cluster.members.iter().any(|member| member.seq.is_some()) {
+        warnings.push(format!(
+            "etcd_seq is not set on {}, unlike on other hosts of cluster {}, so the member is named after its host",
+            listed(&unnamed),
+            cluster.name
+        ));
+    }
+    if cluster.authenticates() && cluster.members.iter().any(|member| params.default_passwords.contains(&member.host)) {
         warnings.push(format!("cluster {} has the default root password: set etcd_root_password", cluster.name));
     }
     warnings

@@ -1,7 +1,8 @@
 //! One member, from its host's variables.
 
-use super::Inventory;
+use super::addresses::{Locator, url};
 use super::authority::{self, Names};
+use super::{Inventory, security};
 use crate::archive::VERSION;
 use crate::variables;
 use ansible_protocol::Object;
@@ -15,11 +16,19 @@ use serde_json::Value;
 use std::net::IpAddr;
 
 /// The member of a host, if its variables are valid.
-pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut Findings) -> Option<Member> {
+pub(super) fn read(
+    params: &Inventory,
+    cluster: &str,
+    hosts: &[String],
+    host: &str,
+    findings: &mut Findings,
+) -> Option<Member> {
     let empty = Object::new();
     let variables = params.hosts.get(host).unwrap_or(&empty);
-    let seq = sequence(params, cluster, host);
-    let address = address(host, variables);
+    let seq = sequence(params, hosts, host);
+    let name = name(cluster, host, variables, seq.as_ref().ok().copied().flatten());
+    let member = name.as_deref().unwrap_or(host);
+    let addresses = Locator { host, member, variables, cluster: hosts, resolved: params.resolved.as_ref() }.addresses();
     // What is wrong with a port is already reported.
     let port = |name| text_or_default(variables, name).parse::<u16>().ok().filter(|port| *port > 0);
     let (client_port, peer_port) = (port("etcd_port"), port("etcd_peer_port"));
@@ -31,22 +40,24 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
     };
     let checked = [
         good(&["etcd_seq"], seq.as_ref().err()),
-        good(&["etcd_address", "ansible_host"], address.as_ref().err()),
+        good(&["etcd_name"], name.as_ref().err()),
+        good(&["etcd_address", "ansible_host", "etcd_peer_address", "etcd_listen_address"], addresses.as_ref().err()),
         good(&["etcd_port", "etcd_peer_port", "etcd_init"], None),
     ];
     if checked.contains(&false) {
         return None;
     }
-    let (seq, address, client_port, peer_port) = (seq.ok()?, address.ok()?, client_port?, peer_port?);
+    let (seq, name, addresses, client_port, peer_port) =
+        (seq.ok()?, name.ok()?, addresses.ok()?, client_port?, peer_port?);
     if client_port == peer_port {
         findings.problems.push(refusal!(InvalidAddress, host;
             "etcd_port and etcd_peer_port of {host} are both {client_port}: they must differ"));
         return None;
     }
-    let name = format!("{cluster}-{seq}");
+    let (address, security) = (addresses.client.address, security::read(variables));
     let authority = params.authorities.of(variables);
-    let peer_name = authority::peer_name(cluster, authority);
-    let names = Names::of(host, &name, address, variables, peer_name.as_deref());
+    let peer_name = authority::peer_name(cluster, authority).filter(|_| security.issues());
+    let names = Names::of(host, &name, &addresses, variables, peer_name.as_deref());
     if params.certifies {
         findings.problems.extend(authority.and_then(|authority| names.problem(host, authority)));
     }
@@ -60,15 +71,39 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
     } else {
         findings.warnings.extend(expired.filter(|problem| !findings.warnings.contains(problem)));
     }
-    let (client_url, peer_url) = (url(address, client_port), url(address, peer_port));
+    // While a cluster moves to TLS, a member serves both to clients, and the run uses the scheme of its peer URL.
+    let tls = security.tls && !params.plain_peers.iter().any(|plain| plain == host);
+    let (client_url, peer_url) =
+        (url(tls, &addresses.client.host, client_port), url(tls, &addresses.peer.host, peer_port));
+    let schemes: &[bool] = if security.plain_clients { &[true, false] } else { &[security.tls] };
+    let listeners = addresses.client_listeners();
+    let listen_client_urls: Vec<String> =
+        schemes.iter().flat_map(|tls| listeners.iter().map(|listener| url(*tls, listener, client_port))).collect();
+    let listen_peer_url = url(tls, addresses.peer_listener(), peer_port);
+    // `etcd_config_extra` may have http only on loopback.
+    let is_public = |url: &String| url.starts_with("http://") && !is_local(url);
+    let serves = |tls: &&bool| {
+        **tls == security.tls || urls(variables, "listen-client-urls").is_none_or(|own| own.iter().any(is_public))
+    };
     Some(Member {
         host: host.to_owned(),
         name,
-        listens: [("listen-client-urls", &client_url), ("listen-peer-urls", &peer_url)]
-            .into_iter()
-            .flat_map(|(key, url)| urls(variables, key).unwrap_or_else(|| vec![url.clone()]))
-            .collect(),
+        listens: [
+            ("listen-client-urls", &url(tls, addresses.client_listener(), client_port)),
+            ("listen-peer-urls", &listen_peer_url),
+        ]
+        .into_iter()
+        .flat_map(|(key, url)| urls(variables, key).unwrap_or_else(|| vec![url.clone()]))
+        .collect(),
         metrics_url: metrics_url(variables, address, &client_url),
+        advertise_client_urls: schemes
+            .iter()
+            .filter(serves)
+            .map(|tls| url(*tls, &addresses.client.host, client_port))
+            .collect(),
+        listen_client_urls,
+        listen_peer_url,
+        peer_address: Some(addresses.peer.address).filter(|peer| *peer != address),
         client_url,
         peer_url,
         address,
@@ -94,10 +129,11 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
         saves: flag(variables, "etcd_rm_snapshot") != Some(false),
         ca_dir: params.authorities.dir(variables).display().to_string(),
         // An unusable authority still exists.
-        authority: (!params.authorities.is_missing(variables)).then(|| Trust {
+        authority: (security.issues() && !params.authorities.is_missing(variables)).then(|| Trust {
             description: authority.map(Authority::describe).unwrap_or_default(),
             trusted: authority.map(Authority::fingerprints).unwrap_or_default(),
             remaining_days: authority.map(|authority| authority.remaining_days),
+            rotation: authority.and_then(|authority| authority.rotation),
         }),
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         renews_ca: authority.is_some_and(|found| authority::renews(variables, found)),
@@ -105,7 +141,8 @@ pub(super) fn read(params: &Inventory, cluster: &str, host: &str, findings: &mut
             .of_play("etcd_preflight")
             .map_or_else(|| text_or_default(variables, "etcd_preflight") != "skip", |value| value != "skip"),
         cert_names: names.allowed(authority),
-        peer_name: peer_name.filter(|_| !authority::has_own_peers(variables)),
+        peer_name: peer_name.filter(|_| !authority::has_own_peers(variables) && !security.peer_files),
+        security,
         seq,
     })
 }
@@ -123,45 +160,51 @@ fn setting(variables: &Object, key: &str) -> Option<i64> {
     number.parse().ok().filter(|number| *number != 0)
 }
 
-/// The number of the member. An error suggests one that no other member of the cluster has or is suggested.
-fn sequence(params: &Inventory, cluster: &str, host: &str) -> Result<u32, Refusal> {
+/// The number of the member, if it has one. An error suggests one that no other member of the cluster has or is suggested.
+fn sequence(params: &Inventory, hosts: &[String], host: &str) -> Result<Option<u32>, Refusal> {
+    let given = |host: &str| text(params.hosts.get(host)?, "etcd_seq");
     let number = |host: &str| -> Option<u32> {
-        let given = text(params.hosts.get(host)?, "etcd_seq")?;
+        let given = given(host)?;
         given.parse().ok().filter(|seq| *seq > 0 || given == "0")
     };
-    if let Some(seq) = number(host) {
-        return Ok(seq);
-    }
-    let hosts = params.groups.get(cluster).map_or(&[][..], Vec::as_slice);
+    let Some(wrong) = given(host).filter(|_| number(host).is_none()) else { return Ok(number(host)) };
     let highest = hosts.iter().filter_map(|host| number(host)).max().unwrap_or(0) as usize;
-    let before = hosts.iter().take_while(|other| *other != host).filter(|other| number(other).is_none()).count();
-    let given = params.hosts.get(host).and_then(|variables| text(variables, "etcd_seq"));
-    let problem = given.map_or_else(
-        || format!("etcd_seq is not set on {host}"),
-        |given| format!("etcd_seq of {host} is {given:?}, not a whole number"),
-    );
-    Err(refusal!(InvalidSeq, host; "{problem}: write {host}: {{ etcd_seq: {} }}", highest + before + 1))
+    let before = hosts
+        .iter()
+        .take_while(|other| *other != host)
+        .filter(|other| given(other).is_some() && number(other).is_none());
+    Err(
+        refusal!(InvalidSeq, host; "etcd_seq of {host} is {wrong:?}, not a whole number: write {host}: {{ etcd_seq: {} }}", highest + before.count() + 1),
+    )
 }
 
-fn address(host: &str, variables: &Object) -> Result<IpAddr, Refusal> {
-    let sources = ["etcd_address", "ansible_host"].iter().filter_map(|name| Some((*name, text(variables, name)?)));
-    let (source, given) = sources.into_iter().next().unwrap_or(("name", host.to_owned()));
-    let parsed = given.trim_matches(['[', ']']).parse::<IpAddr>();
-    match parsed {
-        Ok(address) if address.is_unspecified() || address.is_multicast() || address.is_loopback() => {
-            Err(refusal!(InvalidAddress, host;
-                "the address of {host} is {given}, which other members cannot reach: set etcd_address to the host's own address"))
-        }
-        Ok(address) => Ok(address),
-        Err(_) if source == "etcd_address" => Err(refusal!(InvalidAddress, host;
-            "etcd_address of {host} is {given:?}, but etcd listens only on IP addresses")),
-        Err(_) => Err(refusal!(InvalidAddress, host;
-            "{host} has no usable address ({given:?} is not an IP address): set etcd_address to its IP address")),
+/// The member's name. It never depends on the host's position, which changes with the inventory.
+fn name(cluster: &str, host: &str, variables: &Object, seq: Option<u32>) -> Result<String, Refusal> {
+    // The limit of a certificate's common name.
+    const LONGEST: usize = 64;
+    let fits = |letter: char| letter.is_ascii_alphanumeric() || "._-".contains(letter);
+    let name = match (text(variables, "etcd_name"), seq) {
+        (Some(name), _) => name,
+        (None, Some(seq)) => return Ok(format!("{cluster}-{seq}")),
+        // An IPv6 address has colons.
+        (None, None) => host.replace(|letter| !fits(letter), "-").trim_start_matches('-').to_owned(),
+    };
+    if name.len() <= LONGEST && name.chars().all(fits) && name.starts_with(|first: char| first.is_ascii_alphanumeric())
+    {
+        return Ok(name);
     }
+    Err(
+        refusal!(InvalidName, host; "the member of {host} cannot be named {name:?}: set etcd_name to at most {LONGEST} letters, digits, dots, hyphens and underscores, with a letter or digit first"),
+    )
+}
+
+/// Whether only the host itself reaches a URL.
+pub(super) fn is_local(url: &str) -> bool {
+    address::host(url).is_none_or(|host| host == "localhost" || host.parse::<IpAddr>().is_ok_and(|at| at.is_loopback()))
 }
 
 /// The URLs of a key in a host's `etcd_config_extra`.
-fn urls(variables: &Object, key: &str) -> Option<Vec<String>> {
+pub(crate) fn urls(variables: &Object, key: &str) -> Option<Vec<String>> {
     let extra = catalogue::normalise(variables.get("etcd_config_extra")?.as_object()?);
     let list = text(&extra, key)?;
     Some(list.split(',').map(str::trim).filter(|url| !url.is_empty()).map(ToOwned::to_owned).collect())
@@ -173,7 +216,7 @@ fn metrics_url(variables: &Object, address: IpAddr, client_url: &str) -> String 
         let (scheme, host, port) = address::parse(found).ok()?;
         let at = host.parse::<IpAddr>().ok().filter(|at| !at.is_loopback())?;
         let at = if at.is_unspecified() { address } else { at };
-        Some(url(at, port).replacen("https", &scheme, 1))
+        Some(url(scheme == "https", at, port))
     };
     // With listeners for HTTP, the client URL serves only gRPC.
     let own = ["listen-metrics-urls", "listen-client-http-urls"].map(|key| urls(variables, key).unwrap_or_default());
@@ -189,11 +232,4 @@ fn wal_dir(variables: &Object) -> Option<String> {
 pub(super) fn token(variables: &Object) -> Option<String> {
     let extra = variables.get("etcd_config_extra")?.as_object()?;
     text(&catalogue::normalise(extra), "initial-cluster-token")
-}
-
-pub(super) fn url(address: IpAddr, port: u16) -> String {
-    match address {
-        IpAddr::V4(v4) => format!("https://{v4}:{port}"),
-        IpAddr::V6(v6) => format!("https://[{v6}]:{port}"),
-    }
 }

@@ -10,7 +10,7 @@ use std::net::IpAddr;
 /// # Errors
 ///
 /// Fails with the error of the kernel.
-pub(super) fn observe() -> io::Result<Vec<IpAddr>> {
+pub fn observe() -> io::Result<Vec<IpAddr>> {
     let ip = |address: SockaddrStorage| {
         let v4 = address.as_sockaddr_in().map(|address| IpAddr::V4(address.ip()));
         v4.or_else(|| address.as_sockaddr_in6().map(|address| IpAddr::V6(address.ip())))

@@ -1,6 +1,6 @@
 //! Finds all processes that run as etcd members, however they were started.
 
-use super::{Wanted, holds, settings};
+use super::{Running, Wanted, holds, listed, settings};
 use crate::beside;
 use crate::systemd::{self, Unit};
 use etcd_facts::{EtcdProcess, Fact, Place, Settings};
@@ -30,6 +30,30 @@ pub(super) fn observe(wanted: &Wanted<'_>, unit: &Unit) -> io::Result<Vec<EtcdPr
     Ok(found)
 }
 
+/// The same without a member to compare them with.
+pub(super) fn running() -> io::Result<Vec<Running>> {
+    let nowhere = Path::new("");
+    let none = Wanted { data_dir: nowhere, wal_dir: None, config_file: nowhere, runtime_dir: nowhere };
+    let describe = |found: EtcdProcess| {
+        let process = Process { pid: found.pid };
+        let read = |file: &PathBuf| {
+            std::fs::read_to_string(process.inside(file)).map_err(|error| format!("{}: {error}", file.display()))
+        };
+        let wal_dir =
+            found.settings.known().and_then(|settings| settings.wal_dir.as_deref()).map(|wal| process.inside(wal));
+        let members =
+            listed(&Wanted { data_dir: &process.inside(&found.data_dir), wal_dir: wal_dir.as_deref(), ..none });
+        Running {
+            environment: process.environment(),
+            directory: std::fs::read_link(process.path("cwd")).unwrap_or_default(),
+            config: found.config_file.as_ref().map(read),
+            members: members.and_then(|members| members.known().cloned()).unwrap_or_default(),
+            process: found,
+        }
+    };
+    Ok(observe(&none, &Unit::default())?.into_iter().map(describe).collect())
+}
+
 #[derive(Clone, Copy)]
 struct Process {
     pid: u32,
@@ -42,8 +66,15 @@ impl Process {
 
     fn list(self, name: &str) -> Vec<String> {
         let bytes = std::fs::read(self.path(name)).unwrap_or_default();
-        let words = bytes.split(|byte| *byte == 0).filter(|word| !word.is_empty());
+        // An empty argument is the value of a flag.
+        let words = bytes.split_inclusive(|byte| *byte == 0).map(|word| word.strip_suffix(&[0]).unwrap_or(word));
         words.map(|word| String::from_utf8_lossy(word).into_owned()).collect()
+    }
+
+    fn environment(self) -> BTreeMap<String, String> {
+        let variables = self.list("environ");
+        let pairs = variables.iter().filter_map(|pair| pair.split_once('='));
+        pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
     }
 
     fn read(self, wanted: &Wanted<'_>, unit: &Unit) -> Option<EtcdProcess> {
@@ -55,10 +86,7 @@ impl Process {
         if !is_member(&command) || (main && !self.may_be_etcd() && unit.sub_state != "running") || self.is_scratch() {
             return None;
         }
-        let variables = self.list("environ");
-        let pairs = variables.iter().filter_map(|pair| pair.split_once('='));
-        let environment: BTreeMap<String, String> =
-            pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
+        let environment = self.environment();
         let file = settings::config_file(&command, &environment);
         let told = match &file {
             Some(file) => self.of_file(file, main.then_some(wanted)),

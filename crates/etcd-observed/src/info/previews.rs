@@ -1,7 +1,7 @@
 //! What other modules would change on the host, or report about it, so that a run only calls those with something to do.
 
 use crate::info::Params;
-use ansible_protocol::{Object, Preview};
+use ansible_protocol::{Failure, Outcome, Preview};
 use etcd_cluster::connection::Connection;
 use etcd_cluster::membership::parse_id;
 use etcd_facts::{CertificateRequest, Fact, Facts};
@@ -49,17 +49,20 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
         let connection = Connection { login_user: None, ..params.own_connection(&facts.client_urls) };
         facts.perf = Some(crate::perf::measured(options, connection, check_mode, &mut warnings).into());
     }
-    if let Some(options) = params.certificate.take() {
-        let (request, more) = certificate_request(options);
-        facts.certificate_request = Some(request);
+    let copies = std::mem::take(&mut params.copies).into_iter().map(etcd_pki::preview_copy);
+    for preview in params.certificate.take().map(etcd_pki::preview).into_iter().chain(copies) {
+        let (request, more) = certificate_request(preview);
+        let all = facts.certificate_request.get_or_insert(CertificateRequest { needed: false, error: None });
+        all.needed |= request.needed;
+        all.error = all.error.take().or(request.error);
         warnings.extend(more);
     }
     warnings
 }
 
-/// Whether the host needs a new certificate according to these options of `etcd_cert`, and the warnings about it.
-fn certificate_request(options: Object) -> (CertificateRequest, Vec<String>) {
-    match etcd_pki::preview(options) {
+/// Whether the host needs a new certificate according to a prediction of `etcd_cert`, and the warnings about it.
+fn certificate_request(preview: Result<Outcome, Failure>) -> (CertificateRequest, Vec<String>) {
+    match preview {
         Ok(outcome) => {
             let needed =
                 outcome.changed || outcome.values["needed"].as_array().is_some_and(|needed| !needed.is_empty());

@@ -4,7 +4,7 @@ use etcd_cluster::membership::address;
 use etcd_facts::Connection;
 use nix::ifaddrs::getifaddrs;
 use std::io::{ErrorKind, Read, Write};
-use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream};
+use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// The first word that this module sends on a connection. The second one is its clock. etcd sends nothing by itself.
@@ -39,7 +39,7 @@ pub(crate) fn connect(urls: &[String], timeout: Duration) -> Vec<Connection> {
 fn attempt(url: &str, end: Instant) -> Connection {
     let mut result = Connection { url: url.to_owned(), round_trip: None, ahead: None, blocked: None };
     let Some(to) = socket(url) else {
-        result.blocked = Some("not the URL of an IP address".into());
+        result.blocked = Some("not a URL with a known address".into());
         return result;
     };
     loop {
@@ -95,7 +95,7 @@ pub(crate) fn mtu(urls: &[String]) -> Result<u64, String> {
 
 fn socket(url: &str) -> Option<SocketAddr> {
     let (_, host, port) = address::parse(url).ok()?;
-    Some(SocketAddr::new(host.parse().ok()?, port))
+    (host, port).to_socket_addrs().ok()?.next()
 }
 
 /// Milliseconds since 1970.

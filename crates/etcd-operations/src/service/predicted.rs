@@ -12,6 +12,9 @@ pub(crate) struct Written {
     files: Vec<File>,
     #[serde(default)]
     needed: Vec<String>,
+    /// From a loop.
+    #[serde(default)]
+    results: Vec<Written>,
     /// From an `etcd_service` result.
     #[serde(default)]
     actions: Vec<String>,
@@ -41,7 +44,12 @@ impl Written {
         if self.files.iter().any(|file| file.changed && file.path == unit.fragment_path) {
             pending.push("unit".into());
         }
-        if self.needed.iter().any(|needed| needed == "authority") {
+        if self
+            .needed
+            .iter()
+            .chain(self.results.iter().flat_map(|result| &result.needed))
+            .any(|needed| needed == "authority")
+        {
             pending.push("certificate authority".into());
         }
         pending

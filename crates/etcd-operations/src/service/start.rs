@@ -181,7 +181,11 @@ async fn has_leader(session: &Session, urls: &[String]) -> Option<bool> {
 ///
 /// Kind `io`, with the message of systemctl.
 pub(crate) async fn start(params: &Params, unit: &Unit) -> Result<(), Failure> {
-    let name = &params.name;
+    start_unit(&params.name, unit).await
+}
+
+/// The same for any unit.
+pub(crate) async fn start_unit(name: &str, unit: &Unit) -> Result<(), Failure> {
     if has_failed_before(unit) {
         systemctl(&["reset-failed", name])?;
     }

@@ -4,7 +4,7 @@ use super::{HostCheck, Purpose, UNIT};
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{Cluster, Configured, DataState, EtcdProcess, Fact, Force, Holds, Member, Place, Settings};
+use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Force, Holds, Member, Place, Settings};
 use std::path::Path;
 
 /// The maximum length of a command line in messages.
@@ -16,29 +16,11 @@ pub(crate) fn replaced(member: &Member, seen: &Observed) -> Vec<String> {
         return Vec::new();
     }
     let check = HostCheck { member, seen, facts: &seen.host };
-    let units = check.others().filter(|process| is_without_keys(process)).filter_map(|process| process.unit.clone());
+    let units = check
+        .others()
+        .filter(|process| is_without_keys(process) && !check.is_neighbour(process))
+        .filter_map(|process| process.unit.clone());
     units.collect()
-}
-
-/// Refuses clusters without TLS. Their members would lose contact with each other if they changed to TLS one by one.
-pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refusal> {
-    let plain: Vec<&HostCheck<'_>> = checks.iter().filter(|check| check.uses_http()).collect();
-    let first = plain.first()?;
-    let hosts: Vec<&str> = plain.iter().map(|check| check.member.host.as_str()).collect();
-    let process = plain.iter().find_map(|check| check.plain());
-    let settings = process.and_then(|process| process.settings.known());
-    let url = settings.and_then(|settings| settings.plain_urls().next().map(ToOwned::to_owned));
-    let url = url.or_else(|| first.seen.last_peer_urls().first().cloned()).unwrap_or_default();
-    // The restore reads the file on the host whose endpoint this is.
-    let own = first.plain().and_then(|process| process.settings.known()).or_else(|| first.seen.configured());
-    let clients = own.and_then(endpoint);
-    let data_dir = &first.member.data_dir;
-    Some(refusal!(PlainHttp, cluster.name, converge = Playbook::Etcd,
-        restore = Playbook::Restore.run().set("etcd_snapshot", format!("{}:/root/http.db", first.member.host)).force(Force::OtherCluster);
-        "the members of cluster {} on {} use http ({url}{}), and would lose each other while they move to TLS one by one, so they are left unchanged; to move their data, save a snapshot on {} while they run (ETCDCTL_API=3 etcdctl --endpoints {} snapshot save /root/http.db), stop all of them ({}), rename their data directories (mv {data_dir} {data_dir}.http), create the new cluster ({converge}), and restore the snapshot: {restore}",
-        cluster.name, hosts.join(", "), process.map(|process| format!(", {}", shown(process))).unwrap_or_default(),
-        first.member.host, clients.unwrap_or("URL"),
-        process.map_or_else(|| "systemctl disable --now etcd".to_owned(), stopping)))
 }
 
 impl HostCheck<'_> {
@@ -50,7 +32,7 @@ impl HostCheck<'_> {
         }
         let mut problems = Vec::new();
         let replaced = if purpose == Purpose::Converge { replaced(self.member, self.seen) } else { Vec::new() };
-        for process in self.others().filter(|process| !self.is_plain(process)) {
+        for process in self.others().filter(|process| !self.is_plain(process) && !self.is_neighbour(process)) {
             let stops = process.unit.as_ref().is_some_and(|unit| replaced.contains(unit));
             // A removal ignores instances that have a unit of their own.
             let concerns = purpose != Purpose::Remove || is_in_unit(process);
@@ -68,7 +50,7 @@ impl HostCheck<'_> {
         problems
     }
 
-    fn processes(&self) -> impl Iterator<Item = &EtcdProcess> {
+    pub(super) fn processes(&self) -> impl Iterator<Item = &EtcdProcess> {
         self.facts.processes.known().into_iter().flatten()
     }
 
@@ -88,25 +70,43 @@ impl HostCheck<'_> {
             || settings.advertise_peer_urls.iter().any(|url| address::same_url(url, &member.peer_url))
     }
 
-    /// Whether the data belongs to a member that uses http, while the inventory requires https. If the configuration
-    /// has https already, the data belongs to another cluster.
-    fn uses_http(&self) -> bool {
-        let configured = self.seen.configured();
-        let plainly = configured.is_none_or(|settings| settings.plain_urls().next().is_some());
-        let bare = self.seen.data.state == DataState::Member && plainly;
-        let listed = bare && self.member.peer_url.starts_with("https://");
-        let plain = |url: &String| url.starts_with("http://");
-        self.plain().is_some() || listed && self.seen.last_peer_urls().iter().any(plain)
+    /// Whether the inventory's member runs, and another installer has set it up.
+    pub(super) fn is_unmanaged(&self) -> bool {
+        self.seen
+            .unmanaged()
+            .is_some_and(|process| process.settings.known().is_some_and(|settings| self.is_same(settings)))
     }
 
-    /// The process on the member's data directory that uses http.
-    fn plain(&self) -> Option<&EtcdProcess> {
-        self.processes().find(|process| self.is_plain(process))
+    /// Whether a process belongs to a second cluster with its own unit, data and ports, beside one that exists.
+    fn is_neighbour(&self, process: &EtcdProcess) -> bool {
+        let port = |url: &String| address::parts(url).ok().map(|(_, _, port)| port);
+        let ours: Vec<u16> = self.member.listens.iter().filter_map(port).collect();
+        let is_apart = process.settings.known().is_some_and(|settings| {
+            settings
+                .listen_client_urls
+                .iter()
+                .chain(&settings.listen_peer_urls)
+                .filter_map(port)
+                .all(|port| !ours.contains(&port))
+        });
+        let has_own_files = process.place == Place::Elsewhere
+            && process.unit.is_some()
+            && !is_in_unit(process)
+            && process.config_file.as_deref() != Some(Path::new("/etc/etcd/etcd.conf"));
+        is_apart && has_own_files && (self.member.joins || self.seen.data.state == DataState::Member)
     }
 
-    fn is_plain(&self, process: &EtcdProcess) -> bool {
-        let plain = process.settings.known().is_some_and(|settings| settings.plain_urls().next().is_some());
-        plain && process.place == Place::Here && self.member.peer_url.starts_with("https://")
+    /// Refuses to replace the executable of such a process.
+    pub(super) fn shared_executable(&self) -> Option<Refusal> {
+        const LINK: &str = "/usr/local/bin/etcd";
+        let shares = |process: &&EtcdProcess| {
+            self.is_neighbour(process) && process.command.first().is_some_and(|path| path == LINK)
+        };
+        let unit = self.processes().find(shares).filter(|_| !self.member.is_forced(Force::Release))?.unit.as_ref()?;
+        let host = &self.member.host;
+        Some(
+            refusal!(SharedExecutable, host, force = Force::Release; "{unit} on {host} runs {LINK} too, and would start with the new release: give it a copy (install -D {LINK} /opt/{0}/etcd), name that in its ExecStart, and restart it; to upgrade anyway: {force}", unit.trim_end_matches(".service")),
+        )
     }
 
     /// The message about another running instance.
@@ -143,8 +143,7 @@ impl HostCheck<'_> {
             }
             _ => String::new(),
         };
-        let refusal = refusal!(ForeignInstance, host;
-            "{found}: if it is the member, correct the inventory; otherwise use another host{keeps}; if it is not needed: {}",
+        let refusal = refusal!(ForeignInstance, host, adopt = Playbook::Adopt; "{found}: if it is the member, correct the inventory, or have one written: {adopt}; otherwise use another host{keeps}; if it is not needed: {}",
             stopping(process));
         if !(purpose.writes() && process.unit.is_some() && is_without_keys(process)) {
             return refusal;
@@ -179,7 +178,7 @@ impl HostCheck<'_> {
         let elsewhere = !here && own != Some(member_id.as_str());
         (elsewhere || !self.is_same(settings)).then(|| {
             refusal!(ForeignInstance, host, remove = Playbook::Remove;
-                "another etcd instance is configured on {host}: name {}, data directory {} (data of member {member_id} of cluster {cluster_id}), while the inventory says {}, {}: if it is the member, correct etcd_cluster, etcd_seq, etcd_data or etcd_address; to move its data, stop etcd and move the directory; if it is not needed, remove it with the inventory that created it: {remove}",
+                "another etcd instance is configured on {host}: name {}, data directory {} (data of member {member_id} of cluster {cluster_id}), while the inventory says {}, {}: if it is the member, correct etcd_name, etcd_cluster, etcd_seq, etcd_data or etcd_address; to move its data, stop etcd and move the directory; if it is not needed, remove it with the inventory that created it: {remove}",
                 settings.name, settings.data_dir.display(), self.member.name, self.member.data_dir)
         })
     }
@@ -207,7 +206,7 @@ fn stopping(process: &EtcdProcess) -> String {
     }
 }
 
-fn shown(process: &EtcdProcess) -> String {
+pub(super) fn shown(process: &EtcdProcess) -> String {
     let command = process.command.join(" ");
     let cut = command.char_indices().nth(SHOWN).map_or(command.len(), |(place, _)| place);
     let rest = if cut < command.len() { " ..." } else { "" };

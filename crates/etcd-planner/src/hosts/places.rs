@@ -32,7 +32,7 @@ impl HostCheck<'_> {
         let usable: Vec<String> = usable.map(ToString::to_string).collect();
         let problem = |address: IpAddr| {
             refusal!(AddressMissing, host;
-                "no interface of {host} has the address {address}, so etcd cannot listen on it; it has {}: correct etcd_address; behind address translation (NAT), keep it, and set listen-client-urls and listen-peer-urls in etcd_config_extra",
+                "no interface of {host} has the address {address}, so etcd cannot listen on it; it has {}: correct etcd_address; behind address translation (NAT), keep it, and set etcd_listen_address",
                 if usable.is_empty() { "only loopback addresses".to_owned() } else { usable.join(", ") })
         };
         missing.into_iter().map(problem).collect()

@@ -13,7 +13,7 @@ impl ClusterRecovery<'_> {
         let name = &self.cluster.name;
         let tried = self.request.logins_tried.contains(name);
         let mut repairs = Vec::new();
-        for problem in problems(&self.seen) {
+        for problem in problems(self.cluster, &self.seen) {
             match &problem {
                 Problem::Rejected if self.cluster.is_forced(Force::RootPassword) && !tried => return Some(self.reset(recovery)),
                 Problem::Rejected => return Some(vec![problem.refusal(name)]),

@@ -159,7 +159,7 @@ impl ClusterRecovery<'_> {
     fn no_data(&self, remains: &Remains<'_>, recovery: &mut Recovery) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let away = self.away();
-        let bare = |seen: &Observed| seen.certificate.is_none() && !seen.data.left_wal;
+        let bare = |seen: &Observed| !seen.is_set_up() && !seen.data.left_wal;
         if self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
             return vec![refusal!(NoData, name, converge = Playbook::Etcd;
                 "cluster {name} does not exist yet, so there is nothing to recover: to create it: {converge}")];

@@ -215,7 +215,7 @@ impl ClusterRecovery<'_> {
             return Need::Left(sentence);
         }
         match (seen.data.state, seen.data.cluster_id.as_ref()) {
-            (DataState::Absent, _) if seen.certificate.is_some() => {
+            (DataState::Absent, _) if seen.is_set_up() => {
                 let why = format!("{host} is not in the member list of cluster {name}, and has no data");
                 if seen.data.left_wal { Need::ClearAndJoin(why) } else { Need::Join(why) }
             }
@@ -231,7 +231,7 @@ impl ClusterRecovery<'_> {
                 "{data_dir} of {host} holds the data of another cluster ({}), and {host} is not a member of cluster {name}: {}; then run {recover} again",
                 id.map_or("unknown", String::as_str), seen.moving(data_dir))),
             // An earlier run was interrupted after it had removed the member.
-            _ if seen.certificate.is_some() => Need::ClearAndJoin(format!(
+            _ if seen.is_set_up() => Need::ClearAndJoin(format!(
                 "{host} is no longer in the member list of cluster {name}; its data, which cannot be read, is kept"
             )),
             _ => Need::Left(refusal!(UnreadableData, host, recover = Playbook::Recover;

@@ -147,7 +147,7 @@ pub(super) fn with_logs(found: &[Found<'_>]) -> String {
 impl Observed {
     /// Whether the host has data or a certificate. The inventory may have hosts that never were members.
     pub(super) fn was_made(&self) -> bool {
-        self.data.state != DataState::Absent || self.data.left_wal || self.certificate.is_some()
+        self.data.state != DataState::Absent || self.data.left_wal || self.is_set_up()
     }
 
     /// A sort key: the greater, the newer. `None` if it is unknown.

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Debug, Deserialize)]
 #[serde(from = "Options")]
 pub struct Input {
-    pub(super) clusters: BTreeMap<String, Cluster>,
+    pub(crate) clusters: BTreeMap<String, Cluster>,
     pub(super) observed: Answers,
     pub(super) request: Request,
 }

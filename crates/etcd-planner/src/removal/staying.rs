@@ -12,7 +12,8 @@ impl ClusterRemoval<'_> {
         for member in self.going() {
             let Some(going) = removal.hosts.get(&member.host) else { continue };
             removal.remarks.extend(self.stays(member, going));
-            let of_member = |path: &Path| path.file_stem().is_some_and(|stem| stem == member.name.as_str());
+            let of_member =
+                |path: &Path| path.file_stem().is_some_and(|stem| stem == member.qualified_name(self.cluster).as_str());
             let targets = self.request.targets.iter().filter(|target| of_member(&target.path));
             removal.targets.extend(targets.map(|target| File::absent(target.path.to_string_lossy())));
         }

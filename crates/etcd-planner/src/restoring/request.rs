@@ -14,7 +14,7 @@ use std::path::PathBuf;
 #[derive(Debug, Deserialize)]
 #[serde(from = "Options")]
 pub struct Input {
-    pub(super) clusters: BTreeMap<String, Cluster>,
+    pub(crate) clusters: BTreeMap<String, Cluster>,
     pub(super) observed: Answers,
     pub(super) request: Request,
 }

@@ -23,12 +23,18 @@ pub(crate) enum Action {
     RenameStaleData,
     /// Wait until applications know an endpoint that remains.
     KeepConsumers,
+    /// Give applications their logins before these are required.
+    #[serde(rename = "refresh_consumers")]
+    PrepareConsumers,
     /// Change users, roles and permissions of a running cluster. It comes before any file, so a wrong password changes nothing.
     Authenticate,
     /// Write a new root password to members that the run does not configure.
     WritePassword,
     InstallPackages,
     InstallArchive,
+    /// Copy the user's certificates to members, before their configuration names them.
+    #[serde(rename = "copy_certificates")]
+    CopyCertificatesFirst,
     /// Write all files, or only those that a tag names.
     Configure,
     WriteDirectories,
@@ -37,6 +43,8 @@ pub(crate) enum Action {
     CreateCa,
     RenewCa,
     InstallCertificate,
+    /// The same as `CopyCertificatesFirst`, for hosts that have only just got their directories.
+    CopyCertificates,
     /// Require the peer name, once all certificates have it.
     RestrictPeers,
     /// Start without waiting: the first member of a new cluster, and then all others if there are more hosts than forks.
@@ -57,7 +65,7 @@ pub(crate) enum Action {
     AuthenticateStarted,
     #[serde(rename = "write_password")]
     WritePasswordStarted,
-    /// Change the peer URL of the only member.
+    /// Change the peer URL of the only member, or of one that has got TLS.
     MoveMember,
     /// Disarm `NOSPACE`.
     Disarm,
@@ -74,4 +82,6 @@ pub(crate) enum Action {
     /// Write scrape targets.
     Register,
     RefreshConsumers,
+    /// Take the rotation of the CA one step further.
+    RotateCa,
 }

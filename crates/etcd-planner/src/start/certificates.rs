@@ -11,7 +11,8 @@ use etcd_facts::{DataState, Force, Member};
 impl ClusterStart<'_> {
     /// Problems with issuing certificates.
     pub(super) fn certificates(&self) -> Vec<Refusal> {
-        let missing: Vec<_> = self.members_seen().filter(|(member, _)| member.authority.is_none()).collect();
+        let missing: Vec<_> =
+            self.members_seen().filter(|(member, _)| member.security.issues() && member.authority.is_none()).collect();
         let problems: Vec<Refusal> = self.lost(&missing).into_iter().chain(self.foreign()).collect();
         if problems.is_empty() { self.impossible().collect() } else { problems }
     }
@@ -29,7 +30,7 @@ impl ClusterStart<'_> {
         let (first, _) = missing.first()?;
         let certified = || self.members_seen().filter(|(_, seen)| seen.certificate.is_some());
         let belongs = |(member, seen): &(&Member, &Observed)| member.joins || seen.data.state == DataState::Member;
-        if certified().next().is_none() && self.live.is_none() && !missing.iter().any(belongs) {
+        if certified().next().is_none() && (self.migrates() || self.live.is_none() && !missing.iter().any(belongs)) {
             return None;
         }
         let all_forced = missing.iter().all(|(member, _)| member.is_forced(Force::NewCa));

@@ -67,10 +67,12 @@ impl ClusterStart<'_> {
     pub(super) fn unprotected(&self, scope: Scope<'_>) -> Option<Refusal> {
         let founds = self.live.is_none() && self.fresh().any(|member| !member.joins);
         let problems = &self.cluster.bootstrap_problems;
-        (scope.steps.auth && (founds || self.cleans()) && !problems.is_empty()).then(|| {
-            refusal!(IncompleteAccounts, self.cluster.name;
+        (scope.steps.auth && self.cluster.authenticates() && (founds || self.cleans()) && !problems.is_empty()).then(
+            || {
+                refusal!(IncompleteAccounts, self.cluster.name;
                 "authentication could not be enabled in a new cluster {}: {}", self.cluster.name, problems.join("; "))
-        })
+            },
+        )
     }
 
     /// Refuses hosts that were members and have no data, because it may be on a missing disk or in a backup.

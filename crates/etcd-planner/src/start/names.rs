@@ -5,11 +5,12 @@ use crate::live::{Listing, is_at};
 use crate::moved::Moved;
 use crate::observed::{Live, LiveMember, Observed};
 use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_cluster::membership::address;
 use etcd_facts::Member;
 
 impl ClusterStart<'_> {
     /// The host's entry in the member list, by the member ID in its data.
-    fn listed<'b>(live: &'b Live, seen: &Observed) -> Option<&'b LiveMember> {
+    pub(super) fn listed<'b>(live: &'b Live, seen: &Observed) -> Option<&'b LiveMember> {
         live.members.iter().find(|known| seen.data.member_id.as_ref() == Some(&known.id))
     }
 
@@ -47,7 +48,15 @@ impl ClusterStart<'_> {
 
     /// Refuses members whose address in the inventory differs from the one in the cluster.
     pub(super) fn moved(&self, starts: bool) -> Vec<Refusal> {
-        if self.cluster.members.iter().any(|member| self.moves(member)) {
+        // The checks of the hosts report another scheme.
+        let scheme = |url: &str| url.starts_with("https://");
+        let differs = |(member, seen): (&Member, &Observed)| {
+            seen.last_peer_urls().iter().any(|url| {
+                scheme(url) != scheme(&member.peer_url)
+                    && address::without_scheme(url) == address::without_scheme(&member.peer_url)
+            })
+        };
+        if self.cluster.members.iter().any(|member| self.moves(member)) || self.with_data().any(differs) {
             return Vec::new();
         }
         let Some(live) = self.running() else {

@@ -36,7 +36,7 @@ impl ClusterStart<'_> {
         let mut changes = self.seen.values().flat_map(|seen| seen.authentication_changes.iter().flatten());
         let sets = changes.any(|change| WITH_PASSWORD.iter().any(|words| change.starts_with(words)));
         let founds = self.live.is_none() && self.with_data().next().is_none();
-        if !sets && !founds {
+        if !sets && !founds || !self.cluster.authenticates() {
             return None;
         }
         let (mut old, mut new, mut newest) = (Vec::new(), Vec::new(), None);

@@ -19,6 +19,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         batched: &start.batched,
         inspected: start.inspected,
         in_turns: start.forks < start.observed.found.len(),
+        round: start.round,
         check_mode: context.check_mode,
     };
     let plan = super::plan(&start.clusters, &start.observed, &start.outside, scope, findings);
@@ -46,6 +47,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         cleans: plan.cleans,
         join_waves: super::join_waves(&plan.hosts),
         ask: plan.ask,
+        next_round: plan.next_round,
         other_members: &plan.other_members,
         neighbours: &plan.other_members,
         delegates: &plan.serving_hosts,
@@ -62,6 +64,7 @@ struct Started<'a> {
     table: Vec<String>,
     hosts: &'a BTreeMap<String, super::Settings>,
     ask: Vec<String>,
+    next_round: Option<super::Round>,
     other_members: &'a [super::OtherMember],
     delegates: &'a BTreeMap<String, String>,
     // The roles do not read the others, which earlier releases returned.

@@ -7,7 +7,7 @@ use crate::live::Listing;
 use crate::observed::{Observed, runs};
 use crate::room;
 use crate::status::size;
-use etcd_facts::{DataState, Fact, Member};
+use etcd_facts::{DataState, Fact, Member, Rotation};
 
 type StepList = crate::steps::StepList<Action>;
 
@@ -82,7 +82,8 @@ impl ClusterStart<'_> {
 
     /// Whether its certificate or the files next to it change.
     pub(super) fn certifies(&self, seen: &Observed) -> bool {
-        seen.certificate_request.as_ref().is_none_or(|request| request.needed) || self.cleans()
+        self.cluster.members.iter().any(|member| member.security.tls)
+            && (seen.certificate_request.as_ref().is_none_or(|request| request.needed) || self.cleans())
     }
 
     fn certify(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
@@ -90,6 +91,14 @@ impl ClusterStart<'_> {
             return;
         }
         let host = &member.host;
+        if member.security.copies() {
+            let is_running = seen.data.state == DataState::Member && seen.configured().is_some();
+            let action = if is_running { Action::CopyCertificatesFirst } else { Action::CopyCertificates };
+            steps.add(action, host).changes("copy its certificate", "its files differ from yours");
+        }
+        if !member.security.issues() {
+            return;
+        }
         steps.add(Action::RequestCertificate, host);
         if member.authority.is_none() {
             steps.add(Action::CreateCa, host);
@@ -141,7 +150,7 @@ impl ClusterStart<'_> {
         // One host has compared users, roles and permissions.
         let is_current = self.seen.values().any(|seen| seen.authentication_changes.as_ref().is_some_and(Vec::is_empty));
         let leaves_files = self.cluster.changes_password && (!scope.steps.conf || self.outside().next().is_some());
-        if !scope.steps.auth || is_current && !leaves_files {
+        if !scope.steps.auth || !self.cluster.authenticates() || is_current && !leaves_files {
             return;
         }
         let (authenticate, write) = match self.delegate(scope.starts) {
@@ -164,7 +173,7 @@ impl ClusterStart<'_> {
 
     /// Whether its member serves as configured, and the run has nothing else to do with it.
     pub(super) fn is_settled(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> bool {
-        seen.is_settled(member) && !self.moves(member) && self.disarms(scope).is_none()
+        seen.is_settled(member) && !self.switches(member, seen) && !self.moves(member) && self.disarms(scope).is_none()
     }
 
     /// The step that starts its member without waiting. A member may serve only once others run.
@@ -175,7 +184,9 @@ impl ClusterStart<'_> {
 
     fn launch(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
         let (name, host) = (&self.cluster.name, &member.host);
-        let has_news = steps.has(Action::Configure, host) || steps.has(Action::InstallCertificate, host);
+        let news =
+            [Action::Configure, Action::InstallCertificate, Action::CopyCertificatesFirst, Action::CopyCertificates];
+        let has_news = news.into_iter().any(|action| steps.has(action, host));
         if self.is_settled(member, seen, scope) && !has_news {
             return;
         }
@@ -201,7 +212,7 @@ impl ClusterStart<'_> {
             steps.add(Action::FinishBootstrap, host);
         }
         let or_predicted = |action| if scope.check_mode { Action::Predict } else { action };
-        if self.moves(member) {
+        if self.moves(member) || self.switches(member, seen) {
             steps
                 .add(or_predicted(Action::MoveMember), host)
                 .changes("move its member", format!("to {}", member.peer_url));
@@ -241,13 +252,33 @@ impl ClusterStart<'_> {
     /// The client URLs on which members of the run listen until they restart.
     pub(super) fn ending_urls(&self) -> Vec<String> {
         let urls = self.seen.values().flat_map(|seen| &seen.client_urls);
-        urls.filter(|url| !self.cluster.endpoints.contains(url)).cloned().collect()
+        urls.filter(|url| !self.cluster.members.iter().any(|member| member.advertise_client_urls.contains(url)))
+            .cloned()
+            .collect()
     }
 
     /// Applications and monitoring hosts, whose files only their own steps compare.
     fn serve_clients(&self, member: &Member, scope: Scope<'_>, steps: &mut StepList) {
         if self.cluster.has_consumers && scope.starts && !self.ending_urls().is_empty() {
             steps.add(Action::KeepConsumers, &member.host);
+        }
+        if self.cluster.has_consumers
+            && scope.steps.consumers
+            && self.enables_authentication(scope)
+            && !scope.check_mode
+        {
+            steps.add(Action::PrepareConsumers, &member.host);
+        }
+        if let Some(rotation) =
+            member.authority.as_ref().map(|authority| authority.rotation).filter(|_| scope.steps.rotate)
+        {
+            let what = match rotation {
+                None | Some(Rotation::Created) => "create a new CA, which all have to trust first",
+                Some(Rotation::Trusted) => "sign with the new CA",
+                Some(Rotation::Signing) => "stop trusting the old CA",
+                Some(Rotation::Replaced) => "finish the rotation of the CA",
+            };
+            steps.add(Action::RotateCa, &member.host).changes(what, "the run has the tag etcd_ca_rotate");
         }
         if scope.steps.register {
             steps.add(Action::Register, &member.host);
@@ -265,6 +296,12 @@ impl ClusterStart<'_> {
         let outdated: Vec<&str> = self.seen.iter().filter(is_outdated).map(|(host, _)| *host).collect();
         if !outdated.is_empty() {
             lines.push(format!("done - restart for earlier changes: {}", ansible_protocol::listed(&outdated)));
+        }
+        if scope.round > 0
+            && self.cluster.members.iter().any(|member| member.security.plain_clients)
+            && !scope.steps.rotate
+        {
+            lines.push("done - move to TLS; clients can use http too, until etcd_plain_clients is removed".to_owned());
         }
         // After a run that only writes files, the cluster may not exist, or listen elsewhere.
         if lines.is_empty() || !scope.steps.launch {

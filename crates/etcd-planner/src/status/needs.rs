@@ -22,7 +22,7 @@ impl ClusterStatus<'_> {
     /// All needs, in no particular order.
     pub(super) fn needs(&self) -> Vec<Finding> {
         let mut needs = self.slow();
-        needs.extend(crate::logins::findings(&self.cluster.name, &self.seen));
+        needs.extend(crate::logins::findings(self.cluster, &self.seen));
         needs.extend(self.disks());
         let mut add = |urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));
@@ -31,7 +31,10 @@ impl ClusterStatus<'_> {
         add(Urgency::Critical, Refusal::messages(&self.alarms()));
         add(Urgency::Critical, self.without_spare().into_iter().collect());
         let mut of_hosts = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
-        of_hosts.retain(|problem| !self.outage().contains(problem));
+        let unmanaged = hosts::not_taken_over(self.cluster, &self.seen);
+        of_hosts.retain(|problem| !self.outage().contains(problem) && Some(problem) != unmanaged.as_ref());
+        add(Urgency::Note, unmanaged.into_iter().map(String::from).collect());
+        add(Urgency::Warning, self.rotating().into_iter().collect());
         add(Urgency::Warning, Refusal::messages(&of_hosts));
         add(Urgency::Warning, self.units());
         add(Urgency::Warning, self.expiring());
@@ -142,6 +145,25 @@ impl ClusterStatus<'_> {
         })
     }
 
+    /// A rotation of the CA that was interrupted.
+    fn rotating(&self) -> Option<String> {
+        let member = self
+            .cluster
+            .members
+            .iter()
+            .find(|member| member.authority.as_ref().is_some_and(|ca| ca.rotation.is_some()))?;
+        Some(format!(
+            "the rotation of the CA in {} is unfinished: {}",
+            member.ca_dir,
+            Playbook::Etcd.run().tag("etcd_ca_rotate")
+        ))
+    }
+
+    /// The hosts whose files the runs write.
+    fn managed(&self) -> impl Iterator<Item = (&&str, &Observed)> {
+        self.seen.iter().filter(|(_, seen)| seen.unmanaged().is_none())
+    }
+
     /// Certificates of members that expire soon, although the inventory does not renew them yet.
     fn expiring(&self) -> Vec<String> {
         let expiring = |(host, seen): (&&str, &Observed)| {
@@ -202,8 +224,7 @@ impl ClusterStatus<'_> {
         let rejected = foreign_certificates.rejected(self.cluster, &self.seen);
         let foreign_certificates = if rejected.is_some() { foreign_certificates.hosts() } else { Vec::new() };
         let members = self
-            .seen
-            .iter()
+            .managed()
             .filter(|(host, seen)| seen.data.state == DataState::Member && !foreign_certificates.contains(*host));
         let (mut needed, mut messages) = (Vec::new(), Vec::from_iter(rejected.map(String::from)));
         for (host, request) in members.filter_map(|(host, seen)| Some((*host, seen.certificate_request.as_ref()?))) {
@@ -395,7 +416,7 @@ impl ClusterStatus<'_> {
     /// What a restart or a run would change.
     fn pending(&self) -> Vec<String> {
         let mut older: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-        for (host, seen) in self.seen.iter().filter(|(_, seen)| seen.serving && !seen.pending.is_empty()) {
+        for (host, seen) in self.managed().filter(|(_, seen)| seen.serving && !seen.pending.is_empty()) {
             older.entry(seen.pending.join(", ")).or_default().push(host);
         }
         let restart = |(what, hosts): (String, Vec<&str>)| {
@@ -407,7 +428,7 @@ impl ClusterStatus<'_> {
         };
         let mut messages: Vec<String> = older.into_iter().map(restart).collect();
         let differs = |seen: &Observed| seen.configuration_changes.as_ref().is_some_and(|changes| !changes.is_empty());
-        let hosts: Vec<&str> = self.seen.iter().filter(|(_, seen)| differs(seen)).map(|(host, _)| *host).collect();
+        let hosts: Vec<&str> = self.managed().filter(|(_, seen)| differs(seen)).map(|(host, _)| *host).collect();
         if !hosts.is_empty() && self.live.is_some() {
             messages.push(format!(
                 "files of {} differ from the inventory: {converge} --check --diff shows how",

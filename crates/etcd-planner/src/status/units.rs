@@ -11,7 +11,7 @@ impl ClusterStatus<'_> {
         let mut messages = Vec::new();
         for (host, seen) in &self.seen {
             let state = seen.unit.unit_file_state.as_str();
-            if seen.serving && (state == "disabled" || state.starts_with("masked")) {
+            if seen.serving && seen.unmanaged().is_none() && (state == "disabled" || state.starts_with("masked")) {
                 let unmask = if state == "disabled" { "" } else { "systemctl unmask etcd there, then " };
                 messages.push(format!(
                     "etcd.service on {host} is {state}, so its member does not start at boot: {unmask}{converge}",

@@ -7,7 +7,11 @@ mod authorities;
 mod clients;
 /// Interrupted and concurrent runs.
 mod interrupted;
+/// Certificates that are copied, or signed by a command.
+mod own;
 /// When certificates are renewed.
 mod renewal;
+/// The rotation of a CA.
+mod rotation;
 /// A host and a controller.
 mod scene;

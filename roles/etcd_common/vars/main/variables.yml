@@ -5,39 +5,47 @@
 # Strings, because each item of a list would delay the start of every run.
 _etcd_variables: >-  # noqa: var-naming[no-role-prefix]
   ansible_host cert_validity
-  etcd_address etcd_archive etcd_backup_copy_to etcd_backup_dir etcd_backup_keep
-  etcd_backup_keep_days etcd_backup_metrics_dir etcd_backup_schedule etcd_backup_timeout etcd_backup_window
-  etcd_binary etcd_cert_names etcd_cert_renew_before etcd_cert_validity etcd_clean
-  etcd_cluster etcd_config_extra etcd_data etcd_defrag_megabytes etcd_defrag_percent
-  etcd_defrag_schedule etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout etcd_fetch_dir
-  etcd_force etcd_heartbeat_interval etcd_init etcd_install_method etcd_leader_prefer
-  etcd_learner etcd_packages etcd_peer_port etcd_perf etcd_perf_load
-  etcd_perf_seconds etcd_pki_dir etcd_port etcd_preflight etcd_quota_backend_bytes
-  etcd_recover_from etcd_restore_bump etcd_restore_dir etcd_rm_data etcd_rm_pkg
-  etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox
-  etcd_seq etcd_snapshot etcd_status_format etcd_status_html etcd_status_strict
-  etcd_targets_dir etcd_timeout etcd_upgrade_path etcd_upgrade_pause_after etcd_version
+  etcd_address etcd_archive etcd_authentication etcd_backup_copy_to etcd_backup_dir
+  etcd_backup_keep etcd_backup_keep_days etcd_backup_metrics_dir etcd_backup_schedule etcd_backup_timeout
+  etcd_backup_window etcd_binary etcd_ca_file etcd_cert_command etcd_cert_file
+  etcd_cert_method etcd_cert_names etcd_cert_remote_src etcd_cert_renew_before etcd_cert_validity
+  etcd_clean etcd_cluster etcd_config_extra etcd_data etcd_defrag_megabytes
+  etcd_defrag_percent etcd_defrag_schedule etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout
+  etcd_fetch_dir etcd_force etcd_heartbeat_interval etcd_init etcd_install_method
+  etcd_key_file etcd_leader_prefer etcd_learner etcd_listen_address etcd_name
+  etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file
+  etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds etcd_pki_dir
+  etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes etcd_recover_from
+  etcd_restore_bump etcd_restore_dir etcd_rm_data etcd_rm_pkg etcd_rm_snapshot
+  etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox etcd_seq
+  etcd_snapshot etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir
+  etcd_timeout etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_version
 _etcd_secrets: >-  # noqa: var-naming[no-role-prefix]
   etcd_consumers etcd_root_password etcd_root_password_previous etcd_users
 _etcd_play: >-  # noqa: var-naming[no-role-prefix]
-  etcd_address etcd_archive etcd_backup_copy_to etcd_backup_dir etcd_backup_keep
-  etcd_backup_keep_days etcd_backup_metrics_dir etcd_backup_schedule etcd_backup_timeout etcd_backup_window
-  etcd_binary etcd_cert_names etcd_cert_renew_before etcd_cert_validity etcd_clean
-  etcd_cluster etcd_config_extra etcd_data etcd_defrag_megabytes etcd_defrag_percent
-  etcd_defrag_schedule etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout etcd_fetch_dir
-  etcd_force etcd_heartbeat_interval etcd_init etcd_install_method etcd_leader_prefer
-  etcd_learner etcd_packages etcd_peer_port etcd_perf etcd_perf_load
-  etcd_perf_seconds etcd_pki_dir etcd_port etcd_preflight etcd_quota_backend_bytes
-  etcd_recover_from etcd_restore_bump etcd_restore_dir etcd_rm_data etcd_rm_pkg
-  etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox
-  etcd_seq etcd_snapshot etcd_status_format etcd_status_html etcd_status_strict
-  etcd_targets_dir etcd_timeout etcd_upgrade_path etcd_upgrade_pause_after etcd_version
+  etcd_address etcd_archive etcd_authentication etcd_backup_copy_to etcd_backup_dir
+  etcd_backup_keep etcd_backup_keep_days etcd_backup_metrics_dir etcd_backup_schedule etcd_backup_timeout
+  etcd_backup_window etcd_binary etcd_ca_file etcd_cert_command etcd_cert_file
+  etcd_cert_method etcd_cert_names etcd_cert_remote_src etcd_cert_renew_before etcd_cert_validity
+  etcd_clean etcd_cluster etcd_config_extra etcd_data etcd_defrag_megabytes
+  etcd_defrag_percent etcd_defrag_schedule etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout
+  etcd_fetch_dir etcd_force etcd_heartbeat_interval etcd_init etcd_install_method
+  etcd_key_file etcd_leader_prefer etcd_learner etcd_listen_address etcd_name
+  etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file
+  etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds etcd_pki_dir
+  etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes etcd_recover_from
+  etcd_restore_bump etcd_restore_dir etcd_rm_data etcd_rm_pkg etcd_rm_snapshot
+  etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox etcd_seq
+  etcd_snapshot etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir
+  etcd_timeout etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_version
 
 # Tasks use these instead of the variables. etcd_inventory returns the values that are not in their plain form, but no secrets.
 _etcd_parsed_address: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_address | default(etcd_address) | default("") }}
 _etcd_parsed_archive: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_archive | default(etcd_archive) | default("") }}
+_etcd_parsed_authentication: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_authentication | default(etcd_authentication) | default(true) }}
 _etcd_parsed_backup_copy_to: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_copy_to | default(etcd_backup_copy_to) | default([]) }}
 _etcd_parsed_backup_dir: >-  # noqa: var-naming[no-role-prefix]
@@ -56,8 +64,18 @@ _etcd_parsed_backup_window: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_window | default(etcd_backup_window) | default(300) }}
 _etcd_parsed_binary: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_binary | default(etcd_binary) | default("etcd") }}
+_etcd_parsed_ca_file: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_ca_file | default(etcd_ca_file) | default("") }}
+_etcd_parsed_cert_command: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_command | default(etcd_cert_command) | default("") }}
+_etcd_parsed_cert_file: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_file | default(etcd_cert_file) | default("") }}
+_etcd_parsed_cert_method: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_method | default(etcd_cert_method) | default("ca") }}
 _etcd_parsed_cert_names: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_names | default(etcd_cert_names) | default([]) }}
+_etcd_parsed_cert_remote_src: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_remote_src | default(etcd_cert_remote_src) | default(false) }}
 _etcd_parsed_cert_renew_before: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_renew_before | default(etcd_cert_renew_before) | default(30) }}
 _etcd_parsed_cert_validity: >-  # noqa: var-naming[no-role-prefix]
@@ -92,12 +110,26 @@ _etcd_parsed_init: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_init | default(etcd_init) | default("new") }}
 _etcd_parsed_install_method: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_install_method | default(etcd_install_method) | default("package") }}
+_etcd_parsed_key_file: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_key_file | default(etcd_key_file) | default("") }}
 _etcd_parsed_leader_prefer: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_leader_prefer | default(etcd_leader_prefer) | default("") }}
 _etcd_parsed_learner: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_learner | default(etcd_learner) | default(false) }}
+_etcd_parsed_listen_address: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_listen_address | default(etcd_listen_address) | default("") }}
+_etcd_parsed_name: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_name | default(etcd_name) | default("") }}
 _etcd_parsed_packages: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_packages | default(etcd_packages) | default(["etcd-server", "etcd-client"]) }}
+_etcd_parsed_peer_address: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_address | default(etcd_peer_address) | default("") }}
+_etcd_parsed_peer_ca_file: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_ca_file | default(etcd_peer_ca_file) | default("") }}
+_etcd_parsed_peer_cert_file: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_cert_file | default(etcd_peer_cert_file) | default("") }}
+_etcd_parsed_peer_key_file: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_key_file | default(etcd_peer_key_file) | default("") }}
 _etcd_parsed_peer_port: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_port | default(etcd_peer_port) | default(2380) }}
 _etcd_parsed_perf: >-  # noqa: var-naming[no-role-prefix]
@@ -108,6 +140,8 @@ _etcd_parsed_perf_seconds: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_perf_seconds | default(etcd_perf_seconds) | default(10) }}
 _etcd_parsed_pki_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_pki_dir | default(etcd_pki_dir) | default("") }}
+_etcd_parsed_plain_clients: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_plain_clients | default(etcd_plain_clients) | default(false) }}
 _etcd_parsed_port: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_port | default(etcd_port) | default(2379) }}
 _etcd_parsed_preflight: >-  # noqa: var-naming[no-role-prefix]
@@ -148,6 +182,8 @@ _etcd_parsed_targets_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_targets_dir | default(etcd_targets_dir) | default("/infra/targets/etcd") }}
 _etcd_parsed_timeout: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_timeout | default(etcd_timeout) | default(60) }}
+_etcd_parsed_tls: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_tls | default(etcd_tls) | default(true) }}
 _etcd_parsed_upgrade_path: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_upgrade_path | default(etcd_upgrade_path) | default(false) }}
 _etcd_parsed_upgrade_pause_after: >-  # noqa: var-naming[no-role-prefix]

@@ -63,10 +63,9 @@ fn one_machine_under_two_names_of_the_inventory() {
 #[test]
 fn a_cluster_that_uses_http() {
     let cause = "the members of cluster etcd on 192.0.2.11, 192.0.2.12, 192.0.2.13 use http (http://192.0.2.11:2380";
-    Run::on("http").converge().refused(
-        &[Code::PlainHttp],
-        &[cause, "process", "./etcd-restore.yml -e etcd_snapshot=192.0.2.11:/root/http.db -e etcd_force=other_cluster"],
-    );
+    Run::on("http")
+        .converge()
+        .refused(&[Code::PlainHttp], &[cause, "process", "have an inventory written", "./etcd-adopt.yml -l etcd"]);
     Run::on("http_stopped").recover().refused(&[Code::PlainHttp], &[cause]);
 }
 

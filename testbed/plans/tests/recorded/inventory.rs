@@ -16,16 +16,16 @@ fn scrape_targets_follow_separate_listeners(extra: Value, port: u16) {
 }
 
 #[test]
-fn a_host_without_a_number() {
-    Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": null })).converge().refused(
+fn a_number_that_is_none() {
+    Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": "two" })).converge().refused(
         &[Code::InvalidSeq],
-        &["etcd_seq is not set on 192.0.2.12", "etcd_seq: 4", "Nothing was changed on any host"],
+        &["etcd_seq of 192.0.2.12 is \"two\"", "etcd_seq: 4", "Nothing was changed on any host"],
     );
 }
 
 #[test]
 fn a_host_with_a_problem_does_not_make_the_number_of_members_even() {
-    let failure = Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": null })).inventory().unwrap_err();
+    let failure = Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": "two" })).inventory().unwrap_err();
     assert!(!failure.warnings.iter().any(|warning| warning.contains("odd number")), "{:?}", failure.warnings);
 }
 
@@ -46,7 +46,7 @@ fn a_host_without_an_address() {
     );
 }
 
-#[test_case("somewhere", "etcd_address of 192.0.2.12 is \"somewhere\", but etcd listens only on IP addresses"; "a name")]
+#[test_case("some where", "192.0.2.12 has no usable address (\"some where\" is not an IP address)"; "no name")]
 #[test_case("127.0.0.1", "the address of 192.0.2.12 is 127.0.0.1, which other members cannot reach"; "loopback")]
 #[test_case(FIRST, "would both listen on https://192.0.2.11:2379"; "that of another host")]
 fn unusable_addresses(address: &str, message: &str) {
@@ -66,10 +66,10 @@ fn the_same_port_in_two_clusters() {
 }
 
 #[test]
-fn a_cluster_without_a_group() {
-    let run = Run::on("fresh").set(json!({ "etcd_cluster": "etdc" })).with(json!({ "groups": { "etcd": HOSTS } }));
-    run.converge()
-        .refused(&[Code::GroupMismatch], &["the inventory has no group etdc", "name the group after the cluster"]);
+fn a_mistyped_cluster_takes_no_host_out_of_its_group() {
+    let run =
+        Run::on("fresh").set_on(SECOND, json!({ "etcd_cluster": "etdc" })).with(json!({ "groups": { "etcd": HOSTS } }));
+    run.converge().refused(&[Code::GroupMismatch], &["the inventory has no group etdc (did you mean etcd?)"]);
 }
 
 #[test]

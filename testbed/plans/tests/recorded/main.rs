@@ -3,6 +3,8 @@
 
 #![expect(clippy::unwrap_used, reason = "a helper that fails fails its test")]
 
+/// Clusters that others have installed.
+mod adoption;
 /// Certificate authorities on the controller.
 mod authorities;
 /// The configuration of etcd.
@@ -11,6 +13,10 @@ mod configuration;
 mod consumers;
 /// Creating and joining clusters.
 mod founding;
+/// TLS and authentication that a cluster gets, or would lose.
+mod hardening;
+/// Host names, and members without numbers.
+mod host_names;
 /// Other instances, and other problems of hosts.
 mod hosts;
 /// Mistakes in the inventory.

@@ -46,7 +46,7 @@ fn a_cluster_that_uses_http_is_not_reported_as_stopped() {
 
 #[test]
 fn no_timers_where_no_backup_can_succeed() {
-    Run::on("http").backup().refused(&[Code::BackupImpossible], &["backups need TLS", "use http"]);
+    Run::on("http").backup().refused(&[Code::BackupImpossible], &["use http", "./etcd-adopt.yml"]);
     Run::on("fresh").backup().refused(&[Code::BackupImpossible], &["it has no member on", "run ./etcd.yml first"]);
     Run::on("healthy").backup().accepted();
 }

@@ -97,6 +97,13 @@ impl Run {
         panic!("the recovery does not end");
     }
 
+    /// `etcd-adopt.yml -t etcd_takeover`, with the results of `etcd_adopt`.
+    pub(crate) fn take_over(&self, instances: &Value) -> Result<Outcome, Failure> {
+        let inventory = self.inventory()?.values;
+        let options = json!({ "state": "takeover", "desired": inventory["hosts"], "instances": instances });
+        plan(&inventory, self.registered(&self.play_hosts(), "member"), &options)
+    }
+
     /// `etcd-upgrade.yml`
     pub(crate) fn upgrade(&self) -> Result<Outcome, Failure> {
         let inventory = self.inventory()?.values;

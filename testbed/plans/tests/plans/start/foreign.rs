@@ -213,7 +213,7 @@ fn a_cluster_without_tls_is_not_changed() {
         &[Code::PlainHttp],
         &[
             "the members of cluster etcd on 10.0.0.1, 10.0.0.2, 10.0.0.3 use http",
-            "./etcd-restore.yml -e etcd_snapshot=10.0.0.1:/root/http.db",
+            "set etcd_plain_clients: true, and run ./etcd.yml -l etcd",
         ],
     );
     let said = failure.msg;

@@ -21,8 +21,8 @@ fn names_members_and_urls() {
 #[test]
 fn every_problem_is_in_one_message() {
     let result = run(json!({
-        "groups": { "etcd": ["a", "10.0.0.2", "10.0.0.3", "10.0.0.4"] },
-        "hosts": { "a": {"etcd_seq": 1}, "10.0.0.2": {}, "10.0.0.3": {"etcd_seq": "x", "etcd_init": "exsting"}, "10.0.0.4": {"etcd_seq": 1, "etcd_port": 99999},
+        "groups": { "etcd": ["a", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5"] },
+        "hosts": { "a": {"etcd_seq": 1}, "10.0.0.2": {"etcd_seq": "two"}, "10.0.0.3": {"etcd_seq": "x", "etcd_init": "exsting"}, "10.0.0.4": {"etcd_seq": 1, "etcd_port": 99999},
                    "10.0.0.5": {"etcd_seq": 1, "etcd_cluster": "etcdd"} },
         "play_hosts": ["a", "10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5"],
     }));
@@ -31,7 +31,7 @@ fn every_problem_is_in_one_message() {
         &[Code::GroupMismatch, Code::InvalidAddress, Code::InvalidSeq, Code::InvalidVariable],
         &[
             "a has no usable address",
-            "etcd_seq is not set on 10.0.0.2: write 10.0.0.2: { etcd_seq: 2 }",
+            "etcd_seq of 10.0.0.2 is \"two\", not a whole number: write 10.0.0.2: { etcd_seq: 2 }",
             "etcd_seq of 10.0.0.3 is \"x\", not a whole number: write 10.0.0.3: { etcd_seq: 3 }",
             "did you mean existing?",
             "etcd_port of 10.0.0.4 is 99999",
@@ -54,7 +54,7 @@ fn two_members_cannot_share_a_number_or_an_address() {
 #[test]
 fn members_need_addresses_and_ports_that_they_can_use() {
     let hosts = inventory(&[
-        ("a", json!({ "etcd_seq": 1, "etcd_address": "somewhere" })),
+        ("a", json!({ "etcd_seq": 1, "etcd_address": "some where" })),
         ("b", json!({ "etcd_seq": 2, "etcd_address": "127.0.0.1" })),
         ("10.0.0.3", json!({ "etcd_seq": 3, "etcd_port": 2380 })),
     ]);
@@ -62,7 +62,7 @@ fn members_need_addresses_and_ports_that_they_can_use() {
         run(hosts),
         &[Code::InvalidAddress],
         &[
-            "etcd_address of a is \"somewhere\", but etcd listens only on IP addresses",
+            "a has no usable address (\"some where\" is not an IP address)",
             "the address of b is 127.0.0.1, which other members cannot reach",
             "etcd_port and etcd_peer_port of 10.0.0.3 are both 2380",
         ],

@@ -1,0 +1,180 @@
+//! Writes the inventory for the instances that the hosts have reported, and says what it does not describe.
+
+use crate::variables;
+use ansible_protocol::{Context, Diff, Failure, Object, Outcome, listed};
+use etcd_advice::{Command, Findings, Playbook, refusal};
+use etcd_config::file::to_yaml;
+use etcd_facts::{Force, Instance};
+use etcd_host::files;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+/// The parameters of `state=described`.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    observed: BTreeMap<String, Inspected>,
+    connections: BTreeMap<String, Object>,
+    dest: PathBuf,
+}
+
+/// What a host has registered.
+#[derive(Debug, Deserialize)]
+struct Inspected {
+    etcd: Option<Vec<Instance>>,
+    #[serde(default)]
+    msg: String,
+}
+
+/// The members of a cluster, by host.
+type Members<'a> = BTreeMap<&'a str, &'a Instance>;
+
+pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failure> {
+    let mut remarks = Vec::new();
+    let clusters = clusters(request, &mut remarks);
+    let mut findings = Findings::default();
+    if clusters.is_empty() {
+        findings.problems.push(refusal!(NothingToAdopt, ""; "no running member was found ({}): start etcd, or name its hosts with -i", remarks.join("; ")));
+    }
+    let mut lines = Vec::new();
+    let mut groups = Object::new();
+    for (name, members) in &clusters {
+        groups.insert(name.clone(), group(name, members, request, &mut lines));
+    }
+    lines.extend(remarks);
+    let inventory = if clusters.len() == 1 {
+        groups
+    } else {
+        Object::from_iter([("etcd".to_owned(), json!({ "children": groups }))])
+    };
+    let yaml = to_yaml(&inventory).map_err(|error| Failure::io("write the inventory", error))?;
+    // Ansible would run it on the controller.
+    if let Some(line) = yaml.lines().find(|line| ["{{", "{%", "{#"].iter().any(|start| line.contains(start))) {
+        findings.problems.push(refusal!(NothingToAdopt, ""; "Ansible would read a setting as a template ({}): change it on the host first", line.trim()));
+    }
+    let comment = |line: &String| {
+        format!("# {}\n", line.replace(|letter: char| letter.is_control() || "\u{2028}\u{2029}".contains(letter), " "))
+    };
+    let text = format!("---\n{}{yaml}", lines.iter().map(comment).collect::<String>());
+    let path = std::path::absolute(&request.dest).map_err(|error| Failure::io("find the current directory", error))?;
+    let present = files::existing(std::fs::read_to_string(&path))
+        .map_err(|error| Failure::io(format!("read {}", path.display()), error))?;
+    if present.as_ref().is_some_and(|present| *present != text) {
+        let other = Command::again().set("etcd_adopt_inventory", path.with_extension("new.yml"));
+        findings.problems.push(refusal!(NothingToAdopt, "", other = other; "{} exists, and has another content: delete it, or write another file: {other}", path.display()));
+    }
+    findings.report()?;
+    let mut outcome = Outcome::new(present.is_none());
+    if present.is_none() {
+        outcome.diff.push(Diff::of(path.display().to_string(), "", text.clone()));
+        if !context.check_mode {
+            files::create_atomic(&path, text.as_bytes(), None, 0o644)
+                .map_err(|error| Failure::io(format!("write {}", path.display()), error))?;
+        }
+    }
+    let with = |playbook: Playbook| playbook.run().inventory(path.display());
+    lines.push(format!(
+        "the inventory {} {}; nothing was changed on the hosts",
+        if context.check_mode { "would be" } else { "is" },
+        path.display()
+    ));
+    lines.push(format!("see how the members are: {}", with(Playbook::Status)));
+    lines.push(format!("set up backups: {}", with(Playbook::Backup)));
+    let all = || clusters.iter().flat_map(|(_, members)| members.values());
+    if all().all(|instance| instance.obstacles().is_empty()) && !all().all(|instance| instance.managed) {
+        let takeover = with(Playbook::Adopt).tag("etcd_takeover");
+        lines.push(if all().all(|instance| variables::of(instance).1.is_empty()) {
+            format!("take them over: {takeover}")
+        } else {
+            format!("take them over, without what is not carried over: {}", takeover.force(Force::Settings))
+        });
+    }
+    Ok(outcome.with("inventory", text).with("report", lines))
+}
+
+/// The clusters with their names. A host has one member in an inventory.
+fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String, Members<'a>)> {
+    let mut by_id: BTreeMap<&str, Members<'a>> = BTreeMap::new();
+    for (host, inspected) in &request.observed {
+        let mut instances: Vec<&Instance> = inspected.etcd.iter().flatten().collect();
+        let is_usual =
+            |instance: &Instance| instance.urls("advertise-client-urls").iter().any(|url| url.ends_with(":2379"));
+        instances.sort_by_key(|instance| {
+            (instance.unit.as_deref() != Some("etcd.service"), !is_usual(instance), &instance.data_dir)
+        });
+        match instances.split_first() {
+            None if inspected.etcd.is_some() => {
+                remarks.push(format!("{host} is left out, because no member runs there"));
+            }
+            None => {
+                remarks.push(format!("{host} is left out, because it cannot be inspected: {}", inspected.msg.trim()));
+            }
+            Some((instance, others)) => {
+                by_id.entry(&instance.cluster_id).or_default().insert(host, instance);
+                let second = |other: &&Instance| {
+                    format!(
+                        "a second instance on {host} is left alone: {}, with {}",
+                        other.unit.as_deref().unwrap_or("no unit"),
+                        other.data_dir.display()
+                    )
+                };
+                remarks.extend(others.iter().map(second));
+            }
+        }
+    }
+    let is_alone = by_id.len() == 1;
+    by_id
+        .into_iter()
+        .map(|(id, members)| (if is_alone { "etcd".to_owned() } else { format!("etcd_{id}") }, members))
+        .collect()
+}
+
+/// The group of a cluster. Variables that all its hosts have in common stand once.
+fn group(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<String>) -> Value {
+    let mut hosts: BTreeMap<&str, Object> = BTreeMap::new();
+    let mut remarks: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    // A learner, or a member without a quorum, cannot say.
+    let authentication = members.values().find_map(|instance| instance.authentication.known());
+    for (host, instance) in members {
+        let (described, lost) = variables::of(instance);
+        let mut all = request.connections.get(*host).cloned().unwrap_or_default();
+        all.insert("etcd_cluster".into(), name.into());
+        all.extend(described);
+        all.extend(authentication.map(|is_on| ("etcd_authentication".to_owned(), json!(is_on))));
+        hosts.insert(host, all);
+        let obstacles = instance.obstacles().into_iter().map(|why| format!("cannot be taken over, because {why}"));
+        let unknown = instance.authentication.unknown().filter(|_| authentication.is_none());
+        let unknown = unknown.map(|why| {
+            format!("set etcd_authentication yourself, because the member does not say whether it is on ({why})")
+        });
+        for remark in lost.into_iter().map(|what| format!("not carried over: {what}")).chain(obstacles).chain(unknown) {
+            remarks.entry(remark).or_default().push(host);
+        }
+    }
+    let mut common = hosts.values().next().cloned().unwrap_or_default();
+    // These are different on each host that is added.
+    let is_own = |name: &str| matches!(name, "etcd_name" | "etcd_address" | "etcd_peer_address" | "ansible_host");
+    common.retain(|name, value| !is_own(name) && hosts.values().all(|own| own.get(name) == Some(value)));
+    hosts.values_mut().for_each(|own| own.retain(|name, _| !common.contains_key(name)));
+    let member = |(host, instance): (&&str, &&Instance)| {
+        format!("{} ({}) on {host}", instance.text("name").unwrap_or("default"), instance.member_id)
+    };
+    lines.push(format!("cluster {name} has the members {}", members.iter().map(member).collect::<Vec<_>>().join(", ")));
+    let listed_members =
+        members.values().map(|instance| &instance.members).max_by_key(|list| list.len()).into_iter().flatten();
+    for other in listed_members.filter(|other| members.values().all(|instance| instance.member_id != other.id)) {
+        lines.push(format!(
+            "its member {} ({}) at {} runs on none of these hosts: start it, or name its host too, and run this again",
+            other.name,
+            other.id,
+            other.peer_urls.join(",")
+        ));
+    }
+    lines.extend(
+        (authentication == Some(&true))
+            .then(|| "it has authentication: add etcd_root_password to the inventory".to_owned()),
+    );
+    lines.extend(remarks.into_iter().map(|(remark, hosts)| format!("{}: {remark}", listed(&hosts))));
+    json!({ "hosts": hosts, "vars": common })
+}

@@ -1,0 +1,33 @@
+//! Reads running members, however they were installed, and describes their clusters as an inventory.
+
+/// The inventory and the report.
+mod describe;
+/// The instances on a host.
+mod inspect;
+/// The variables that describe a member.
+mod variables;
+
+use ansible_protocol::{Context, Failure, Outcome};
+use serde::Deserialize;
+
+/// The parameters, with a variant for each `state`.
+#[derive(Debug, Deserialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+pub enum Params {
+    /// On a host.
+    Inspected {},
+    /// On the controller.
+    Described(describe::Request),
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    match params {
+        Params::Inspected {} => Ok(Outcome::new(false).with("etcd", inspect::instances()?)),
+        Params::Described(request) => describe::run(&request, context),
+    }
+}

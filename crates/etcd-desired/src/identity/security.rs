@@ -1,0 +1,131 @@
+//! TLS and authentication of a member, and the user's files that are copied to its host.
+
+use ansible_protocol::Object;
+use etcd_advice::{Refusal, refusal};
+use etcd_cluster::membership::address;
+use etcd_facts::{CertMethod, ClientFiles, Cluster, Force, Member, Security};
+use etcd_pki::provided::{self, Sources};
+use etcd_variables::{flag, full_path, text, value_or_default};
+use serde_json::{Value, json};
+use std::path::PathBuf;
+
+/// The copies of the separate files for the peer port: certificate, key and CA.
+pub(super) const PEER_FILES: [&str; 3] = ["/etc/etcd/peer.crt", "/etc/etcd/peer.key", "/etc/etcd/peer-ca.crt"];
+
+pub(crate) fn read(variables: &Object) -> Security {
+    let tls = flag(variables, "etcd_tls") != Some(false);
+    let method = serde_json::from_value(value_or_default(variables, "etcd_cert_method")).unwrap_or_default();
+    // Before a takeover, a host has only the originals.
+    let originals = sources(variables, "etcd").filter(|_| tls && method == CertMethod::Files && is_remote(variables));
+    let shown = |path: PathBuf| path.display().to_string();
+    Security {
+        tls,
+        plain_clients: tls && flag(variables, "etcd_plain_clients") == Some(true),
+        authentication: flag(variables, "etcd_authentication") != Some(false),
+        method,
+        peer_files: tls && text(variables, "etcd_peer_cert_file").is_some(),
+        files: originals.map_or_else(ClientFiles::default, |Sources { certificate, key, ca }| ClientFiles {
+            ca_cert: shown(ca),
+            client_cert: shown(certificate),
+            client_key: shown(key),
+        }),
+    }
+}
+
+fn is_remote(variables: &Object) -> bool {
+    flag(variables, "etcd_cert_remote_src") == Some(true)
+}
+
+/// The files that the variables with this prefix name.
+fn sources(variables: &Object, prefix: &str) -> Option<Sources> {
+    let path = |name: &str| full_path(&text(variables, name)?);
+    Some(Sources {
+        certificate: path(&format!("{prefix}_cert_file"))?,
+        key: path(&format!("{prefix}_key_file"))?,
+        ca: path(&format!("{prefix}_ca_file")).or_else(|| path("etcd_ca_file"))?,
+    })
+}
+
+/// A variable that is set, and what it lacks, to follow the names of the hosts.
+pub(crate) fn incomplete(variables: &Object) -> Vec<(&'static str, String)> {
+    let security = read(variables);
+    let method: &[&str] = match security.method {
+        CertMethod::Ca => &[],
+        CertMethod::Files => &["etcd_cert_file", "etcd_key_file", "etcd_ca_file"],
+        CertMethod::Command => &["etcd_cert_command", "etcd_ca_file"],
+    };
+    let has_ca = security.method != CertMethod::Ca && text(variables, "etcd_ca_file").is_some();
+    let peers: &[&str] = if has_ca { &["etcd_peer_key_file"] } else { &["etcd_peer_key_file", "etcd_peer_ca_file"] };
+    let needs = [("etcd_cert_method", security.tls, method), ("etcd_peer_cert_file", security.peer_files, peers)];
+    let problem = |(name, applies, needed): (&'static str, bool, &[&str])| {
+        let missing: Vec<&str> =
+            needed.iter().copied().filter(|name| applies && text(variables, name).is_none()).collect();
+        (!missing.is_empty()).then(|| {
+            (name, format!(" is {}: set {} too", text(variables, name).unwrap_or_default(), missing.join(" and ")))
+        })
+    };
+    needs.into_iter().filter_map(problem).collect()
+}
+
+/// For each certificate that is copied, the options of `etcd_cert`. Files on the controller are checked here, and others on their host.
+pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<Value>, Refusal> {
+    let security = &member.security;
+    let [client, peer] = [&member.client_url, &member.peer_url].map(|url| address::host(url).unwrap_or_default());
+    let own = ClientFiles::default();
+    let mut sets = Vec::new();
+    if security.tls && security.method == CertMethod::Files {
+        let names = if security.peer_files || client == peer { vec![client] } else { vec![client, peer.clone()] };
+        sets.push(("etcd", [own.client_cert.as_str(), &own.client_key, &own.ca_cert], names));
+    }
+    sets.extend(security.peer_files.then(|| ("etcd_peer", PEER_FILES, vec![peer])));
+    let mut copies = Vec::new();
+    for (prefix, [cert_file, key_file, ca_file], names) in sets {
+        let Some(sources) = sources(variables, prefix) else { continue };
+        let mut options = json!({
+            "cert_file": cert_file,
+            "key_file": key_file,
+            "ca_file": ca_file,
+            "subject_alt_names": names,
+            "replace_foreign": member.is_forced(Force::ForeignCa),
+            "renew_before_days": value_or_default(variables, "etcd_cert_renew_before"),
+            "key_src": sources.key,
+        });
+        if is_remote(variables) {
+            options["certificate_src"] = json!(sources.certificate);
+            options["ca_src"] = json!(sources.ca);
+        } else {
+            let host = &member.host;
+            let (certificate, ca) = provided::public_parts(&sources, &names).map_err(
+                |problem| refusal!(CertificateFailed, host; "{prefix}_cert_file of {host} cannot be used: {problem}"),
+            )?;
+            options["certificate"] = certificate.into();
+            options["ca_certificate"] = ca.into();
+        }
+        copies.push(options);
+    }
+    Ok(copies)
+}
+
+/// Warnings about protection that is turned off.
+pub(super) fn warnings(cluster: &Cluster) -> Vec<String> {
+    let any = |has: fn(&Security) -> bool| cluster.members.iter().any(|member| has(&member.security));
+    let warnings = [
+        (
+            any(|security| !security.tls),
+            "has no TLS (etcd_tls), so anybody on the network can read and change what is sent, and pose as a member",
+        ),
+        (
+            any(|security| security.plain_clients),
+            "serves clients without TLS too: once all of them use https, remove etcd_plain_clients",
+        ),
+        (
+            any(|security| !security.authentication),
+            "has no authentication (etcd_authentication), so each client can read and write all keys",
+        ),
+    ];
+    warnings
+        .into_iter()
+        .filter(|(applies, _)| *applies)
+        .map(|(_, what)| format!("cluster {} {what}", cluster.name))
+        .collect()
+}

@@ -1,0 +1,97 @@
+//! A running etcd, however it was installed. `etcd_adopt` returns it, and `etcd_plan` reads it.
+
+use crate::Listed;
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+use std::path::PathBuf;
+
+/// A process that runs as a member.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Instance {
+    /// The unit whose main process it is.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub unit: Option<String>,
+    /// Whether this collection has written that unit.
+    pub managed: bool,
+    /// The drop-ins of that unit.
+    pub drop_ins: Vec<PathBuf>,
+    /// Whether it is a static pod of kubeadm.
+    pub static_pod: bool,
+    /// Its executable, unless that is the one that the roles would choose.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub binary: Option<PathBuf>,
+    /// The version of the process.
+    #[serde(deserialize_with = "Option::deserialize")]
+    pub version: Option<String>,
+    /// Its data directory.
+    pub data_dir: PathBuf,
+    /// The IDs in its data.
+    pub member_id: String,
+    /// See `member_id`.
+    pub cluster_id: String,
+    /// Its settings, as keys of etcd's configuration file.
+    pub config: Map<String, Value>,
+    /// Its settings that such a file cannot have.
+    pub untranslated: Vec<String>,
+    /// The members of its cluster.
+    pub members: Vec<Listed>,
+    /// Whether it is a learner.
+    pub learner: bool,
+    /// Whether authentication is enabled, or why the member does not say.
+    pub authentication: crate::Fact<bool>,
+}
+
+impl Instance {
+    /// The value of a key of [`Self::config`], as in `peer-transport-security/cert-file`.
+    #[must_use]
+    pub fn text(&self, path: &str) -> Option<&str> {
+        let (first, inner) = path.split_once('/').map_or((path, None), |(first, inner)| (first, Some(inner)));
+        let value = self.config.get(first)?;
+        inner.map_or(Some(value), |inner| value.get(inner))?.as_str()
+    }
+
+    /// The URLs of a key.
+    #[must_use]
+    pub fn urls(&self, key: &str) -> Vec<&str> {
+        self.text(key).unwrap_or_default().split(',').filter(|url| !url.is_empty()).collect()
+    }
+
+    /// The peer URLs that its cluster has for it.
+    #[must_use]
+    pub fn peer_urls(&self) -> Vec<&str> {
+        let own = self.members.iter().find(|listed| listed.id == self.member_id);
+        own.map_or_else(
+            || self.urls("initial-advertise-peer-urls"),
+            |own| own.peer_urls.iter().map(String::as_str).collect(),
+        )
+    }
+
+    /// Why it cannot be taken over, whatever the inventory says.
+    #[must_use]
+    pub fn obstacles(&self) -> Vec<String> {
+        let secure = |urls: Vec<&str>| urls.iter().any(|url| url.starts_with("https://"));
+        let (clients, peers) = (secure(self.urls("advertise-client-urls")), secure(self.peer_urls()));
+        let lacks = |section: &str| self.text(&format!("{section}-transport-security/cert-file")).is_none();
+        let has_ca = ["client", "peer"]
+            .iter()
+            .any(|section| self.text(&format!("{section}-transport-security/trusted-ca-file")).is_some());
+        let obstacles = [
+            (self.static_pod, "it is a static pod, which the kubelet would start again, and kubeadm would rewrite"),
+            (
+                !self.static_pod && self.unit.is_none(),
+                "it is not the main process of a systemd unit, so nothing could start it again after a failure",
+            ),
+            (clients != peers, "it has TLS for only one of clients and peers"),
+            (
+                clients && lacks("client") || peers && lacks("peer"),
+                "it creates its own certificates (auto-tls), which nobody can verify",
+            ),
+            (
+                clients && !lacks("client") && !has_ca,
+                "it has no trusted-ca-file, with which its certificate could be verified",
+            ),
+            (self.peer_urls().len() > 1, "it has several peer URLs"),
+        ];
+        obstacles.into_iter().filter(|(applies, _)| *applies).map(|(_, why)| why.to_owned()).collect()
+    }
+}

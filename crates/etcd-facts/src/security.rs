@@ -1,0 +1,95 @@
+//! How a member is protected: TLS, the source of its certificate, and authentication.
+
+use serde::{Deserialize, Serialize};
+
+/// Where the certificate of a member comes from (`etcd_cert_method`).
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum CertMethod {
+    /// The collection's CA signs it.
+    #[default]
+    Ca,
+    /// It is copied from the user's files.
+    Files,
+    /// The user's command signs it.
+    Command,
+}
+
+/// The files with which modules and timers connect on a host, by the names of their options.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct ClientFiles {
+    /// The CA certificates.
+    pub ca_cert: String,
+    /// The certificate.
+    pub client_cert: String,
+    /// Its key.
+    pub client_key: String,
+}
+
+impl Default for ClientFiles {
+    fn default() -> Self {
+        Self {
+            ca_cert: "/etc/etcd/ca.crt".into(),
+            client_cert: "/etc/etcd/server.crt".into(),
+            client_key: "/etc/etcd/server.key".into(),
+        }
+    }
+}
+
+/// The protection that the inventory asks for.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Security {
+    /// `etcd_tls`.
+    pub tls: bool,
+    /// `etcd_plain_clients`, with TLS.
+    pub plain_clients: bool,
+    /// `etcd_authentication`.
+    pub authentication: bool,
+    /// `etcd_cert_method`.
+    pub method: CertMethod,
+    /// Whether the user has separate files for the peer port.
+    pub peer_files: bool,
+    /// What its host connects with.
+    pub files: ClientFiles,
+}
+
+impl Default for Security {
+    fn default() -> Self {
+        Self {
+            tls: true,
+            plain_clients: false,
+            authentication: true,
+            method: CertMethod::Ca,
+            peer_files: false,
+            files: ClientFiles::default(),
+        }
+    }
+}
+
+impl Security {
+    /// Whether runs request its certificate, and have it signed.
+    #[must_use]
+    pub fn issues(&self) -> bool {
+        self.tls && self.method != CertMethod::Files
+    }
+
+    /// Whether runs copy any certificate from the user's files.
+    #[must_use]
+    pub fn copies(&self) -> bool {
+        self.tls && (self.method == CertMethod::Files || self.peer_files)
+    }
+}
+
+/// How far the rotation of a CA has come.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Rotation {
+    /// The new CA exists.
+    Created,
+    /// Both are trusted, and the old one signs.
+    Trusted,
+    /// Both are trusted, and the new one signs.
+    Signing,
+    /// Only the new one is trusted.
+    Replaced,
+}

@@ -1,0 +1,49 @@
+//! Resolves host names on a host.
+
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_config::{catalogue, file};
+use etcd_facts::Lookup;
+use etcd_host::{facts, programs};
+use serde::Deserialize;
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, ToSocketAddrs};
+use std::path::PathBuf;
+
+/// The parameters.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    names: Vec<String>,
+    config_file: PathBuf,
+}
+
+/// Changes nothing.
+///
+/// # Errors
+///
+/// Fails if the host's addresses cannot be read.
+pub fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
+    let addresses =
+        facts::addresses::observe().map_err(|error| Failure::io("read the addresses of the host", error))?;
+    // At the same time, because a name server may take seconds for each name that it does not know.
+    let names = std::thread::scope(|scope| {
+        let threads: Vec<_> = params.names.iter().map(|name| scope.spawn(|| (name.clone(), resolve(name)))).collect();
+        threads.into_iter().filter_map(|thread| thread.join().ok()).collect()
+    });
+    let config =
+        std::fs::read_to_string(&params.config_file).ok().and_then(|text| file::parse(&text).ok()).unwrap_or_default();
+    let members = config.get("initial-cluster").and_then(|members| members.as_str()).map(catalogue::pairs);
+    Ok(Outcome::new(false)
+        .with("etcd", Lookup { addresses, names, members: BTreeMap::from_iter(members.unwrap_or_default()) }))
+}
+
+/// With the host's own resolver, because that of a static executable ignores `nsswitch.conf`.
+fn resolve(name: &str) -> Vec<IpAddr> {
+    let found: BTreeSet<IpAddr> = match programs::command("getent").args(["ahosts", "--", name]).output() {
+        Ok(output) => {
+            let lines = String::from_utf8_lossy(&output.stdout).into_owned();
+            lines.lines().filter_map(|line| line.split_whitespace().next()?.parse().ok()).collect()
+        }
+        Err(_) => (name, 0).to_socket_addrs().into_iter().flatten().map(|socket| socket.ip()).collect(),
+    };
+    found.into_iter().collect()
+}

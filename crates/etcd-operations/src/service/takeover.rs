@@ -1,0 +1,147 @@
+//! The states of a takeover, which replaces the unit of a member that another installer has set up.
+//!
+//! At each moment, a boot starts the member. `takeover_prepared` makes the old unit independent of the files that the run then writes. The
+//! new unit waits in [`saved::DIRECTORY`], and takes the old one's place with one rename, while the member is stopped.
+
+/// The files from before the takeover.
+mod saved;
+
+use crate::release::user;
+use crate::service::wait::{self, Run};
+use crate::service::{Params, State, record, restart, start};
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_advice::Playbook;
+use etcd_cluster::block_on;
+use etcd_facts::{Place, Restart};
+use etcd_host::facts::{self, Wanted};
+use etcd_host::systemd::{self, systemctl};
+use etcd_host::{programs, unit_file};
+use saved::Saved;
+
+const USER: &str = "etcd";
+
+pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure> {
+    let outcome = |action: Option<&str>| {
+        Outcome::new(action.is_some()).with("actions", Vec::from_iter(action)).with_fields(Restart::default())
+    };
+    if params.state == State::TakeoverSettled && !Saved::exists() {
+        return Ok(outcome(None));
+    }
+    if context.check_mode {
+        return Ok(outcome(Some("takeover")));
+    }
+    // The module of an interrupted run may still be at work.
+    let _lock = saved::lock()?;
+    let mut warnings = Vec::new();
+    let action = match (params.state, Saved::read()?) {
+        (State::TakeoverPrepared, None) => prepare(params).map(|()| Some("prepare"))?,
+        (State::TakenOver, None) => {
+            return Err(Failure::invalid_option("state taken_over needs state takeover_prepared first"));
+        }
+        (State::TakenOver, Some(saved)) => {
+            warnings = block_on(Box::pin(switch(params, &saved)))?;
+            Some("takeover")
+        }
+        (State::TakeoverSettled, Some(saved)) if is_switched() => {
+            block_on(Box::pin(finish(params, &saved))).map(|()| Some("takeover"))?
+        }
+        (State::TakeoverSettled, Some(saved)) => {
+            block_on(Box::pin(put_back(params, &saved))).map(|()| Some("put back"))?
+        }
+        _ => None,
+    };
+    Ok(Outcome { warnings, ..outcome(action) })
+}
+
+fn is_switched() -> bool {
+    std::fs::read_to_string(unit_file::PATH).is_ok_and(|text| text.starts_with(unit_file::HEADER))
+}
+
+fn prepare(params: &Params) -> Result<(), Failure> {
+    let Params { data_dir, wal_dir, config_file, runtime_dir, .. } = params;
+    let wanted = Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
+    let host = facts::observe(&wanted, &systemd::show(&params.name)?);
+    let process = host.processes.known().into_iter().flatten().find(|process| process.place == Place::Here);
+    let Some(unit) = process.and_then(|process| process.unit.as_deref()) else {
+        return Err(Failure::new(
+            ErrorKind::Conflict,
+            format!("no unit runs etcd with {}: start the member first", data_dir.display()),
+        ));
+    };
+    if !user::exists(USER) {
+        user::create(USER).map_err(|error| Failure::io(format!("create the user {USER}"), error))?;
+    }
+    Saved::create(params, &systemd::show(unit)?)?;
+    systemctl(&["daemon-reload"]).map(drop)
+}
+
+/// Stops the old unit when the cluster can spare the member, and starts the new one. Returns warnings.
+async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
+    let mut session = params.session()?;
+    // When this is dropped, other runs can take a member down.
+    let guarded = restart::prepare(params, "takeover", &mut session).await?;
+    restart::hand_over(&session, &guarded).await?;
+    guarded.proved()?;
+    systemctl(&["stop", &saved.unit])?;
+    let mut chown = programs::command("chown");
+    chown.args(["-R", "-H", &format!("{USER}:"), "--"]).args(saved::directories(params));
+    let output = chown.output().map_err(|error| Failure::io("run chown", error))?;
+    if !output.status.success() {
+        return Err(Failure::io(format!("give the data to {USER}"), String::from_utf8_lossy(&output.stderr).trim()));
+    }
+    saved.install_unit()?;
+    finish(params, saved).await?;
+    Ok(guarded.warnings)
+}
+
+/// Runs the member with the new unit, or else with the old one again.
+async fn finish(params: &Params, saved: &Saved) -> Result<(), Failure> {
+    let started = async {
+        systemctl(&["daemon-reload"])?;
+        if !systemd::show(&params.name)?.is_enabled() {
+            systemctl(&["enable", "--quiet", &params.name])?;
+        }
+        if saved.unit != unit_file::NAME {
+            systemctl(&["disable", "--now", "--quiet", &saved.unit])?;
+        }
+        serve(params, &params.name).await
+    };
+    let Err(failure) = started.await else {
+        let _ = record::write(params);
+        return saved.close();
+    };
+    systemctl(&["stop", &params.name])?;
+    let next = match put_back(params, saved).await {
+        Ok(()) => format!(
+            "it runs with its old unit and files again: correct that, and run {}",
+            Playbook::Adopt.run().tag("etcd_takeover")
+        ),
+        Err(again) => {
+            format!("it does not serve with its old unit either ({}): see journalctl -u {}", again.msg, saved.unit)
+        }
+    };
+    Err(Failure::new(failure.kind, format!("{} was not taken over: {}; {next}", params.host, failure.msg))
+        .with("changed", true))
+}
+
+/// Puts the old files back, and has the member run with them.
+async fn put_back(params: &Params, saved: &Saved) -> Result<(), Failure> {
+    saved.restore_units()?;
+    systemctl(&["daemon-reload"])?;
+    // While that unit still gives the data back to its user.
+    let served = serve(params, &saved.unit).await;
+    saved.restore_files()?;
+    systemctl(&["daemon-reload"])?;
+    served
+}
+
+/// Starts the unit unless it runs, and waits until the member serves.
+async fn serve(params: &Params, name: &str) -> Result<(), Failure> {
+    let unit = systemd::show(name)?;
+    let starts = unit.main_pid == 0;
+    if starts {
+        start::start_unit(name, &unit).await?;
+    }
+    let run = if starts { Run::Replaced(&unit.invocation_id) } else { Run::Any };
+    wait::until_serving(params, &params.session()?, run, &|| systemd::show(name)).await.map(drop).map_err(Into::into)
+}

@@ -1,0 +1,123 @@
+//! The state `copied`: installs the user's own certificate, key and CAs.
+
+use crate::certificate::Certificate;
+use crate::chain::anchor;
+use crate::decide::{Observed, Wanted};
+use crate::disk::{self, Files};
+use crate::pem;
+use crate::present::{self, Write};
+use crate::provided::Provided;
+use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use etcd_advice::Playbook;
+use etcd_facts::Force;
+use jiff::Timestamp;
+use std::path::Path;
+
+/// Where the unit of a running member has copies of the CAs that it trusts.
+const RUNTIME_DIR: &str = "/run/etcd";
+
+/// The content of the user's files.
+pub(crate) struct Texts {
+    pub(crate) certificate: String,
+    pub(crate) authorities: String,
+    /// None if the host has it already, or in check mode.
+    pub(crate) key: Option<String>,
+    /// What to call them in messages.
+    pub(crate) origin: String,
+}
+
+/// Checks the files, then writes those that differ.
+pub(crate) fn run(
+    texts: &Texts,
+    wanted: &Wanted,
+    host: &Files,
+    now: Timestamp,
+    context: &Context,
+) -> Result<Outcome, Failure> {
+    let unusable = |problem: String| Failure::new(ErrorKind::Tls, format!("cannot use {}: {problem}", texts.origin));
+    let provided = Provided::parse(&texts.certificate, &texts.authorities, texts.key.as_deref()).map_err(unusable)?;
+    provided.check(&wanted.names.clone().unwrap_or_default(), now).map_err(unusable)?;
+    let observed = host.observe(now);
+    if !wanted.replace_foreign {
+        refuse_cut_off(&provided, &observed, host, Path::new(RUNTIME_DIR)).map_err(unusable)?;
+    }
+    let leaf = provided.chain.first();
+    let write = |path: &Path, content: String, mode, before: String, after: String| Write {
+        diff: Diff::of(path.display().to_string(), before, after),
+        path: path.to_owned(),
+        content,
+        mode,
+    };
+    let list =
+        |all: Option<&Vec<Certificate>>| all.into_iter().flatten().map(|one| one.describe() + "\n").collect::<String>();
+    let mut writes = Vec::new();
+    let ca_changed = observed.trusted.present() != Some(&provided.authorities);
+    if ca_changed {
+        let (before, after) = (list(observed.trusted.present()), list(Some(&provided.authorities)));
+        writes.push(write(&host.authority, pem::certificates_only(&texts.authorities), host.mode, before, after));
+    }
+    if observed.public.present() != leaf.map(|leaf| &leaf.public) {
+        let missing =
+            || Failure::invalid_option(format!("{} does not belong to the certificate: set key", host.key.display()));
+        let key = texts.key.clone().or_else(|| context.check_mode.then(String::new)).ok_or_else(missing)?;
+        writes.push(write(
+            &host.key,
+            key.trim_end().to_owned() + "\n",
+            host.key_mode,
+            String::new(),
+            "a new private key\n".into(),
+        ));
+    }
+    if observed.chain.present() != Some(&provided.chain) {
+        let after = leaf.map(Certificate::summary).unwrap_or_default();
+        writes.push(write(
+            &host.certificate,
+            pem::certificates_only(&texts.certificate),
+            host.mode,
+            present::leaf_summary(&observed),
+            after,
+        ));
+    }
+    if !context.check_mode {
+        present::replace(&writes, host)?;
+    }
+    let mut outcome = Outcome { diff: writes.into_iter().map(|write| write.diff).collect(), ..Outcome::default() };
+    outcome.diff.extend(host.repair(context.check_mode)?);
+    outcome.changed = !outcome.diff.is_empty();
+    if let Some(leaf) = leaf.filter(|leaf| leaf.remaining_days(now) < wanted.renew_before_days) {
+        outcome.warn(format!(
+            "{} expires at {}: replace your file, and run {}",
+            texts.origin,
+            leaf.not_after,
+            Playbook::Etcd.run().tag("etcd_cert")
+        ));
+    }
+    let needed = Vec::from_iter(ca_changed.then_some("authority"));
+    Ok(outcome
+        .with("ca_changed", ca_changed)
+        .with("needed", needed)
+        .with("certificate", leaf.map(|leaf| leaf.facts(now))))
+}
+
+/// Refuses files with which this member and those that still have the present ones would reject each other.
+fn refuse_cut_off(new: &Provided, observed: &Observed, host: &Files, runtime_dir: &Path) -> Result<(), String> {
+    let read = |path: &Path| Certificate::all_from_pem(disk::read(path).present()?).ok();
+    if host.authority.parent() != Some(Path::new("/etc/etcd")) {
+        return Ok(());
+    }
+    // Until it has separate files for its peers, a member uses those for its clients.
+    let running = match read(&runtime_dir.join(host.authority.file_name().unwrap_or_default())) {
+        Some(trusted) => observed.chain.present().cloned().map(|chain| (chain, trusted)),
+        None => read(&host.certificate.with_file_name("server.crt")).zip(read(&runtime_dir.join("ca.crt"))),
+    };
+    let Some((chain, trusted)) = running else { return Ok(()) };
+    let works = chain.first().is_some_and(|leaf| leaf.is_valid_at(observed.now));
+    if !works || anchor(&new.chain, &trusted).is_some() && anchor(&chain, &new.authorities).is_some() {
+        return Ok(());
+    }
+    Err(format!(
+        "it has another CA than the running member, so members would reject each other: run {} three times: with both CAs in the CA file, with the new certificates, and without the old CA; to change it at once, with an outage: {}",
+        Playbook::Etcd,
+        Playbook::Etcd.run().force(Force::ForeignCa).force(Force::Restart)
+    ))
+}

@@ -1,0 +1,59 @@
+//! Has the user's command sign a request.
+
+use crate::certificate::Certificate;
+use crate::issue::{self, Subject};
+use crate::params::Usage;
+use crate::{names, pem};
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use jiff::Timestamp;
+use std::io::Write;
+use std::process::{Command, Stdio};
+
+/// Runs the command with the request on its standard input. Check mode does not, because the CA may record each certificate.
+pub(crate) fn run(
+    command: &str,
+    csr: Option<&str>,
+    subject: &Subject,
+    now: Timestamp,
+    context: &Context,
+) -> Result<Outcome, Failure> {
+    if context.check_mode {
+        return Ok(Outcome::new(true).with("certificate", None::<String>).with("issued", None::<String>));
+    }
+    let csr = csr.ok_or_else(|| Failure::invalid_option("csr is required when state is signed"))?;
+    let names = names::strings(&subject.names).join(",");
+    let failed = |problem: String| {
+        Failure::new(ErrorKind::Tls, format!("etcd_cert_command has not signed the request for {names}: {problem}"))
+    };
+    // The command may sign any name that a host asks for.
+    let public = issue::check_request(csr, subject)
+        .map_err(|problem| failed(format!("the request was not passed on, because {problem}")))?;
+    let mut shell = Command::new("/bin/sh");
+    shell.args(["-c", command]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
+    shell.env("ETCD_CERT_COMMON_NAME", &subject.common_name).env("ETCD_CERT_NAMES", &names);
+    shell.env("ETCD_CERT_USAGE", if subject.usage == Usage::Member { "member" } else { "client" });
+    let mut child = shell.spawn().map_err(|error| failed(error.to_string()))?;
+    // A command that does not read it says so itself.
+    let _ = child.stdin.take().map(|mut input| input.write_all(csr.as_bytes()));
+    let output = child.wait_with_output().map_err(|error| failed(error.to_string()))?;
+    let said = String::from_utf8_lossy(&output.stderr);
+    let said = said.trim().lines().next_back().unwrap_or("it prints no error");
+    if !output.status.success() {
+        return Err(failed(format!("it fails ({}): {said}", output.status)));
+    }
+    let printed = pem::text(&output.stdout);
+    let json: serde_json::Value = serde_json::from_str(&printed).unwrap_or_default();
+    let text = pem::certificates_only(json["cert"].as_str().unwrap_or(&printed));
+    let chain =
+        Certificate::all_from_pem(&text).map_err(|problem| failed(format!("{problem} in its output ({said})")))?;
+    let leaf = chain.first().filter(|leaf| leaf.public == public);
+    let leaf = leaf.ok_or_else(|| failed("the first certificate in its output is for another key".into()))?;
+    if leaf.names != subject.names || leaf.common_name != subject.common_name {
+        let has = names::strings(&leaf.names).join(",");
+        return Err(failed(format!(
+            "the certificate is for \"{}\" and [{has}]: make it keep the common name and the names of the request",
+            leaf.common_name
+        )));
+    }
+    Ok(Outcome::new(true).with("certificate", &text).with("issued", leaf.facts(now)))
+}

@@ -1,0 +1,122 @@
+//! The state `rotated`: takes the rotation of a CA one step further.
+//!
+//! The subdirectory `rotation` has the new and the old CA. Each step is one write of `ca.crt`, whose content therefore says how far the
+//! rotation has come, wherever a run was interrupted.
+
+use crate::authority::{self, CERTIFICATE, KEY, Request};
+use crate::certificate::Certificate;
+use crate::key::Key;
+use crate::{issue, pem};
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_facts::Rotation;
+use etcd_host::files;
+use std::fs::DirBuilder;
+use std::io;
+use std::os::unix::fs::DirBuilderExt;
+use std::path::{Path, PathBuf};
+
+const DIRECTORY: &str = "rotation";
+const STAGING: &str = ".rotation.quorum-new";
+const OLD_CERTIFICATE: &str = "old.crt";
+
+/// The key of the new CA. It signs from the moment when its certificate is the first in `ca.crt`.
+pub(crate) fn new_key(dir: &Path) -> PathBuf {
+    dir.join(DIRECTORY).join(KEY)
+}
+
+/// The new and the old CA, if a rotation has begun.
+fn pair(dir: &Path) -> Option<(Certificate, Certificate)> {
+    let read = |name: &str| {
+        Certificate::all_from_pem(&std::fs::read_to_string(dir.join(DIRECTORY).join(name)).ok()?)
+            .ok()?
+            .into_iter()
+            .next()
+    };
+    read(CERTIFICATE).zip(read(OLD_CERTIFICATE))
+}
+
+/// How far the rotation has come in a directory whose `ca.crt` has these certificates.
+pub(crate) fn progress(dir: &Path, all: &[Certificate]) -> Option<Rotation> {
+    let (new, old) = pair(dir)?;
+    Some(match all.iter().position(|one| *one == new) {
+        None => Rotation::Created,
+        Some(0) if all.contains(&old) => Rotation::Signing,
+        Some(0) => Rotation::Replaced,
+        Some(_) => Rotation::Trusted,
+    })
+}
+
+/// Takes the next step in each directory. The caller has made sure that all hosts and applications have the previous one.
+pub(crate) fn advance(request: &Request<'_>, context: &Context) -> Result<Outcome, Failure> {
+    let mut outcome = Outcome::new(true);
+    let mut due = Vec::new();
+    for dir in &request.dirs {
+        let found = authority::open(dir, None, request.now)?;
+        let found = found.ok_or_else(|| {
+            Failure::new(ErrorKind::Conflict, format!("there is no CA in {} to rotate", dir.display()))
+        })?;
+        if !found.certificate.is_signed_by(&found.certificate) {
+            let msg = format!(
+                "the CA in {} was issued by \"{}\", and a new one would not be: have a new one issued, and change over by hand",
+                dir.display(),
+                found.certificate.issuer
+            );
+            return Err(Failure::new(ErrorKind::Conflict, msg));
+        }
+        due.push((progress(dir, &found.all), dir, found));
+    }
+    // After an interruption, directories that are behind catch up, so that all end together.
+    let least = due.iter().map(|(progress, ..)| progress.map_or(0, |step| step as u8 + 1)).min();
+    due.retain(|(progress, ..)| Some(progress.map_or(0, |step| step as u8 + 1)) == least && !context.check_mode);
+    for (progress, dir, found) in due {
+        let _lock = authority::lock(dir)?;
+        let failed = |error: io::Error| Failure::io(format!("rotate the CA in {}", dir.display()), error);
+        if progress.is_none() {
+            create(dir, request).map_err(failed)?;
+            let vaulted = if found.key.is_none() {
+                "; unlike the old key, the new one is not encrypted with ansible-vault"
+            } else {
+                ""
+            };
+            outcome.warn(format!(
+                "{} gets a new CA: back up {KEY} and {CERTIFICATE} after the run{vaulted}",
+                dir.display()
+            ));
+        }
+        step(dir, found.all, progress.unwrap_or(Rotation::Created), request).map_err(failed)?;
+    }
+    Ok(outcome)
+}
+
+fn create(dir: &Path, request: &Request<'_>) -> io::Result<()> {
+    let key = Key::generate().map_err(io::Error::other)?;
+    // Some clients choose among the CAs that they trust by the name alone.
+    let name = format!("{} {}", request.common_name, request.now.strftime("%Y%m%dT%H%M%SZ"));
+    let certificate = issue::authority(&key, &name, request.now, request.days).map_err(io::Error::other)?;
+    let staging = dir.join(STAGING);
+    files::existing(std::fs::remove_dir_all(&staging))?;
+    DirBuilder::new().mode(0o700).create(&staging)?;
+    files::write_atomic(&staging.join(KEY), key.to_pem().as_bytes(), None, 0o600)?;
+    files::write_atomic(&staging.join(CERTIFICATE), certificate.as_bytes(), None, 0o644)?;
+    files::write_atomic(&staging.join("old.key"), &std::fs::read(dir.join(KEY))?, None, 0o600)?;
+    files::write_atomic(&staging.join(OLD_CERTIFICATE), &std::fs::read(dir.join(CERTIFICATE))?, None, 0o644)?;
+    std::fs::rename(staging, dir.join(DIRECTORY))?;
+    files::sync_dir(dir)
+}
+
+fn step(dir: &Path, mut all: Vec<Certificate>, progress: Rotation, request: &Request<'_>) -> io::Result<()> {
+    let (new, old) = pair(dir).ok_or_else(|| io::Error::other(format!("its subdirectory {DIRECTORY} is damaged")))?;
+    all.retain(|one| *one != new && (*one != old || progress != Rotation::Signing));
+    all.insert(if progress == Rotation::Created { all.len() } else { 0 }, new);
+    let text: String = all.iter().map(|one| pem::encode("CERTIFICATE", &one.der)).collect();
+    files::write_atomic(&dir.join(CERTIFICATE), text.as_bytes(), None, 0o644)?;
+    if progress != Rotation::Created {
+        files::write_atomic(&dir.join(KEY), &std::fs::read(new_key(dir))?, None, 0o600)?;
+    }
+    if progress == Rotation::Replaced {
+        let retired = dir.join(format!("retired-{}", request.now.strftime("%Y%m%dT%H%M%SZ")));
+        std::fs::rename(dir.join(DIRECTORY), &retired)?;
+        [KEY, CERTIFICATE].iter().try_for_each(|name| std::fs::remove_file(retired.join(name)))?;
+    }
+    Ok(())
+}

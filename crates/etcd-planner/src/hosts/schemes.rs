@@ -1,0 +1,94 @@
+//! Members that use http while the inventory asks for TLS, and the reverse.
+
+use super::HostCheck;
+use super::foreign::shown;
+use ansible_protocol::listed;
+use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, DataState, EtcdProcess, Force, Place};
+
+/// Refuses clusters without TLS, whose clients would be locked out.
+pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refusal> {
+    let plain: Vec<&HostCheck<'_>> = checks.iter().filter(|check| check.uses_http()).collect();
+    let first = plain.first()?;
+    let hosts: Vec<&str> = plain.iter().map(|check| check.member.host.as_str()).collect();
+    let process = plain.iter().find_map(|check| check.plain());
+    let url = process.and_then(|process| process.settings.known()?.plain_urls().next());
+    let url = url.or_else(|| first.seen.last_peer_urls().first().map(String::as_str)).unwrap_or_default();
+    let name = &cluster.name;
+    let found = format!(
+        "the members of cluster {name} on {} use http ({url}{}), and the inventory asks for TLS",
+        hosts.join(", "),
+        process.map(|process| format!(", {}", shown(process))).unwrap_or_default()
+    );
+    let converge = Playbook::Etcd.run().limit(name);
+    Some(if plain.iter().any(|check| check.seen.unmanaged().is_some()) {
+        refusal!(PlainHttp, name, adopt = Playbook::Adopt.run().limit(name); "{found}: have an inventory written that describes them, with which they can be backed up, taken over, and then moved to TLS: {adopt}")
+    } else if first.member.security.plain_clients {
+        refusal!(PlainHttp, name, converge = converge; "{found}: finish their move to TLS first: {converge}")
+    } else {
+        refusal!(PlainHttp, name, converge = converge; "{found}: to keep http, set etcd_tls: false; to move to TLS while clients can use both, set etcd_plain_clients: true, and run {converge}")
+    })
+}
+
+/// Refuses to take TLS away from members or their clients.
+pub(super) fn weakened(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refusal> {
+    let hosts = |has: fn(&HostCheck<'_>) -> bool| -> Vec<&str> {
+        checks
+            .iter()
+            .filter(|check| check.seen.data.state == DataState::Member && has(check))
+            .map(|check| check.member.host.as_str())
+            .collect()
+    };
+    let name = &cluster.name;
+    let secure = hosts(|check| !check.member.security.tls && check.has_tls());
+    if !secure.is_empty() {
+        return Some(
+            refusal!(Weakens, name; "etcd_tls is false, but the members of cluster {name} on {} have TLS, or are moving to it, and no run takes that away: remove etcd_tls from the inventory; for clients without TLS, set etcd_plain_clients", listed(&secure)),
+        );
+    }
+    let closed = hosts(|check| {
+        let serves_only_tls =
+            check.seen.configured().is_some_and(|settings| settings.listen_client_urls.iter().all(|url| !is_http(url)));
+        check.member.security.plain_clients && serves_only_tls && !check.member.is_forced(Force::Weaken)
+    });
+    // One member that serves http shows that the cluster is open already.
+    let is_open = checks
+        .iter()
+        .filter_map(|check| check.seen.configured())
+        .flat_map(|settings| &settings.listen_client_urls)
+        .any(|url| is_http(url));
+    (!closed.is_empty() && !is_open).then(|| {
+        refusal!(Weakens, name, converge = Playbook::Etcd.run().limit(name).force(Force::Weaken); "etcd_plain_clients is true, but the members of cluster {name} on {} serve only TLS: remove it from the inventory; to let in clients without TLS and without a certificate: {converge}", listed(&closed))
+    })
+}
+
+fn is_http(url: &str) -> bool {
+    url.starts_with("http://")
+}
+
+impl HostCheck<'_> {
+    /// Whether the data belongs to a member that uses http, while the inventory requires https. If the configuration
+    /// has https already, the data belongs to another cluster, or the member is moving to TLS.
+    pub(super) fn uses_http(&self) -> bool {
+        let plainly = self.seen.configured().is_none_or(|settings| settings.plain_urls().next().is_some());
+        let bare = self.seen.data.state == DataState::Member && (plainly || self.member.security.plain_clients);
+        let listed = bare && !is_http(&self.member.peer_url);
+        self.plain().is_some() || listed && self.seen.last_peer_urls().iter().any(|url| is_http(url))
+    }
+
+    fn has_tls(&self) -> bool {
+        let clients = self.seen.configured().into_iter().flat_map(|settings| &settings.advertise_client_urls);
+        self.seen.unmanaged().is_none()
+            && clients.chain(self.seen.last_peer_urls()).any(|url| url.starts_with("https://"))
+    }
+
+    /// The process on the member's data directory that uses http.
+    fn plain(&self) -> Option<&EtcdProcess> {
+        self.processes().find(|process| self.is_plain(process))
+    }
+
+    pub(super) fn is_plain(&self, process: &EtcdProcess) -> bool {
+        let plain = process.settings.known().is_some_and(|settings| settings.plain_urls().next().is_some());
+        plain && process.place == Place::Here && !is_http(&self.member.peer_url)
+    }
+}

@@ -1,0 +1,63 @@
+//! Checks changes of who is let in: authentication that is turned on or off, and the name that members require of each other.
+
+use super::{ClusterStart, Scope};
+use ansible_protocol::listed;
+use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_facts::{Fact, Force, Usage};
+
+impl ClusterStart<'_> {
+    /// Whether the run enables authentication on a cluster that serves.
+    pub(super) fn enables_authentication(&self, scope: Scope<'_>) -> bool {
+        let mut changes = self.seen.values().flat_map(|seen| seen.authentication_changes.iter().flatten());
+        scope.steps.auth && self.cluster.authenticates() && changes.any(|change| change == "enable authentication")
+    }
+
+    /// Refuses that while the cluster has clients for which the inventory has no user.
+    pub(super) fn locks_out(&self, scope: Scope<'_>) -> Option<Refusal> {
+        let cluster = self.cluster;
+        let usage = self.seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref());
+        let usage = usage.filter(|_| self.enables_authentication(scope) && !cluster.is_forced(Force::InUse))?;
+        let has_user = |client: &&String| {
+            cluster.consumer_prefixes.iter().any(|prefix| Usage::prefix_of(client).starts_with(prefix))
+        };
+        let mut clients: Vec<String> = usage.clients.iter().filter(|client| !has_user(client)).cloned().collect();
+        let is_active = usage.leases.count > 0 || usage.watchers > 0 || usage.writes > 0;
+        if clients.is_empty() && is_active && !cluster.has_users && cluster.consumer_prefixes.is_empty() {
+            clients.push(format!(
+                "clients with {} leases, {} watchers and {} recent writes",
+                usage.leases.count, usage.watchers, usage.writes
+            ));
+        }
+        let name = &cluster.name;
+        (!clients.is_empty()).then(|| {
+            refusal!(ClientsLockedOut, name, force = Force::InUse; "authentication would lock {} out of cluster {name}: add each to etcd_consumers, with a user that may write its keys, or set etcd_authentication: false; if they have their logins already: {force}", clients.join(", "))
+        })
+    }
+
+    /// Refuses an inventory without authentication for a cluster that has it.
+    pub(super) fn keeps_authentication(&self) -> Option<Refusal> {
+        let has_it = self
+            .seen
+            .values()
+            .any(|seen| seen.logins.as_ref().and_then(Fact::known).is_some_and(|logins| logins.enabled));
+        let name = &self.cluster.name;
+        (has_it && !self.cluster.authenticates()).then(|| {
+            refusal!(Weakens, name; "etcd_authentication is false, but cluster {name} has authentication, and no run takes that away: remove etcd_authentication from the inventory; to open the cluster, run sudo -i etcdctl auth disable on one of its hosts first")
+        })
+    }
+
+    /// Refuses certificates without the name that running members require of each other.
+    pub(super) fn renames_cluster(&self) -> Option<Refusal> {
+        let requires_another = self.with_data().filter_map(|(member, seen)| {
+            let (required, wanted) = (seen.configured()?.peer_name.as_ref()?, member.peer_name.as_ref()?);
+            let cluster = required.strip_prefix("quorum-peer-")?.split('.').next()?;
+            (required.split('.').next() != wanted.split('.').next() && seen.serving)
+                .then_some((member.host.as_str(), cluster))
+        });
+        let (hosts, former): (Vec<&str>, Vec<&str>) = requires_another.unzip();
+        let (former, name) = (former.first().filter(|_| self.cluster.members.len() > 1)?, &self.cluster.name);
+        Some(
+            refusal!(ClusterRenamed, name, stop = Playbook::Maintain.run().limit(name).tag("etcd_stop"); "etcd_cluster is {name}, but the members on {} belong to cluster {former}, and would reject certificates for another one: set etcd_cluster to {former}; to rename the cluster, stop it first: {stop}", listed(&hosts)),
+        )
+    }
+}

@@ -1,0 +1,154 @@
+//! Moves a running cluster from http to TLS, in rounds that each follow from the facts alone.
+//!
+//! 1. All hosts get certificates.
+//! 2. Members restart with them. They serve clients with both schemes, and can connect to peers that have TLS.
+//! 3. In one round each, a member restarts with TLS on its peer port, and its peer URL is changed in the cluster.
+//!
+//! A peer port has one scheme. So only one member at a time has another one in its file than in the cluster, or a power cut would leave
+//! no quorum.
+
+use super::{Action, ClusterStart, Scope};
+use crate::observed::Observed;
+use crate::steps::StepList;
+use ansible_protocol::listed;
+use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_facts::{DataState, Member};
+use std::collections::BTreeSet;
+
+/// The hosts whose members keep a peer URL with http.
+pub(super) type Plain = BTreeSet<String>;
+
+fn is_http(url: &str) -> bool {
+    url.starts_with("http://")
+}
+
+impl ClusterStart<'_> {
+    /// Whether the cluster has a peer URL with http for a member that is to have TLS.
+    fn is_plain(&self, member: &Member, seen: &Observed) -> bool {
+        let listed = self.live.as_ref().and_then(|live| Self::listed(live, seen));
+        let urls = listed.map_or_else(|| seen.last_peer_urls(), |listed| &listed.peer_urls);
+        member.security.plain_clients && seen.data.state == DataState::Member && urls.iter().any(|url| is_http(url))
+    }
+
+    fn plain(&self) -> Plain {
+        self.members_seen()
+            .filter(|(member, seen)| self.is_plain(member, seen))
+            .map(|(member, _)| member.host.clone())
+            .collect()
+    }
+
+    /// Those that the inventory was read with.
+    pub(super) fn kept_plain(&self) -> Plain {
+        let kept = self.cluster.members.iter().filter(|member| member.security.tls && is_http(&member.peer_url));
+        kept.map(|member| member.host.clone()).collect()
+    }
+
+    pub(super) fn migrates(&self) -> bool {
+        !self.plain().is_empty() || !self.kept_plain().is_empty()
+    }
+
+    /// Whether this round gives the member a peer URL with TLS.
+    pub(super) fn switches(&self, member: &Member, seen: &Observed) -> bool {
+        self.is_plain(member, seen) && !is_http(&member.peer_url)
+    }
+
+    /// Whether the first round is due. Until it has ended, no configuration file may name the certificates.
+    fn lacks_certificates(&self) -> bool {
+        self.members_seen().any(|(_, seen)| self.certifies(seen) && !seen.client_urls.iter().any(|url| !is_http(url)))
+    }
+
+    /// Whether all members can connect to a peer that has TLS.
+    fn is_prepared(&self) -> bool {
+        self.seen.values().all(|seen| seen.serving && seen.client_urls.iter().any(|url| !is_http(url)))
+    }
+
+    /// Without the member that switches next. The leader is the last one.
+    fn without_next(&self, mut plain: Plain) -> Plain {
+        let leads = |host: &&String| {
+            self.live
+                .as_ref()
+                .is_some_and(|live| self.seen.get(host.as_str()).is_some_and(|seen| seen.data.member_id == live.leader))
+        };
+        if let Some(next) = plain.iter().min_by_key(leads).cloned() {
+            plain.remove(&next);
+        }
+        plain
+    }
+
+    /// Those that this round needs instead of [`Self::kept_plain`].
+    pub(super) fn other_round(&self) -> Option<Plain> {
+        let (plain, kept) = (self.plain(), self.kept_plain());
+        let has_begun = |host: &&String| {
+            let configured = self.seen.get(host.as_str()).and_then(Observed::configured);
+            configured.is_some_and(|settings| !settings.advertise_peer_urls.iter().any(|url| is_http(url)))
+        };
+        let waiting: Plain = plain.iter().filter(|host| !has_begun(host)).cloned().collect();
+        let wanted = if waiting != plain || !self.is_prepared() {
+            waiting
+        } else if kept.is_subset(&plain) && plain.len() - kept.len() == 1 {
+            kept.clone()
+        } else {
+            self.without_next(plain)
+        };
+        (wanted != kept).then_some(wanted)
+    }
+
+    /// Those of the round after this one, if it succeeds.
+    pub(super) fn next_round(&self) -> Plain {
+        if self.lacks_certificates() { self.kept_plain() } else { self.without_next(self.kept_plain()) }
+    }
+
+    /// Removes the steps that have to wait for a later round.
+    pub(super) fn restrict_to_round(&self, steps: &mut StepList<Action>) {
+        use Action::{CopyCertificatesFirst, CreateCa, InstallCertificate, RenewCa, RequestCertificate};
+        let certifies = |action| {
+            matches!(action, CopyCertificatesFirst | RequestCertificate | CreateCa | RenewCa | InstallCertificate)
+        };
+        let restarts = |action| {
+            matches!(
+                action,
+                Action::Configure
+                    | Action::RestrictPeers
+                    | Action::StartAll
+                    | Action::Start
+                    | Action::PlanRestarts
+                    | Action::MoveMember
+                    | Action::Predict
+            )
+        };
+        let only_certifies = self.lacks_certificates();
+        steps.retain_on(&self.cluster.hosts, |action| {
+            action <= Action::PlanAgain || certifies(action) || restarts(action) && !only_certifies
+        });
+    }
+
+    /// Refuses to move only a part of the cluster.
+    pub(super) fn incomplete(&self, scope: Scope<'_>) -> Option<Refusal> {
+        let name = &self.cluster.name;
+        let converge = Playbook::Etcd.run().limit(name);
+        let outside: Vec<&str> = self.outside().collect();
+        let bare: Vec<&str> = self
+            .members_seen()
+            .filter(|(_, seen)| seen.data.state != DataState::Member)
+            .map(|(member, _)| member.host.as_str())
+            .collect();
+        let cause = if !self.migrates() {
+            return None;
+        } else if !outside.is_empty() {
+            format!("{} is unreachable or left out by -l: run it for all hosts", listed(&outside))
+        } else if !bare.is_empty() {
+            format!("{} has no member: take it out of the inventory for now, and run", listed(&bare))
+        } else if !(scope.steps.conf && scope.steps.certify && scope.steps.launch) || scope.steps.rotate {
+            "the run's tags select other steps: run it without tags".to_owned()
+        } else if let Some(unknown) = self.not_in_the_inventory() {
+            format!("{unknown}; then run")
+        } else if scope.round > 4 * (self.cluster.hosts.len() + 2) {
+            "its members do not keep their changes: look at their journals, and run".to_owned()
+        } else {
+            return None;
+        };
+        Some(
+            refusal!(MigrationIncomplete, name, converge = converge; "cluster {name} is to move to TLS, but {cause}: {converge}"),
+        )
+    }
+}

@@ -1,0 +1,168 @@
+//! Plans `state=takeover`: members that another installer has set up get this collection's unit, one of each cluster at a time.
+
+/// Compares a running member with the inventory.
+mod comparison;
+
+use crate::answers::Answers;
+use crate::hosts::{self, Purpose};
+use crate::observed::{Live, Observed};
+use crate::room;
+use crate::status::{ClusterStatus, size};
+use crate::steps::{Name, StepList, Task};
+use ansible_protocol::{Context, Failure, Object, Outcome};
+use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, Instance, Member};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// The request, with the facts.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    /// The results of `etcd_info`.
+    observed: Answers,
+    /// The results of `etcd_adopt`.
+    instances: Answers<Vec<Instance>>,
+    /// The hosts, as `etcd_inventory` returned them.
+    desired: BTreeMap<String, Desired>,
+}
+
+/// What belongs on a host.
+#[derive(Debug, Deserialize)]
+struct Desired {
+    configuration: Configuration,
+    copies: Vec<Object>,
+}
+
+#[derive(Debug, Deserialize)]
+struct Configuration {
+    config: Object,
+}
+
+/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+enum Action {
+    Snapshot,
+    TakeOver { wave: usize },
+}
+
+/// The result.
+#[derive(Serialize)]
+struct Planned<'a> {
+    steps: Vec<Task<Action>>,
+    table: Vec<String>,
+    /// The `initial-cluster-token` of each host.
+    tokens: BTreeMap<&'a str, &'a str>,
+}
+
+pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let (mut steps, mut tokens) = (StepList::default(), BTreeMap::new());
+    findings.problems.extend(hosts::one_machine(&request.observed));
+    for cluster in request.clusters.values() {
+        let status = ClusterStatus::new(cluster, &request.observed, findings);
+        let members = match members(request, &status) {
+            Ok(members) => members,
+            Err(problems) => {
+                findings.problems.extend(problems);
+                continue;
+            }
+        };
+        let token = members
+            .iter()
+            .find_map(|(_, _, instance)| instance.text("initial-cluster-token"))
+            .unwrap_or("etcd-cluster");
+        let mut due: Vec<_> = members.into_iter().filter(|(_, _, instance)| !instance.managed).collect();
+        findings.problems.extend(comparison::problems(cluster, &due, &request.desired));
+        let Some(live) = status.live.as_ref().filter(|_| !due.is_empty()) else {
+            findings.problems.extend(status.outage().into_iter().filter(|_| !due.is_empty()));
+            continue;
+        };
+        findings.problems.extend(unfit(&status, live));
+        due.sort_by_key(|(_, seen, _)| seen.data.member_id == live.leader);
+        for (wave, (member, _, instance)) in due.into_iter().enumerate() {
+            let host = member.host.as_str();
+            if wave == 0 {
+                let saving = format!("saving a snapshot of {}", size(room::largest_database(live).unwrap_or(0)));
+                steps
+                    .add(Action::Snapshot, host)
+                    .changes(format!("save cluster {}", cluster.name), "before its first member restarts")
+                    .announce(saving);
+            }
+            let why = format!("another installer has written {}", instance.unit.as_deref().unwrap_or_default());
+            steps.add(Action::TakeOver { wave }, host).changes(format!("take over {}", member.name), why);
+            tokens.insert(host, cluster.token.as_deref().unwrap_or(token));
+        }
+    }
+    findings.report()?;
+    let mut summary = steps.summary(|_| !context.check_mode);
+    summary.extend(if steps.is_empty() {
+        vec!["all members have this collection's unit already".to_owned()]
+    } else if context.check_mode {
+        Vec::new()
+    } else {
+        vec![
+            "the old units and the files that were replaced are in /var/lib/etcd-takeover/before on each host"
+                .to_owned(),
+            format!(
+                "stop running the old installer's tasks for etcd, which would undo this; from now on: {}",
+                Playbook::Etcd
+            ),
+        ]
+    });
+    let mut tasks = steps.tasks_with_table(context.check_mode);
+    tasks.extend(Task::printing(Name::Summarize, summary));
+    Ok(Outcome::new(false).with_fields(Planned { steps: tasks, table: steps.table(), tokens }))
+}
+
+/// A member with the facts of its host, and its process.
+type Running<'a, 'b> = (&'a Member, &'b Observed, &'a Instance);
+
+/// All members, or why some cannot be taken over.
+fn members<'a, 'b>(request: &'a Request, status: &'b ClusterStatus<'a>) -> Result<Vec<Running<'a, 'b>>, Vec<Refusal>> {
+    let name = &status.cluster.name;
+    let mut causes: BTreeMap<String, Vec<&str>> = BTreeMap::new();
+    let mut members = Vec::new();
+    for member in &status.cluster.members {
+        let host = member.host.as_str();
+        let mut refuse = |cause: String| causes.entry(cause).or_default().push(host);
+        let Some((seen, instances)) = status.seen.get(host).zip(request.instances.found.get(host)) else {
+            let why = if request.instances.asked(host) {
+                request.instances.why_unknown(host)
+            } else {
+                "is left out by -l".to_owned()
+            };
+            refuse(format!("the host {why}: run it for all hosts of the cluster"));
+            continue;
+        };
+        let Some(instance) =
+            instances.iter().find(|instance| seen.data.member_id.as_ref() == Some(&instance.member_id))
+        else {
+            refuse(format!(
+                "no etcd runs with the data in {}: start the member, or have an inventory written that describes it: {}",
+                member.data_dir,
+                Playbook::Adopt
+            ));
+            continue;
+        };
+        for why in instance.obstacles().into_iter().filter(|_| !instance.managed) {
+            refuse(format!("{why}; status, diagnosis, backups and defragmentation work without a takeover"));
+        }
+        members.push((member, seen, instance));
+    }
+    let refusal = |(cause, hosts): (String, Vec<&str>)| refusal!(TakeoverImpossible, hosts.join(","); "the member of cluster {name} on {} cannot be taken over: {cause}", ansible_protocol::listed(&hosts));
+    if causes.is_empty() { Ok(members) } else { Err(causes.into_iter().map(refusal).collect()) }
+}
+
+/// Why no member of a cluster that serves may restart.
+fn unfit(status: &ClusterStatus<'_>, live: &Live) -> Vec<Refusal> {
+    let name = &status.cluster.name;
+    let mut problems = hosts::problems(status.cluster, &status.seen, Purpose::Repair);
+    // The takeover moves the drop-ins of the old unit away.
+    problems.retain(|problem| !matches!(problem.code, Code::NotTakenOver | Code::DropIn));
+    problems.extend(status.alarms());
+    let down = live.members.iter().filter(|listed| !listed.healthy);
+    problems.extend(down.map(|listed| refusal!(TakeoverImpossible, name; "{} of cluster {name} does not serve: bring it back first", listed.label())));
+    problems.extend(status.unknown_members().map(|listed| refusal!(TakeoverImpossible, name; "{} of cluster {name} is not in the inventory: add its host", listed.label())));
+    problems
+}

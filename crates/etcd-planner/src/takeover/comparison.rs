@@ -1,0 +1,102 @@
+//! Checks that a takeover changes only how a member is started.
+
+use super::{Desired, Running};
+use ansible_protocol::listed;
+use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_cluster::membership::address::same_url;
+use etcd_config::version::{KNOWN, Version};
+use etcd_config::{catalogue, file, flags};
+use etcd_facts::{CertMethod, Cluster, Force, Instance};
+use std::collections::BTreeMap;
+
+/// Refuses an inventory that does not describe these members. Hosts with the same difference share a message.
+pub(super) fn problems(
+    cluster: &Cluster,
+    due: &[Running<'_, '_>],
+    desired: &BTreeMap<String, Desired>,
+) -> Vec<Refusal> {
+    let mut found: BTreeMap<(bool, String), Vec<&str>> = BTreeMap::new();
+    let mut problems = Vec::new();
+    for running @ (member, seen, instance) in due {
+        let Some(desired) = desired.get(&member.host) else { continue };
+        let identity = identity(running, desired);
+        let settings =
+            settings(instance, desired).filter(|_| identity.is_empty() && !member.is_forced(Force::Settings));
+        for difference in identity.into_iter().map(|text| (false, text)).chain(settings.map(|text| (true, text))) {
+            found.entry(difference).or_default().push(&member.host);
+        }
+        let error = seen
+            .certificate_request
+            .as_ref()
+            .and_then(|request| request.error.as_ref())
+            .filter(|_| member.security.copies());
+        problems.extend(error.map(|error| refusal!(CertificateFailed, member.host; "{}: {error}", member.host)));
+    }
+    let name = &cluster.name;
+    problems.extend(found.into_iter().map(|((is_setting, difference), hosts)| {
+        let hosts = listed(&hosts);
+        let refusal = refusal!(TakeoverDiffers, name, adopt = Playbook::Adopt; "on {hosts}, {difference}: correct the inventory, or have one written that describes cluster {name}: {adopt}");
+        if is_setting { refusal.or("to accept that:", Force::Settings) } else { refusal }
+    }));
+    problems
+}
+
+/// Differences that other members or clients would not survive.
+fn identity((member, seen, instance): &Running<'_, '_>, desired: &Desired) -> Vec<String> {
+    let name = instance.text("name").unwrap_or("default");
+    let mut differences = Vec::new();
+    let mut note = |differs: bool, text: String| differences.extend(differs.then_some(text));
+    note(name != member.name, format!("the member is named {name}, not {}", member.name));
+    let peer_urls = instance.peer_urls();
+    note(
+        !peer_urls.iter().any(|url| same_url(url, &member.peer_url)),
+        format!("the member has the peer URL {}, not {}", peer_urls.join(","), member.peer_url),
+    );
+    note(!seen.serving, format!("the member does not serve at {}", member.client_url));
+    let (running, selected) =
+        (instance.version.as_deref().unwrap_or("unknown"), seen.version.as_deref().unwrap_or("none"));
+    note(running != selected, format!("etcd {running} runs, and etcd_binary selects {selected}"));
+    note(
+        running.parse::<Version>().is_ok_and(|version| version.series() < KNOWN.oldest),
+        format!("etcd {running} is too old"),
+    );
+    let authenticates = instance.authentication.known().copied().unwrap_or(member.security.authentication);
+    note(
+        authenticates != member.security.authentication,
+        format!("etcd_authentication must be {authenticates}, as in the cluster"),
+    );
+    note(
+        instance.text("wal-dir") != member.wal_dir.as_deref(),
+        "wal-dir in etcd_config_extra must be that of the member".to_owned(),
+    );
+    // The first copy is for clients, and the last one for peers.
+    let copies = [desired.copies.first(), desired.copies.last()];
+    let keeps = flags::SECTIONS.iter().zip(copies).all(|(section, copy)| {
+        [("cert-file", "certificate_src"), ("key-file", "key_src"), ("trusted-ca-file", "ca_src")].iter().all(
+            |(key, option)| {
+                instance
+                    .text(&format!("{section}/{key}"))
+                    .is_none_or(|path| copy.and_then(|copy| copy.get(*option)).is_some_and(|source| source == path))
+            },
+        )
+    });
+    note(
+        member.security.tls && !(keeps && member.security.method == CertMethod::Files),
+        "a takeover keeps the member's certificates, so etcd_cert_method must be files, with etcd_cert_remote_src and their paths".to_owned(),
+    );
+    differences
+}
+
+/// The other settings that would change.
+fn settings(instance: &Instance, desired: &Desired) -> Option<String> {
+    let version: Option<Version> = instance.version.as_ref().and_then(|version| version.parse().ok());
+    let effective = |config| {
+        flags::effective(
+            &version.map_or_else(|| Clone::clone(config), |version| catalogue::translate(version, config).0),
+        )
+    };
+    let mut keys = file::changed_keys(&effective(&instance.config), &effective(&desired.configuration.config));
+    keys.extend(instance.untranslated.iter().cloned());
+    keys.extend(instance.drop_ins.iter().map(|path| path.display().to_string()));
+    (!keys.is_empty()).then(|| format!("the takeover would change or drop {}", keys.join(", ")))
+}

@@ -1,0 +1,19 @@
+//! The variables of role `etcd_adopt`.
+
+use crate::{Read, Role, Variable};
+use ansible_protocol::Kind;
+
+pub(crate) const ROLE: Role = Role {
+    name: "etcd_adopt",
+    summary: "Describes etcd clusters that others have installed, and takes them over",
+    description: &[
+        "Reads the running processes, and writes an inventory that describes their clusters. That changes nothing on the hosts.",
+        "With that inventory, the tag C(etcd_takeover) gives the members this collection's unit and configuration, one at a time.",
+    ],
+    variables: &[Variable::new(
+        "etcd_adopt_inventory",
+        Kind::Path,
+        &["The inventory to write on the controller. By default C(etcd-adopted.yml) in the current directory."],
+    )
+    .read(Read::No)],
+};

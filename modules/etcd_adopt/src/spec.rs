@@ -1,0 +1,59 @@
+//! The option table and documentation.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
+
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_adopt",
+    summary: "Describes running etcd members, however they were installed",
+    description: &[
+        "Reads the arguments, the environment and the configuration file of each etcd process, and asks it for its members. Changes nothing on a host.",
+    ],
+    options: &[
+        Opt::new(
+            "state",
+            Kind::Str,
+            &[
+                "V(inspected), on a host: returns its instances of etcd.",
+                "V(described), on the controller: writes an inventory for the clusters in O(observed).",
+            ],
+        )
+        .choices(&["inspected", "described"])
+        .default(Default::Str("inspected")),
+        Opt::new(
+            "read",
+            Kind::Dict,
+            &[
+                "Options to fill with what a task registered on the hosts of the batch: the option's name, and that of the variable.",
+            ],
+        ),
+        Opt::new("observed", Kind::Dict, &["The result of O(state=inspected) on each host."])
+            .default(Default::EmptyDict),
+        Opt::new("connections", Kind::Dict, &["For each host, the variables with which Ansible connects to it."])
+            .default(Default::EmptyDict),
+        Opt::new("dest", Kind::Path, &["The inventory to write. A file with another content is never replaced."]),
+    ],
+    fragments: &[],
+    rules: &[Rule::RequiredIf("state", "described", &["dest"])],
+    check_mode: Support::Full,
+    diff_mode: Support::Full,
+    notes: &["It needs root to read the environment of a process."],
+    examples: r"
+- name: Find out how etcd runs on the host
+  quorum.etcd.etcd_adopt:
+    state: inspected
+  register: found
+",
+    returns: &[
+        Ret::new(
+            "etcd",
+            "list",
+            "With O(state=inspected), the instances: each with its C(unit), C(version), C(data_dir), C(member_id), C(cluster_id), C(members), C(authentication), its settings as C(config), and those that a configuration file cannot have as C(untranslated).",
+        ),
+        Ret::new("inventory", "str", "With O(state=described), the content of O(dest)."),
+        Ret::new(
+            "report",
+            "list",
+            "With O(state=described), lines about the clusters, what cannot be carried over, and the next steps.",
+        ),
+    ],
+};

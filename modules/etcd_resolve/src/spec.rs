@@ -1,0 +1,32 @@
+//! The option table and documentation.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
+
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_resolve",
+    summary: "Resolves host names on a host",
+    description: &[
+        "Changes nothing. M(quorum.etcd.etcd_inventory) chooses the addresses of members from the results of all hosts of a cluster.",
+    ],
+    options: &[
+        Opt::new("names", Kind::List(&Kind::Str), &["The host names."]).required(),
+        Opt::new("config_file", Kind::Path, &["The member's configuration file, which need not exist."])
+            .default(Default::Str("/etc/etcd/etcd.conf")),
+    ],
+    fragments: &[],
+    rules: &[],
+    check_mode: Support::Full,
+    diff_mode: Support::NotApplicable,
+    notes: &[],
+    examples: r"
+- name: Find out what the host's name means there
+  quorum.etcd.etcd_resolve:
+    names: ['{{ inventory_hostname }}']
+  register: resolved
+",
+    returns: &[Ret::new("etcd", "dict", "What the host knows.").contains(&[
+        Ret::new("addresses", "list", "The IP addresses of its interfaces."),
+        Ret::new("names", "dict", "The IP addresses of each name; none for a name that it does not know."),
+        Ret::new("members", "dict", "The peer URL of each member in O(config_file), by its name."),
+    ])],
+};

@@ -1,0 +1,25 @@
+---
+# A move to TLS and a rotation of the CA take several rounds, each with a plan of its own.
+- name: Begin round {{ _etcd_plan.next_round.number }}
+  ansible.builtin.set_fact:
+    _etcd_round: "{{ _etcd_plan.next_round.number }}"
+    _etcd_plain_peers: "{{ _etcd_plan.next_round.plain_peers }}"
+
+- name: Read the inventory again
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: inventory.yml
+    rolespec_validate: false
+    public: false
+  vars:
+    _etcd_configures: true
+
+- name: Inspect the cluster
+  ansible.builtin.import_tasks: inspect.yml
+
+- name: Plan the round, and carry it out
+  ansible.builtin.import_tasks: plan_again.yml
+
+- name: Continue with the next round
+  ansible.builtin.include_tasks: round.yml
+  when: _etcd_continues

@@ -1,0 +1,8 @@
+---
+- name: Describe the clusters
+  ansible.builtin.include_tasks: describe.yml
+  when: "'etcd_takeover' not in ansible_run_tags"
+
+- name: Take the members over
+  ansible.builtin.import_tasks: takeover.yml
+  tags: [never, etcd_takeover]

@@ -1,0 +1,38 @@
+---
+- name: Take over the member
+  when: inventory_hostname in _etcd_adopt_step.hosts
+  block:
+    - name: Save the old unit and its files
+      quorum.etcd.etcd_service:
+        state: takeover_prepared
+
+    - name: Copy the certificates
+      ansible.builtin.import_role:
+        name: quorum.etcd.etcd_common
+        tasks_from: copy_certificates.yml
+        rolespec_validate: false
+        public: false
+      when: not ansible_check_mode
+
+    # The data keeps its owner while the old process runs.
+    - name: Write the configuration, and the new unit beside the old files
+      quorum.etcd.etcd_conf:
+        directories: "{{ _etcd_member.configuration.directories | selectattr('path', 'eq', '/etc/etcd') + [{'path': _etcd_adopt_unit | dirname}] }}"
+        config: "{{ _etcd_member.configuration.config | combine({'initial-cluster-token': _etcd_adopt_plan.tokens[inventory_hostname]}) }}"
+        files: "{{ _etcd_adopt_files }}"
+        root_password: "{{ _etcd_parsed_root_password }}"
+        etcd_binary: "{{ _etcd_member.configuration.etcd_binary }}"
+        translate: true
+
+    # A single call, so that a member that does not serve gets its old unit back even if the controller has died.
+    - name: Restart the member with the new unit, and wait until it serves
+      quorum.etcd.etcd_service:
+        state: taken_over
+  rescue:
+    - name: Put the old files back
+      quorum.etcd.etcd_service:
+        state: takeover_settled
+
+    - name: Report why it was not taken over
+      ansible.builtin.fail:
+        msg: "{{ ansible_failed_result.msg | default('see above') }}"

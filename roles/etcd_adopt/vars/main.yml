@@ -1,0 +1,20 @@
+---
+# Derived variables, not to be set.
+
+# What the written inventory repeats. Passwords are not among them.
+_etcd_adopt_connection_variables:
+  - ansible_connection
+  - ansible_host
+  - ansible_port
+  - ansible_user
+  - ansible_become_method
+  - ansible_private_key_file
+  - ansible_ssh_private_key_file
+  - ansible_ssh_common_args
+  - ansible_ssh_extra_args
+
+# Where the new unit waits until the member has stopped.
+_etcd_adopt_unit: /var/lib/etcd-takeover/etcd.service
+_etcd_adopt_files: >-
+  {{ _etcd_member.configuration.files | rejectattr('path', 'eq', '/etc/systemd/system/etcd.service') | list
+  + _etcd_member.configuration.files | selectattr('path', 'eq', '/etc/systemd/system/etcd.service') | map('combine', {'path': _etcd_adopt_unit}) | list }}

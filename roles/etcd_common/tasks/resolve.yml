@@ -1,0 +1,32 @@
+---
+# Hosts that cannot be asked are reported by the next task that needs them. The others may know their addresses.
+- name: Resolve the names on the host
+  quorum.etcd.etcd_resolve:
+    names: "{{ _etcd_inventory.unresolved.names }}"
+  ignore_unreachable: true
+  ignore_errors: true
+  register: _etcd_looked_up  # noqa: var-naming[no-role-prefix]
+
+# A loop on one host, because with run_once an unreachable host would end the run for all.
+- name: Resolve the names on members not in this run
+  quorum.etcd.etcd_resolve:
+    names: "{{ _etcd_inventory.unresolved.names }}"
+  loop: "{{ _etcd_inventory.unresolved.hosts | reject('in', ansible_play_batch) if inventory_hostname == ansible_play_batch[0] else [] }}"
+  delegate_to: "{{ item }}"
+  ignore_unreachable: true
+  ignore_errors: true
+  register: _etcd_looked_up_outside  # noqa: var-naming[no-role-prefix]
+
+- name: Keep the answers for all later tasks
+  ansible.builtin.set_fact:
+    _etcd_resolved:  # noqa: var-naming[no-role-prefix]
+      asked: "{{ _etcd_inventory.unresolved }}"
+      results: >-
+        {{ ansible_play_batch | zip(ansible_play_batch | map('extract', hostvars) | map(attribute='_etcd_looked_up.etcd', default={})) | list
+        + _etcd_outside | map(attribute='item') | zip(_etcd_outside | map(attribute='etcd', default={})) | list }}
+  vars:
+    _etcd_outside: "{{ _etcd_looked_up_outside.results | default([]) }}"
+  run_once: true
+
+- name: Read the inventory with the addresses
+  ansible.builtin.import_tasks: read_inventory.yml

@@ -1,0 +1,137 @@
+//! Clusters that others have installed: the inventory that describes them, and their takeover.
+
+use crate::run::{Run, call};
+use crate::verdict::{Verdict, says};
+use crate::{FIRST, HOSTS, SECOND, THIRD};
+use ansible_protocol::{Failure, Outcome};
+use etcd_adopt::EtcdAdopt;
+use etcd_advice::Code;
+use serde_json::{Value, json};
+use test_case::test_case;
+
+/// Members with http that a unit starts with flags, and the inventory that the recordings have.
+fn foreign() -> Run {
+    crate::hardening::plain().edit(|_, facts| facts["host"]["processes"]["known"][0]["config_file"] = Value::Null)
+}
+
+/// What `etcd_adopt` registers on these hosts, after a change of each instance.
+fn instances(change: impl Fn(&mut Value)) -> Value {
+    let run = foreign();
+    let result = |host: &str| {
+        let facts = run.recording.result(host, "member")["etcd"].take();
+        let config = json!({
+            "name": facts["cluster"]["local_member"]["name"], "data-dir": "/data/etcd", "election-timeout": 5000, "snapshot-count": 5000,
+            "listen-client-urls": format!("http://{host}:2379,http://127.0.0.1:2379"), "advertise-client-urls": format!("http://{host}:2379"),
+            "listen-peer-urls": format!("http://{host}:2380"), "initial-cluster-token": "theirs",
+        });
+        let mut instance = json!({
+            "unit": "etcd.service", "managed": false, "drop_ins": [], "static_pod": false, "binary": null, "version": facts["version"],
+            "data_dir": "/data/etcd", "member_id": facts["data"]["member_id"], "cluster_id": facts["data"]["cluster_id"], "config": config,
+            "untranslated": [], "members": facts["host"]["members"]["known"], "learner": false, "authentication": { "known": true },
+        });
+        change(&mut instance);
+        (host.to_owned(), json!({ "etcd": [instance] }))
+    };
+    Value::Object(HOSTS.into_iter().map(result).collect())
+}
+
+fn describe(run: &Run, instances: &Value) -> Result<Outcome, Failure> {
+    call::<EtcdAdopt>(json!({ "state": "described", "observed": instances, "dest": run.path("adopted.yml") }))
+}
+
+/// The run with the inventory that was written for these instances.
+fn described(instances: &Value) -> Run {
+    let mut run = foreign();
+    let text = describe(&run, instances).accepted()["inventory"].take();
+    let group = etcd_config::file::parse(text.as_str().unwrap()).unwrap()["etcd"].take();
+    run.hosts = group["hosts"].as_object().cloned().unwrap();
+    run.set(group["vars"].clone())
+}
+
+#[test]
+fn the_written_inventory_is_accepted_for_a_takeover() {
+    let instances = instances(|_| ());
+    let plan = described(&instances).take_over(&instances).accepted();
+    let steps: Vec<(&Value, &Value)> =
+        plan["steps"].as_array().unwrap().iter().map(|step| (&step["name"], &step["hosts"])).collect();
+    let changes: Vec<_> = steps.into_iter().filter(|(name, _)| *name == "snapshot" || *name == "take_over").collect();
+    // The first host has the leader.
+    assert_eq!(
+        json!(changes),
+        json!([["snapshot", [SECOND]], ["take_over", [SECOND]], ["take_over", [THIRD]], ["take_over", [FIRST]]])
+    );
+    assert_eq!(plan["tokens"][FIRST], "theirs");
+}
+
+#[test]
+fn only_a_takeover_changes_them() {
+    let run = described(&instances(|_| ()));
+    run.converge().refused(&[Code::NotTakenOver], &["./etcd-adopt.yml -l etcd -t etcd_takeover"]);
+    run.remove().refused(&[Code::NotTakenOver], &[]);
+    run.recover().refused(&[Code::NotTakenOver], &[]);
+    run.maintain("etcd_stop").refused(&[Code::NotTakenOver], &[]);
+    assert_eq!(run.backup().accepted()["unmanaged"], json!(HOSTS));
+}
+
+#[test_case("etcd_authentication", json!(false), "etcd_authentication must be true"; "authentication")]
+#[test_case("etcd_peer_port", json!(3380), "has the peer URL http://192.0.2.11:2380"; "peer URL")]
+fn a_takeover_keeps_what_others_depend_on(name: &str, value: Value, cause: &str) {
+    let instances = instances(|_| ());
+    described(&instances)
+        .set(json!({ name: value }))
+        .force("settings")
+        .take_over(&instances)
+        .refused(&[Code::TakeoverDiffers], &[cause]);
+}
+
+#[test]
+fn settings_are_dropped_only_by_force() {
+    let instances = instances(|instance| instance["untranslated"] = json!(["client-crl-file"]));
+    says(
+        &describe(&foreign(), &instances).accepted()["report"],
+        &["not carried over: the setting client-crl-file", "etcd_force=settings"],
+    );
+    let run = described(&instances).set(json!({ "etcd_heartbeat_interval": 150 }));
+    run.take_over(&instances)
+        .refused(&[Code::TakeoverDiffers], &["heartbeat-interval, client-crl-file", "-e etcd_force=settings"]);
+    run.force("settings").take_over(&instances).accepted();
+}
+
+#[test]
+fn static_pods_and_parts_of_a_cluster_are_not_taken_over() {
+    let (pods, units) = (instances(|instance| instance["static_pod"] = json!(true)), instances(|_| ()));
+    described(&pods).take_over(&pods).refused(&[Code::TakeoverImpossible], &["it is a static pod", "backups"]);
+    described(&units).limit(&[FIRST]).take_over(&units).refused(&[Code::TakeoverImpossible], &["run it for all hosts"]);
+}
+
+#[test]
+fn no_inventory_is_empty_overwritten_or_a_template() {
+    let run = foreign();
+    describe(&run, &json!({ FIRST: { "etcd": [] } })).refused(&[Code::NothingToAdopt], &["no member runs there"]);
+    let template = instances(|instance| instance["config"]["name"] = json!("{{ 1 }}"));
+    describe(&run, &template).refused(&[Code::NothingToAdopt], &["as a template"]);
+    assert!(describe(&run, &instances(|_| ())).unwrap().changed);
+    assert!(!describe(&run, &instances(|_| ())).unwrap().changed);
+    let other = instances(|instance| instance["config"]["heartbeat-interval"] = json!(200));
+    describe(&run, &other).refused(&[Code::NothingToAdopt], &["has another content", "etcd_adopt_inventory="]);
+}
+
+#[test]
+fn a_second_instance_is_left_alone_but_keeps_its_release() {
+    let run = Run::on("healthy").edit(|_, facts| {
+        let processes = &mut facts["host"]["processes"]["known"];
+        let mut events: Value =
+            serde_json::from_str(&processes[0].to_string().replace(":2379", ":2383").replace(":2380", ":2382"))
+                .unwrap();
+        events = crate::run::merged(
+            events,
+            &json!({ "unit": "etcd-events.service", "place": "elsewhere", "config_file": null }),
+        );
+        events["command"] = json!(["/usr/local/bin/etcd"]);
+        processes.as_array_mut().unwrap().push(events);
+    });
+    assert_eq!(run.converge().accepted()["steps"], json!([]));
+    let run = run.set(json!({ "etcd_install_method": "archive", "etcd_archive": "https://example.com/etcd-v{version}.tar.gz", "etcd_version": "3.5.40" }));
+    run.upgrade().refused(&[Code::SharedExecutable], &["etcd-events.service on 192.0.2.11", "-e etcd_force=release"]);
+    run.force("release").upgrade().accepted();
+}

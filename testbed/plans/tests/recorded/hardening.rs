@@ -1,0 +1,103 @@
+//! TLS and authentication that a cluster gets, or would lose; the rotation of its CA.
+
+use crate::run::Run;
+use crate::steps::of;
+use crate::verdict::{Verdict, says};
+use crate::{FIRST, HOSTS};
+use etcd_advice::Code;
+use serde_json::{Value, json};
+
+/// A healthy cluster, with http in place of https.
+pub(crate) fn plain() -> Run {
+    Run::on("healthy").edit(|_, facts| {
+        *facts = serde_json::from_str(
+            &facts.to_string().replace("https://", "http://").replace("\"quorum-peer-etcd\"}", "null}"),
+        )
+        .unwrap();
+        facts["certificate"].take();
+        facts["certificate_request"] = json!({ "needed": true, "error": null });
+    })
+}
+
+#[test]
+fn a_new_cluster_without_tls_and_authentication() {
+    let plan = Run::on("fresh").set(json!({ "etcd_tls": false, "etcd_authentication": false })).converge().accepted();
+    says(&plan["warnings"], &["cluster etcd has no TLS", "cluster etcd has no authentication"]);
+    let steps = of(&plan["steps"], FIRST).join(" ");
+    assert!(steps.contains("start") && !steps.contains("certificate") && !steps.contains("authenticate"), "{steps}");
+}
+
+#[test]
+fn no_variable_weakens_a_cluster() {
+    let run = Run::on("healthy");
+    run.set(json!({ "etcd_tls": false })).converge().refused(&[Code::Weakens], &["remove etcd_tls from the inventory"]);
+    let both = run.set(json!({ "etcd_plain_clients": true }));
+    both.converge().refused(&[Code::Weakens], &["serve only TLS", "-e etcd_force=weaken"]);
+    both.force("weaken").converge().accepted();
+    let logins = json!({ "known": { "enabled": true, "accepted": true, "has_root": true, "empty_password": [] } });
+    let open = run.set(json!({ "etcd_authentication": false })).edit(|_, facts| facts["logins"] = logins.clone());
+    open.converge().refused(&[Code::Weakens], &["etcdctl auth disable"]);
+}
+
+#[test]
+fn a_move_to_tls_begins_with_certificates_alone() {
+    plain().converge().refused(&[Code::PlainHttp], &["set etcd_tls: false", "set etcd_plain_clients: true"]);
+    plain().set(json!({ "etcd_tls": false })).converge().accepted();
+    let run = plain().set(json!({ "etcd_plain_clients": true }));
+    let first = run.converge().accepted();
+    assert_eq!((&first["steps"], &first["next_round"]["plain_peers"]), (&json!([]), &json!(HOSTS)));
+    let second = run.with(json!({ "plain_peers": HOSTS })).converge().accepted();
+    assert_eq!(of(&second["steps"], FIRST), ["request_certificate", "install_certificate"]);
+    assert_eq!(second["next_round"]["plain_peers"], json!(HOSTS));
+}
+
+#[test]
+fn a_move_to_tls_needs_all_hosts() {
+    let run = plain().set(json!({ "etcd_plain_clients": true })).limit(&[FIRST]);
+    run.converge().refused(&[Code::MigrationIncomplete], &["left out by -l", "./etcd.yml -l etcd"]);
+}
+
+#[test]
+fn authentication_does_not_lock_a_known_client_out() {
+    let usage = Run::on("in_use").recording.result(FIRST, "usage")["etcd"]["cluster"]["usage"].take();
+    let run = Run::on("healthy").edit(|_, facts| {
+        facts["authentication_changes"] = json!(["enable authentication"]);
+        if let Some(live) = facts["cluster"].as_object_mut() {
+            live.extend([("auth".to_owned(), Value::from("off")), ("usage".to_owned(), usage.clone())]);
+        }
+    });
+    run.converge().refused(
+        &[Code::ClientsLockedOut],
+        &["Patroni cluster pg-main in /service", "etcd_consumers", "-e etcd_force=in_use"],
+    );
+    run.force("in_use").converge().accepted();
+    let with_user = |prefix: &str| {
+        run.set(
+            json!({ "etcd_consumers": [{ "name": "pg", "user": { "password": "Secret", "readwrite": [prefix] } }] }),
+        )
+    };
+    with_user("/service/other/").converge().refused(&[Code::ClientsLockedOut], &["pg-main"]);
+    let plan = with_user("/service/pg-main/").converge().accepted();
+    assert_eq!(of(&plan["steps"], FIRST)[..2], ["refresh_consumers", "authenticate"]);
+}
+
+#[test]
+fn a_rotation_needs_all_hosts_and_our_ca() {
+    let run = Run::on("healthy").tags(&["etcd_ca_rotate"]);
+    run.limit(&[FIRST])
+        .converge()
+        .refused(&[Code::RotationUnsafe], &["leaves out 192.0.2.12", "./etcd.yml -t etcd_ca_rotate"]);
+    let command =
+        json!({ "etcd_cert_method": "command", "etcd_cert_command": "sign", "etcd_ca_file": run.path("ca/ca.crt") });
+    run.set(command).converge().refused(&[Code::RotationUnsafe], &["with both CAs in etcd_ca_file"]);
+    let plan = run.converge().accepted();
+    assert_eq!((of(&plan["steps"], FIRST), &plan["next_round"]["number"]), (vec!["rotate_ca"], &json!(1)));
+}
+
+#[test]
+fn a_method_needs_its_variables() {
+    let run = Run::on("fresh").set(json!({ "etcd_cert_method": "files", "etcd_key_file": "/none/key" }));
+    run.converge().refused(&[Code::InvalidVariable], &["set etcd_cert_file and etcd_ca_file too"]);
+    let run = run.set(json!({ "etcd_cert_file": "/none/crt", "etcd_ca_file": "/none/ca" }));
+    run.converge().refused(&[Code::CertificateFailed], &["etcd_cert_file of 192.0.2.11", "cannot read /none/crt"]);
+}
