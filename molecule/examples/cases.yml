@@ -15,8 +15,8 @@ steps:
   - name: The examples that leave the cluster as it is
     prepare: |
       all sh -c 'mkdir /etc/patroni; echo "scope: pg-main" >/etc/patroni/patroni.yml'
-      {{ choose }} etcd_backup etcd_cert etcd_conf etcd_consumer etcd_diagnose etcd_info etcd_inventory etcd_maintenance etcd_perf \
-        etcd_plan etcd_preflight etcd_release:1 etcd_service:1 etcd_service:2 etcd_snapshot
+      {{ choose }} etcd_adopt etcd_backup etcd_cert etcd_conf etcd_consumer etcd_diagnose etcd_info etcd_inventory etcd_maintenance etcd_perf \
+        etcd_plan etcd_preflight etcd_release:1 etcd_resolve etcd_service:1 etcd_service:2 etcd_snapshot
     playbook: "{{ examples }}"
 
   - name: A module in a task of its own names its own options

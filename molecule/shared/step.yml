@@ -3,12 +3,14 @@
 #
 #   predicted  whether check mode runs first, and has to predict the changes
 #   writer     a list of one host, with whose certificate a client writes meanwhile; no write may fail or be lost
+#   connects   the options with which that client connects instead
 #   pending    whether the run leaves changes to the next one by design, as -t etcd_conf does
 #   unaudited  why there is nothing to audit after this green run
 - name: Start the writes
   ansible.builtin.include_tasks: writer_start.yml
   vars:
     writer: "{{ step.writer }}"
+    writer_options: "{{ step.connects | default('') }}"
   when: step.writer is defined
 
 - name: Run the case

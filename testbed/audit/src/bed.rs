@@ -21,6 +21,7 @@ pub(crate) struct Bed {
 /// An entry of hosts.json.
 #[derive(Deserialize)]
 struct Host {
+    name: String,
     address: String,
     flavour: String,
     etcd: String,
@@ -32,10 +33,18 @@ impl Bed {
         Ok(Self { name: name.to_owned(), directory, options })
     }
 
-    /// The series of etcd that the host's image has.
-    pub(crate) fn series(&self, address: &str) -> Result<String> {
+    fn host(&self, named: &str) -> Result<Host> {
         let hosts: Vec<Host> = serde_json::from_slice(&std::fs::read(self.directory.join("hosts.json"))?)?;
-        let host = hosts.iter().find(|host| host.address == address).context("the bed has no such host")?;
+        hosts.into_iter().find(|host| host.address == named || host.name == named).context("the bed has no such host")
+    }
+
+    pub(crate) fn address(&self, named: &str) -> Result<String> {
+        self.host(named).map(|host| host.address)
+    }
+
+    /// The series of etcd that the host's image has.
+    pub(crate) fn series(&self, named: &str) -> Result<String> {
+        let host = self.host(named)?;
         let series = match (host.etcd.as_str(), host.flavour.as_str()) {
             ("package" | "repository", "debian-12") => "3.4",
             ("package" | "repository", _) => "3.5",
@@ -56,13 +65,23 @@ impl Bed {
     /// Asks this member alone, with its certificate and without a login.
     pub(crate) fn etcdctl(&self, member: &Member, arguments: &[&str]) -> Result<String> {
         let tls = ["--cacert=/etc/etcd/ca.crt", "--cert=/etc/etcd/server.crt", "--key=/etc/etcd/server.key"];
-        self.on(&member.host, &[&["etcdctl", "--endpoints", &member.url()], &tls[..], &TIMEOUTS, arguments].concat())
+        self.on(
+            &member.host,
+            &[
+                &["etcdctl", "--endpoints", &member.url()][..],
+                if member.has_tls() { &tls[..] } else { &[] },
+                &TIMEOUTS,
+                arguments,
+            ]
+            .concat(),
+        )
     }
 
     /// The same, with the root password of the inventory.
     pub(crate) fn as_root(&self, member: &Member, arguments: &[&str]) -> Result<String> {
         let login = ["--user=root", "--password", member.root_password()];
-        self.etcdctl(member, &[&login, arguments].concat()).with_context(|| format!("etcdctl {}", arguments.join(" ")))
+        self.etcdctl(member, &[if member.authenticates() { &login[..] } else { &[] }, arguments].concat())
+            .with_context(|| format!("etcdctl {}", arguments.join(" ")))
     }
 
     /// The same, parsed.

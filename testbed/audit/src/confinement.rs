@@ -34,7 +34,9 @@ pub(crate) fn sandbox(bed: &Bed, member: &Member) -> Result<()> {
 
 /// From the hosts of Patroni, which have Python: etcd also compares the caller's address with its certificate.
 pub(crate) fn peer_port(bed: &Bed, member: &Member) -> Result<()> {
-    for consumer in member.consumers.iter().filter(|consumer| consumer.preset.as_deref() == Some("patroni")) {
+    for consumer in
+        member.consumers.iter().filter(|consumer| member.has_tls() && consumer.preset.as_deref() == Some("patroni"))
+    {
         let directory = &consumer.certificate.as_ref().context("Patroni has no certificate")?.directory;
         let host = consumer.addresses.first().context("Patroni has no host")?;
         bed.on(host, &["python3", "-c", PEER, directory, &member.url(), &member.peer_url()])?;

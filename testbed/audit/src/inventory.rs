@@ -1,6 +1,6 @@
 //! What the inventory asks for, as ansible-inventory reads it, with the defaults that the manual states.
 //!
-//! Hosts are named by their addresses, and groups list their hosts directly, as in the inventories of testbed/hosts.
+//! Hosts are named by their addresses or by their names in the bed, and groups list their hosts directly, as in the inventories of testbed/hosts.
 
 use crate::bed::Bed;
 use anyhow::{Context, Result, ensure};
@@ -24,7 +24,15 @@ impl Cluster {
 pub(crate) struct Member {
     #[serde(skip)]
     pub(crate) host: String,
-    etcd_seq: u32,
+    /// The address of its host.
+    #[serde(skip)]
+    pub(crate) address: String,
+    etcd_seq: Option<u32>,
+    etcd_name: Option<String>,
+    etcd_address: Option<String>,
+    etcd_tls: Option<bool>,
+    etcd_plain_clients: Option<bool>,
+    etcd_authentication: Option<bool>,
     etcd_cluster: Option<String>,
     etcd_port: Option<u16>,
     etcd_peer_port: Option<u16>,
@@ -47,15 +55,40 @@ impl Member {
     }
 
     pub(crate) fn name(&self) -> String {
-        format!("{}-{}", self.cluster(), self.etcd_seq)
+        let numbered = self.etcd_seq.map(|seq| format!("{}-{seq}", self.cluster()));
+        self.etcd_name.clone().or(numbered).unwrap_or_else(|| self.host.clone())
+    }
+
+    pub(crate) fn has_tls(&self) -> bool {
+        self.etcd_tls != Some(false)
+    }
+
+    pub(crate) fn authenticates(&self) -> bool {
+        self.etcd_authentication != Some(false)
+    }
+
+    /// The URLs that it advertises, as etcdctl lists them.
+    pub(crate) fn urls(&self) -> String {
+        let plain = (self.has_tls() && self.etcd_plain_clients == Some(true))
+            .then(|| self.url().replacen("https", "http", 1) + ",");
+        plain.unwrap_or_default() + &self.url()
+    }
+
+    /// Its URL for this machine, which knows no names of the bed.
+    pub(crate) fn url_by_address(&self) -> String {
+        self.url_at(&self.address)
+    }
+
+    fn url_at(&self, host: &str) -> String {
+        format!("{}://{host}:{}", if self.has_tls() { "https" } else { "http" }, self.etcd_port.unwrap_or(2379))
     }
 
     pub(crate) fn url(&self) -> String {
-        format!("https://{}:{}", self.host, self.etcd_port.unwrap_or(2379))
+        self.url_at(self.etcd_address.as_ref().unwrap_or(&self.address))
     }
 
     pub(crate) fn peer_url(&self) -> String {
-        format!("https://{}:{}", self.host, self.etcd_peer_port.unwrap_or(2380))
+        format!("https://{}:{}", self.address, self.etcd_peer_port.unwrap_or(2380))
     }
 
     pub(crate) fn root_password(&self) -> &str {
@@ -138,6 +171,7 @@ pub(crate) fn read(bed: &Bed) -> Result<Vec<Cluster>> {
     for host in hosts(&inventory, &inventory["etcd"]["hosts"]) {
         let variables = &inventory["_meta"]["hostvars"][&host];
         let mut member = Member::deserialize(variables).with_context(|| format!("the variables of {host}"))?;
+        member.address = bed.address(&host)?;
         member.host = host;
         for consumer in &mut member.consumers {
             consumer.addresses = hosts(&inventory, &consumer.patterns);

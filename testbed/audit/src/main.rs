@@ -74,7 +74,7 @@ fn audit(bed: &Bed, cluster: &Cluster, pending: bool) -> Vec<Result<()>> {
         results.extend(on_each(cluster, "peer port", |member| confinement::peer_port(bed, member)));
     }
     results.push(writes::check(bed, cluster).context("writes"));
-    results.push(permissions::check(bed, cluster).context("permissions"));
+    results.extend(cluster.first().authenticates().then(|| permissions::check(bed, cluster).context("permissions")));
     for consumer in &cluster.first().consumers {
         results.push(applications::check(bed, consumer).with_context(|| format!("application {}", consumer.name)));
     }

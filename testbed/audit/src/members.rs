@@ -14,7 +14,7 @@ pub(crate) fn serves(bed: &Bed, cluster: &Cluster, member: &Member) -> Result<()
 
     let list = bed.as_root(member, &["member", "list"])?;
     let found: BTreeSet<_> = list.lines().map(voter).collect();
-    let expected = cluster.members.iter().map(|member| Some((member.name(), member.url()))).collect();
+    let expected = cluster.members.iter().map(|member| Some((member.name(), member.urls()))).collect();
     ensure!(found == expected, "it lists other voters than the inventory:\n{list}");
     Ok(())
 }

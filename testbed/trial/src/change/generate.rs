@@ -1,12 +1,13 @@
 //! Random sequences of changes.
 
-use super::setup::{Account, HOSTS, Series, Setup};
+use super::setup::{Account, HOSTS, Series, Setup, Shape};
 use super::{Change, Step};
 use crate::chance::Chance;
 
-/// The first setup, whose series follows the seed from 3.4 to 3.7, and the endless steps after it.
+/// The first setup, whose series and shape follow the seed, and the endless steps after it.
 pub fn sequence(seed: u64) -> (Setup, impl Iterator<Item = Step>) {
-    let first = Setup::new(Series(4 + seed.to_le_bytes()[0] % 4));
+    let shape = Shape::ALL[usize::from(seed.to_le_bytes()[0]) % Shape::ALL.len()];
+    let first = Setup { shape, ..Setup::new(Series(4 + seed.to_le_bytes()[0] % 4)) };
     let (mut chance, mut setup) = (Chance::new(seed), first.clone());
     let steps = std::iter::from_fn(move || {
         let kinds = [procedures(&setup, &mut chance), edits(&setup, &mut chance)].concat();
@@ -49,7 +50,7 @@ fn procedures(setup: &Setup, chance: &mut Chance) -> Vec<Change> {
         // Small clusters grow rather than stay.
         chance.pick(&spare).filter(|_| members.len() < 3).map(Change::Join),
         chance.pick(&members).filter(|_| members.len() > 1).map(Change::Leave),
-        Some(Change::Authority),
+        (setup.shape != Shape::Plain).then_some(Change::Authority),
         // There is no way back to 3.4, so clusters stay there for a while.
         chance
             .pick(&series)

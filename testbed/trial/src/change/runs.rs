@@ -1,6 +1,6 @@
 //! The runs that the manual has for a step.
 
-use super::setup::{Place, Setup};
+use super::setup::{Place, Setup, Shape};
 use super::{Change, Step};
 
 /// What the operator does by hand before a run.
@@ -49,16 +49,22 @@ impl Step {
         };
         match self.change {
             Change::Address(seq) => vec![prepared(Preparation::Move(seq, address(seq)))],
+            Change::Authority if before.shape != Shape::Command => {
+                vec![Run { words: words(&["-t", "etcd_ca_rotate"]), ..whole.clone() }]
+            }
             Change::Authority => {
                 vec![prepared(Preparation::NewAuthority), whole.clone(), prepared(Preparation::DropOldAuthority)]
             }
             Change::Join(seq) => {
-                let join = Run { words: words(&["-l", &address(seq), "-e", "etcd_init=existing"]), ..whole.clone() };
+                let join = Run {
+                    words: words(&["-l", &after.host_name(seq, place), "-e", "etcd_init=existing"]),
+                    ..whole.clone()
+                };
                 [join].into_iter().chain(self.beside.map(|_| whole.clone())).collect()
             }
             Change::Leave(seq) => {
                 let asked = Setup { members: before.members.clone(), ..after.clone() };
-                first("etcd-rm.yml", words(&["-l", &address(seq), "--skip-tags", "etcd_pause"]), asked)
+                first("etcd-rm.yml", words(&["-l", &after.host_name(seq, place), "--skip-tags", "etcd_pause"]), asked)
             }
             Change::Release(_) => {
                 let mut runs = first("etcd-upgrade.yml", Vec::new(), after.clone());

@@ -34,6 +34,28 @@ pub enum Account {
     Reports,
 }
 
+/// How a cluster differs from the default.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Shape {
+    /// In nothing.
+    Usual,
+    /// The inventory has only the names of the hosts, and no group of the cluster's name.
+    Names,
+    /// It has no TLS.
+    Plain,
+    /// It has no authentication, and listens on all addresses.
+    Open,
+    /// cfssl signs its certificates.
+    Command,
+    /// Its peers have the user's own certificate, of another CA.
+    PeerFiles,
+}
+
+impl Shape {
+    /// All of them.
+    pub const ALL: [Self; 6] = [Self::Usual, Self::Names, Self::Plain, Self::Open, Self::Command, Self::PeerFiles];
+}
+
 /// Where a host's member is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Host {
@@ -64,6 +86,8 @@ pub struct Setup {
     pub archive: bool,
     /// Whether Ansible logs in as a user with sudo.
     pub sudo: bool,
+    /// It stays.
+    pub shape: Shape,
 }
 
 /// Where the hosts and the controller's files are.
@@ -100,6 +124,7 @@ impl Setup {
             series,
             archive: false,
             sudo: false,
+            shape: Shape::Usual,
         }
     }
 
@@ -112,6 +137,12 @@ impl Setup {
     /// The host with this `etcd_seq`.
     pub fn host_mut(&mut self, seq: u8) -> &mut Host {
         &mut self.hosts[usize::from(seq - 1)]
+    }
+
+    /// The name of a host in the inventory.
+    #[must_use]
+    pub fn host_name(&self, seq: u8, place: Place<'_>) -> String {
+        if self.shape == Shape::Names { format!("etcd-{seq}") } else { place.address(self.host(seq).octet) }
     }
 
     /// The password of an account.
@@ -131,10 +162,14 @@ impl Setup {
     pub fn inventory(&self, before: &Self, place: Place<'_>) -> Value {
         let member = |seq: &u8| {
             let host = self.host(*seq);
-            let variables = json!({ "etcd_seq": seq, "etcd_port": host.port, "etcd_peer_port": host.peer_port });
-            (place.address(host.octet), variables)
+            let number = (self.shape != Shape::Names).then_some(seq);
+            (
+                self.host_name(*seq, place),
+                json!({ "etcd_seq": number, "etcd_port": host.port, "etcd_peer_port": host.peer_port }),
+            )
         };
         let mut variables = self.variables();
+        self.reshape(&mut variables, place);
         if before.password(Account::Root) != self.password(Account::Root) {
             variables["etcd_root_password_previous"] = before.password(Account::Root).into();
         }
@@ -152,6 +187,40 @@ impl Setup {
             "etcd": { "hosts": self.members.iter().map(member).collect::<Map<_, _>>(), "vars": variables },
             "applications": { "hosts": { place.address(11 + HOSTS): null } },
         })
+    }
+
+    fn reshape(&self, variables: &mut Value, place: Place<'_>) {
+        let (bed, ca) = (place.bed.display(), format!("{}/files/pki/ca/ca", place.bed.display()));
+        let more = match self.shape {
+            Shape::Usual => json!({}),
+            Shape::Names => json!({ "etcd_cluster": "main" }),
+            Shape::Plain => json!({ "etcd_tls": false }),
+            Shape::Open => json!({ "etcd_authentication": false, "etcd_listen_address": "0.0.0.0" }),
+            Shape::Command => json!({
+                "etcd_cert_method": "command",
+                "etcd_ca_file": format!("{ca}.crt"),
+                "etcd_cert_command": format!("cfssl sign -ca {bed}/signing.crt -ca-key {ca}.key -config {bed}/cfssl.json -profile $ETCD_CERT_USAGE -"),
+            }),
+            Shape::PeerFiles => json!({
+                "etcd_peer_cert_file": format!("{bed}/peer.crt"),
+                "etcd_peer_key_file": format!("{bed}/peer.key"),
+                "etcd_peer_ca_file": format!("{bed}/peer-ca.crt"),
+            }),
+        };
+        variables
+            .as_object_mut()
+            .into_iter()
+            .for_each(|variables| variables.extend(more.as_object().cloned().unwrap_or_default()));
+        for consumer in
+            variables["etcd_consumers"].as_array_mut().into_iter().flatten().filter_map(Value::as_object_mut)
+        {
+            consumer.retain(|key, _| key != "certificate" || self.shape != Shape::Plain);
+            if let Some(file) =
+                consumer.get_mut("endpoints").filter(|file| self.shape == Shape::Plain && file["format"] == "patroni")
+            {
+                file["owner"] = "postgres".into();
+            }
+        }
     }
 
     fn variables(&self) -> Value {

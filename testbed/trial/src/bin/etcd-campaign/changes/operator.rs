@@ -25,6 +25,7 @@ impl<'a> Operator<'a> {
     pub(super) fn create(site: &'a Site<'a>, setup: Setup) -> Result<Self> {
         let operator = Self { site, present: setup, told: Vec::new() };
         site.install_patroni()?;
+        site.create_files(operator.present.shape)?;
         for playbook in ["etcd.yml", "etcd-backup.yml", "etcd-maintain.yml"] {
             green(operator.play(playbook, &operator.present, &[])?)?;
         }
@@ -35,7 +36,7 @@ impl<'a> Operator<'a> {
 
     /// The release and the members, for the report.
     pub(super) fn cluster(&self) -> String {
-        format!("{} on {:?}", self.present.series, self.present.members)
+        format!("{} {:?} on {:?}", self.present.series, self.present.shape, self.present.members)
     }
 
     /// Returns what happened.
@@ -124,7 +125,7 @@ impl<'a> Operator<'a> {
     fn limited(&self, whole: &Setup, words: &[String]) -> Setup {
         let mut setup = whole.clone();
         for seq in &whole.members {
-            if !words.contains(&self.site.place().address(whole.host(*seq).octet)) {
+            if !words.contains(&whole.host_name(*seq, self.site.place())) {
                 *setup.host_mut(*seq) = self.present.host(*seq);
             }
         }

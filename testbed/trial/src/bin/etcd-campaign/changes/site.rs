@@ -3,7 +3,7 @@
 use crate::bed::{Campaign, output};
 use anyhow::{Context, Result};
 use etcd_trial::change::runs::Preparation;
-use etcd_trial::change::setup::{HOSTS, Place, Series, Setup};
+use etcd_trial::change::setup::{HOSTS, Place, Series, Setup, Shape};
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
@@ -21,7 +21,22 @@ const TOOL: &str =
 const NEW_AUTHORITY: &str = "set -e; mv ca.crt old.crt
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 7300 -subj /CN=ca-$(date +%s) \
         -addext keyUsage=critical,keyCertSign,cRLSign -keyout ca.key -out new.crt
-    cat new.crt old.crt >ca.crt";
+    cat new.crt old.crt >ca.crt; cp new.crt ../../../signing.crt";
+
+/// The user's CA for cfssl, which reads only a file with one certificate.
+const CFSSL: &str = r#"set -e; mkdir -p files/pki/ca
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 7300 -subj /CN=ca \
+    -addext keyUsage=critical,keyCertSign,cRLSign -keyout files/pki/ca/ca.key -out signing.crt
+cp signing.crt files/pki/ca/ca.crt
+echo '{"signing": {"default": {"expiry": "8760h"}, "profiles": {
+    "member": {"expiry": "8760h", "usages": ["signing", "server auth", "client auth"]},
+    "client": {"expiry": "8760h", "usages": ["signing", "client auth"]}}}}' >cfssl.json"#;
+
+/// One certificate for the peers, with all addresses that a host may get in the network `$0`.
+const PEER_FILES: &str = "set -e; new='openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 365'
+$new -subj /CN=peers -addext keyUsage=critical,keyCertSign,cRLSign -keyout peer-ca.key -out peer-ca.crt
+$new -subj /CN=peer -CA peer-ca.crt -CAkey peer-ca.key -addext basicConstraints=CA:FALSE -keyout peer.key -out peer.crt \
+    -addext subjectAltName=$(seq -s, -f IP:$0.%g 11 130)";
 
 /// The hosts that can be members.
 pub(super) fn members() -> impl Iterator<Item = String> {
@@ -54,11 +69,25 @@ impl<'a> Site<'a> {
             fs::read_dir(&archives)?.flatten().filter_map(|file| release(file.file_name().to_str()?)).collect();
         let site = Self { campaign, network, bed, archives, releases };
         members().try_for_each(|host| site.on(&host, SECURE_PATH).map(drop))?;
+        site.on(APPLICATIONS, "mkdir /etc/tool")?;
         site.on(APPLICATIONS, TOOL)?;
         let copy = r#"testbed/hosts exec "$0" "$1" sh -c 'cat >/usr/bin/etcdctl; chmod +x /usr/bin/etcdctl' \
             <"$(testbed/etcd/build 3.5)/etcdctl""#;
         output(Command::new("sh").args(["-c", copy, &campaign.bed, APPLICATIONS]).current_dir(&campaign.root))?;
         Ok(site)
+    }
+
+    /// Creates the files that the user of this shape has.
+    pub(super) fn create_files(&self, shape: Shape) -> Result<()> {
+        let script = match shape {
+            Shape::Command => {
+                output(Command::new(self.campaign.root.join("testbed/setup")).arg("cfssl"))?;
+                CFSSL
+            }
+            Shape::PeerFiles => PEER_FILES,
+            Shape::Usual | Shape::Names | Shape::Plain | Shape::Open => return Ok(()),
+        };
+        output(Command::new("sh").args(["-c", script, &self.network]).current_dir(&self.bed)).map(drop)
     }
 
     pub(super) fn place(&self) -> Place<'_> {
@@ -100,11 +129,13 @@ impl<'a> Site<'a> {
 
     /// The quota that a member works with, as a client reads it in its metrics.
     pub(super) fn quota(&self, setup: &Setup, seq: u8) -> Result<f64> {
-        let host = setup.host(seq);
+        let (host, scheme) = (setup.host(seq), if setup.shape == Shape::Plain { "http" } else { "https" });
         let script = format!(
-            "python3 -c \"import ssl, urllib.request as request; tls = ssl.create_default_context(cafile='/etc/tool/ca.crt')
-tls.load_cert_chain('/etc/tool/client.crt', '/etc/tool/client.key')
-print(request.urlopen('https://{}:{}/metrics', context=tls).read().decode())\"",
+            "python3 -c \"import ssl, urllib.request as request; tls = None
+if '{scheme}' == 'https':
+    tls = ssl.create_default_context(cafile='/etc/tool/ca.crt')
+    tls.load_cert_chain('/etc/tool/client.crt', '/etc/tool/client.key')
+print(request.urlopen('{scheme}://{}:{}/metrics', context=tls).read().decode())\"",
             self.place().address(host.octet),
             host.port
         );

@@ -1,0 +1,169 @@
+---
+layout: "{{ lookup('env', 'LAYOUT') or 'autobase-http' }}"
+is_plain: "{{ layout in ['debian', 'flags', 'autobase-http'] }}"
+pki: "{{ bed_dir }}/foreign"
+# How its clients have always connected.
+client: >-
+  --endpoints {{ addresses[:3] | map('regex_replace', '^', 'http://' if is_plain else 'https://') | join(':2379,') }}:2379
+  {{ '' if is_plain else '--cacert ' ~ pki ~ '/ca.crt --cert ' ~ pki ~ '/client.crt --key ' ~ pki ~ '/client.key' }}
+tools: |
+  as_client() { "$("{{ root }}/testbed/etcd/build" 3.5)/etcdctl" {{ client }} --dial-timeout 15s --command-timeout 20s "$@"; }
+  same_members() { as_client member list | cut -d, -f1,3 | grep -v etcd-4 | cmp - {{ pki }}/members; }
+  # All that starts or configures the old members, and their processes.
+  theirs() {
+    all sh -c 'grep -ls etcd /proc/[0-9]*/comm; find /etc/etcd* /etc/default/etcd /etc/ssl/etcd /etc/kubernetes /etc/systemd/system/etcd* \
+      /etc/profile.d -type f -printf "%p %u %m " -exec sha256sum {} \; 2>/dev/null | sort'
+  }
+  events() { all systemctl show etcd-events --property=MainPID; }
+before: the members have not been taken over
+takeover: [-t, etcd_takeover]
+dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
+
+steps: "{{ guest + (pod if layout == 'kubeadm' else owner + (hardening if is_plain else [])) }}"
+
+guest:
+  - name: The inventory of the hosts alone is refused, with the way to adopt them
+    prepare: |
+      {{ tools }}
+      rm {{ bed_dir }}/group_vars/all.yml
+      members 1 2 3
+      {{ root }}/testbed/layouts {{ bed }} {{ layout }}
+      theirs >{{ pki }}/theirs
+      events >{{ pki }}/events
+    fails: true
+    says: [etcd-adopt.yml]
+
+  - name: The cluster is described
+    playbook: etcd-adopt.yml
+    args: [-e, "etcd_adopt_inventory={{ bed_dir }}/adopted.yml"]
+    says: [cluster etcd has the members, nothing was changed on the hosts, "etcd-status.yml -i {{ bed_dir }}/adopted.yml"]
+    unaudited: "{{ before }}"
+    proves: |
+      {{ tools }}
+      theirs | cmp - {{ pki }}/theirs
+      mv {{ bed_dir }}/adopted.yml {{ bed_dir }}/inventory.yml
+
+  - name: Its status and its diagnosis work without a takeover
+    playbook: etcd-status.yml
+    args: [-t, "all,etcd_diagnose", -e, etcd_status_strict=true]
+    says: [leader, another installer has set up the members, .tar.gz]
+    omits: [does not serve, differ from the inventory, ignoring]
+    unaudited: "{{ before }}"
+
+  - name: So does defragmentation
+    playbook: etcd-maintain.yml
+    args: [-t, "etcd_compact,etcd_defrag"]
+    says: [done - compact cluster etcd]
+    unaudited: "{{ before }}"
+    proves: |
+      {{ tools }}
+      theirs | cmp - {{ pki }}/theirs
+
+  - name: And backups
+    playbook: etcd-backup.yml
+    unaudited: "{{ before }}"
+    proves: all systemctl start etcd-backup
+
+pod:
+  - name: A static pod is not taken over
+    playbook: etcd-adopt.yml
+    args: "{{ takeover }}"
+    fails: true
+    recap: 0
+    says: [it is a static pod]
+
+owner:
+  - name: A member that does not come back gets its old unit and files again
+    prepare: |
+      {{ tools }}
+      theirs | grep -v ^/proc >{{ pki }}/theirs
+      # Only the new unit has that directory.
+      all sh -c 'mkdir -p /etc/systemd/system/service.d
+        printf "[Service]\nExecStartPre=/bin/test %%n != etcd.service -o ! -d /run/etcd\n" >/etc/systemd/system/service.d/break.conf'
+    restore: all sh -c 'rm /etc/systemd/system/service.d/break.conf; systemctl daemon-reload'
+    playbook: etcd-adopt.yml
+    args: "{{ takeover + dropping }}"
+    writer: [client]
+    connects: "{{ client }}"
+    fails: true
+    says: [was not taken over, it runs with its old unit and files again]
+    proves: |
+      {{ tools }}
+      theirs | grep -v ^/proc | diff - {{ pki }}/theirs
+      as_client endpoint health
+
+  - name: The members are taken over
+    playbook: etcd-adopt.yml
+    args: "{{ takeover + dropping }}"
+    writer: [client]
+    connects: "{{ client }}"
+    says: [done - take over, /var/backups/etcd/takeover-etcd]
+    proves: |
+      {{ tools }}
+      same_members
+      [[ $(as_client get --print-value-only /app/old) == written ]]
+      events | cmp - {{ pki }}/events
+
+  - name: Then a run changes nothing
+    recap: 0
+    unaudited: the last audit holds
+
+  - name: The cluster is upgraded
+    prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
+    set:
+      etcd_install_method: archive
+      etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
+      etcd_version: '3.6'
+    playbook: etcd-upgrade.yml
+    args: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
+    writer: [client]
+    connects: "{{ client }}"
+    unaudited: the next step is audited
+
+  - name: It grows, with a certificate of its own CA
+    prepare: |
+      cd {{ bed_dir }}
+      own="etcd_name: etcd-4, etcd_version: '$(ls releases | sed -n 's/^etcd-v\(3.6.[0-9]*\)-.*/\1/p')'"
+      {% if not is_plain %}
+      mkdir -p files/pki/ca
+      cp foreign/ca.crt foreign/ca.key files/pki/ca
+      own+=", etcd_cert_method: ca, etcd_peer_cert_file: ''"
+      {% endif %}
+      sed -i "s|^  hosts:$|&\n    {{ addresses[3] }}: {$own}|" inventory.yml
+    args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
+    writer: [client]
+    connects: "{{ client }}"
+    proves: |
+      {{ tools }}
+      same_members
+
+hardening:
+  - name: TLS alone would lock its clients out
+    set: {etcd_tls: true}
+    fails: true
+    recap: 0
+    says: ["to move to TLS while clients can use both, set etcd_plain_clients: true"]
+
+  - name: It moves to TLS while they go on with http
+    set: {etcd_plain_clients: true}
+    writer: [client]
+    connects: "{{ client }}"
+    says: [done - move to TLS]
+    proves: |
+      {{ tools }}
+      same_members
+
+  - name: Authentication would lock out a Patroni
+    prepare: etcdctl etcd-1 put /service/pg/leader db1
+    set: {etcd_plain_clients: false, etcd_authentication: true}
+    fails: true
+    recap: 0
+    says: [authentication would lock Patroni cluster pg in /service out of cluster etcd]
+
+  - name: With a user for it, http ends and authentication begins
+    set:
+      etcd_consumers: [{name: pg, user: {password: Pg.Secret, readwrite: [/service/pg/]}, endpoints: {path: "{{ bed_dir }}/pg.env"},
+                        certificate: {directory: "{{ bed_dir }}/pg"}}]
+    proves: |
+      {{ tools }}
+      if as_client --command-timeout 1s --dial-timeout 1s get /app/old; then exit 1; fi
