@@ -5,11 +5,14 @@ sections:
     toctree:
       - install
       - first_cluster
+      - adoption
       - pigsty
   - title: Run clusters
     toctree:
       - members
+      - addresses
       - certificates
+      - hardening
       - backups
       - upgrades
       - maintenance
