@@ -50,7 +50,7 @@ steps:
 
   - name: The cluster moves to TLS
     prepare: |
-      echo 'databases: {hosts: {"{{ addresses[3] }}": {ansible_ssh_common_args: -F {{ bed_dir }}/ssh_config}}}' >>{{ bed_dir }}/inventory.yml
+      echo 'databases: {hosts: {etcd-4: {ansible_ssh_common_args: -F {{ bed_dir }}/ssh_config}}}' >>{{ bed_dir }}/inventory.yml
     set:
       etcd_tls: true
       etcd_plain_clients: true
