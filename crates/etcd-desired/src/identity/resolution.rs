@@ -84,7 +84,7 @@ impl Resolved {
             .into_iter()
             .chain(answers().map(|(_, lookup)| lookup))
             .find_map(|lookup| address::host(lookup.members.get(question.member?)?)?.parse::<IpAddr>().ok());
-        let interfaces = own.filter(|_| question.listens).map(|own| usable(&own.addresses));
+        let interfaces = own.filter(|_| question.listens || named.is_empty()).map(|own| usable(&own.addresses));
         let has = |address: &IpAddr| interfaces.as_ref().is_none_or(|interfaces| interfaces.contains(address));
         let fitting: BTreeSet<IpAddr> = named.iter().copied().filter(has).collect();
         // A member stays where it is, unless the name says otherwise.
@@ -105,8 +105,7 @@ impl Resolved {
             Some(interfaces) => only(interfaces).ok_or_else(|| {
                 format!("{name} is unknown or loopback on all hosts, and its interfaces have {}", shown(interfaces))
             }),
-            None if own.is_none() => Err(format!("it does not answer, and no other host knows {name}")),
-            None => Err(format!("{name} is unknown or loopback on all hosts")),
+            None => Err(format!("it does not answer, and no other host knows {name}")),
         }
     }
 }
