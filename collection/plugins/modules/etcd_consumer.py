@@ -211,6 +211,13 @@ options:
         If it is not set, a numbered name in the file stays. Otherwise, the name is the one that
         M(quorum.etcd.etcd_auth) creates without its option C(numbered_users).
     type: str
+  login:
+    description:
+      - >
+        Whether its files get the user and the password. Some clients fail with them while the cluster has
+        no authentication.
+    type: bool
+    default: true
   remaining:
     description:
       - >
@@ -418,6 +425,10 @@ def main():
             },
             "username": {
                 "type": "str",
+            },
+            "login": {
+                "type": "bool",
+                "default": True,
             },
             "remaining": {
                 "type": "list",

@@ -49,6 +49,8 @@ pub struct Params {
     endpoints: Vec<String>,
     /// The user with its password. Empty if the cluster was not asked.
     username: Option<String>,
+    /// Whether its files get the user and the password.
+    login: bool,
     /// The client URLs that remain when others go away.
     remaining: Option<Vec<String>>,
     /// Options of `etcd_cert`, to find out whether a certificate is needed.
@@ -66,12 +68,13 @@ pub struct Params {
 /// # Errors
 ///
 /// The failure to report.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let problems = params.consumer.problems();
     if !problems.is_empty() {
         let msg = format!("consumer {}: {}", params.consumer.name, problems.join("; "));
         return Err(Failure::invalid_option(msg));
     }
+    params.consumer.user.take_if(|_| !params.login);
     match (&params.remaining, params.consumer.state) {
         (Some(remaining), _) => params.wait(remaining, context),
         (None, State::Absent) => params.remove(context),

@@ -16,6 +16,7 @@
 - name: Write its endpoints
   quorum.etcd.etcd_consumer:
     consumer: "{{ _etcd_parsed_consumers[_etcd_consumer.index] }}"
+    login: "{{ _etcd_member.authentication }}"
     endpoints: "{{ _etcd_consumers_plan.endpoints }}"
     username: "{{ _etcd_consumers_users[_etcd_consumer.name] | default('') }}"
   delegate_to: localhost

@@ -2,6 +2,7 @@
 - name: Inspect the consumers
   quorum.etcd.etcd_consumer:
     consumer: "{{ _etcd_parsed_consumers[item.index] }}"
+    login: "{{ _etcd_member.authentication }}"
     endpoints: "{{ _etcd_consumers_plan.endpoints }}"
     username: "{{ _etcd_consumers_users[item.name] | default('') }}"
     certificate: "{{ _etcd_consumers_own.certificates[item.number] | default(omit, true) }}"

@@ -3,6 +3,7 @@
 - name: Wait until applications know a remaining endpoint, which takes Patroni up to eleven times its ttl
   quorum.etcd.etcd_consumer:
     consumer: "{{ _etcd_parsed_consumers[item.index] }}"
+    login: "{{ _etcd_member.authentication }}"
     endpoints: "{{ _etcd_consumers_plan.remaining }}"
     remaining: "{{ _etcd_consumers_plan.remaining }}"
   loop: "{{ _etcd_consumers_plan.waits if inventory_hostname == _etcd_first else [] }}"
