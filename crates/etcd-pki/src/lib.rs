@@ -48,6 +48,8 @@ mod requested;
 mod rotation;
 /// The state `signed`.
 mod signed;
+/// A certificate for a temporary etcd.
+pub mod throwaway;
 
 pub use params::Params;
 

@@ -24,7 +24,7 @@ _etcd_backup_config:
   status_dir: /var/lib/etcd-backup
   metrics_dir: "{{ _etcd_parsed_backup_metrics_dir }}"
   # The user and the program of the drill's server.
-  user: etcd
+  user: "{{ 'nobody' if inventory_hostname in _etcd_backup_checked.unmanaged else 'etcd' }}"
   etcd: "{{ _etcd_parsed_binary }}"
   timeout: "{{ _etcd_parsed_backup_timeout | int }}"
   window: "{{ _etcd_parsed_backup_window | int }}"

@@ -1,6 +1,6 @@
-//! The scratch server: an etcd on loopback with the member's certificates, which runs as the same user.
+//! The scratch server: an etcd on loopback, which runs as the same user as the member.
 //!
-//! Snapshots contain secrets, so clients need a certificate as for the member itself, and a password if authentication is on. The
+//! Snapshots contain secrets, so clients need a certificate that only this drill has, and a password if authentication is on. The
 //! server ends with this process, even if that is killed.
 
 use super::{DATA, MEMBER};
@@ -13,6 +13,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_host::beside::{self, Beside};
 use etcd_host::programs;
 use etcd_host::snapshot::{Access, Fingerprint, Permission};
+use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -42,11 +43,19 @@ pub(super) fn serve(
     owner: Option<(u32, u32)>,
     revision: i64,
 ) -> Result<Answer, Failure> {
+    throwaway::write(scratch, MEMBER, owner).map_err(|error| Failure::io("create a temporary certificate", error))?;
+    let file = |name: &str| Some(scratch.join(name));
     let mut attempt = 0;
     loop {
         attempt += 1;
         let mut server = Server::start(config, scratch, owner)?;
-        let connection = Connection { endpoints: vec![server.url.clone()], ..config.connection()? };
+        let connection = Connection {
+            endpoints: vec![server.url.clone()],
+            ca_cert: file(CERTIFICATE),
+            client_cert: file(CERTIFICATE),
+            client_key: file(KEY),
+            ..config.connection()?
+        };
         match block_on(Box::pin(answer(&connection, &mut server, revision)))? {
             Some(answer) => return Ok(answer),
             None if attempt < ATTEMPTS && server.was_too_late() => {}
@@ -64,8 +73,7 @@ struct Server {
 
 impl Server {
     fn start(config: &Config, scratch: &Path, owner: Option<(u32, u32)>) -> Result<Self, Failure> {
-        let text = |name: &str| config.value(name).as_str().map(ToOwned::to_owned);
-        let program = text("etcd").unwrap_or_default();
+        let program = config.value("etcd").as_str().unwrap_or_default().to_owned();
         let program = programs::etcd(&program).ok_or_else(|| {
             let msg =
                 format!("this host has no {program} to serve the restored data: install it, or set its path with etcd");
@@ -73,9 +81,7 @@ impl Server {
         })?;
         let failed = |error: io::Error| Failure::io(format_args!("start {}", program.display()), error);
         let [clients, peers] = beside::free_ports().map_err(failed)?;
-        let (cert, key, ca) = (text("client_cert"), text("client_key"), text("ca_cert"));
-        let scheme = if cert.is_some() { "https" } else { "http" };
-        let url = |port: u16| format!("{scheme}://127.0.0.1:{port}");
+        let url = |port: u16| format!("https://127.0.0.1:{port}");
         // The data directory is a path in /proc, because etcd makes paths absolute, and its user may have no access to a parent directory.
         let options = [
             ("name", MEMBER.to_owned()),
@@ -87,11 +93,9 @@ impl Server {
             ("initial-cluster", format!("{MEMBER}={}", url(peers))),
         ];
         let mut arguments = options.map(|(name, value)| format!("--{name}={value}")).to_vec();
-        for (name, value) in [("cert-file", &cert), ("key-file", &key), ("trusted-ca-file", &ca)] {
+        for (name, file) in [("cert-file", CERTIFICATE), ("key-file", KEY), ("trusted-ca-file", CERTIFICATE)] {
             // With a trusted CA, it requires certificates of clients and peers.
-            let options =
-                value.iter().flat_map(|value| [format!("--{name}={value}"), format!("--peer-{name}={value}")]);
-            arguments.extend(options);
+            arguments.extend(["", "peer-"].map(|port| format!("--{port}{name}=/proc/self/cwd/{file}")));
         }
         let etcd = Beside::start(&program, arguments, scratch, owner)?;
         Ok(Self { etcd, url: url(clients), program })

@@ -76,7 +76,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
 }
 
 async fn until_only_member(member: &mut Transient, params: &Params, identity: &Identity) -> Result<(), Failure> {
-    let session = member.session(params)?;
+    let session = Session::new(&member.connection(params))?;
     let mut poll = etcd_cluster::polling(Duration::from_millis(100));
     loop {
         poll.tick().await;

@@ -6,7 +6,7 @@
 
 use crate::service::Params;
 use crate::service::transient::Transient;
-use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
 use etcd_client::Client;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Session};
@@ -15,14 +15,8 @@ use etcd_facts::Restart;
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
-use rcgen::{CertificateParams, DnType, KeyPair};
 use secrecy::{ExposeSecret, SecretString};
-use serde_json::json;
-use std::fs::Permissions;
-use std::os::unix::fs::{MetadataExt, PermissionsExt, chown};
-use std::path::{Path, PathBuf};
 use std::time::Duration;
-use tempfile::TempDir;
 use tokio::time::{Instant, sleep};
 
 const ROOT: &str = "root";
@@ -52,11 +46,10 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
         let msg = format!("{0} is {1}: stop it first: systemctl stop {0}", unit.name, unit.active_state);
         return Err(Failure::new(ErrorKind::Conflict, msg));
     }
-    let certificate =
-        Certificate::create(params).map_err(|error| Failure::io("create a temporary certificate", error))?;
-    let mut transient = Transient::start(params, &etcd, "reset", |config, _| certificate.require(config))?;
+    let mut transient = Transient::start(params, &etcd, "reset", |_, _| ())?;
     let result = block_on(async {
-        let session = Session::new(&certificate.connection(&transient.url, &params.connection))?;
+        let session =
+            Session::new(&Connection { login_user: None, login_password: None, ..transient.connection(params) })?;
         let client = until_serving(&mut transient, &session).await?;
         set_password(params, &client, password).await
     });
@@ -100,61 +93,4 @@ async fn set_password(params: &Params, client: &MemberClient, password: &SecretS
         PasswordCheck::Wrong => "another run may have changed it",
     };
     Err(Failure::new(ErrorKind::Conflict, format!("root cannot log in with the password that was just set: {cause}")))
-}
-
-/// A self-signed certificate of root, for both ends of the connection. Its files are deleted when this is dropped.
-struct Certificate(TempDir);
-
-impl Certificate {
-    /// Only root and the owner of the data can read the files.
-    fn create(params: &Params) -> std::io::Result<Self> {
-        let key = KeyPair::generate().map_err(std::io::Error::other)?;
-        let mut request = CertificateParams::new(["127.0.0.1".to_owned()]).map_err(std::io::Error::other)?;
-        request.distinguished_name.push(DnType::CommonName, ROOT);
-        let signed = request.self_signed(&key).map_err(std::io::Error::other)?;
-        let parent = params.runtime_dir.parent().unwrap_or(Path::new("/run"));
-        let private = Permissions::from_mode(0o700);
-        let files = Self(tempfile::Builder::new().prefix("etcd.reset-").permissions(private).tempdir_in(parent)?);
-        std::fs::write(files.cert(), signed.pem())?;
-        std::fs::write(files.key(), key.serialize_pem())?;
-        let owner = std::fs::metadata(params.data_dir.join("member"))?;
-        for path in [&files.cert(), &files.key(), files.0.path()] {
-            chown(path, Some(owner.uid()), Some(owner.gid()))?;
-        }
-        Ok(files)
-    }
-
-    fn cert(&self) -> PathBuf {
-        self.0.path().join("root.crt")
-    }
-
-    fn key(&self) -> PathBuf {
-        self.0.path().join("root.key")
-    }
-
-    /// Makes etcd accept only clients with this certificate.
-    fn require(&self, config: &mut Object) {
-        let url = config.get("listen-client-urls").and_then(|url| url.as_str()).map(secure);
-        config.insert("listen-client-urls".into(), json!(url));
-        let security = json!({
-            "cert-file": self.cert(), "key-file": self.key(), "trusted-ca-file": self.cert(), "client-cert-auth": true,
-        });
-        config.insert("client-transport-security".into(), security);
-    }
-
-    fn connection(&self, url: &str, usual: &Connection) -> Connection {
-        Connection {
-            endpoints: vec![secure(url)],
-            ca_cert: Some(self.cert()),
-            client_cert: Some(self.cert()),
-            client_key: Some(self.key()),
-            login_user: None,
-            login_password: None,
-            ..usual.clone()
-        }
-    }
-}
-
-fn secure(url: &str) -> String {
-    url.replacen("http://", "https://", 1)
 }

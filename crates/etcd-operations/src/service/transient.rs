@@ -2,9 +2,10 @@
 
 use crate::service::Params;
 use ansible_protocol::{ErrorKind, Failure, Object};
-use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::connection::Connection;
 use etcd_config::file;
 use etcd_host::beside::{self, Beside};
+use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
 use serde_json::json;
 use std::ffi::OsStr;
 use std::fs::{DirBuilder, OpenOptions};
@@ -12,7 +13,7 @@ use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, chown};
 use std::path::{Path, PathBuf};
 
-/// etcd, which listens for clients only on loopback. The copy is deleted when this is dropped.
+/// etcd, which listens for clients only on loopback, and only for a new certificate of root. That and the copy are deleted when this is dropped.
 pub(crate) struct Transient {
     directory: PathBuf,
     pub(crate) etcd: Beside,
@@ -41,6 +42,9 @@ impl Transient {
             .map_err(|error| Failure::new(ErrorKind::Conflict, format!("{}: {error}", params.config_file.display())))?;
         let [client, other] = beside::free_ports().map_err(io("find a free port".into()))?;
         let url = listen_locally(&mut config, client);
+        let (certificate, key) = (directory.join(CERTIFICATE), directory.join(KEY));
+        let security = json!({ "cert-file": certificate, "key-file": key, "trusted-ca-file": certificate, "client-cert-auth": true });
+        config.insert("client-transport-security".into(), security);
         change(&mut config, other);
         let text = file::to_yaml(&config)
             .map_err(|error| Failure::new(ErrorKind::Io, format!("the configuration cannot be written: {error}")))?;
@@ -48,14 +52,22 @@ impl Transient {
             .map_err(io(format!("read {}", params.data_dir.display())))?;
         let owner = (owner.uid(), owner.gid());
         let file = write_config(&directory, &text, owner).map_err(io(format!("write to {}", directory.display())))?;
+        throwaway::write(&directory, "root", Some(owner)).map_err(io("create a temporary certificate".into()))?;
         let arguments = [OsStr::new("--config-file"), file.as_os_str()];
         let etcd = Beside::start(etcd, arguments, Path::new("/"), Some(owner))?;
         Ok(Self { directory, etcd, url })
     }
 
-    /// A session with this process as its only endpoint.
-    pub(crate) fn session(&self, params: &Params) -> Result<Session, Failure> {
-        Session::new(&Connection { endpoints: vec![self.url.clone()], ..params.connection.clone() })
+    /// A connection with this process as its only endpoint.
+    pub(crate) fn connection(&self, params: &Params) -> Connection {
+        let file = |name: &str| Some(self.directory.join(name));
+        Connection {
+            endpoints: vec![self.url.clone()],
+            ca_cert: file(CERTIFICATE),
+            client_cert: file(CERTIFICATE),
+            client_key: file(KEY),
+            ..params.connection.clone()
+        }
     }
 }
 
@@ -74,7 +86,7 @@ pub(crate) fn scheme(config: &Object, key: &str) -> &'static str {
 
 /// Lets etcd listen for clients only on loopback, and returns the URL.
 fn listen_locally(config: &mut Object, port: u16) -> String {
-    let url = format!("{}://127.0.0.1:{port}", scheme(config, "listen-client-urls"));
+    let url = format!("https://127.0.0.1:{port}");
     config.insert("listen-client-urls".into(), json!(url));
     config.remove("listen-metrics-urls");
     config.remove("listen-client-http-urls");

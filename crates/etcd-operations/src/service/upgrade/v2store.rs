@@ -163,13 +163,14 @@ async fn rewrite(
         config.insert("snapshot-count".into(), json!(1));
         config.insert("enable-v2".into(), json!(deletes));
     })?;
-    let (session, url) = (etcd.session(params)?, etcd.url.clone());
+    let connection = etcd.connection(params);
+    let session = Session::new(&connection)?;
     let mut poll = etcd_cluster::polling(POLL);
     let mut last = None;
     let result = loop {
         poll.tick().await;
         let trouble = match attempt(params, &session, &mut last, || {
-            if deletes { delete_keys(params, &programs.etcdctl, &url, warnings) } else { Ok(()) }
+            if deletes { delete_keys(params, &programs.etcdctl, &connection, warnings) } else { Ok(()) }
         })
         .await
         {
@@ -212,12 +213,17 @@ async fn attempt(
 }
 
 /// Copies the v2 store, and deletes all its keys in the whole cluster.
-fn delete_keys(params: &Params, etcdctl: &Path, url: &str, warnings: &mut Vec<String>) -> Result<(), Failure> {
-    let Connection { ca_cert, client_cert, client_key, .. } = &params.connection;
+fn delete_keys(
+    params: &Params,
+    etcdctl: &Path,
+    connection: &Connection,
+    warnings: &mut Vec<String>,
+) -> Result<(), Failure> {
+    let Connection { endpoints, ca_cert, client_cert, client_key, .. } = connection;
     let command = |name: &str| {
         let mut command = v2(etcdctl);
         // Members that have etcd 3.6 already do not know the v2 API.
-        command.args(["--no-sync", "--endpoints", url]);
+        command.args(["--no-sync", "--endpoints", &endpoints.join(",")]);
         for (option, file) in [("--ca-file", ca_cert), ("--cert-file", client_cert), ("--key-file", client_key)] {
             if let Some(file) = file {
                 command.arg(option).arg(file);
