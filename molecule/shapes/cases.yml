@@ -100,6 +100,25 @@ names:
       if cmp first.crt files/pki/ca/ca.crt; then exit 1; fi
       [[ $(grep -c BEGIN files/pki/ca/ca.crt) == 1 ]]
       on etcd-3 cat /etc/tool/ca.crt | cmp - files/pki/ca/ca.crt
+  - name: Own files without the peer name are refused
+    prepare: |
+      {{ tools }}
+      for n in 1 2 3; do issue files/pki etcd-$n IP:$(<etcd-$n/address); done
+      for kind in cert:crt key:key; do
+        echo "etcd_${kind%:*}_file: $PWD/files/pki/{"{\ inventory_hostname\ }"}.${kind#*:}"
+      done >own.yml
+      printf '%s\n' 'etcd_cert_method: files' "etcd_ca_file: $PWD/files/pki/ca/ca.crt" 'etcd_consumers: []' >>own.yml
+    args: [-e, "@{{ bed_dir }}/own.yml"]
+    fails: true
+    leaves: []
+    says: [it lacks the name quorum-peer-etcd, "{allowed-hostname: []}"]
+  - name: They are accepted once the members do not require it
+    args: [-e, '{"etcd_config_extra": {"bcrypt-cost": 4, "peer-transport-security": {"allowed-hostname": []}}}']
+    unaudited: the inventory is as before
+    proves: |
+      {{ shared }}/play {{ bed }} etcd.yml -e @{{ bed_dir }}/own.yml
+      on etcd-2 cat /etc/etcd/server.crt | cmp - {{ bed_dir }}/files/pki/etcd-2.crt
+  - name: And the collection's CA issues them again
 
 plain:
   - name: A cluster without TLS and authentication, on all addresses

@@ -9,6 +9,7 @@ use crate::present::{self, Write};
 use crate::provided::Provided;
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
 use etcd_advice::Playbook;
+use etcd_config::{file, peers};
 use etcd_facts::Force;
 use jiff::Timestamp;
 use std::path::Path;
@@ -105,6 +106,7 @@ fn refuse_cut_off(new: &Provided, observed: &Observed, host: &Files, runtime_dir
     if host.authority.parent() != Some(Path::new("/etc/etcd")) {
         return Ok(());
     }
+    refuse_nameless(new, host, runtime_dir)?;
     // Until it has separate files for its peers, a member uses those for its clients.
     let running = match read(&runtime_dir.join(host.authority.file_name().unwrap_or_default())) {
         Some(trusted) => observed.chain.present().cloned().map(|chain| (chain, trusted)),
@@ -116,8 +118,31 @@ fn refuse_cut_off(new: &Provided, observed: &Observed, host: &Files, runtime_dir
         return Ok(());
     }
     Err(format!(
-        "it has another CA than the running member, so members would reject each other: run {} three times: with both CAs in the CA file, with the new certificates, and without the old CA; to change it at once, with an outage: {}",
+        "it has another CA than the running member, so members would reject each other: run {} three times: with both CAs in the CA file (coming from etcd_cert_method ca: keep that, and append the new CA to its ca.crt), with the new certificates, and without the old CA; to change it at once, with an outage: {}",
         Playbook::Etcd,
         Playbook::Etcd.run().force(Force::ForeignCa).force(Force::Restart)
+    ))
+}
+
+/// Refuses a certificate for peers without the name that the running members require of each other.
+fn refuse_nameless(new: &Provided, host: &Files, runtime_dir: &Path) -> Result<(), String> {
+    let config = std::fs::read_to_string(runtime_dir.join("etcd.conf"))
+        .ok()
+        .and_then(|text| file::parse(&text).ok())
+        .unwrap_or_default();
+    let in_use = config.get(peers::SECTION).and_then(|section| section["cert-file"].as_str());
+    let is_for_peers =
+        host.certificate.ends_with("peer.crt") || in_use.is_some_and(|path| host.certificate == Path::new(path));
+    let has = |name: &str| {
+        new.chain.first().is_some_and(|leaf| crate::names::strings(&leaf.names).iter().any(|own| own == name))
+    };
+    let Some(name) =
+        peers::required(&config).filter(|name| is_for_peers && crate::peer::is_reserved(name) && !has(name))
+    else {
+        return Ok(());
+    };
+    Err(format!(
+        "it lacks the name {name}, which the running members require of each other: give it that name; or first run {} with the present certificates, and peer-transport-security: {{allowed-hostname: []}} in etcd_config_extra",
+        Playbook::Etcd
     ))
 }

@@ -73,15 +73,14 @@ pub(crate) fn advance(request: &Request<'_>, context: &Context) -> Result<Outcom
         let failed = |error: io::Error| Failure::io(format!("rotate the CA in {}", dir.display()), error);
         if progress.is_none() {
             create(dir, request).map_err(failed)?;
-            let vaulted = if found.key.is_none() {
-                "; unlike the old key, the new one is not encrypted with ansible-vault"
-            } else {
-                ""
-            };
-            outcome.warn(format!(
-                "{} gets a new CA: back up {KEY} and {CERTIFICATE} after the run{vaulted}",
-                dir.display()
-            ));
+            if found.key.is_none() {
+                outcome.warn(format!(
+                    "unlike the old key, the new one in {} is not encrypted with ansible-vault",
+                    dir.display()
+                ));
+            }
+        } else if progress == Some(Rotation::Replaced) {
+            outcome.warn(format!("{} has a new CA: back up {KEY} and {CERTIFICATE}", dir.display()));
         }
         step(dir, found.all, progress.unwrap_or(Rotation::Created), request).map_err(failed)?;
     }
