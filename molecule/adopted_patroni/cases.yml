@@ -3,7 +3,7 @@
 leads: |
   on etcd-4 systemctl --quiet is-active writes
   if on etcd-4 journalctl --unit patroni | grep -i demot; then exit 1; fi
-  on etcd-4 patronictl -c /etc/patroni/config.yml edit-config --force --set audit=$RANDOM
+  on etcd-4 timeout 60 patronictl -c /etc/patroni/config.yml edit-config --force --set audit=$RANDOM
 
 steps:
   - name: A cluster with a Patroni is described
@@ -50,6 +50,7 @@ steps:
 
   - name: The cluster moves to TLS
     prepare: |
+      on etcd-4 patronictl -c /etc/patroni/config.yml pause --wait
       echo 'databases: {hosts: {etcd-4: {ansible_ssh_common_args: -F {{ bed_dir }}/ssh_config}}}' >>{{ bed_dir }}/inventory.yml
     set:
       etcd_tls: true
@@ -70,10 +71,22 @@ steps:
     says: [Patroni of pg-main still uses http]
     proves: "{{ leads }}"
 
-  - name: After its restart, http ends and authentication begins
+  - name: After its restart, http ends
     prepare: |
-      on etcd-4 patronictl -c /etc/patroni/config.yml pause --wait
+      on etcd-4 systemctl restart patroni
+    restore: await on etcd-4 patronictl -c /etc/patroni/config.yml resume --wait
+    proves: "{{ leads }}"
+
+  - name: Authentication waits for an old Patroni
+    set: {etcd_authentication: true}
+    fails: true
+    says: [Patroni 3.0.2 of pg-main may log in only when it starts, patronictl pause]
+    proves: "{{ leads }}"
+
+  - name: While that is paused, authentication begins
+    prepare: on etcd-4 patronictl -c /etc/patroni/config.yml pause --wait
+    restore: |
       on etcd-4 systemctl restart patroni
       await on etcd-4 patronictl -c /etc/patroni/config.yml resume --wait
-    set: {etcd_authentication: true}
+    says: ["after this run, restart Patroni on each host"]
     proves: "{{ leads }}"

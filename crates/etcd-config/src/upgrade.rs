@@ -89,10 +89,7 @@ impl Step {
     /// The next release of an application that works after the step with authentication, if this one does only before it.
     #[must_use]
     pub fn needs(self, application: &str, release: Version) -> Option<Version> {
-        // The first release of each series that logs in before it reads the members.
-        let fixed = [Version::new(3, 3, 9), Version::new(4, 0, 8), Version::new(4, 1, 1)];
-        let least = fixed.into_iter().find(|fixed| (release.major, release.minor) <= (fixed.major, fixed.minor))?;
-        (application == "patroni" && self.begins_to_want_logins() && release < least).then_some(least)
+        newer_patroni(release).filter(|_| application == "patroni" && self.begins_to_want_logins())
     }
 
     /// Which clients stop working, each as the rest of a sentence that starts with "clients".
@@ -181,6 +178,17 @@ fn after(at: Version, to: Version, releases: &Releases) -> Result<Version, NoPat
 #[must_use]
 pub fn is_newer(version: Version) -> bool {
     version.series() > KNOWN.newest
+}
+
+/// The next release of Patroni that logs in to every etcd, if this one does not.
+#[must_use]
+pub fn newer_patroni(release: Version) -> Option<Version> {
+    // The first release of each series that logs in before it reads the members.
+    let fixed = [Version::new(3, 3, 9), Version::new(4, 0, 8), Version::new(4, 1, 1)];
+    fixed
+        .into_iter()
+        .find(|fixed| (release.major, release.minor) <= (fixed.major, fixed.minor))
+        .filter(|least| release < *least)
 }
 
 #[cfg(test)]

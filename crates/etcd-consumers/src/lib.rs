@@ -141,6 +141,12 @@ impl Params {
         if consumer.is_patroni() && patroni::moves_to_tls(consumer, &self.endpoints) {
             outcome.warn(format!("Patroni of {} goes on with http, because {}", consumer.name, patroni::RESTART));
         }
+        if consumer.is_patroni() && change.is_some() {
+            outcome.warnings.extend(
+                patroni::gets_login(consumer)
+                    .map_err(|problem| Failure::new(ansible_protocol::ErrorKind::Conflict, problem))?,
+            );
+        }
         let password = consumer.has_password();
         outcome.warnings.extend(change.as_ref().filter(|_| password).and_then(Change::exposure));
         let secret = password || file.is_some_and(ownership::is_shared);

@@ -24,7 +24,6 @@ pub(crate) enum Action {
     /// Wait until applications know an endpoint that remains.
     KeepConsumers,
     /// Give applications their logins before these are required.
-    #[serde(rename = "refresh_consumers")]
     PrepareConsumers,
     /// Change users, roles and permissions of a running cluster. It comes before any file, so a wrong password changes nothing.
     Authenticate,
