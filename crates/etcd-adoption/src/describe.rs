@@ -82,7 +82,11 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
     lines.push(format!("see how the members are: {}", with(Playbook::Status)));
     lines.push(format!("set up backups: {}", with(Playbook::Backup)));
     let all = || clusters.iter().flat_map(|(_, members)| members.values());
-    if all().all(|instance| instance.obstacles().is_empty()) && !all().all(|instance| instance.managed) {
+    let is_found = |id: &String| all().any(|instance| instance.member_id == *id);
+    if all()
+        .all(|instance| instance.obstacles().is_empty() && instance.members.iter().all(|listed| is_found(&listed.id)))
+        && !all().all(|instance| instance.managed)
+    {
         let takeover = with(Playbook::Adopt).tag("etcd_takeover");
         lines.push(if all().all(|instance| variables::of(instance).1.is_empty()) {
             format!("take them over: {takeover}")
@@ -165,7 +169,7 @@ fn group(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
         members.values().map(|instance| &instance.members).max_by_key(|list| list.len()).into_iter().flatten();
     for other in listed_members.filter(|other| members.values().all(|instance| instance.member_id != other.id)) {
         lines.push(format!(
-            "its member {} ({}) at {} runs on none of these hosts: start it, or name its host too, and run this again",
+            "its member {} ({}) at {} runs on none of these hosts: start it, or name its host too; then delete the inventory, and run this again",
             other.name,
             other.id,
             other.peer_urls.join(",")

@@ -82,7 +82,14 @@ impl Observed {
     pub(crate) fn last_peer_urls(&self) -> &[String] {
         let listed = self.listed_itself().map(|listed| listed.peer_urls.as_slice()).filter(|urls| !urls.is_empty());
         let configured = || self.configured().map(|settings| settings.advertise_peer_urls.as_slice());
-        listed.or_else(configured).unwrap_or_default()
+        listed.filter(|_| !self.has_got_tls()).or_else(configured).unwrap_or_default()
+    }
+
+    /// Whether the file has the peer URL of the database, with https for http. Only the cluster can say whether it has that too, because
+    /// etcd before 3.5.20 does not write a changed peer URL to the database.
+    pub(crate) fn has_got_tls(&self) -> bool {
+        let listed = self.listed_itself().into_iter().flat_map(|listed| &listed.peer_urls);
+        listed.filter_map(|url| url.strip_prefix("http://")).any(|rest| self.is_at(&format!("https://{rest}")))
     }
 
     /// The instruction for moving a data directory, which includes stopping a process that uses it.

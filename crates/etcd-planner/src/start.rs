@@ -290,7 +290,7 @@ impl<'a> ClusterStart<'a> {
         self.members_seen().all(|(member, seen)| settled(member, seen))
             && !self.needs_other_certificates(scope)
             && !self.enables_authentication(scope)
-            && !self.migrates()
+            && !self.may_migrate()
             || self.seen.values().all(Observed::looked)
     }
 

@@ -71,7 +71,7 @@ impl HostCheck<'_> {
     /// has https already, the data belongs to another cluster, or the member is moving to TLS.
     pub(super) fn uses_http(&self) -> bool {
         let plainly = self.seen.configured().is_none_or(|settings| settings.plain_urls().next().is_some());
-        let bare = self.seen.data.state == DataState::Member && (plainly || self.member.security.plain_clients);
+        let bare = self.seen.data.state == DataState::Member && plainly;
         let listed = bare && !is_http(&self.member.peer_url);
         self.plain().is_some() || listed && self.seen.last_peer_urls().iter().any(|url| is_http(url))
     }

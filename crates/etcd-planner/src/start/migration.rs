@@ -47,6 +47,11 @@ impl ClusterStart<'_> {
         !self.plain().is_empty() || !self.kept_plain().is_empty()
     }
 
+    /// The same before the cluster has been asked.
+    pub(super) fn may_migrate(&self) -> bool {
+        self.migrates() || self.members_seen().any(|(member, seen)| member.security.plain_clients && seen.has_got_tls())
+    }
+
     /// Whether this round gives the member a peer URL with TLS.
     pub(super) fn switches(&self, member: &Member, seen: &Observed) -> bool {
         self.is_plain(member, seen) && !is_http(&member.peer_url)

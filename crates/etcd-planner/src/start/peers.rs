@@ -123,7 +123,8 @@ impl ClusterStart<'_> {
 
     /// The warning about members that go on accepting any certificate of the CA.
     pub(super) fn unrestricted(&self, scope: Scope<'_>) -> Option<String> {
-        let name = self.peer_name()?;
+        // The last round of a move to TLS restricts them.
+        let name = self.peer_name().filter(|_| !self.migrates())?;
         let open: Vec<_> = self.open(name, scope).collect();
         let hosts: Vec<&str> = open.iter().map(|(member, _)| member.host.as_str()).collect();
         let cause = if open.iter().all(|(_, seen)| supports(seen)) {

@@ -164,7 +164,12 @@ impl ClusterStart<'_> {
         let step = steps.add(authenticate, &member.host);
         let mut changes = self.seen.values().filter_map(|seen| seen.authentication_changes.as_ref());
         if let Some(changes) = changes.find(|changes| !changes.is_empty()) {
-            step.changes("change users, roles or permissions", changes.join(", "));
+            let what = if self.enables_authentication(scope) {
+                "enable authentication"
+            } else {
+                "change users, roles or permissions"
+            };
+            step.changes(what, changes.join(", "));
         }
         if leaves_files {
             steps.add(write, &member.host);
@@ -302,6 +307,12 @@ impl ClusterStart<'_> {
             && !scope.steps.rotate
         {
             lines.push("done - move to TLS; clients can use http too, until etcd_plain_clients is removed".to_owned());
+        }
+        if scope.steps.launch
+            && self.ending_urls().iter().any(|url| url.starts_with("http://"))
+            && self.cluster.endpoints.iter().all(|url| url.starts_with("https://"))
+        {
+            lines.push("done - restart the members without http; clients that still use it fail".to_owned());
         }
         // After a run that only writes files, the cluster may not exist, or listen elsewhere.
         if lines.is_empty() || !scope.steps.launch {

@@ -410,6 +410,11 @@ impl ClusterStatus<'_> {
             || "upgrade it to a newer series".to_owned(),
             |floor| upgrade.set("etcd_version", floor).to_string(),
         );
+        let next = if seen.unmanaged().is_some() {
+            "upgrade it with its installer, or take it over first".to_owned()
+        } else {
+            next
+        };
         Some(format!("etcd {} of cluster {name} has {problems}: {next}", seen.version.as_deref().unwrap_or_default()))
     }
 

@@ -36,7 +36,8 @@ pub(super) fn problems(
     problems.extend(found.into_iter().map(|((is_setting, difference), hosts)| {
         let hosts = listed(&hosts);
         let refusal = refusal!(TakeoverDiffers, name, adopt = Playbook::Adopt; "on {hosts}, {difference}: correct the inventory, or have one written that describes cluster {name}: {adopt}");
-        if is_setting { refusal.or("to accept that:", Force::Settings) } else { refusal }
+        let of_settings = refusal!(TakeoverDiffers, name, force = Force::Settings; "on {hosts}, {difference}: correct the inventory where it can say so; to accept that: {force}");
+        if is_setting { of_settings } else { refusal }
     }));
     problems
 }

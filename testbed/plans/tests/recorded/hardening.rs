@@ -52,6 +52,19 @@ fn a_move_to_tls_begins_with_certificates_alone() {
 }
 
 #[test]
+fn a_database_that_still_has_http_is_no_unfinished_move() {
+    let run = Run::on("healthy").edit(|_, facts| {
+        facts["host"]["members"] =
+            serde_json::from_str(&facts["host"]["members"].to_string().replace("https", "http")).unwrap();
+    });
+    assert_eq!(run.converge().accepted()["steps"], json!([]));
+    assert!(
+        run.set(json!({ "etcd_plain_clients": true })).force("weaken").converge().accepted()["next_round"].is_null()
+    );
+    run.set(json!({ "etcd_plain_clients": true })).force("weaken").tags(&["etcd_ca_rotate"]).converge().accepted();
+}
+
+#[test]
 fn a_move_to_tls_needs_all_hosts() {
     let run = plain().set(json!({ "etcd_plain_clients": true })).limit(&[FIRST]);
     run.converge().refused(&[Code::MigrationIncomplete], &["left out by -l", "./etcd.yml -l etcd"]);
@@ -78,7 +91,7 @@ fn authentication_does_not_lock_a_known_client_out() {
     };
     with_user("/service/other/").converge().refused(&[Code::ClientsLockedOut], &["pg-main"]);
     let plan = with_user("/service/pg-main/").converge().accepted();
-    assert_eq!(of(&plan["steps"], FIRST)[..2], ["refresh_consumers", "authenticate"]);
+    assert_eq!(of(&plan["steps"], FIRST)[..2], ["prepare_consumers", "authenticate"]);
 }
 
 #[test]
