@@ -82,14 +82,18 @@ impl Observed {
     pub(crate) fn last_peer_urls(&self) -> &[String] {
         let listed = self.listed_itself().map(|listed| listed.peer_urls.as_slice()).filter(|urls| !urls.is_empty());
         let configured = || self.configured().map(|settings| settings.advertise_peer_urls.as_slice());
-        listed.filter(|_| !self.has_got_tls()).or_else(configured).unwrap_or_default()
+        listed.or_else(configured).unwrap_or_default()
     }
 
-    /// Whether the file has the peer URL of the database, with https for http. Only the cluster can say whether it has that too, because
-    /// etcd before 3.5.20 does not write a changed peer URL to the database.
-    pub(crate) fn has_got_tls(&self) -> bool {
-        let listed = self.listed_itself().into_iter().flat_map(|listed| &listed.peer_urls);
-        listed.filter_map(|url| url.strip_prefix("http://")).any(|rest| self.is_at(&format!("https://{rest}")))
+    /// Corrects the member list of a database whose member has moved to TLS. etcd before 3.5.20 does not write a changed peer URL there.
+    fn with_present_scheme(mut self) -> Self {
+        let secure = |url: &String| url.replacen("http://", "https://", 1);
+        let has_got_tls =
+            self.listed_itself().is_some_and(|own| own.peer_urls.iter().any(|url| self.is_at(&secure(url))));
+        if let Some(Fact::Known(listed)) = self.0.host.members.as_mut().filter(|_| has_got_tls) {
+            listed.iter_mut().flat_map(|member| &mut member.peer_urls).for_each(|url| *url = secure(url));
+        }
+        self
     }
 
     /// The instruction for moving a data directory, which includes stopping a process that uses it.
@@ -156,7 +160,7 @@ pub(crate) fn read<'a>(
     findings.problems.extend(hosts().filter_map(|host| {
         Some(refusal!(UnexpectedFacts, host; "{host} returned unexpected facts: {}", observed.unexpected.get(host)?))
     }));
-    hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone()))).collect()
+    hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone().with_present_scheme()))).collect()
 }
 
 /// The ID of the cluster whose data most hosts have. If there are several, prefers `founding`, the ID of a new cluster

@@ -47,9 +47,9 @@ impl ClusterStart<'_> {
         !self.plain().is_empty() || !self.kept_plain().is_empty()
     }
 
-    /// The same before the cluster has been asked.
+    /// The same before the cluster has been asked. Only that knows whether it has the peer URL of the last member's file.
     pub(super) fn may_migrate(&self) -> bool {
-        self.migrates() || self.members_seen().any(|(member, seen)| member.security.plain_clients && seen.has_got_tls())
+        self.cluster.members.iter().any(|member| member.security.plain_clients)
     }
 
     /// Whether this round gives the member a peer URL with TLS.
