@@ -37,7 +37,7 @@
             fi
             wait $playing 2>/dev/null || rc=$?
             ((rc == 137)) || break
-            echo "$1: kill $((++kills[$1])) in $(grep ^TASK {{ bed_dir }}/killed.log | tail -1 | tr -d '*')"
+            echo "$1: kill $((++kills[$1])) in $(sed -n '/^TASK/s/ [*]*$//p' {{ bed_dir }}/killed.log | tail -1)"
             if ((RANDOM % 4 == 0)); then
               echo '  with a power cut'
               {{ testbed }} power-cut {{ bed }} etcd-1 etcd-2 etcd-3

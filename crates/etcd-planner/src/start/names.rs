@@ -56,7 +56,10 @@ impl ClusterStart<'_> {
                     && address::without_scheme(url) == address::without_scheme(&member.peer_url)
             })
         };
-        if self.cluster.members.iter().any(|member| self.moves(member)) || self.with_data().any(differs) {
+        if self.cluster.members.iter().any(|member| self.moves(member))
+            || self.with_data().any(differs)
+            || self.migrates()
+        {
             return Vec::new();
         }
         let Some(live) = self.running() else {
