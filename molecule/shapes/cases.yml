@@ -64,6 +64,13 @@ names:
     says: ["etcd-2 has no usable address, because etcd-2 is unknown or loopback on all hosts, and its interfaces have {{ addresses[1] }} and 192.0.2.12"]
   - name: Three host names are a complete inventory
     says: ["has the members etcd-1, etcd-2, etcd-3", "https://{{ addresses[0] }}:2379"]
+  - name: Tags select their steps also after names are resolved
+    args: [-t, etcd_conf, -e, etcd_heartbeat_interval=150]
+    leaves: [process]
+    says: [applies these keys only after a restart]
+    pending: true
+  - name: The next run writes the settings back
+    leaves: [process]
   - name: A fourth one joins
     prepare: |
       {{ tools }}

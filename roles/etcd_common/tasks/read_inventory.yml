@@ -40,3 +40,4 @@
   become: false
   run_once: true
   register: _etcd_inventory  # noqa: var-naming[no-role-prefix]
+  tags: [always, etcd_assert]

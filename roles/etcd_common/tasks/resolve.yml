@@ -6,6 +6,7 @@
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_looked_up  # noqa: var-naming[no-role-prefix]
+  tags: [always, etcd_assert]
 
 # A loop on one host, because with run_once an unreachable host would end the run for all.
 - name: Resolve the names on members not in this run
@@ -16,6 +17,7 @@
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_looked_up_outside  # noqa: var-naming[no-role-prefix]
+  tags: [always, etcd_assert]
 
 - name: Keep the answers for all later tasks
   ansible.builtin.set_fact:
@@ -27,6 +29,7 @@
   vars:
     _etcd_outside: "{{ _etcd_looked_up_outside.results | default([]) }}"
   run_once: true
+  tags: [always, etcd_assert]
 
 - name: Read the inventory with the addresses
   ansible.builtin.import_tasks: read_inventory.yml
