@@ -1,7 +1,6 @@
 //! The state `force_new_cluster`, after a cluster has lost its quorum.
 
 use super::run;
-use ansible_protocol::ErrorKind;
 use etcd_host::datadir;
 use etcd_testbed::{Cluster, Member, Options, Version, wait_for};
 use serde_json::json;
@@ -10,7 +9,6 @@ use serde_json::json;
 /// flag.
 #[test]
 fn a_surviving_member_becomes_the_only_one() {
-    let mut asked = 0;
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("Secret.1"));
         cluster.etcdctl(&["put", "kept", "value"]);
@@ -40,12 +38,8 @@ fn a_surviving_member_becomes_the_only_one() {
         let failure = with("binary", "false").unwrap_err();
         assert!(failure.msg.contains("do not start it together with the other members"), "{failure}");
         assert!(marked());
-        // Not all versions require a login for the member list.
-        if let Err(failure) = with("login_password", "Wrong.1") {
-            assert_eq!(failure.kind, ErrorKind::Auth, "{version:?} {failure}");
-            assert!(failure.msg.contains("do not start it together with the other members"), "{version:?} {failure}");
-            asked += 1;
-        }
+        // The temporary process accepts its own certificate, so a lost password does not prevent a recovery.
+        assert!(with("login_password", "Wrong.1").unwrap().changed);
         assert!(marked());
         assert!(run(&cluster, 0, &forced, false).unwrap().changed);
         // The mark stays until the unit serves, in case the run is interrupted here.
@@ -74,7 +68,6 @@ fn a_surviving_member_becomes_the_only_one() {
         survivor.stop();
         assert!(run(&cluster, 0, &forced, false).unwrap().changed);
     }
-    assert!(asked > 0);
 }
 
 /// All acknowledged and all later writes are kept. If etcd would lose some, the module refuses, and names another way.
