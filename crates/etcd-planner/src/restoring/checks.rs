@@ -52,7 +52,7 @@ impl ClusterRestore<'_> {
     /// Reports hosts on which no member can run.
     pub(super) fn unfit(&self) -> Vec<Refusal> {
         let mut problems = Vec::new();
-        let (mut bare, mut without, mut masked) = (Vec::new(), Vec::new(), Vec::new());
+        let [mut bare, mut without, mut masked, mut unconfigured] = [const { Vec::new() }; 4];
         for (host, seen) in &self.seen {
             problems.extend(seen.unmounted(host));
             let unit = &seen.unit;
@@ -65,6 +65,8 @@ impl ClusterRestore<'_> {
                 bare.push(*host);
             } else if seen.version.is_none() {
                 without.push(*host);
+            } else if seen.configured.is_none() {
+                unconfigured.push(*host);
             }
         }
         if !bare.is_empty() {
@@ -78,6 +80,12 @@ impl ClusterRestore<'_> {
                 converge = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config");
                 "{} has no working etcd (etcd_binary): install and configure it first, without starting it: {converge}",
                 without.join(", ")));
+        }
+        if !unconfigured.is_empty() {
+            problems.push(refusal!(RestoreHostNotReady, unconfigured.join(","),
+                converge = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config");
+                "{} has no configuration of etcd: write it and the certificates first, without starting it: {converge}",
+                unconfigured.join(", ")));
         }
         if !masked.is_empty() {
             problems.push(refusal!(RestoreHostNotReady, masked.join(",");

@@ -45,6 +45,9 @@ fn unsafe_restores_are_refused() {
         &["10.0.0.1 has no unit etcd", "./etcd.yml -t etcd_install,etcd_config"],
     );
     scene()
+        .on(1, |seen| seen["configured"] = Value::Null)
+        .refused(&[Code::RestoreHostNotReady], &["10.0.0.2 has no configuration", "-t etcd_install,etcd_config"]);
+    scene()
         .on(1, |seen| seen["version"] = Value::Null)
         .refused(&[Code::RestoreHostNotReady], &["10.0.0.2 has no working etcd", "etcd_install"]);
     scene()

@@ -47,7 +47,7 @@ impl Scene {
         let usage = json!({ "leases": { "count": 0 }, "clients": [], "complete": true, "revision": 9 });
         let live = json!({ "id": cluster_id("etcd"), "leader": member_id(0, "etcd"), "members": members, "usage": usage, "auth": "on" });
         let seen = (0..3).map(|index| {
-            json!({ "version": "3.6.14", "serving": true, "restore": null, "cluster": live, "cluster_error": null,
+            json!({ "version": "3.6.14", "serving": true, "restore": null, "configured": {}, "cluster": live, "cluster_error": null,
                     "unit": { "active_state": "active", "unit_file_state": "enabled" },
                     "data": { "state": "member", "member_id": member_id(index, "etcd"), "cluster_id": cluster_id("etcd"), "had_leader": true } })
         });
