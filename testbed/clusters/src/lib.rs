@@ -25,6 +25,8 @@ mod pki;
 mod ports;
 /// Processes that end with this one.
 mod process;
+/// Object stores.
+mod store;
 /// The versions, and the paths of their executables.
 mod version;
 /// Writes to a cluster during a change.
@@ -35,6 +37,7 @@ pub use member::Member;
 pub use needs::{program, require_root};
 pub use pki::{CertFiles, Leaf, Pki};
 pub use ports::free_port;
+pub use store::Store;
 pub use version::Version;
 
 use std::time::{Duration, Instant};

@@ -1,0 +1,16 @@
+"""Installs packages of conda-forge: conda.py PREFIX PACKAGE..."""
+
+# The type checker's environment does not have it.
+# mypy: disable-error-code="import-not-found"
+import asyncio
+import sys
+
+from rattler import VirtualPackage, install, solve
+
+
+async def main(prefix: str, packages: list[str]) -> None:
+    records = await solve(["conda-forge"], packages, virtual_packages=VirtualPackage.detect())
+    await install(records, target_prefix=prefix, show_progress=False)
+
+
+asyncio.run(main(sys.argv[1], sys.argv[2:]))
