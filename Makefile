@@ -37,6 +37,7 @@ gates:
 unit: tools  ## the Rust tests: those of cargo test, and the live ones with real etcd on loopback
 	@testbed/setup cargo-nextest tests
 	@testbed/etcd/build 3.4 3.5 3.6 3.7 >/dev/null
+	@testbed/stores/install >/dev/null
 	@testbed/unit build
 	@testbed/unit pure
 	@testbed/unit live
@@ -59,7 +60,8 @@ test-all: stage  ## every Rust test and scenario with every etcd, on both Debian
 
 bench: export QUORUM_ETCD_PROFILE = release
 bench: stage  ## timings beside a plain playbook's and the floor, as ratios; large snapshots
-	@testbed/setup bench
+	@testbed/setup bench tests
+	@testbed/stores/install >/dev/null
 	@testbed/etcd/build 3.6 >/dev/null
 	@bench/run
 

@@ -10,6 +10,7 @@ action_groups:
     - etcd_data
     - etcd_info
     - etcd_inventory
+    - etcd_keys
     - etcd_maintenance
     - etcd_member
     - etcd_perf
@@ -38,6 +39,8 @@ plugin_routing:
       action_plugin: quorum.etcd.reading
     etcd_inventory:
       action_plugin: quorum.etcd.reading
+    etcd_keys:
+      action_plugin: quorum.etcd.native
     etcd_maintenance:
       action_plugin: quorum.etcd.native
     etcd_member:
@@ -55,4 +58,6 @@ plugin_routing:
     etcd_service:
       action_plugin: quorum.etcd.native
     etcd_snapshot:
+      action_plugin: quorum.etcd.native
+    etcd_storage:
       action_plugin: quorum.etcd.native

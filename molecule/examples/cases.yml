@@ -15,8 +15,9 @@ steps:
   - name: The examples that leave the cluster as it is
     prepare: |
       all sh -c 'mkdir /etc/patroni; echo "scope: pg-main" >/etc/patroni/patroni.yml'
+      setting good_revision "$(etcdctl etcd-1 put /app/key value --write-out fields | sed -n 's/^"Revision" : //p')"
       {{ choose }} etcd_adopt etcd_backup etcd_cert etcd_conf etcd_consumer etcd_diagnose etcd_info etcd_inventory etcd_maintenance etcd_perf \
-        etcd_plan etcd_preflight etcd_release:1 etcd_resolve etcd_service:1 etcd_service:2 etcd_snapshot
+        etcd_plan etcd_preflight etcd_release:1 etcd_resolve etcd_service:1 etcd_service:2 etcd_snapshot etcd_storage etcd_keys
     playbook: "{{ examples }}"
 
   - name: A module in a task of its own names its own options

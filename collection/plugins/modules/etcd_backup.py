@@ -34,6 +34,16 @@ options:
       - taken
       - drilled
       - listed
+  path:
+    description:
+      - >
+        With O(state=drilled), a snapshot on the host instead of the newest one. That drill runs without
+        the service, and leaves its status.
+    type: path
+  origin:
+    description:
+      - What to call O(path) in the result.
+    type: str
   config:
     description:
       - The configuration of the services.
@@ -138,6 +148,12 @@ def main():
                 "type": "str",
                 "required": True,
                 "choices": ["taken", "drilled", "listed"],
+            },
+            "path": {
+                "type": "path",
+            },
+            "origin": {
+                "type": "str",
             },
             "config": {
                 "type": "path",

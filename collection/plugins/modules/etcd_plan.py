@@ -28,8 +28,9 @@ options:
         V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of
         clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and
         what is slow; V(preflight), whether hosts are ready for etcd; V(backup), whether backups can be set up;
-        V(consumers), the endpoints and updates of applications; V(fetch), to choose the newest undamaged
-        snapshot of each cluster.
+        V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to
+        choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest
+        undamaged snapshot of each cluster.
     type: str
     required: true
     choices:
@@ -49,6 +50,8 @@ options:
       - consumers
       - fetch
       - takeover
+      - catalogue
+      - keys
   clusters:
     description:
       - The clusters, as M(quorum.etcd.etcd_inventory) returned them.
@@ -109,6 +112,30 @@ options:
       - The C(number) of RV(next_round), in the round that it has asked for. With O(state=start).
     type: int
     default: 0
+  indexed:
+    description:
+      - What M(quorum.etcd.etcd_storage) has listed on each host. With O(state=catalogue).
+    type: dict
+    default: {}
+  stored:
+    description:
+      - What it has listed in buckets, for one host of each cluster. With O(state=catalogue).
+    type: dict
+    default: {}
+  key_prefix:
+    description:
+      - C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it.
+    type: str
+    default: ""
+  revision:
+    description:
+      - The same for C(etcd_restore_revision).
+    type: int
+  replaces:
+    description:
+      - Whether keys may be overwritten or deleted. With O(state=keys).
+    type: bool
+    default: false
   instances:
     description:
       - The result of M(quorum.etcd.etcd_adopt) on each host. With O(state=takeover).
@@ -430,6 +457,10 @@ unmanaged:
   type: list
   returned: success
   elements: str
+chosen:
+  description: With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot.
+  type: dict
+  returned: success
 tokens:
   description: With O(state=takeover), the C(initial-cluster-token) for each host that is taken over.
   type: dict
@@ -707,6 +738,8 @@ def main():
                     "consumers",
                     "fetch",
                     "takeover",
+                    "catalogue",
+                    "keys",
                 ],
             },
             "clusters": {
@@ -747,6 +780,26 @@ def main():
             "round": {
                 "type": "int",
                 "default": 0,
+            },
+            "indexed": {
+                "type": "dict",
+                "default": {},
+            },
+            "stored": {
+                "type": "dict",
+                "default": {},
+            },
+            "key_prefix": {
+                "type": "str",
+                "default": "",
+                "no_log": False,
+            },
+            "revision": {
+                "type": "int",
+            },
+            "replaces": {
+                "type": "bool",
+                "default": False,
             },
             "instances": {
                 "type": "dict",

@@ -27,6 +27,9 @@ options:
       - With V(saved), the database of a member is saved to a file and verified.
       - With V(verified), the file O(path) is verified. This needs no cluster.
       - >
+        With V(listed), its keys are returned, and with V(compared), those that differ in the file
+        O(other). This needs no cluster either, but memory for the values.
+      - >
         With V(restored), the file O(path) is restored to the data directory of a member of a new cluster.
         Existing data is renamed. Nothing changes if the same member was already restored with the same
         O(initial_cluster) and O(initial_cluster_token).
@@ -36,6 +39,8 @@ options:
       - saved
       - verified
       - restored
+      - listed
+      - compared
   path:
     description:
       - >
@@ -111,6 +116,20 @@ options:
       - >
         With O(from=first), save the data of that member even if it does not serve or is not in sync, for
         example the last member of a cluster that has lost its quorum.
+    type: bool
+    default: false
+  key_prefix:
+    description:
+      - With O(state=listed) and O(state=compared), only the keys that begin with this.
+    type: str
+    default: ""
+  other:
+    description:
+      - With O(state=compared), the later snapshot.
+    type: path
+  show_values:
+    description:
+      - With O(state=listed) and O(state=compared), whether to return values too. They may be secrets.
     type: bool
     default: false
   data_dir:
@@ -373,6 +392,20 @@ snapshot:
       description: How long saving took.
       type: float
       returned: state=saved and not in check mode
+entries:
+  description: >
+    Each C(key) with its C(size), C(mod_revision), whether it is C(leased), and on request its
+    C(value). Bytes that cannot be printed are escaped.
+  type: list
+  returned: state=listed
+  elements: str
+differences:
+  description: >
+    Each C(key) that differs, with the same fields in C(before) for O(path) and in C(after) for
+    O(other). One is null if that file lacks the key.
+  type: list
+  returned: state=compared
+  elements: str
 deleted:
   description: The deleted older snapshots; in check mode, the predicted ones.
   type: list
@@ -446,7 +479,7 @@ def main():
             "state": {
                 "type": "str",
                 "default": "saved",
-                "choices": ["saved", "verified", "restored"],
+                "choices": ["saved", "verified", "restored", "listed", "compared"],
             },
             "path": {
                 "type": "path",
@@ -481,6 +514,18 @@ def main():
                 "default": False,
             },
             "force": {
+                "type": "bool",
+                "default": False,
+            },
+            "key_prefix": {
+                "type": "str",
+                "default": "",
+                "no_log": False,
+            },
+            "other": {
+                "type": "path",
+            },
+            "show_values": {
                 "type": "bool",
                 "default": False,
             },
@@ -573,6 +618,8 @@ def main():
         },
         required_if=[
             ["state", "verified", ["path"]],
+            ["state", "listed", ["path"]],
+            ["state", "compared", ["path", "other"]],
             ["state", "restored", ["path", "data_dir", "name", "initial_cluster", "initial_cluster_token"]],
         ],
         mutually_exclusive=[

@@ -160,6 +160,12 @@ fn troubles(view: &ClusterView) -> String {
     troubles.join("; ")
 }
 
+/// Whether the backup of this record has a copy in each of this member's destinations.
+fn is_everywhere(config: &Config, record: &Value) -> bool {
+    let copies = || record["copies"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    config.copy_to.iter().all(|destination| copies().any(|copy| destination.place.has(copy)))
+}
+
 /// Reads the keys once, and returns the result if there is one already.
 async fn next(
     config: &Config,
@@ -172,8 +178,10 @@ async fn next(
     memory.note(keys.claim.as_ref().map(|(revision, _)| *revision));
     // After a restore, the record may belong to another cluster.
     let own = |last: &Value| last["cluster_id"] == hex(memory.cluster_id);
+    // Only the leader makes up for a new destination, or members with different ones would each take a backup.
+    let counts = |last: &Value| own(last) && (!me.leads || is_everywhere(config, last));
     let seen = Seen {
-        last: keys.last.as_ref().filter(|(_, last)| own(last)).and_then(|(_, last)| time(last, "finished_at")),
+        last: keys.last.as_ref().filter(|(_, last)| counts(last)).and_then(|(_, last)| time(last, "finished_at")),
         failed: keys.failed.as_ref().and_then(|failed| time(failed, "failed_at")),
         claimed: keys.claim.is_some(),
         no_space: memory.no_space,

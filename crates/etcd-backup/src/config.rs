@@ -31,8 +31,11 @@ const OPTIONS: &[Opt] = &[
     Opt::new("prefix", Kind::Str, &[]).default(Default::Str("etcd")),
     Opt::new("keep", Kind::Int, &[]),
     Opt::new("keep_days", Kind::Int, &[]),
-    // Destinations of copies: a directory that is a mount point, {path, anywhere: true} for any other, [USER@]HOST:/DIR.
+    // Destinations of copies: a directory that is a mount point, {path, anywhere: true} for any other, [USER@]HOST:/DIR,
+    // s3://BUCKET/PREFIX. See `Destination`.
     Opt::new("copy_to", Kind::List(&Kind::Raw), &[]),
+    // The keys for object stores, as a list in JSON that only root reads.
+    Opt::new("credentials_file", Kind::Path, &[]).default(Default::Str("/etc/etcd/backup-credentials.json")),
     // The directories for the status of backups and drills, as JSON and as metrics.
     Opt::new("status_dir", Kind::Path, &[]),
     Opt::new("metrics_dir", Kind::Path, &[]),
@@ -127,16 +130,18 @@ impl Config {
             Duration::from_secs(seconds.into())
         };
         let (timeout, window, grace) = (seconds("timeout"), seconds("window"), seconds("grace"));
-        let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days") };
+        let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days"), tiers: [0; 4] };
         let mut copy_to = Vec::new();
         if let Some(Value::Array(values)) = given.shift_remove("copy_to") {
             for value in values {
                 match Destination::read(&value) {
-                    Some(destination) => copy_to.push(destination),
-                    None => problems.push(format!("copy_to must contain {}, got {value}", Destination::NOTATIONS)),
+                    Ok(destination) => copy_to.push(destination),
+                    Err(problem) => problems.push(format!("copy_to {problem}")),
                 }
             }
         }
+        problems
+            .extend(copy_to.iter().filter_map(|destination| etcd_stores::check_recipients(&destination.packing).err()));
         for name in ["cluster", "member"] {
             if !text(&given, name).is_some_and(|word| Series::is_word(&word)) {
                 problems.push(format!(
@@ -190,6 +195,11 @@ impl Config {
             timeout: self.timeout.as_secs(),
             dial_timeout: 5,
         })
+    }
+
+    /// The keys for object stores.
+    pub(crate) fn credentials(&self) -> Result<Vec<etcd_stores::Credentials>, Failure> {
+        etcd_stores::Credentials::read(Path::new(&text(&self.given, "credentials_file").unwrap_or_default()))
     }
 
     /// The value of an option.

@@ -1,6 +1,5 @@
 //! Copies to a directory, which usually is a mounted one of another host.
 
-use crate::config::Config;
 use crate::stored;
 use crate::taken::Taken;
 use ansible_protocol::{ErrorKind, Failure};
@@ -21,7 +20,6 @@ const BUFFER: usize = 256 << 10;
 ///
 /// Kind `io`, with the directory and the cause.
 pub(crate) fn copy(
-    config: &Config,
     taken: &Taken<'_>,
     dir: &Path,
     anywhere: bool,
@@ -38,14 +36,15 @@ pub(crate) fn copy(
     let failed = |error: io::Error| Failure::io(format_args!("copy to {name}"), error);
     let part = Part::create(dir, taken.name).map_err(failed)?;
     transfer(taken.path, part.file()).and_then(|()| part.complete(0o600)).map_err(failed)?;
-    let found = stored::verify(part.path())?;
+    stored::evict(part.path());
+    let found = etcd_stores::digest(part.path()).map_err(failed)?;
     if found.sha256 != taken.sha256 {
         let msg = format!("the copy in {name} differs: its SHA-256 is {}; check that disk", found.sha256);
         return Err(Failure::new(ErrorKind::Io, msg));
     }
     let path = dir.join(taken.name);
     part.replace(&path).map_err(failed)?;
-    stored::rotate(config, dir, taken, warnings);
+    stored::rotate(dir, taken, warnings);
     Ok(path.display().to_string())
 }
 

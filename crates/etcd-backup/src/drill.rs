@@ -54,6 +54,18 @@ pub(crate) fn drill(config: &Config) -> Result<String, Failure> {
     Ok(said)
 }
 
+/// Runs a drill with any snapshot on this host, which messages call `origin`. It does not count for the status of scheduled drills.
+///
+/// # Errors
+///
+/// When the snapshot is damaged, cannot be restored, or differs from what the scratch server returns.
+pub fn drill_file(config: &Config, path: &Path, origin: &str) -> Result<(String, Drill), Failure> {
+    stored::verify(path)?;
+    let drilled =
+        restore_and_compare(config, path, None).map(|drilled| Drill { path: origin.to_owned(), ..drilled })?;
+    Ok((summary(&drilled), drilled))
+}
+
 /// The message, and the record of the drill if there was one.
 fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
     let found = stored::find(config)?;
@@ -67,7 +79,7 @@ fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
             format!("{} contains no snapshot of cluster {}: nothing to restore", config.dir.display(), config.cluster);
         return Ok((said, None));
     };
-    let drilled = match restore_and_compare(config, &whole) {
+    let drilled = match restore_and_compare(config, &whole.path, Some(whole.taken_at)) {
         // After a downgrade, it may be long before this member takes another one.
         Err(failure)
             if failure.kind == ErrorKind::VersionGate && damaged.is_empty() && is_superseded(config, &whole) =>
@@ -94,8 +106,7 @@ fn is_superseded(config: &Config, whole: &Whole) -> bool {
 }
 
 /// Restores, serves, compares and cleans up. Returns the record.
-fn restore_and_compare(config: &Config, whole: &Whole) -> Result<Drill, Failure> {
-    let path = &whole.path;
+fn restore_and_compare(config: &Config, path: &Path, taken_at: Option<jiff::Timestamp>) -> Result<Drill, Failure> {
     let name = path.display();
     let begin = Instant::now();
     let owner = owner(config)?;
@@ -128,7 +139,7 @@ fn restore_and_compare(config: &Config, whole: &Whole) -> Result<Drill, Failure>
     Ok(Drill {
         member: config.member.clone(),
         path: path.to_string_lossy().into_owned(),
-        taken_at: whole.taken_at.to_string(),
+        taken_at: taken_at.map(|time| time.to_string()).unwrap_or_default(),
         finished_at: clock::now().to_string(),
         revision: expected.revision,
         total_keys: expected.total_keys,

@@ -23,6 +23,8 @@ mod command;
 mod config;
 /// Copies to a directory.
 mod copy;
+/// Copies to all destinations.
+mod destinations;
 /// The restore drill.
 mod drill;
 /// The keys through which the members agree.
@@ -49,7 +51,7 @@ mod untried;
 use ansible_protocol::Failure;
 use command::What;
 pub use config::Config;
-pub use drill::drill_status;
+pub use drill::{drill_file, drill_status};
 use reports::Reports;
 use serde::Serialize;
 use serde_json::Value;

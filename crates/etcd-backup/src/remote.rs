@@ -2,12 +2,12 @@
 
 use crate::config::Config;
 use crate::taken::Taken;
-use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
 use etcd_host::programs::quoted;
+use etcd_stores::ssh::call;
 use std::fs::File;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 use std::time::Instant;
 
 /// The suffix of an incomplete copy.
@@ -30,7 +30,7 @@ pub(crate) fn copy(
     let place = quoted(&dir.to_string_lossy());
     // This member's temporary files there belong to killed runs.
     let part = format!(".{}{PART}", config.member);
-    let old = stem(name).map_or_else(String::new, |stem| format!("rm -f .{stem}-????????T??????Z-*.db{part};"));
+    let old = stem(name).map_or_else(String::new, |stem| format!("rm -f .{stem}-????????T??????Z-*.db*{part};"));
     let receive = format!(
         "set -e; umask 077; mkdir -p {place}; cd {place}; {old} p=.{name}{part}; cat >\"$p\"; \
          sum=$(sha256sum <\"$p\"); if [ \"${{sum%% *}}\" != {sha256} ]; then rm -f \"$p\"; echo the copy differs, its \
@@ -40,8 +40,7 @@ pub(crate) fn copy(
     let failed = |error: &dyn std::fmt::Display| Failure::io(format_args!("copy to {host}:{}", dir.display()), error);
     let file = File::open(taken.path).map_err(|error| failed(&error))?;
     let listing = call(taken.until, host, &receive, file.into()).map_err(|error| failed(&error))?;
-    let entries: Vec<_> = listing.lines().filter_map(|name| taken.series.entry(name)).collect();
-    let expired = config.retention.expired(&entries, name, clock::now());
+    let expired = taken.expired(listing.lines());
     if !expired.is_empty() {
         // Names of a series need no quotes in a shell.
         let remove = format!("cd {place} && rm -f {}", expired.join(" "));
@@ -65,26 +64,4 @@ pub(crate) fn check(config: &Config, host: &str, dir: &Path) -> Result<(), Failu
 /// The part of a series' file names before time and revision.
 fn stem(name: &str) -> Option<&str> {
     Some(name.rsplit_once('-')?.0.rsplit_once('-')?.0)
-}
-
-/// Runs a script in the host's shell, and returns its output.
-fn call(until: Instant, host: &str, script: &str, input: Stdio) -> Result<String, Failure> {
-    let left = until.saturating_duration_since(Instant::now()).as_secs().max(1);
-    let seconds = left.to_string();
-    let mut command = Command::new("timeout");
-    command.args([&seconds, "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"]);
-    let output = command.args(["--", host, script]).stdin(input).output();
-    let output = output.map_err(|error| Failure::io("run ssh", error))?;
-    if output.status.success() {
-        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-    }
-    let said = String::from_utf8_lossy(&output.stderr);
-    let said = match (said.trim(), output.status.code()) {
-        (_, Some(124)) => {
-            format!("not finished within the remaining {seconds} s; increase etcd_backup_timeout")
-        }
-        ("", _) => output.status.to_string(),
-        (said, _) => said.replace('\n', "; "),
-    };
-    Err(Failure::new(ErrorKind::Io, said))
 }

@@ -19,13 +19,15 @@ use std::time::Instant;
 ///
 /// When there is no backup of this run, or it could not be recorded everywhere.
 pub(crate) fn take(config: &Config) -> Result<String, Failure> {
-    let known = status::backup_status(config).and_then(|status| status.last);
+    let (known, copied) =
+        status::backup_status(config).map(|status| (status.last, status.destinations)).unwrap_or_default();
     let begun = clock::now();
     let (said, last) = match attempt(config, begun) {
         Ok((said, last)) => (Ok(said), Some(last)),
         Err(failure) => (Err(failure), known),
     };
-    status::write(&config.reports, begun, said, last.as_ref())
+    let destinations = status::destinations(config, &copied, last.as_ref(), &said);
+    status::write(&config.reports, begun, said, last.as_ref(), &destinations)
 }
 
 /// The message, and the record of the cluster's last backup.

@@ -6,8 +6,8 @@ use crate::taken::DAMAGED;
 use crate::to_value;
 use ansible_protocol::Failure;
 use ansible_protocol::clock;
-use etcd_facts::backup::{Backup, Status};
-use etcd_host::exposition::exposition;
+use etcd_facts::backup::{Backup, Copied, Status};
+use etcd_host::exposition::{exposition, family};
 use etcd_host::files::write_atomic;
 use jiff::Timestamp;
 use serde::Serialize;
@@ -42,6 +42,7 @@ pub(crate) fn after<T>(
         error: said.as_ref().err().map(|failure| failure.msg.clone()),
         damaged: said.as_ref().is_err_and(|failure| failure.details.contains_key(DAMAGED)),
         last,
+        destinations: Vec::new(),
     }
 }
 
@@ -55,13 +56,42 @@ pub(crate) fn write(
     begun: Timestamp,
     said: Result<String, Failure>,
     last: Option<&Backup>,
+    destinations: &[Copied],
 ) -> Result<String, Failure> {
-    let status = |said: &Result<String, Failure>| after(reports, begun, said, last.cloned());
+    let status = |said: &Result<String, Failure>| Status {
+        destinations: destinations.to_vec(),
+        ..after(reports, begun, said, last.cloned())
+    };
     // The metrics come first, so that the status can report errors of writing them.
     let measured = put_metrics(&reports.backup, &metrics(&status(&said)));
     let said = and_then(said, measured);
     let written = put_status(&reports.backup, &status(&said));
     and_then(said, written)
+}
+
+/// What is known about each destination after a run: from the previous status, the cluster's last backup, and the run's own failure.
+pub(crate) fn destinations(
+    config: &Config,
+    known: &[Copied],
+    last: Option<&Backup>,
+    said: &Result<String, Failure>,
+) -> Vec<Copied> {
+    let tried = said.as_ref().err().and_then(|failure| failure.details.get(crate::destinations::COPIED));
+    let tried: Vec<Copied> = tried.and_then(|tried| serde_json::from_value(tried.clone()).ok()).unwrap_or_default();
+    let mut all: Vec<Copied> = Vec::new();
+    for place in config.copy_to.iter().map(|destination| &destination.place) {
+        let destination = place.to_string();
+        let own = || tried.iter().filter(|copied| copied.destination == destination);
+        let earlier = known.iter().filter(|copied| copied.destination == destination);
+        let recorded = last.filter(|last| last.copies.iter().any(|copy| place.has(copy))).map(|last| &last.taken_at);
+        let taken_at =
+            own().chain(earlier).filter_map(|copied| copied.taken_at.as_ref()).chain(recorded).max().cloned();
+        let error = own().find_map(|copied| copied.error.clone());
+        if all.iter().all(|other| other.destination != destination) {
+            all.push(Copied { destination, taken_at, error });
+        }
+    }
+    all
 }
 
 /// Reports a backup that could not start as a failed one.
@@ -70,8 +100,9 @@ pub(crate) fn write(
 ///
 /// Always: this failure, and those of writing the files.
 pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failure> {
-    let last: Option<Backup> = read(&reports.backup).and_then(|status| status.last);
-    write(reports, clock::now(), Err(failure), last.as_ref())
+    let (last, destinations) =
+        read::<Backup>(&reports.backup).map(|status| (status.last, status.destinations)).unwrap_or_default();
+    write(reports, clock::now(), Err(failure), last.as_ref(), &destinations)
 }
 
 /// Adds an error of writing to the run's result.
@@ -129,7 +160,26 @@ fn metrics(status: &Status<Backup>) -> String {
         ("path", last.map_or("", |last| &last.path)),
         ("error", status.error.as_deref().unwrap_or_default()),
     ];
-    exposition("etcd_backup", &labels(status), &values, ("The last backup and the last error.", &info))
+    let each = |name, help, value: &dyn Fn(&Copied) -> String| {
+        family(
+            name,
+            help,
+            &labels(status),
+            status.destinations.iter().map(|copied| (("destination", copied.destination.as_str()), value(copied))),
+        )
+    };
+    [
+        exposition("etcd_backup", &labels(status), &values, ("The last backup and the last error.", &info)),
+        each(
+            "etcd_backup_copy_last_success_timestamp_seconds",
+            "When the last snapshot was taken that arrived there.",
+            &|copied| copied.taken_at.as_deref().map_or(0, seconds).to_string(),
+        ),
+        each("etcd_backup_copy_last_run_success", "Whether the last run has had no error there.", &|copied| {
+            yes(copied.error.is_none())
+        }),
+    ]
+    .concat()
 }
 
 /// The labels of all metrics.
@@ -148,6 +198,7 @@ mod tests {
 
     fn never_taken() -> Status<Backup> {
         Status {
+            destinations: Vec::new(),
             cluster: "main".into(),
             member: "etcd-2".into(),
             last_attempt: "2026-01-02T03:04:05Z".into(),

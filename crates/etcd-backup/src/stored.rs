@@ -24,20 +24,25 @@ use std::path::{Path, PathBuf};
 ///
 /// Kind `conflict` if it is damaged, `io` if it cannot be read.
 pub(crate) fn verify(path: &Path) -> Result<Snapshot, Failure> {
-    if let Ok(file) = File::open(path) {
-        // Without this, the page cache is verified.
-        let _ = posix_fadvise(&file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED);
-    }
+    evict(path);
     snapshot::verify(path, false)
 }
 
+/// Drops a synced file from the page cache.
+pub(crate) fn evict(path: &Path) {
+    if let Ok(file) = File::open(path) {
+        let _ = posix_fadvise(&file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED);
+    }
+}
+
 /// Deletes expired snapshots in a directory that contains this verified one. Errors become warnings.
-pub(crate) fn rotate(config: &Config, dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) {
-    let entries = disk::entries(dir, &taken.series).unwrap_or_else(|failure| {
-        warnings.push(failure.msg);
-        Vec::new()
-    });
-    for old in config.retention.expired(&entries, taken.name, clock::now()) {
+pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) {
+    let listed =
+        std::fs::read_dir(dir).map_err(|error| warnings.push(format!("cannot list {}: {error}", dir.display())));
+    let files =
+        listed.into_iter().flatten().flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
+    let names: Vec<String> = files.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+    for old in taken.expired(names.iter().map(String::as_str)) {
         let path = dir.join(old);
         if let Err(error) = existing(std::fs::remove_file(&path)) {
             warnings.push(format!("cannot delete the old snapshot {}: {error}", path.display()));

@@ -3,13 +3,12 @@
 use crate::cluster::Mine;
 use crate::config::Config;
 use crate::taken::{DAMAGED, Taken};
-use crate::{copy, remote, stored};
+use crate::{destinations, stored};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::hex;
 use etcd_facts::backup::Backup;
 use etcd_host::snapshot::Snapshot;
-use etcd_variables::Destination;
 use jiff::Timestamp;
 use secrecy::ExposeSecret;
 use serde_json::{Value, json};
@@ -42,27 +41,27 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     let path = PathBuf::from(snapshot["path"].as_str().unwrap_or_default());
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
     let found = check(&path, &snapshot["sha256"])?;
-    let taken = Taken { series, path: &path, name: &name, size: found.size, sha256: &found.sha256, until };
+    let taken = Taken {
+        series: &series,
+        retention: config.retention,
+        path: &path,
+        name: &name,
+        size: found.size,
+        sha256: &found.sha256,
+        until,
+    };
     let mut warnings = mine.warnings.clone();
     warnings.append(&mut outcome.warnings);
     // Not earlier: if the new one is damaged, the old ones are needed.
-    stored::rotate(config, &config.dir, &taken, &mut warnings);
-    let mut copies = Vec::new();
-    for destination in &config.copy_to {
-        let copied = match destination {
-            Destination::Directory { path, anywhere } => copy::copy(config, &taken, path, *anywhere, &mut warnings),
-            Destination::Host { host, path } => remote::copy(config, &taken, host, path, &mut warnings),
-        };
-        copies.push(
-            copied.map_err(|failure| failure.context(format_args!("{} was saved, but not copied", path.display())))?,
-        );
-    }
+    stored::rotate(&config.dir, &taken, &mut warnings);
+    let taken_at = snapshot["taken_at"].as_str().unwrap_or_default().to_owned();
+    let copies = destinations::copy_to_all(config, &taken, &taken_at, &mut warnings)?;
     Ok(Backup {
         cluster: config.cluster.clone(),
         cluster_id: hex(mine.cluster_id),
         member: config.member.clone(),
         begun_at: begun.to_string(),
-        taken_at: snapshot["taken_at"].as_str().unwrap_or_default().to_owned(),
+        taken_at,
         finished_at: clock::now().to_string(),
         path: path.to_string_lossy().into_owned(),
         size: found.size,

@@ -4,7 +4,9 @@ use crate::config::Config;
 use crate::{copy, remote};
 use ansible_protocol::Failure;
 use etcd_facts::backup::Backup;
-use etcd_variables::Destination;
+use etcd_stores::Client;
+use etcd_variables::Place;
+use std::time::Instant;
 
 /// Checks that this member could copy a snapshot. Returns warnings about destinations that only other members reach.
 ///
@@ -14,16 +16,17 @@ use etcd_variables::Destination;
 pub fn check_destinations(config: &Config, last: Option<&Backup>) -> Result<Vec<String>, Failure> {
     let mut warnings = Vec::new();
     for destination in &config.copy_to {
-        let (checked, place) = match destination {
-            Destination::Directory { anywhere: true, .. } => continue,
-            Destination::Directory { path, .. } => (copy::check_mounted(path), path.join("").display().to_string()),
-            Destination::Host { host, path } => {
-                (remote::check(config, host, path), format!("{host}:{}", path.join("").display()))
-            }
+        let checked = match &destination.place {
+            Place::Directory { anywhere: true, .. } => continue,
+            Place::Directory { path, .. } => copy::check_mounted(path),
+            Place::Host { host, path } => remote::check(config, host, path),
+            Place::Bucket(bucket) => config
+                .credentials()
+                .and_then(|keys| Client::new(bucket, &keys, Instant::now() + config.timeout)?.list().map(drop)),
         };
         let Err(failure) = checked else { continue };
         let failure = failure.context(format_args!("the backups of {} will fail", config.member));
-        if !last.is_some_and(|last| last.copies.iter().any(|copy| copy.starts_with(&place))) {
+        if !last.is_some_and(|last| last.copies.iter().any(|copy| destination.place.has(copy))) {
             return Err(failure);
         }
         warnings.push(failure.msg);

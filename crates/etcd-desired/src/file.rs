@@ -1,6 +1,10 @@
-//! The location of a snapshot, from the user's `HOST:/FILE` or path on this machine.
+//! The location of a snapshot, from the user's `HOST:/FILE`, path on this machine, address in a bucket, or time.
 
 use etcd_advice::{Refusal, refusal};
+use etcd_facts::backup::Form;
+use jiff::Timestamp;
+use jiff::civil::{Date, DateTime};
+use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -22,7 +26,22 @@ pub(crate) struct Named {
 pub(crate) struct Location {
     /// The host of the inventory; empty for this machine.
     pub(crate) host: String,
+    /// The path or the address; or the time, which is empty for the newest one.
     pub(crate) path: PathBuf,
+    #[serde(skip_serializing_if = "Form::is_plain")]
+    pub(crate) form: Form,
+}
+
+/// A time in UTC unless it has an offset. A date stands for its end.
+fn time(text: &str) -> Option<Timestamp> {
+    let civil = || {
+        if text.contains(':') {
+            text.parse::<DateTime>().ok()
+        } else {
+            Some(text.parse::<Date>().ok()?.at(23, 59, 59, 0))
+        }
+    };
+    text.parse().ok().or_else(|| TimeZone::UTC.to_timestamp(civil()?).ok())
 }
 
 impl Named {
@@ -37,19 +56,27 @@ impl Named {
             return Err(refusal!(SnapshotLocation, "";
                 "{named} is a temporary copy of an earlier restore, which the next one deletes: rename it first"));
         }
+        let form = Form::of(named);
+        let until = if named == "latest" { Some(String::new()) } else { time(named).map(|time| time.to_string()) };
+        if let Some(until) = until.filter(|_| !self.directory.join(named).exists()) {
+            return Ok(Location { host: String::new(), path: until.into(), form: Form::Time });
+        }
+        if named.starts_with("s3://") {
+            return Ok(Location { host: String::new(), path: named.into(), form });
+        }
         match named.split_once(":/") {
             Some((host, path)) if !host.is_empty() && !host.contains('/') => {
                 if !self.hosts.iter().any(|known| known == host) {
                     return Err(refusal!(SnapshotLocation, host;
                         "{host} in etcd_snapshot is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"));
                 }
-                Ok(Location { host: host.to_owned(), path: PathBuf::from(format!("/{path}")) })
+                Ok(Location { host: host.to_owned(), path: PathBuf::from(format!("/{path}")), form })
             }
             _ => match named.split_once(':') {
                 Some((host, path)) if self.hosts.iter().any(|known| known == host) => Err(refusal!(SnapshotLocation,
                     host;
                     "{named} in etcd_snapshot has no absolute path: use {host}:/{path}, with the full path of the file")),
-                _ => Ok(Location { host: String::new(), path: self.directory.join(named) }),
+                _ => Ok(Location { host: String::new(), path: self.directory.join(named), form }),
             },
         }
     }
@@ -73,7 +100,7 @@ mod tests {
     #[test_case("fe80::1:/a/b.db", "fe80::1", "/a/b.db"; "on a host with colons")]
     #[test_case("etcd-1:/a/x:/b.db", "etcd-1", "/a/x:/b.db"; "on a host, with a colon in the path")]
     fn valid_locations(named: &str, host: &str, path: &str) {
-        assert_eq!(location(named), Ok(Location { host: host.into(), path: path.into() }));
+        assert_eq!(location(named), Ok(Location { form: Form::Plain, host: host.into(), path: path.into() }));
     }
 
     #[test_case("etcd-9:/a.db", "etcd-9 in etcd_snapshot is not a host in the inventory"; "unknown host")]
@@ -83,5 +110,16 @@ mod tests {
     fn invalid_locations(named: &str, part: &str) {
         let problem = location(named).unwrap_err().message;
         assert!(problem.contains(part), "{problem}");
+    }
+
+    #[test_case("latest", "", Form::Time; "the newest")]
+    #[test_case("2026-01-02 03:04", "2026-01-02T03:04:00Z", Form::Time; "a time")]
+    #[test_case("2026-01-02T03:04:00+01:00", "2026-01-02T02:04:00Z", Form::Time; "with an offset")]
+    #[test_case("2026-01-02", "2026-01-02T23:59:59Z", Form::Time; "a day")]
+    #[test_case("s3://b/x.db", "s3://b/x.db", Form::Packed; "an object")]
+    #[test_case("x.db.gz", "/none/x.db.gz", Form::Packed; "gzip")]
+    fn other_ways_to_name_a_snapshot(named: &str, path: &str, form: Form) {
+        let found = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into() }.location().unwrap();
+        assert_eq!(found, Location { host: String::new(), path: path.into(), form });
     }
 }

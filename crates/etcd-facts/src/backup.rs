@@ -28,6 +28,73 @@ pub struct Status<T> {
     // Serde would otherwise accept a missing field as `None`.
     #[serde(deserialize_with = "Option::deserialize", bound(deserialize = "T: Deserialize<'de>"))]
     pub last: Option<T>,
+    /// For backups, the destinations of copies.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub destinations: Vec<Copied>,
+}
+
+/// What a host knows about a destination.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Copied {
+    /// Its path or address.
+    pub destination: String,
+    /// When the last snapshot was taken that arrived there.
+    pub taken_at: Option<String>,
+    /// Why the copy of this host's last run did not.
+    pub error: Option<String>,
+}
+
+/// The snapshots that a host or the controller finds, by their names alone.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Index {
+    /// The snapshots.
+    pub snapshots: Vec<Indexed>,
+    /// Why places could not be listed.
+    pub problems: Vec<String>,
+}
+
+/// One of them.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Indexed {
+    /// `/DIR/FILE` on the host that has found it, `[USER@]HOST:/DIR/FILE`, or `s3://BUCKET/KEY`.
+    pub place: String,
+    /// When it was taken.
+    pub taken_at: String,
+    /// Its revision.
+    pub revision: i64,
+    /// Its size as it is stored, in bytes.
+    pub size: u64,
+    /// The first eight digits of the cluster ID.
+    pub cluster_id: String,
+}
+
+/// How a snapshot is named in `etcd_snapshot`.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Form {
+    /// A file that etcdutl reads.
+    #[default]
+    Plain,
+    /// A file that is compressed or encrypted, or an object in a bucket.
+    Packed,
+    /// The newest one up to a time.
+    Time,
+}
+
+impl Form {
+    /// That of a path or an address.
+    #[must_use]
+    pub fn of(place: &str) -> Self {
+        let is_packed =
+            place.starts_with("s3://") || [".gz", ".zst", ".zstd", ".age"].iter().any(|end| place.ends_with(end));
+        if is_packed { Self::Packed } else { Self::Plain }
+    }
+
+    /// Whether it is [`Self::Plain`].
+    #[must_use]
+    pub fn is_plain(&self) -> bool {
+        *self == Self::Plain
+    }
 }
 
 /// A snapshot that was taken, verified and copied.
@@ -55,7 +122,7 @@ pub struct Backup {
     pub revision: i64,
     /// Whether the file was verified after it was written.
     pub verified: bool,
-    /// The copies, each as `/DIR/FILE` or `HOST:/DIR/FILE`.
+    /// The copies, each as `/DIR/FILE`, `HOST:/DIR/FILE` or `s3://BUCKET/KEY`.
     pub copies: Vec<String>,
     /// Problems that did not make the backup fail.
     pub warnings: Vec<String>,

@@ -123,6 +123,8 @@ pub struct Backups {
     /// Why the last trial failed.
     #[serde(deserialize_with = "Option::deserialize")]
     pub drill_error: Option<String>,
+    /// The destinations of copies.
+    pub destinations: Vec<crate::backup::Copied>,
 }
 
 /// The state of the member's unit, as systemd reports it.

@@ -25,6 +25,19 @@ pub fn exposition(
     text
 }
 
+/// A gauge with one series for each value of a further label. Empty without any.
+#[must_use]
+pub fn family<'a>(
+    name: &str,
+    help: &str,
+    labels: &[(&str, &str)],
+    series: impl Iterator<Item = ((&'a str, &'a str), String)>,
+) -> String {
+    let labels = labels.iter().map(label).collect::<Vec<_>>().join(",");
+    let lines: String = series.map(|(own, value)| format!("{name}{{{labels},{}}} {value}\n", label(&own))).collect();
+    if lines.is_empty() { lines } else { format!("# HELP {name} {help}\n# TYPE {name} gauge\n{lines}") }
+}
+
 fn label((name, value): &(&str, &str)) -> String {
     let value = value.replace('\\', r"\\").replace('"', "\\\"").replace('\n', r"\n");
     format!("{name}=\"{value}\"")

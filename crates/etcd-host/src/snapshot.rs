@@ -5,6 +5,7 @@ pub mod bolt;
 #[doc(hidden)] // Public for tests/live.
 pub mod contents;
 mod fingerprint;
+mod keys;
 #[cfg(test)]
 mod tests;
 #[doc(hidden)] // Public for tests/live.
@@ -14,6 +15,7 @@ mod verify;
 
 pub use contents::{Contents, SavedMember};
 pub use fingerprint::{Access, Fingerprint, Permission};
+pub use keys::{Keys, Stored, read_keys};
 pub use verify::{
     Snapshot, Trouble, is_other_file, read_applied, read_cluster_version, read_contents, read_members, read_revision,
     verify,

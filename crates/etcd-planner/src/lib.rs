@@ -9,6 +9,8 @@ mod answers;
 mod authorities;
 /// Whether backups can be set up.
 mod backups;
+/// The snapshots in all places.
+mod catalogue;
 /// Applications that use a cluster.
 mod consumers;
 /// The newest snapshot of each cluster.
@@ -21,6 +23,8 @@ mod force_new_cluster;
 mod hosts;
 /// Hosts that join a running cluster.
 mod joining;
+/// Keys that are put back.
+mod keys;
 /// Members that leave a running cluster.
 mod leaving;
 /// Queries on the view of a live cluster.
@@ -140,6 +144,12 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             consumers::report(&findings)?;
             let refusals: Vec<&Refusal> = plans.values().flat_map(|plan| &plan.refusals).collect();
             Outcome::new(false).with("refusals", refusals).with("consumers", &plans)
+        }
+        Params::Catalogue(request) => catalogue::run(&request, &mut findings)?,
+        Params::Keys(request) => {
+            findings.problems.extend(keys::refusals(&request));
+            findings.report()?;
+            Outcome::new(false)
         }
         Params::Takeover(request) => takeover::run(&request, context, &mut findings)?,
         Params::Fetch(fetch) => {

@@ -2,7 +2,8 @@
 
 use crate::answers::Answers;
 use crate::{
-    backups, consumers, fetching, maintenance, perf, preflight, recovery, removal, restoring, status, takeover, upgrade,
+    backups, catalogue, consumers, fetching, keys, maintenance, perf, preflight, recovery, removal, restoring, status,
+    takeover, upgrade,
 };
 use ansible_protocol::Object;
 use etcd_facts::{Cluster, Steps};
@@ -48,6 +49,10 @@ pub enum Params {
     Fetch(Fetch),
     /// Take over members that others have installed.
     Takeover(takeover::Request),
+    /// List snapshots, or choose one.
+    Catalogue(catalogue::Request),
+    /// Check a request to put keys back.
+    Keys(keys::Request),
 }
 
 impl Params {
@@ -67,6 +72,8 @@ impl Params {
             | Self::Preflight(preflight::Input { clusters, .. })
             | Self::Backup(backups::Request { clusters, .. })
             | Self::Consumers(consumers::Request { clusters, .. })
+            | Self::Catalogue(catalogue::Request { clusters, .. })
+            | Self::Keys(keys::Request { clusters, .. })
             | Self::Fetch(Fetch { clusters, .. })
             | Self::Takeover(takeover::Request { clusters, .. }) => Some(clusters),
             Self::RestoreReady(_) => None,

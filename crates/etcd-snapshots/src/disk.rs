@@ -12,7 +12,11 @@ use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
 
 /// Refuses to replace anything but a snapshot.
-pub(crate) fn check_file(path: &Path) -> Result<(), Failure> {
+///
+/// # Errors
+///
+/// Kind `conflict`, with what is there.
+pub fn check_file(path: &Path) -> Result<(), Failure> {
     let name = path.display();
     let metadata = match std::fs::symlink_metadata(path) {
         Err(error) if is_missing(&error) => return check_dir(parent(path)),

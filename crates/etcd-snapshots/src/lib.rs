@@ -8,12 +8,16 @@
 mod choose;
 /// Paths, directories and free space on the host.
 pub mod disk;
+/// The keys of files.
+mod keys;
 /// The options.
 mod options;
 /// The options, checked.
 mod params;
 /// A snapshot file under a temporary name.
 pub mod part;
+/// Puts keys back into a running cluster.
+pub mod put_back;
 /// The state `restored`.
 mod restore;
 /// The state `saved`.
@@ -50,6 +54,8 @@ pub fn with_options(options: ansible_protocol::Object) -> Result<Outcome, Failur
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params.state {
         State::Saved => block_on(save::save(&params, context)),
+        State::Listed => keys::list(&params),
+        State::Compared => keys::compare(&params),
         State::Verified => verify(&params),
         State::Restored => restore::restore(&params, context),
     }

@@ -10,10 +10,11 @@ const OPTIONS: &[Opt] = &[
         &[
             "With V(saved), the database of a member is saved to a file and verified.",
             "With V(verified), the file O(path) is verified. This needs no cluster.",
+            "With V(listed), its keys are returned, and with V(compared), those that differ in the file O(other). This needs no cluster either, but memory for the values.",
             "With V(restored), the file O(path) is restored to the data directory of a member of a new cluster. Existing data is renamed. Nothing changes if the same member was already restored with the same O(initial_cluster) and O(initial_cluster_token).",
         ],
     )
-    .choices(&["saved", "verified", "restored"])
+    .choices(&["saved", "verified", "restored", "listed", "compared"])
     .default(Default::Str("saved")),
     Opt::new(
         "path",
@@ -74,6 +75,9 @@ const OPTIONS: &[Opt] = &[
         ],
     )
     .default(Default::Bool(false)),
+    Opt::new("key_prefix", Kind::Str, &["With O(state=listed) and O(state=compared), only the keys that begin with this."]).default(Default::Str("")),
+    Opt::new("other", Kind::Path, &["With O(state=compared), the later snapshot."]),
+    Opt::new("show_values", Kind::Bool, &["With O(state=listed) and O(state=compared), whether to return values too. They may be secrets."]).default(Default::Bool(false)),
     Opt::new("data_dir", Kind::Path, &["The data directory to restore to. If it is a mount point, only its subdirectory C(member) is replaced."]),
     Opt::new("wal_dir", Kind::Path, &["The directory of the write-ahead log, if it is not in O(data_dir)."]),
     Opt::new("name", Kind::Str, &["The member's name in O(initial_cluster)."]),
@@ -151,6 +155,8 @@ pub const TABLE: ModuleSpec = ModuleSpec {
     rules: &[
         Rule::MutuallyExclusive(&["path", "dir"]),
         Rule::RequiredIf("state", "verified", &["path"]),
+        Rule::RequiredIf("state", "listed", &["path"]),
+        Rule::RequiredIf("state", "compared", &["path", "other"]),
         Rule::RequiredIf(
             "state",
             "restored",

@@ -39,6 +39,9 @@ pub struct Params {
     pub(crate) binary: String,
     pub(crate) restore_record: Option<PathBuf>,
     pub(crate) strict_check: bool,
+    pub(crate) key_prefix: String,
+    pub(crate) other: Option<PathBuf>,
+    pub(crate) show_values: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -47,6 +50,8 @@ pub(crate) enum State {
     Saved,
     Verified,
     Restored,
+    Listed,
+    Compared,
 }
 
 /// Where to save.
@@ -112,8 +117,11 @@ impl Params {
             }
             count
         };
-        let retention =
-            Retention { keep: at_least_one("keep", self.keep), days: at_least_one("keep_days", self.keep_days) };
+        let retention = Retention {
+            keep: at_least_one("keep", self.keep),
+            days: at_least_one("keep_days", self.keep_days),
+            tiers: [0; 4],
+        };
         if self.force && self.from != From::First {
             problems.push("force requires from: first, which selects the member whose data to save".to_owned());
         }

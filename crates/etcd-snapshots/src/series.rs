@@ -34,6 +34,8 @@ pub struct Retention {
     pub keep: Option<u32>,
     /// The number of days.
     pub days: Option<u32>,
+    /// Of how many hours, days, weeks and months that have any to keep the last one, in UTC.
+    pub tiers: [u32; 4],
 }
 
 impl Series {
@@ -61,6 +63,14 @@ impl Series {
         let ahead = |entry: &&Entry| (0..MOMENT).contains(&(entry.taken.as_second() - taken.as_second()));
         let last = entries.iter().filter(ahead).map(|entry| entry.taken.as_second() + 1).max();
         last.and_then(|next| Timestamp::from_second(next).ok()).unwrap_or(taken)
+    }
+
+    /// Like [`Self::entry`], also for a copy that is compressed or encrypted.
+    #[must_use]
+    pub fn packed_entry(&self, name: &str) -> Option<Entry> {
+        let decrypted = name.strip_suffix(".age").unwrap_or(name);
+        let entry = self.entry(decrypted.strip_suffix(".zst").unwrap_or(decrypted))?;
+        Some(Entry { name: name.to_owned(), ..entry })
     }
 
     /// Parses a file name, if it belongs to the series.
@@ -95,7 +105,16 @@ impl Retention {
         let count = self.keep.map_or(AT_LEAST, |keep| usize::try_from(keep).unwrap_or(usize::MAX));
         let age = |entry: &Entry| now.as_second() - entry.taken.as_second();
         let is_recent = |entry: &Entry| self.days.is_some_and(|days| age(entry) <= i64::from(days) * DAY);
-        let old = newest_first.into_iter().skip(count).filter(|entry| entry.name != good && !is_recent(entry));
+        let mut kept = vec![good];
+        for (periods, format) in self.tiers.into_iter().zip(["%Y%m%d%H", "%Y%m%d", "%G%V", "%Y%m"]) {
+            let mut last = newest_first.clone();
+            last.dedup_by_key(|entry| entry.taken.strftime(format).to_string());
+            kept.extend(last.into_iter().zip(0..periods).map(|(entry, _)| entry.name.as_str()));
+        }
+        let old = newest_first
+            .into_iter()
+            .skip(count)
+            .filter(|entry| !kept.contains(&entry.name.as_str()) && !is_recent(entry));
         old.map(|entry| entry.name.clone()).collect()
     }
 }
@@ -164,7 +183,7 @@ mod tests {
         ) {
             let entries: Vec<Entry> = names.iter().map(|name| main().entry(name).unwrap()).collect();
             let good = &entries[good.index(entries.len())].name;
-            let retention = Retention { keep, days };
+            let retention = Retention { keep, days, tiers: [0; 4] };
             let expired = retention.expired(&entries, good, Timestamp::from_second(NOW).unwrap());
             prop_assert!(!expired.contains(good));
             for entry in &entries {
@@ -179,5 +198,18 @@ mod tests {
             let rest: Vec<Entry> = entries.iter().filter(|entry| !expired.contains(&entry.name)).cloned().collect();
             prop_assert!(retention.expired(&rest, good, Timestamp::from_second(NOW).unwrap()).is_empty());
         }
+    }
+
+    #[test]
+    fn tiers_keep_the_last_of_each_period() {
+        let (series, now) = (Series::new("etcd", "main"), "2026-03-10T12:30:00Z".parse::<Timestamp>().unwrap());
+        let name =
+            |halves: i64| series.name(Timestamp::from_second(now.as_second() - halves * 1800).unwrap(), 1) + ".zst.age";
+        let mut entries: Vec<Entry> = (0..48 * 100).map(|halves| series.packed_entry(&name(halves)).unwrap()).collect();
+        let expired = Retention { keep: Some(1), days: None, tiers: [2, 2, 2, 3] }.expired(&entries, &name(0), now);
+        let expired = std::collections::BTreeSet::from_iter(expired);
+        entries.retain(|entry| !expired.contains(&entry.name));
+        let kept: Vec<String> = entries.iter().map(|entry| entry.taken.strftime("%m-%d %H:%M").to_string()).collect();
+        assert_eq!(kept, ["03-10 12:30", "03-10 11:30", "03-09 23:30", "03-08 23:30", "02-28 23:30", "01-31 23:30"]);
     }
 }

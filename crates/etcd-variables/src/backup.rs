@@ -1,6 +1,6 @@
 //! The variables of role `etcd_backup`.
 
-use crate::{Role, Unit, Values, Variable};
+use crate::{Read, Role, Unit, Values, Variable};
 use ansible_protocol::{Default, Kind};
 
 pub(crate) const ROLE: Role = Role {
@@ -12,7 +12,10 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_backup_schedule", Kind::Str, &["When to take a backup, in systemd's OnCalendar format. It must be the same moment on all members, so end it with C(UTC) or another time zone. Without one it is local time, which may differ between hosts, and which exists twice or not at all when clocks change."]).default(Default::Str("*-*-* *:17:00 UTC")),
         Variable::new("etcd_backup_keep", Kind::Int, &["How many snapshots of this cluster to keep in each directory. Older ones are deleted once the new one there is verified."]).default(Default::Int(24)),
         Variable::new("etcd_backup_keep_days", Kind::Int, &["For how many days to keep snapshots. A file is deleted only when neither setting keeps it."]).unit(Unit::Days),
-        Variable::new("etcd_backup_copy_to", Kind::List(&Kind::Raw), &["Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere: true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts. A backup that cannot be copied has failed."]).default(Default::Strs(&[])).values(Values::Destinations),
+        Variable::new("etcd_backup_copy_to", Kind::List(&Kind::Raw), &["Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere: true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts. s3://BUCKET/PREFIX is in an object store. As a mapping with C(path), each can have compression, encryption and its own retention. A backup that cannot be copied has failed."]).default(Default::Strs(&[])).values(Values::Destinations),
+        Variable::new("etcd_backup_credentials", Kind::List(&Kind::Dict), &["The keys for object stores: each has C(access_key_id), C(secret_access_key), perhaps C(session_token), and C(path) if it applies only to that destination."]).default(Default::Strs(&[])).read(Read::No),
+        Variable::new("etcd_backup_identity", Kind::Str, &["The file on the controller with the private age keys that decrypt copies. It may be encrypted with ansible-vault, and never reaches a member."]).read(Read::No),
+        Variable::new("etcd_backup_max_size", Kind::Int, &["At how many bytes the unpacking of a snapshot stops."]).default(Default::Int(137_438_953_472)).unit(Unit::Bytes).values(Values::AtLeast(1)),
         Variable::new("etcd_backup_metrics_dir", Kind::Path, &["The existing directory of node_exporter's textfile collector. Scheduled defragmentations write there too. Without it, no metrics are written."]),
         Variable::new("etcd_backup_timeout", Kind::Int, &["Seconds that one member has to save, verify and copy a snapshot. After that it gives up, and another member takes the backup."]).default(Default::Int(600)).unit(Unit::Seconds).values(Values::AtLeast(1)),
         Variable::new("etcd_backup_window", Kind::Int, &["Seconds after a backup in which further runs count as the same backup, and do nothing. It must be shorter than the interval of the schedule, and longer than the difference between the members' clocks."]).default(Default::Int(300)).unit(Unit::Seconds).values(Values::AtLeast(1)),

@@ -21,7 +21,7 @@ mod upgrade;
 mod value;
 
 use ansible_protocol::{Default, Kind, Object, Opt};
-pub use destination::Destination;
+pub use destination::{Bucket, Destination, Packing, Place};
 use serde_json::Value;
 pub use unit::Unit;
 pub use value::{flag, full_path, text, words};

@@ -105,10 +105,17 @@ fn list(element: Kind, value: &Value) -> Option<Value> {
 
 fn destinations(value: &Value) -> Result<Value, String> {
     let items = list(Kind::Raw, value).ok_or("is not a list")?;
-    match items.as_array().into_iter().flatten().find(|item| Destination::read(item).is_none()) {
-        Some(item) => Err(format!("has {item}, but must have {}", Destination::NOTATIONS)),
-        None => Ok(items),
+    let mut buckets = std::collections::BTreeSet::new();
+    for item in items.as_array().into_iter().flatten() {
+        if let crate::Place::Bucket(bucket) = Destination::read(item)?.place
+            && !buckets.insert(bucket.to_string())
+        {
+            return Err(format!(
+                "has {bucket} twice: give each store its own bucket name or prefix, by which a restore tells them apart"
+            ));
+        }
     }
+    Ok(items)
 }
 
 /// `etcd_config_extra`. Keys that also have a variable take the notations of that.

@@ -19,6 +19,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_diagnose::EtcdDiagnose>(),
     Entry::of::<etcd_info::EtcdInfo>(),
     Entry::of::<deprecated::Inventory>(),
+    Entry::of::<etcd_keys::EtcdKeys>(),
     Entry::of::<etcd_maintenance::EtcdMaintenance>(),
     Entry::of::<etcd_member::EtcdMember>(),
     Entry::of::<etcd_perf::EtcdPerf>(),
@@ -28,4 +29,5 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_resolve::EtcdResolve>(),
     Entry::of::<etcd_service::EtcdService>(),
     Entry::of::<etcd_snapshot::EtcdSnapshot>(),
+    Entry::of::<etcd_storage::EtcdStorage>(),
 ];

@@ -8,7 +8,7 @@ mod spec;
 
 use ansible_protocol::{Context, ErrorKind, Failure, Module, ModuleSpec, Outcome};
 use etcd_advice::Playbook;
-use etcd_backup_program::{Config, backup_status, check_destinations, drill_status, list};
+use etcd_backup_program::{Config, backup_status, check_destinations, drill_file, drill_status, list};
 use etcd_facts::backup::{Backup, Status};
 use etcd_host::systemd;
 use serde::Deserialize;
@@ -22,6 +22,8 @@ pub struct EtcdBackup;
 pub struct Params {
     state: State,
     config: PathBuf,
+    path: Option<PathBuf>,
+    origin: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
@@ -66,6 +68,11 @@ fn run(
         }
         State::Drilled => {
             let config = read(&params.config)?;
+            if let Some(path) = &params.path {
+                let (message, drill) =
+                    drill_file(&config, path, params.origin.as_deref().unwrap_or(&path.to_string_lossy()))?;
+                return Ok(Outcome::new(false).with("message", message).with("drill", drill));
+            }
             let ended = start("etcd-drill", &systemctl, || drill_status(&config));
             let status =
                 ended.map_err(|failure| failure.context(format_args!("the drill on {} failed", config.member())))?;
@@ -151,6 +158,7 @@ mod tests {
             warnings: Vec::new(),
         };
         let status = Status {
+            destinations: Vec::new(),
             cluster: "main".into(),
             member: "etcd-1".into(),
             last_attempt: begun_at.into(),
@@ -164,7 +172,7 @@ mod tests {
     }
 
     fn call(host: &TempDir, state: State, systemctl: impl Fn() -> Result<String, Failure>) -> Result<Outcome, Failure> {
-        let params = Params { state, config: host.path().join("backup.json") };
+        let params = Params { path: None, origin: None, state, config: host.path().join("backup.json") };
         run(&params, false, |words| {
             assert_eq!(words, ["start", "etcd-backup.service"]);
             systemctl()
@@ -245,7 +253,7 @@ mod tests {
     #[test_case(State::Taken)]
     #[test_case(State::Drilled)]
     fn check_mode_starts_nothing_and_needs_nothing(state: State) {
-        let params = Params { state, config: "/nowhere".into() };
+        let params = Params { path: None, origin: None, state, config: "/nowhere".into() };
         let outcome = run(&params, true, |_| panic!("nothing is started")).unwrap();
         assert!(!outcome.changed && outcome.values["message"].as_str().unwrap().contains(" would "));
     }

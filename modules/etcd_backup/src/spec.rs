@@ -21,6 +21,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         )
         .choices(&["taken", "drilled", "listed"])
         .required(),
+        Opt::new("path", Kind::Path, &["With O(state=drilled), a snapshot on the host instead of the newest one. That drill runs without the service, and leaves its status."]),
+        Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
         Opt::new("config", Kind::Path, &["The configuration of the services."]).default(Default::Str("/etc/etcd/backup.json")),
     ],
     fragments: &[],

@@ -12,9 +12,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("state", Kind::Str, &[
-            "What to plan: V(start), to bring members to their desired state; V(takeover), to take over members that another installer has set up; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of applications; V(fetch), to choose the newest undamaged snapshot of each cluster.",
+            "What to plan: V(start), to bring members to their desired state; V(takeover), to take over members that another installer has set up; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged snapshot of each cluster.",
         ])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "backup", "consumers", "fetch", "takeover"])
+        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "backup", "consumers", "fetch", "takeover", "catalogue", "keys"])
         .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -30,6 +30,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Strs(&[])),
         Opt::new("inspected", Kind::Bool, &["Whether the run has queried the clusters, as the steps of its first plan asked. With O(state=start)."]).default(Default::Bool(false)),
         Opt::new("round", Kind::Int, &["The C(number) of RV(next_round), in the round that it has asked for. With O(state=start)."]).default(Default::Int(0)),
+        Opt::new("indexed", Kind::Dict, &["What M(quorum.etcd.etcd_storage) has listed on each host. With O(state=catalogue)."]).default(Default::EmptyDict),
+        Opt::new("stored", Kind::Dict, &["What it has listed in buckets, for one host of each cluster. With O(state=catalogue)."]).default(Default::EmptyDict),
+        Opt::new("key_prefix", Kind::Str, &["C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it."]).default(Default::Str("")),
+        Opt::new("revision", Kind::Int, &["The same for C(etcd_restore_revision)."]),
+        Opt::new("replaces", Kind::Bool, &["Whether keys may be overwritten or deleted. With O(state=keys)."]).default(Default::Bool(false)),
         Opt::new("instances", Kind::Dict, &["The result of M(quorum.etcd.etcd_adopt) on each host. With O(state=takeover)."]).default(Default::EmptyDict),
         Opt::new("desired", Kind::Dict, &["The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=takeover)."]).default(Default::EmptyDict),
         Opt::new("forks", Kind::Int, &["On how many hosts Ansible runs a task at a time. With O(state=start)."]).default(Default::Int(5)),
@@ -144,6 +149,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     returns: &[
         Ret::new("next_round", "dict", "With O(state=start), while a cluster moves to TLS or its CA is rotated: the C(number) of the round that follows the steps, and the C(plain_peers) to read the inventory with. Otherwise null."),
         Ret::new("unmanaged", "list", "With O(state=backup) and O(state=maintain), the hosts whose members another installer has set up."),
+        Ret::new("chosen", "dict", "With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot."),
         Ret::new("tokens", "dict", "With O(state=takeover), the C(initial-cluster-token) for each host that is taken over."),
         Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it prints. Empty if there is nothing to do.").when("O(state=start), O(state=restart), O(state=remove), O(state=restore), O(state=restore_ready), O(state=recover), O(state=upgrade) or O(state=maintain)"),
         Ret::new("summary", "list", "The lines at the end of the run. Empty in check mode, and without changes.").when("O(state=remove)"),

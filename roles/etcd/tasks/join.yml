@@ -29,7 +29,7 @@
     - name: Install the scheduled jobs that the other members have
       quorum.etcd.etcd_conf:
         directories: "{{ _etcd_this.schedules.directories }}"
-        files: "{{ _etcd_this.schedules.files }}"
+        files: "{{ _etcd_this.schedules.files + ([_etcd_credentials_file] if 'etcd-backup.timer' in _etcd_this.schedules.units else []) }}"
         units: "{{ _etcd_this.schedules.units }}"
       when: _etcd_this.schedules is truthy
 

@@ -4,6 +4,8 @@ etcd_backup_dir: /var/backups/etcd
 etcd_backup_schedule: "*-*-* *:17:00 UTC"
 etcd_backup_keep: 24
 etcd_backup_copy_to: []
+etcd_backup_credentials: []
+etcd_backup_max_size: 137438953472
 etcd_backup_timeout: 600
 etcd_backup_window: 300
 etcd_fetch_dir: >-  # noqa: var-naming[no-role-prefix]

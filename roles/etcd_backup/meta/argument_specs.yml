@@ -39,11 +39,31 @@ argument_specs:
         description:
           - >
             Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere:
-            true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts. A backup that
-            cannot be copied has failed.
+            true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts.
+            s3://BUCKET/PREFIX is in an object store. As a mapping with C(path), each can have compression, encryption and its
+            own retention. A backup that cannot be copied has failed.
         type: list
         elements: raw
         default: []
+      etcd_backup_credentials:
+        description:
+          - >
+            The keys for object stores: each has C(access_key_id), C(secret_access_key), perhaps
+            C(session_token), and C(path) if it applies only to that destination.
+        type: list
+        elements: dict
+        default: []
+      etcd_backup_identity:
+        description:
+          - >
+            The file on the controller with the private age keys that decrypt copies. It may be encrypted with
+            ansible-vault, and never reaches a member.
+        type: str
+      etcd_backup_max_size:
+        description:
+          - At how many bytes the unpacking of a snapshot stops.
+        type: raw
+        default: 137438953472
       etcd_backup_metrics_dir:
         description:
           - >

@@ -33,6 +33,7 @@ _etcd_backup_files:
   - path: /usr/local/bin/quorum-etcd
     mode: '0755'
     executable: true
+  - "{{ _etcd_credentials_file }}"
   - path: /etc/etcd/backup.json
     # A string, because ansible-core 2.17 would make a mapping of it.
     content: "{{ (_etcd_backup_config | to_nice_json(indent=2) ~ '\n') | string }}"
@@ -63,3 +64,9 @@ _etcd_backup_files:
 # The newest snapshot of the cluster, on the host that has it, and its path on the controller.
 _etcd_backup_newest: "{{ _etcd_backup_plan.fetch.snapshots[inventory_hostname] }}"
 _etcd_backup_dest: "{{ _etcd_parsed_fetch_dir | default(_etcd_inventory.files.backups, true) }}/{{ _etcd_backup_newest.name }}"
+
+# Whether the run fetches or tests `etcd_snapshot`, and where it keeps that.
+_etcd_backup_is_named: "{{ _etcd_parsed_snapshot != '' and ['etcd_fetch', 'etcd_drill'] | intersect(ansible_run_tags) | length > 0 }}"
+_etcd_backup_kept: >-
+  {{ _etcd_parsed_fetch_dir | default(_etcd_inventory.files.backups, true) }}/{{
+  _etcd_obtained.origin | basename | regex_replace('([.](gz|zstd?))?([.]age)?$', '') }}

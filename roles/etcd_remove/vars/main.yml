@@ -14,6 +14,7 @@ _etcd_remove_files:
   - {path: /etc/etcd/users.json, state: absent}
   # Files of role etcd_backup; the backups are kept. Old metrics would raise alerts for ever.
   - {path: /etc/etcd/backup.json, state: absent}
+  - {path: /etc/etcd/backup-credentials.json, state: absent, sensitive: true}
   - {path: /etc/systemd/system/etcd-backup.timer, state: absent}
   - {path: /etc/systemd/system/etcd-backup.service, state: absent}
   - {path: /etc/systemd/system/etcd-drill.timer, state: absent}

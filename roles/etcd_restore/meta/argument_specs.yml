@@ -15,8 +15,9 @@ argument_specs:
       etcd_snapshot:
         description:
           - >
-            The snapshot, which is FILE on the controller, or HOST:/FILE on a host of the inventory. A relative
-            FILE starts at the directory in which the playbook was started.
+            The snapshot, also for C(-t etcd_fetch) and C(-t etcd_drill): V(latest), a time in UTC,
+            s3://BUCKET/KEY, FILE on the controller, or HOST:/FILE on a host of the inventory. A relative FILE starts at the
+            directory in which the playbook was started.
         type: str
       etcd_safeguard:
         description:
@@ -32,6 +33,31 @@ argument_specs:
             restore, so that clients never see a revision again with other data. With 0, they are not raised.
         type: int
         default: 1000000000
+      etcd_restore_prefix:
+        description:
+          - With C(-t etcd_keys), the prefix of the keys to put back into the running cluster.
+        type: str
+      etcd_restore_revision:
+        description:
+          - >
+            With C(-t etcd_keys), the revision of the cluster itself to take them from, instead of
+            C(etcd_snapshot).
+        type: int
+      etcd_restore_overwrite:
+        description:
+          - With C(-t etcd_keys), whether keys that have another value now get the earlier one.
+        type: bool
+        default: false
+      etcd_restore_delete:
+        description:
+          - With C(-t etcd_keys), whether keys with the prefix that did not exist then are deleted.
+        type: bool
+        default: false
+      etcd_restore_show_values:
+        description:
+          - With C(-t etcd_keys), whether the difference shows values too. They may be secrets.
+        type: bool
+        default: false
       etcd_restore_dir:
         description:
           - The directory on each host for the copy of the snapshot, which is deleted at the end.

@@ -27,6 +27,8 @@
 - name: Refuse what is unsafe
   quorum.etcd.etcd_plan:
     state: restore
+    key_prefix: "{{ _etcd_parsed_restore_prefix }}"
+    revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
     clusters: "{{ _etcd_inventory.clusters }}"
     hosts: "{{ ansible_play_hosts_all }}"
     rollback: "{{ _etcd_restore_rollback }}"

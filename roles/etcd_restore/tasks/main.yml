@@ -9,7 +9,27 @@
     public: true
   vars:
     _etcd_role: etcd_restore
-    _etcd_reads: "{{ _etcd_restore_names if _etcd_restore_reads else {} }}"
+    _etcd_reads: "{{ _etcd_snapshot_names if _etcd_restore_reads else {} }}"
+  tags: [always, etcd_safeguard]
+
+- name: Put keys back
+  ansible.builtin.include_tasks:
+    file: keys.yml
+    apply:
+      tags: [always]
+  when: _etcd_restore_keys
+  tags: [never, etcd_keys]
+
+- name: Obtain the snapshot
+  ansible.builtin.include_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: obtain_snapshot.yml
+    rolespec_validate: false
+    apply:
+      tags: [always]
+  vars:
+    _etcd_usable_on: "{{ groups.all + [''] }}"
+  when: _etcd_restore_is_obtained and not _etcd_restore_keys
   tags: [always, etcd_safeguard]
 
 # ansible-core 2.17 renders all defaults for each task, so they only use variables that are known at the start.
@@ -34,6 +54,7 @@
       client_cert: *client_cert
       client_key: *client_key
       timeout: "{{ _etcd_parsed_timeout }}"
+  when: not _etcd_restore_keys
   any_errors_fatal: true
   block:
     - name: Check what is safe

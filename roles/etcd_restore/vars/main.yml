@@ -10,14 +10,12 @@ _etcd_restore_all: "{{ _etcd_restore_plan.restore }}"
 _etcd_restore_this: "{{ _etcd_restore_plan.hosts[inventory_hostname] }}"
 
 _etcd_restore_rollback: "{{ 'etcd_rollback' in ansible_run_tags }}"
-_etcd_restore_named: "{{ _etcd_parsed_snapshot | expanduser }}"
-_etcd_restore_reads: "{{ _etcd_restore_named != '' and not _etcd_restore_rollback }}"
-_etcd_restore_names:
-  named: "{{ _etcd_restore_named }}"
-  hosts: "{{ groups.all }}"
-  directory: "{{ lookup('ansible.builtin.env', 'PWD') }}"
-# The host that has the snapshot, empty for this machine; and its path.
-_etcd_restore_file: "{{ _etcd_inventory.file or {'host': '', 'path': ''} }}"
+_etcd_restore_keys: "{{ 'etcd_keys' in ansible_run_tags }}"
+_etcd_restore_reads: "{{ _etcd_parsed_snapshot != '' and not _etcd_restore_rollback }}"
+# The snapshot for messages; the host that has it as a plain file, empty for this machine; and its path.
+_etcd_restore_is_obtained: "{{ (_etcd_inventory.file or {}).form is defined }}"
+_etcd_restore_named: "{{ _etcd_obtained.origin if _etcd_restore_is_obtained else _etcd_snapshot_names.named }}"
+_etcd_restore_file: "{{ _etcd_obtained if _etcd_restore_is_obtained else _etcd_inventory.file or {'host': '', 'path': ''} }}"
 # A unique name, so that no other file is ever replaced or removed.
 _etcd_restore_copy: "{{ _etcd_parsed_restore_dir }}/.quorum-restore-{{ _etcd_restore_all.digest }}.db"
 _etcd_restore_directories:

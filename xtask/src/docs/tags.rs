@@ -95,13 +95,14 @@ const REMOVE: &[Tag] = &[
 const BACKUP: &[Tag] = &[
     (&["etcd_backup_conf"], "installs executable, `/etc/etcd/backup.json`, services and timers; takes no backup"),
     (&["etcd_backup_run"], "takes a backup now"),
+    (&["etcd_list"], "only if named: shows the snapshots on all members and in all destinations"),
     (
         &["etcd_fetch"],
-        "only if named: fetches the newest undamaged snapshot of each cluster, and verifies it on the controller",
+        "only if named: fetches the newest undamaged snapshot of each cluster, or `etcd_snapshot`, and verifies it on the controller",
     ),
     (
         &["etcd_drill"],
-        "only if named: restores the newest snapshot of each cluster to a scratch server on the host that has it",
+        "only if named: restores the newest snapshot of each cluster to a scratch server on the host that has it; or `etcd_snapshot`",
     ),
 ];
 
@@ -110,6 +111,10 @@ const RESTORE: &[Tag] = &[
     (&["etcd_pause"], "pauses for 3 seconds"),
     (&["etcd_restore"], "runs all steps"),
     (&["etcd_rollback"], "only if named: puts the previous data back"),
+    (
+        &["etcd_keys"],
+        "only if named: puts the keys with `etcd_restore_prefix` back into the running cluster, instead of restoring it",
+    ),
 ];
 
 const RECOVER: &[Tag] = &[(&["etcd_pause"], "pauses for 3 seconds before the first change")];

@@ -104,6 +104,7 @@ mod tests {
             seconds: 1.25,
         };
         let status = Status {
+            destinations: Vec::new(),
             cluster: "main".into(),
             member: "etcd-2".into(),
             last_attempt: "2026-01-02T03:04:05Z".into(),

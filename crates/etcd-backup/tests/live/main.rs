@@ -14,6 +14,8 @@ mod killed;
 mod newest;
 /// Who takes it.
 mod shared;
+/// Object stores, compression and encryption.
+mod stores;
 /// What never comes to its end by itself.
 mod stuck;
 /// Members and clusters with problems.

@@ -256,9 +256,11 @@ pub(super) struct KeyValue<'a> {
     pub(super) key: &'a [u8],
     /// 1 for the creation of the key. Each later change increments it.
     version: u64,
+    pub(super) value: &'a [u8],
+    pub(super) has_lease: bool,
 }
 
-/// Parses the fields of the message. The value of the key is skipped.
+/// Parses the fields of the message.
 pub(super) fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
     let strange = || Damage::structure("it has a record without a key and its value");
     let mut found = KeyValue::default();
@@ -271,13 +273,16 @@ pub(super) fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
             2 => {
                 let length = usize::try_from(number).map_err(|_| strange())?;
                 let (bytes, after) = after.split_at_checked(length).ok_or_else(strange)?;
-                if tag >> 3 == 1 {
-                    found.key = bytes;
+                match tag >> 3 {
+                    1 => found.key = bytes,
+                    5 => found.value = bytes,
+                    _ => {}
                 }
                 after
             }
             _ => return Err(strange()),
         };
+        found.has_lease |= tag >> 3 == 6 && number != 0;
         if tag >> 3 == 4 {
             found.version = number;
         }

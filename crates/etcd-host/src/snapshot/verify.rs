@@ -175,7 +175,7 @@ fn read_running<T>(file: &File, read: impl Fn(&Bolt<'_>) -> Result<T, Damage>) -
     Err(Damage::structure("it changes faster than it can be read"))
 }
 
-fn open(file: &File) -> Result<Bolt<'_>, Damage> {
+pub(super) fn open(file: &File) -> Result<Bolt<'_>, Damage> {
     Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))
 }
 

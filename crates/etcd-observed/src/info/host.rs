@@ -176,6 +176,7 @@ fn backups(directory: &Path, config: &Path) -> Option<Backups> {
     Some(Backups {
         taken_at: last(&backup, "taken_at"),
         error: backup.error,
+        destinations: backup.destinations,
         drilled_at: drill.as_ref().and_then(|drill| last(drill, "finished_at")),
         drill_error: drill.and_then(|drill| drill.error),
     })

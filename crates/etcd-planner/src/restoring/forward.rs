@@ -15,6 +15,9 @@ use std::path::PathBuf;
 
 impl ClusterRestore<'_> {
     pub(super) fn restore(&self, findings: &mut Findings) -> Plan {
+        if self.request.means_keys {
+            findings.problems.push(refusal!(InvalidRestore, self.name(), keys = Command::again().tag("etcd_keys"); "etcd_restore_prefix or etcd_restore_revision is set, but this run would replace all keys: to put only those back, add {keys}"));
+        }
         if self.wanted_bump().is_none() {
             let bump = &self.request.bump;
             findings.problems.push(refusal!(InvalidRestore, self.name();

@@ -32,6 +32,8 @@ struct Options {
     verified: Verified,
     file: Option<Location>,
     fetch_dir: PathBuf,
+    key_prefix: String,
+    revision: Option<i64>,
     /// Defaults to the current time.
     time: Option<String>,
 }
@@ -78,6 +80,8 @@ pub(super) struct Request {
     pub(super) bump: String,
     /// Whether a recovery has found that the cluster has no quorum. Then members without a leader count as unused.
     pub(super) recovers: bool,
+    /// Whether variables of `-t etcd_keys` are set.
+    pub(super) means_keys: bool,
     pub(super) snapshot: Option<Snapshot>,
     /// Why the snapshot could not be verified.
     pub(super) unverified: Option<Refusal>,
@@ -92,6 +96,7 @@ impl From<Options> for Input {
         let file = options.file.unwrap_or_default();
         let unverified = verified.why_not(&file.host);
         let request = Request {
+            means_keys: !options.key_prefix.is_empty() || options.revision.is_some(),
             hosts,
             rollback,
             recovers,

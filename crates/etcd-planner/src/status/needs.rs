@@ -280,6 +280,27 @@ impl ClusterStatus<'_> {
                 }));
             }
         }
+        let mut arrived: BTreeMap<&str, Option<i64>> = BTreeMap::new();
+        for (_, seen, backups) in known() {
+            for copied in &backups.destinations {
+                let days = copied
+                    .taken_at
+                    .as_deref()
+                    .and_then(clock::read)
+                    .map(|taken| (seen.clock - taken.as_second()) / 86_400);
+                let least = arrived.entry(&copied.destination).or_default();
+                *least = least.iter().copied().chain(days).min();
+            }
+        }
+        messages.extend(arrived.into_iter().filter(|(_, days)| days.is_none_or(|days| days >= OLD)).map(
+            |(destination, days)| {
+                let since = days.map_or_else(|| "yet".to_owned(), |days| format!("for {days} days"));
+                format!(
+                    "no backup of cluster {name} has arrived in {destination} {since}: try it with {}",
+                    Playbook::Backup.run().limit(name)
+                )
+            },
+        ));
         let newest = known().filter_map(|(_, seen, backups)| {
             let taken = clock::read(backups.taken_at.as_ref()?)?;
             Some((seen.clock - taken.as_second()) / 86_400)

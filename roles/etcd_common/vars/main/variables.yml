@@ -6,38 +6,42 @@
 _etcd_variables: >-  # noqa: var-naming[no-role-prefix]
   ansible_host cert_validity
   etcd_address etcd_archive etcd_authentication etcd_backup_copy_to etcd_backup_dir
-  etcd_backup_keep etcd_backup_keep_days etcd_backup_metrics_dir etcd_backup_schedule etcd_backup_timeout
-  etcd_backup_window etcd_binary etcd_ca_file etcd_cert_command etcd_cert_file
-  etcd_cert_method etcd_cert_names etcd_cert_remote_src etcd_cert_renew_before etcd_cert_validity
-  etcd_clean etcd_cluster etcd_config_extra etcd_data etcd_defrag_megabytes
-  etcd_defrag_percent etcd_defrag_schedule etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout
-  etcd_fetch_dir etcd_force etcd_heartbeat_interval etcd_init etcd_install_method
-  etcd_key_file etcd_leader_prefer etcd_learner etcd_listen_address etcd_name
-  etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file
-  etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds etcd_pki_dir
-  etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes etcd_recover_from
-  etcd_restore_bump etcd_restore_dir etcd_rm_data etcd_rm_pkg etcd_rm_snapshot
-  etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox etcd_seq
-  etcd_snapshot etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir
-  etcd_timeout etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_version
+  etcd_backup_keep etcd_backup_keep_days etcd_backup_max_size etcd_backup_metrics_dir etcd_backup_schedule
+  etcd_backup_timeout etcd_backup_window etcd_binary etcd_ca_file etcd_cert_command
+  etcd_cert_file etcd_cert_method etcd_cert_names etcd_cert_remote_src etcd_cert_renew_before
+  etcd_cert_validity etcd_clean etcd_cluster etcd_config_extra etcd_data
+  etcd_defrag_megabytes etcd_defrag_percent etcd_defrag_schedule etcd_diagnose_dir etcd_drill_schedule
+  etcd_election_timeout etcd_fetch_dir etcd_force etcd_heartbeat_interval etcd_init
+  etcd_install_method etcd_key_file etcd_leader_prefer etcd_learner etcd_listen_address
+  etcd_name etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file
+  etcd_peer_key_file etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds
+  etcd_pki_dir etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes
+  etcd_recover_from etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_overwrite
+  etcd_restore_prefix etcd_restore_revision etcd_restore_show_values etcd_rm_data etcd_rm_pkg
+  etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox
+  etcd_seq etcd_snapshot etcd_status_format etcd_status_html etcd_status_strict
+  etcd_targets_dir etcd_timeout etcd_tls etcd_upgrade_path etcd_upgrade_pause_after
+  etcd_version
 _etcd_secrets: >-  # noqa: var-naming[no-role-prefix]
   etcd_consumers etcd_root_password etcd_root_password_previous etcd_users
 _etcd_play: >-  # noqa: var-naming[no-role-prefix]
   etcd_address etcd_archive etcd_authentication etcd_backup_copy_to etcd_backup_dir
-  etcd_backup_keep etcd_backup_keep_days etcd_backup_metrics_dir etcd_backup_schedule etcd_backup_timeout
-  etcd_backup_window etcd_binary etcd_ca_file etcd_cert_command etcd_cert_file
-  etcd_cert_method etcd_cert_names etcd_cert_remote_src etcd_cert_renew_before etcd_cert_validity
-  etcd_clean etcd_cluster etcd_config_extra etcd_data etcd_defrag_megabytes
-  etcd_defrag_percent etcd_defrag_schedule etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout
-  etcd_fetch_dir etcd_force etcd_heartbeat_interval etcd_init etcd_install_method
-  etcd_key_file etcd_leader_prefer etcd_learner etcd_listen_address etcd_name
-  etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file
-  etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds etcd_pki_dir
-  etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes etcd_recover_from
-  etcd_restore_bump etcd_restore_dir etcd_rm_data etcd_rm_pkg etcd_rm_snapshot
-  etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox etcd_seq
-  etcd_snapshot etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir
-  etcd_timeout etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_version
+  etcd_backup_keep etcd_backup_keep_days etcd_backup_max_size etcd_backup_metrics_dir etcd_backup_schedule
+  etcd_backup_timeout etcd_backup_window etcd_binary etcd_ca_file etcd_cert_command
+  etcd_cert_file etcd_cert_method etcd_cert_names etcd_cert_remote_src etcd_cert_renew_before
+  etcd_cert_validity etcd_clean etcd_cluster etcd_config_extra etcd_data
+  etcd_defrag_megabytes etcd_defrag_percent etcd_defrag_schedule etcd_diagnose_dir etcd_drill_schedule
+  etcd_election_timeout etcd_fetch_dir etcd_force etcd_heartbeat_interval etcd_init
+  etcd_install_method etcd_key_file etcd_leader_prefer etcd_learner etcd_listen_address
+  etcd_name etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file
+  etcd_peer_key_file etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds
+  etcd_pki_dir etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes
+  etcd_recover_from etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_overwrite
+  etcd_restore_prefix etcd_restore_revision etcd_restore_show_values etcd_rm_data etcd_rm_pkg
+  etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox
+  etcd_seq etcd_snapshot etcd_status_format etcd_status_html etcd_status_strict
+  etcd_targets_dir etcd_timeout etcd_tls etcd_upgrade_path etcd_upgrade_pause_after
+  etcd_version
 
 # Tasks use these instead of the variables. etcd_inventory returns the values that are not in their plain form, but no secrets.
 _etcd_parsed_address: >-  # noqa: var-naming[no-role-prefix]
@@ -54,6 +58,8 @@ _etcd_parsed_backup_keep: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_keep | default(etcd_backup_keep) | default(24) }}
 _etcd_parsed_backup_keep_days: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_keep_days | default(etcd_backup_keep_days) | default("") }}
+_etcd_parsed_backup_max_size: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_max_size | default(etcd_backup_max_size) | default(137438953472) }}
 _etcd_parsed_backup_metrics_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_metrics_dir | default(etcd_backup_metrics_dir) | default("") }}
 _etcd_parsed_backup_schedule: >-  # noqa: var-naming[no-role-prefix]
@@ -152,8 +158,18 @@ _etcd_parsed_recover_from: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_recover_from | default(etcd_recover_from) | default("") }}
 _etcd_parsed_restore_bump: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_bump | default(etcd_restore_bump) | default(1000000000) }}
+_etcd_parsed_restore_delete: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_delete | default(etcd_restore_delete) | default(false) }}
 _etcd_parsed_restore_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_dir | default(etcd_restore_dir) | default("/var/lib/etcd-restore") }}
+_etcd_parsed_restore_overwrite: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_overwrite | default(etcd_restore_overwrite) | default(false) }}
+_etcd_parsed_restore_prefix: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_prefix | default(etcd_restore_prefix) | default("") }}
+_etcd_parsed_restore_revision: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_revision | default(etcd_restore_revision) | default("") }}
+_etcd_parsed_restore_show_values: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_show_values | default(etcd_restore_show_values) | default(false) }}
 _etcd_parsed_rm_data: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_data | default(etcd_rm_data) | default(true) }}
 _etcd_parsed_rm_pkg: >-  # noqa: var-naming[no-role-prefix]

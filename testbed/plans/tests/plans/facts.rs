@@ -85,7 +85,9 @@ fn unsaid(path: &str) -> Value {
         "cluster.hashes" => json!({ "revisions": {} }),
         "cluster.usage" => json!({ "keys": 0, "revision": 0, "watchers": 0, "writes": 0 }),
         "cluster.usage.leases" => json!({ "sample": [] }),
-        "backups" => json!({ "taken_at": null, "error": null, "drilled_at": null, "drill_error": null }),
+        "backups" => {
+            json!({ "taken_at": null, "error": null, "drilled_at": null, "drill_error": null, "destinations": [] })
+        }
         "cluster_error" => json!({ "kind": "unreachable", "reason": "refused" }),
         "restored" => {
             json!({ "data_dir": "/data/etcd", "wal_dir": null, "member_id": "", "cluster_id": "", "bumped_by": null,

@@ -151,7 +151,7 @@ fn failed_and_old_backups_are_named() {
         with_fact(
             0,
             "backups",
-            json!({ "taken_at": taken_at, "error": error, "drilled_at": null, "drill_error": null }),
+            json!({ "taken_at": taken_at, "error": error, "drilled_at": null, "drill_error": null, "destinations": [] }),
         )
     };
     assert_eq!(backups("2026-01-02T02:04:05Z", None), [""; 0]);

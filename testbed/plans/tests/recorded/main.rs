@@ -7,6 +7,8 @@
 mod adoption;
 /// Certificate authorities on the controller.
 mod authorities;
+/// Snapshots that are chosen by their time, and keys that are put back.
+mod catalogue;
 /// The configuration of etcd.
 mod configuration;
 /// Applications.

@@ -1,0 +1,110 @@
+//! Copies a snapshot to each destination, in its form, and deletes what has expired there.
+
+use crate::config::Config;
+use crate::taken::Taken;
+use crate::{copy, remote};
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_facts::backup::Copied;
+use etcd_snapshots::disk;
+use etcd_snapshots::part::Part;
+use etcd_snapshots::series::Retention;
+use etcd_stores::{Client, pack};
+use etcd_variables::{Bucket, Destination, Packing, Place};
+use std::time::Instant;
+
+/// The field of a failure that says how each destination has fared.
+pub(crate) const COPIED: &str = "destinations";
+
+/// Returns the places of the copies.
+///
+/// # Errors
+///
+/// Those of all destinations. One that fails does not keep the snapshot from the others.
+pub(crate) fn copy_to_all(
+    config: &Config,
+    taken: &Taken<'_>,
+    taken_at: &str,
+    warnings: &mut Vec<String>,
+) -> Result<Vec<String>, Failure> {
+    let (mut copies, mut results, mut kind) = (Vec::new(), Vec::new(), None);
+    for (destination, remaining) in config.copy_to.iter().zip((1..=config.copy_to.len() as u32).rev()) {
+        // One that hangs leaves time for those that follow.
+        let left = taken.until.saturating_duration_since(Instant::now());
+        let until = taken.until - if remaining > 1 { left / 3 } else { std::time::Duration::ZERO };
+        let copied = copy_to(config, destination, &Taken { until, ..*taken }, warnings);
+        kind = kind.or(copied.as_ref().err().map(|failure| failure.kind));
+        results.push(Copied {
+            destination: destination.place.to_string(),
+            taken_at: copied.is_ok().then(|| taken_at.to_owned()),
+            error: copied.map(|copy| copies.push(copy)).err().map(|failure| failure.msg),
+        });
+    }
+    let Some(kind) = kind else { return Ok(copies) };
+    let errors: Vec<&str> = results.iter().filter_map(|result| result.error.as_deref()).collect();
+    let others: String = copies.iter().map(|copy| format!("; it was copied to {copy}")).collect();
+    let msg = format!("{} was saved, but not copied: {}{others}", taken.path.display(), errors.join("; "));
+    Err(Failure::new(kind, msg).with(COPIED, results))
+}
+
+fn copy_to(
+    config: &Config,
+    destination: &Destination,
+    taken: &Taken<'_>,
+    warnings: &mut Vec<String>,
+) -> Result<String, Failure> {
+    let Destination { place, packing, keep, keep_days, tiers } = destination;
+    let own = Retention { keep: *keep, days: *keep_days, tiers: *tiers };
+    let name = taken.name.to_owned() + &packing.suffix();
+    let taken =
+        Taken { name: &name, retention: if own == Retention::default() { config.retention } else { own }, ..*taken };
+    match place {
+        Place::Bucket(bucket) => upload(config, bucket, packing, &taken, warnings),
+        Place::Directory { path, anywhere } => {
+            with_file(config, packing, &taken, |file| copy::copy(file, path, *anywhere, warnings))
+        }
+        Place::Host { host, path } => {
+            with_file(config, packing, &taken, |file| remote::copy(config, file, host, path, warnings))
+        }
+    }
+}
+
+/// Calls `copy` with the snapshot, or with a temporary packed file beside it, whose digest the destination can compare.
+fn with_file(
+    config: &Config,
+    packing: &Packing,
+    taken: &Taken<'_>,
+    copy: impl FnOnce(&Taken<'_>) -> Result<String, Failure>,
+) -> Result<String, Failure> {
+    if !taken.is_packed() {
+        return copy(taken);
+    }
+    disk::check_room(&config.dir, taken.size, "packing the snapshot", "; the snapshot itself is kept")?;
+    let failed = |error| Failure::io(format_args!("pack the snapshot in {}", config.dir.display()), error);
+    let part = Part::create(&config.dir, taken.name).map_err(failed)?;
+    let packed = pack(taken.path, taken.sha256, packing, &mut part.file()).map_err(failed)?;
+    copy(&Taken { path: part.path(), size: packed.size, sha256: &packed.sha256, ..*taken })
+}
+
+fn upload(
+    config: &Config,
+    bucket: &Bucket,
+    packing: &Packing,
+    taken: &Taken<'_>,
+    warnings: &mut Vec<String>,
+) -> Result<String, Failure> {
+    let client = Client::new(bucket, &config.credentials()?, taken.until)?;
+    let sent = client.upload(taken.name, |output| pack(taken.path, taken.sha256, packing, output))?;
+    let (objects, address) = (client.list()?, client.address(taken.name));
+    if !objects.iter().any(|(name, size)| name == taken.name && *size == sent.size) {
+        let msg = format!(
+            "the store has accepted {address}, but does not list it with its {} bytes; check the store",
+            sent.size
+        );
+        return Err(Failure::new(ErrorKind::Io, msg));
+    }
+    let deleted = client.delete(&taken.expired(objects.iter().map(|(name, _)| name.as_str())));
+    warnings.extend(
+        deleted.err().map(|failure| format!("{failure}; if the bucket forbids that, let its own rules delete them")),
+    );
+    Ok(address)
+}

@@ -1,0 +1,50 @@
+//! Reads the keys of a snapshot, as of its revision.
+
+use super::Damage;
+use super::contents::{Record, key_value};
+use super::tree::Walk;
+use std::collections::BTreeMap;
+use std::fs::File;
+
+/// What a key has.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Stored {
+    /// Its value.
+    pub value: Vec<u8>,
+    /// The revision of its last change.
+    pub mod_revision: i64,
+    /// Whether it ends with a lease.
+    pub has_lease: bool,
+}
+
+/// Keys with what they have.
+pub type Keys = BTreeMap<Vec<u8>, Stored>;
+
+/// The keys with a prefix. They are all in memory, with their values.
+///
+/// # Errors
+///
+/// Fails if the file is not a valid etcd database.
+pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
+    let bolt = super::verify::open(file)?;
+    let mut walk = Walk::new(&bolt);
+    let buckets = walk.buckets()?;
+    let changes = buckets
+        .iter()
+        .find(|bucket| bucket.name == b"key")
+        .ok_or_else(|| Damage::structure("it has no keys of etcd"))?;
+    let mut keys = Keys::new();
+    walk.entries(changes, &mut |name, message| {
+        let (record, found) = (Record::of(name)?, key_value(message)?);
+        if record.deletes {
+            keys.remove(found.key);
+        } else if !found.key.is_empty() && found.key.starts_with(prefix) {
+            keys.insert(
+                found.key.to_vec(),
+                Stored { value: found.value.to_vec(), mod_revision: record.revision, has_lease: found.has_lease },
+            );
+        }
+        Ok(())
+    })?;
+    Ok(keys)
+}

@@ -1,0 +1,37 @@
+//! Plans `state=keys`: checks a request to put keys back into a running cluster.
+
+use etcd_advice::{Command, Refusal, refusal};
+use etcd_facts::Cluster;
+use serde::Deserialize;
+use std::collections::BTreeMap;
+
+/// The request.
+#[derive(Debug, Deserialize)]
+pub struct Request {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    key_prefix: String,
+    snapshot: String,
+    revision: Option<i64>,
+    /// Whether keys may be overwritten or deleted.
+    replaces: bool,
+}
+
+pub(crate) fn refusals(request: &Request) -> Vec<Refusal> {
+    let names: Vec<&str> = request.clusters.keys().map(String::as_str).collect();
+    let subject = names.join(",");
+    let mut refusals = Vec::new();
+    if let [first, _, ..] = names[..] {
+        refusals.push(refusal!(InvalidRestore, subject, option = Command::again().limit(first); "the run includes clusters {}, and keys go back into only one: select it, as with {option}", names.join(" and ")));
+    }
+    if request.key_prefix.is_empty() {
+        refusals.push(refusal!(InvalidRestore, subject, option = Command::again().set("etcd_restore_prefix", "/PREFIX/"); "etcd_restore_prefix is not set: name the start of the keys to put back: {option}"));
+    }
+    if request.snapshot.is_empty() == request.revision.is_none() {
+        refusals.push(refusal!(InvalidRestore, subject, snapshot = Command::again().set("etcd_snapshot", "latest"), revision = Command::again().set("etcd_restore_revision", "NUMBER"); "the keys need exactly one source: a snapshot, as with {snapshot}; or a revision that the cluster still has: {revision}"));
+    }
+    let mut members = request.clusters.values().flat_map(|cluster| &cluster.members);
+    if let Some(member) = members.find(|member| member.safeguard).filter(|_| request.replaces) {
+        refusals.push(refusal!(RestoreSafeguard, member.host, option = Command::again().set("etcd_safeguard", false); "etcd_safeguard is true on {}, so only missing keys are put back: to overwrite or delete anyway: {option}", member.host));
+    }
+    refusals
+}

@@ -1,0 +1,59 @@
+//! The states `listed` and `compared`: the keys of snapshot files, without a server.
+
+use crate::params::Params;
+use ansible_protocol::{Failure, Outcome};
+use etcd_host::snapshot::{self, Keys, Stored};
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use std::fs::File;
+use std::path::Path;
+
+/// Verifies a file, and reads its keys with this prefix. Returns its revision too.
+pub(crate) fn read(path: &Path, prefix: &str, without_hash: bool) -> Result<(i64, Keys), Failure> {
+    let revision = snapshot::verify(path, without_hash)?.contents.revision;
+    let keys = File::open(path).map_err(Into::into).and_then(|file| snapshot::read_keys(&file, prefix.as_bytes()));
+    Ok((revision, keys.map_err(|damage| Failure::io(format_args!("read {}", path.display()), damage))?))
+}
+
+/// A key or a value as text. What cannot be printed is escaped.
+pub(crate) fn shown(bytes: &[u8]) -> String {
+    let text = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
+    text.map_or_else(|| bytes.escape_ascii().to_string(), str::to_owned)
+}
+
+/// A key that is not the same in two sets. At least one has it.
+pub(crate) struct Difference<'a> {
+    pub(crate) key: &'a [u8],
+    pub(crate) then: Option<&'a Stored>,
+    pub(crate) now: Option<&'a Stored>,
+}
+
+/// The keys whose existence or value differs, in their order.
+pub(crate) fn differences<'a>(then: &'a Keys, now: &'a Keys) -> Vec<Difference<'a>> {
+    let all: BTreeSet<&Vec<u8>> = then.keys().chain(now.keys()).collect();
+    let all = all.into_iter().map(|key| Difference { key, then: then.get(key), now: now.get(key) });
+    all.filter(|one| one.then.map(|stored| &stored.value) != one.now.map(|stored| &stored.value)).collect()
+}
+
+fn described(stored: &Stored, values: bool) -> Value {
+    json!({ "size": stored.value.len(), "mod_revision": stored.mod_revision, "leased": stored.has_lease, "value": values.then(|| shown(&stored.value)) })
+}
+
+pub(crate) fn list(params: &Params) -> Result<Outcome, Failure> {
+    let (_, keys) = read(params.file(), &params.key_prefix, params.without_hash)?;
+    let item = |(key, stored): (&Vec<u8>, &Stored)| {
+        let mut item = described(stored, params.show_values);
+        item["key"] = shown(key).into();
+        item
+    };
+    Ok(Outcome::new(false).with("entries", keys.iter().map(item).collect::<Vec<_>>()))
+}
+
+pub(crate) fn compare(params: &Params) -> Result<Outcome, Failure> {
+    let read = |path: &Path| read(path, &params.key_prefix, params.without_hash).map(|(_, keys)| keys);
+    let (then, now) = (read(params.file())?, read(params.other.as_deref().unwrap_or(Path::new("")))?);
+    let side = |stored: Option<&Stored>| stored.map(|stored| described(stored, params.show_values));
+    let item =
+        |one: &Difference<'_>| json!({ "key": shown(one.key), "before": side(one.then), "after": side(one.now) });
+    Ok(Outcome::new(false).with("differences", differences(&then, &now).iter().map(item).collect::<Vec<_>>()))
+}

@@ -1,0 +1,163 @@
+//! Puts the keys with a prefix back into a running cluster, from a snapshot or from an earlier revision.
+
+/// Reads and writes the keys of the cluster.
+mod cluster;
+
+use crate::keys::{self, Difference, differences, shown};
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use cluster::Live;
+use etcd_cluster::block_on;
+use etcd_cluster::connection::Connection;
+use etcd_host::snapshot::{Keys, Stored};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+/// The collection's own keys describe the runs of their time.
+const OWN: &[u8] = b"/quorum.etcd/";
+/// How many keys of each kind the report names.
+const NAMED: usize = 50;
+
+/// The parameters.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    #[serde(flatten)]
+    connection: Connection,
+    prefix: String,
+    path: Option<PathBuf>,
+    origin: Option<String>,
+    revision: Option<i64>,
+    overwrite: bool,
+    delete: bool,
+    show_values: bool,
+    without_hash: bool,
+}
+
+/// What becomes of a key that differs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+enum Fate {
+    Created,
+    Overwritten,
+    Deleted,
+    /// Another client has written it since it was read.
+    Conflicting,
+    Leased,
+    Differing,
+    Extra,
+}
+
+impl Fate {
+    const ALL: [Self; 7] = [
+        Self::Created,
+        Self::Overwritten,
+        Self::Deleted,
+        Self::Conflicting,
+        Self::Leased,
+        Self::Differing,
+        Self::Extra,
+    ];
+
+    fn of(one: &Difference<'_>, params: &Params) -> Self {
+        match (one.then, one.now) {
+            // Without its lease, a lock would never end; and one that has a lease now belongs to a client that lives.
+            (then, now) if then.into_iter().chain(now).any(|stored| stored.has_lease) => Self::Leased,
+            (_, None) => Self::Created,
+            (Some(_), Some(_)) if params.overwrite => Self::Overwritten,
+            (Some(_), Some(_)) => Self::Differing,
+            (None, Some(_)) if params.delete => Self::Deleted,
+            (None, Some(_)) => Self::Extra,
+        }
+    }
+
+    fn writes(self) -> bool {
+        self <= Self::Deleted
+    }
+
+    fn heading(self, check_mode: bool) -> String {
+        let would_be = if check_mode { "would be " } else { "" };
+        match self {
+            Self::Created => format!("missing, and {would_be}put back"),
+            Self::Overwritten => format!("changed, and {would_be}overwritten"),
+            Self::Deleted => format!("new, and {would_be}deleted"),
+            Self::Conflicting => "written by another client meanwhile, and left as they are".into(),
+            Self::Leased => "with a lease, and left to their clients".into(),
+            Self::Differing => "changed, and left as they are without etcd_restore_overwrite".into(),
+            Self::Extra => "new, and left as they are without etcd_restore_delete".into(),
+        }
+    }
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report. Keys that were written before it stay, and the same call writes the rest.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    if params.prefix.is_empty() {
+        return Err(Failure::invalid_option("prefix is empty: name the start of the keys to put back, such as /app/"));
+    }
+    if params.revision.is_some_and(|revision| revision < 1) {
+        return Err(Failure::invalid_option("revision must be 1 or more"));
+    }
+    let saved = params.path.as_ref().map(|path| keys::read(path, &params.prefix, params.without_hash)).transpose()?;
+    block_on(Box::pin(put_back(&params, saved, context.check_mode)))
+}
+
+async fn put_back(params: &Params, saved: Option<(i64, Keys)>, check_mode: bool) -> Result<Outcome, Failure> {
+    let (prefix, live) = (&params.prefix, Live::connect(&params.connection).await?);
+    let (source, mut then) = match (saved, params.path.as_ref().map(|path| path.to_string_lossy())) {
+        (Some((revision, keys)), Some(path)) => {
+            (format!("{} (revision {revision})", params.origin.as_deref().unwrap_or(&path)), keys)
+        }
+        _ => {
+            let revision = params.revision.unwrap_or_default();
+            (format!("revision {revision}"), live.read(prefix, revision).await?)
+        }
+    };
+    let mut now = live.read(prefix, 0).await?;
+    for keys in [&mut then, &mut now] {
+        keys.retain(|key, _| !key.starts_with(OWN));
+    }
+    // With `delete`, a source from after the accident would take the rest too.
+    if then.is_empty() {
+        return Err(Failure::new(
+            ErrorKind::Conflict,
+            format!(
+                "{source} has no key that begins with {prefix}: correct the prefix, or use an earlier snapshot or revision; nothing was changed"
+            ),
+        ));
+    }
+    let differences = differences(&then, &now);
+    let due: Vec<&Difference<'_>> =
+        differences.iter().filter(|one| Fate::of(one, params).writes() && !check_mode).collect();
+    let conflicting = live.write(&due).await?;
+    let mut fates: BTreeMap<Fate, Vec<&Difference<'_>>> = Fate::ALL.map(|fate| (fate, Vec::new())).into();
+    for one in &differences {
+        fates
+            .entry(if conflicting.contains(one.key) { Fate::Conflicting } else { Fate::of(one, params) })
+            .or_default()
+            .push(one);
+    }
+    let same = then.len() - differences.iter().filter(|one| one.then.is_some()).count();
+    let mut report = vec![format!(
+        "{source} has {} keys that begin with {prefix}; the cluster has {same} of them with the same value",
+        then.len()
+    )];
+    for (fate, all) in fates.iter().filter(|(_, all)| !all.is_empty()) {
+        report.push(format!("{} {}:", all.len(), fate.heading(check_mode)));
+        report.extend(all.iter().take(NAMED).map(|one| line(one, params.show_values)));
+        report.extend((all.len() > NAMED).then(|| format!("  and {} more", all.len() - NAMED)));
+    }
+    let changed = fates.iter().any(|(fate, all)| fate.writes() && !all.is_empty());
+    let names = |all: &Vec<&Difference<'_>>| all.iter().map(|one| shown(one.key)).collect::<Vec<_>>();
+    let names: BTreeMap<Fate, Vec<String>> = fates.iter().map(|(fate, all)| (*fate, names(all))).collect();
+    Ok(Outcome::new(changed).with("differences", names).with("report", report))
+}
+
+fn line(one: &Difference<'_>, values: bool) -> String {
+    let value = |when: &str, stored: Option<&Stored>| {
+        stored.filter(|_| values).map(|stored| format!("  {when}: {}", shown(&stored.value))).unwrap_or_default()
+    };
+    format!("  {}{}{}", shown(one.key), value("then", one.then), value("now", one.now))
+}

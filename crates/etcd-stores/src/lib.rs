@@ -1,0 +1,66 @@
+//! Copies of snapshots away from their members: compressed and encrypted, in object stores and on other hosts.
+
+/// A client of an object store.
+mod bucket;
+/// The keys for object stores.
+mod credentials;
+/// Finds snapshots by their names.
+mod index;
+/// Compresses and encrypts.
+mod pack;
+/// Scripts on other hosts.
+pub mod ssh;
+/// The reverse of packing.
+mod unpack;
+/// Streams a snapshot into a bucket.
+mod upload;
+
+use ansible_protocol::{Context, Failure, Outcome};
+pub use bucket::Client;
+pub use credentials::Credentials;
+use etcd_variables::Destination;
+pub use pack::{Digest, check_recipients, digest, pack};
+use serde::Deserialize;
+use serde_json::Value;
+use std::path::PathBuf;
+
+/// The parameters, with a variant for each `state`.
+#[derive(Debug, Deserialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+pub enum Params {
+    /// The snapshots that a member's host reaches, except in buckets.
+    Listed(index::Request),
+    /// Those in buckets.
+    BucketsListed(index::Request),
+    /// The size and the SHA-256 of a file.
+    Hashed {
+        /// The file.
+        src: PathBuf,
+    },
+    /// A snapshot as etcdutl reads it.
+    Unpacked(unpack::Request),
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    match params {
+        Params::Listed(request) => Ok(Outcome::new(false).with("etcd", request.on_host()?)),
+        Params::BucketsListed(request) => Ok(Outcome::new(false).with("etcd", request.in_buckets()?)),
+        Params::Hashed { src } => {
+            let found = digest(&src).map_err(|error| Failure::io(format_args!("read {}", src.display()), error))?;
+            Ok(Outcome::new(false).with("size", found.size).with("sha256", found.sha256))
+        }
+        Params::Unpacked(request) => request.run(context),
+    }
+}
+
+fn destinations(copy_to: &[Value]) -> Result<Vec<Destination>, Failure> {
+    let read = |item| {
+        Destination::read(item).map_err(|problem| Failure::invalid_option(format!("etcd_backup_copy_to {problem}")))
+    };
+    copy_to.iter().map(read).collect()
+}

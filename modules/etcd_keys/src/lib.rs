@@ -1,0 +1,6 @@
+//! The Ansible module `etcd_keys`: puts keys back into a running etcd cluster.
+
+/// The option table and documentation.
+mod spec;
+
+ansible_protocol::module!(EtcdKeys, spec::SPEC, etcd_snapshots::put_back::Params, etcd_snapshots::put_back::run);

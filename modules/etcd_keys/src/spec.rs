@@ -1,0 +1,68 @@
+//! The option table and documentation.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
+use etcd_cluster::connection::CONNECTION;
+
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_keys",
+    summary: "Puts keys back into a running etcd cluster",
+    description: &[
+        "Compares the keys with a prefix with those of a snapshot, or of an earlier revision, and creates the missing ones.",
+        "A key is written only if no other client has written it since it was read. Keys that had or have a lease are never written.",
+    ],
+    options: &[
+        Opt::new("prefix", Kind::Str, &["The start of the keys."]).required(),
+        Opt::new("path", Kind::Path, &["The snapshot on the host to take them from."]),
+        Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
+        Opt::new(
+            "revision",
+            Kind::Int,
+            &["The revision of the cluster to take them from, which it has not compacted yet."],
+        ),
+        Opt::new("overwrite", Kind::Bool, &["Whether keys that have another value now get the earlier one."])
+            .default(Default::Bool(false)),
+        Opt::new("delete", Kind::Bool, &["Whether keys that did not exist then are deleted."])
+            .default(Default::Bool(false)),
+        Opt::new("show_values", Kind::Bool, &["Whether RV(report) has values too. They may be secrets."])
+            .default(Default::Bool(false)),
+        Opt::new(
+            "without_hash",
+            Kind::Bool,
+            &["Whether O(path) may be a copy of a member's database, which has no SHA-256."],
+        )
+        .default(Default::Bool(false)),
+    ],
+    fragments: &[&CONNECTION],
+    rules: &[
+        Rule::MutuallyExclusive(&["path", "revision"]),
+        Rule::RequiredOneOf(&["path", "revision"]),
+        Rule::RequiredTogether(&["client_cert", "client_key"]),
+    ],
+    check_mode: Support::Full,
+    diff_mode: Support::None,
+    notes: &[
+        "Up to 100 keys are written at once, so clients may see a part of them. O(timeout) applies to each request.",
+        "The keys get new revisions, and watchers see them as new writes.",
+    ],
+    examples: r#"
+- name: Put back what was deleted after a revision
+  quorum.etcd.etcd_keys:
+    endpoints: [https://127.0.0.1:2379]
+    ca_cert: /etc/etcd/ca.crt
+    client_cert: /etc/etcd/server.crt
+    client_key: /etc/etcd/server.key
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
+    prefix: /app/
+    revision: "{{ good_revision }}"
+  run_once: true
+"#,
+    returns: &[
+        Ret::new("report", "list", "Lines with the number of keys of each kind, and the first 50 of them."),
+        Ret::new(
+            "differences",
+            "dict",
+            "All keys that differed, in the lists C(created), C(overwritten) and C(deleted), and, left as they are, C(conflicting), C(leased), C(differing) and C(extra).",
+        ),
+    ],
+};

@@ -1,0 +1,55 @@
+//! The option table and documentation.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
+
+const CREDENTIALS: &[Opt] = &[
+    Opt::new("path", Kind::Str, &["The destination that they apply to, or its bucket. By default all."]),
+    Opt::new("access_key_id", Kind::Str, &["The ID of the key."]).required(),
+    Opt::new("secret_access_key", Kind::Str, &["The key."]).required().no_log(),
+    Opt::new("session_token", Kind::Str, &["The token of temporary keys."]).no_log(),
+];
+
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_storage",
+    summary: "Finds snapshots in directories and object stores, and unpacks them",
+    description: &["Reads what role P(quorum.etcd.etcd_backup#role) has stored. It needs no cluster, and changes nothing in a store."],
+    options: &[
+        Opt::new("state", Kind::Str, &[
+            "V(listed): returns the snapshots in O(dirs), and in the directories and on the hosts of O(copy_to).",
+            "V(buckets_listed): the same for the buckets of O(copy_to).",
+            "V(hashed): returns the size and the SHA-256 of the file O(src).",
+            "V(unpacked): downloads O(src), decrypts it with age, decompresses it with zstd or gzip, each as far as it needs that, and verifies it. Only then it becomes O(dest).",
+        ])
+        .choices(&["listed", "buckets_listed", "hashed", "unpacked"])
+        .required(),
+        Opt::new("cluster", Kind::Str, &["The name of the cluster whose snapshots to list."]).default(Default::Str("etcd")),
+        Opt::new("dirs", Kind::List(&Kind::Path), &["Directories with snapshots."]).default(Default::Strs(&[])),
+        Opt::new("copy_to", Kind::List(&Kind::Raw), &["The destinations, as in C(etcd_backup_copy_to)."]).default(Default::Strs(&[])),
+        Opt::new("credentials", Kind::List(&Kind::Dict), &["The keys for their stores, as in C(etcd_backup_credentials)."]).default(Default::Strs(&[])).suboptions(CREDENTIALS),
+        Opt::new("src", Kind::Str, &["A file, or C(s3://BUCKET/KEY) in a bucket of O(copy_to)."]),
+        Opt::new("origin", Kind::Str, &["What to call O(src) in messages."]),
+        Opt::new("dest", Kind::Path, &["The snapshot to write, with mode V(0600). A snapshot there is replaced, but no other file."]),
+        Opt::new("identity", Kind::Str, &["The content of a file with private keys of age."]).no_log(),
+        Opt::new("max_size", Kind::Int, &["At how many bytes the unpacking stops."]).default(Default::Int(137_438_953_472)),
+        Opt::new("without_hash", Kind::Bool, &["Whether to accept a copy of a member's database, which has no SHA-256."]).default(Default::Bool(false)),
+        Opt::new("timeout", Kind::Int, &["Seconds for the listing of each place, or until a download begins."]).default(Default::Int(120)),
+    ],
+    fragments: &[],
+    rules: &[Rule::RequiredIf("state", "hashed", &["src"]), Rule::RequiredIf("state", "unpacked", &["src", "dest"])],
+    check_mode: Support::Full,
+    diff_mode: Support::None,
+    notes: &["In check mode, O(state=unpacked) reads nothing, and predicts a change."],
+    examples: r"
+- name: List the snapshots on each host
+  quorum.etcd.etcd_storage:
+    state: listed
+    dirs: [/var/backups/etcd]
+  register: listed
+",
+    returns: &[
+        Ret::new("etcd", "dict", "The C(snapshots), each with C(place), C(taken_at), C(revision), C(size) and C(cluster_id), and the C(problems) of places that could not be listed.").when("O(state=listed) or O(state=buckets_listed)"),
+        Ret::new("size", "int", "The size of O(src), in bytes.").when("O(state=hashed)"),
+        Ret::new("sha256", "str", "Its SHA-256.").when("O(state=hashed)"),
+        Ret::new("snapshot", "dict", "The C(path), C(size), C(sha256), C(revision) and C(total_keys) of O(dest).").when("O(state=unpacked), and not in check mode"),
+    ],
+};

@@ -1,0 +1,113 @@
+---
+store: "{{ lookup('env', 'STORE') or 'minio' }}"
+key_id: GK0123456789abcdef01234567
+secret: 00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff
+bucket: s3://backups/site
+identity: [-e, "etcd_backup_identity={{ bed_dir }}/identity"]
+keys_back: [-t, etcd_keys, -e, etcd_restore_prefix=/app/, -e, "@{{ bed_dir }}/object.yml"]
+same_keys: etcdctl etcd-2 get --prefix /app/ | cmp - {{ bed_dir }}/keys
+
+steps:
+  - name: A cluster with a user and 10,000 keys, and a store
+    prepare: |
+      cd {{ bed_dir }}
+      members 1 2
+      on etcd-4 sh -c 'cat >/usr/local/bin/{{ store }}' <"$({{ root }}/testbed/stores/install)/{{ store }}"
+      on etcd-4 sh -c 'cat >/usr/local/bin/serve; chmod +x /usr/local/bin/*' <{{ root }}/testbed/stores/serve
+      on etcd-4 systemd-run --quiet --unit store --setenv STORE_KEY_ID={{ key_id }} --setenv STORE_SECRET={{ secret }} \
+        serve {{ store }} /srv/store {{ addresses[3] }} 9000 9001
+      age-keygen -o identity
+      age-keygen -o other-identity
+      setting etcd_backup_copy_to \
+        "[{path: '{{ bucket }}', endpoint: 'http://{{ addresses[3] }}:9000', region: home, keep_daily: 7, recipients: [$(age-keygen -y identity)]}]"
+    set:
+      etcd_backup_window: 1
+      etcd_backup_credentials: [{access_key_id: "{{ key_id }}", secret_access_key: "{{ secret }}"}]
+      etcd_roles: [{name: app, permissions: [{permission: readwrite, key: /app/, prefix: true}]}]
+      etcd_users: [{name: app, password: App.Secret, roles: [app]}]
+    unaudited: it is not complete
+    proves: |
+      on etcd-1 bash -lec 'for n in $(seq 80); do { echo; seq -f "put /app/$n/%g Value.$n" 125; echo; echo; } | etcdctl txn >/dev/null; done'
+      etcdctl etcd-1 get --prefix /app/ >{{ bed_dir }}/keys
+      await on etcd-4 test -e /srv/store/ready
+
+  - name: Members get the keys of the store, which no output has
+    playbook: etcd-backup.yml
+    args: [-vvv, --diff]
+    says: ["copied to {{ bucket }}/etcd-etcd-"]
+    omits: ["{{ secret }}"]
+    unaudited: the next step is audited
+
+  - name: So does a host that joins
+    prepare: members 1 2 3
+    args: [-l, "{{ addresses[2] }}", -e, etcd_init=existing, -vvv, --diff]
+    omits: ["{{ secret }}"]
+    proves: |
+      [[ $(all grep -rl {{ secret }} /etc /var/lib/etcd-backup | uniq) == /etc/etcd/backup-credentials.json ]]
+      [[ $(all stat -c '%U %a' /etc/etcd/backup-credentials.json | uniq) == 'root 600' ]]
+
+  - name: All snapshots are listed
+    playbook: etcd-backup.yml
+    args: [-t, etcd_list]
+    recap: 0
+    says: [TIME REVISION SIZE CLUSTER ID PLACE, ":/var/backups/etcd/etcd-etcd-", "{{ bucket }}/etcd-etcd-"]
+    unaudited: it changes nothing
+    proves: |
+      {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_list 2>&1 | grep -o 's3://[^ ]*age' | tail -1 | sed 's/^/etcd_snapshot: /' >{{ bed_dir }}/object.yml
+
+  - name: Another private key is refused
+    playbook: etcd-restore.yml
+    args: [-e, "@{{ bed_dir }}/object.yml", -e, "etcd_backup_identity={{ bed_dir }}/other-identity"]
+    fails: true
+    leaves: []
+    says: [it is encrypted for other keys]
+
+  - name: A key instead of its file is refused, and not shown
+    playbook: etcd-restore.yml
+    args: [-e, "@{{ bed_dir }}/object.yml", -e, etcd_backup_identity=AGE-SECRET-KEY-1X]
+    fails: true
+    leaves: []
+    says: [the path of a readable file]
+    omits: [AGE-SECRET-KEY]
+
+  - name: An object is fetched, and passes a drill
+    playbook: etcd-backup.yml
+    args: "{{ ['-t', 'etcd_fetch,etcd_drill', '-e', '@' ~ bed_dir ~ '/object.yml'] + identity }}"
+    says: ["restored {{ bucket }}/etcd-etcd-", the restored data matches the snapshot, unpacked and verified]
+    unaudited: it changes nothing
+    proves: on etcd-1 sh -c 'cat >/root/x.db; etcdutl snapshot status /root/x.db' <{{ bed_dir }}/files/backups/etcd-*.db
+
+  - name: Check mode shows the keys that were deleted, without values
+    prepare: etcdctl etcd-1 del --prefix /app/
+    playbook: etcd-restore.yml
+    args: "{{ keys_back + identity + ['--check'] }}"
+    says: ["10000 missing, and would be put back", /app/1/1]
+    omits: [Value.]
+    unaudited: it changes nothing
+    proves: test -z "$(etcdctl etcd-1 get --prefix /app/)"
+
+  - name: They return while a client writes
+    playbook: etcd-restore.yml
+    args: "{{ keys_back + identity }}"
+    writer: [etcd-1]
+    says: ["10000 missing, and put back"]
+    omits: [AGE-SECRET-KEY]
+    proves: |
+      {{ same_keys }}
+      all sh -c '! ls /var/backups/etcd/.quorum-restore-*'
+
+  - name: All hosts and the files of the controller are lost; the first command prepares new hosts
+    prepare: |
+      {{ shared }}/play {{ bed }} etcd-backup.yml >{{ bed_dir }}/last-backup.log 2>&1
+      cd {{ bed_dir }}
+      for host in etcd-1 etcd-2 etcd-3; do {{ testbed }} replace {{ bed }} $host; done
+      rm -rf files connections/*
+    args: [-t, "etcd_install,etcd_config"]
+    unaudited: nothing runs yet
+    proves: all sh -c '! systemctl is-active etcd'
+
+  - name: The second one brings the cluster back, with its keys and users
+    playbook: etcd-restore.yml
+    args: "{{ ['-e', 'etcd_snapshot=latest', '--skip-tags', 'etcd_pause'] + identity }}"
+    says: ["the snapshot is {{ bucket }}/etcd-etcd-"]
+    proves: "{{ same_keys }}"

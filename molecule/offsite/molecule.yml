@@ -1,0 +1,10 @@
+---
+# Encrypted backups in an object store on the fourth host: keys come back from there, and then the whole site. STORE is minio or garage.
+ansible:
+  env:
+    HOSTS: --count 4
+  playbooks:
+    converge: ../shared/journey.yml
+scenario:
+  name: offsite
+  test_sequence: [create, converge, destroy]

@@ -1,0 +1,41 @@
+---
+# The plan reports hosts that cannot be asked.
+- name: List the snapshots on each host
+  quorum.etcd.etcd_storage:
+    state: listed
+    cluster: "{{ _etcd_parsed_cluster }}"
+    dirs: "{{ [_etcd_parsed_backup_dir, _etcd_parsed_rm_snapshot_dir] | select | unique }}"
+    copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+  ignore_unreachable: true
+  ignore_errors: true
+  register: _etcd_indexed  # noqa: var-naming[no-role-prefix]
+
+- name: List the snapshots in buckets
+  quorum.etcd.etcd_storage:
+    state: buckets_listed
+    cluster: "{{ _etcd_parsed_cluster }}"
+    copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+    credentials: "{{ _etcd_credentials }}"
+  delegate_to: localhost
+  connection: local
+  become: false
+  any_errors_fatal: true
+  when: inventory_hostname == _etcd_first
+  register: _etcd_stored  # noqa: var-naming[no-role-prefix]
+
+- name: Put them in order
+  quorum.etcd.etcd_plan:
+    state: catalogue
+    clusters: "{{ _etcd_inventory.clusters }}"
+    file: "{{ _etcd_inventory.file if _etcd_chooses else omit }}"
+    read: {indexed: _etcd_indexed, stored: _etcd_stored}
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+  register: _etcd_catalogue  # noqa: var-naming[no-role-prefix]
+
+- name: Show the {{ 'chosen snapshot' if _etcd_chooses else 'snapshots' }}
+  ansible.builtin.debug:
+    msg: "{{ _etcd_catalogue.table }}"
+  run_once: true

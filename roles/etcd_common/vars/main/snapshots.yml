@@ -1,0 +1,25 @@
+---
+# Derived variables, not to be set.
+
+# What `etcd_inventory` needs to locate `etcd_snapshot`.
+_etcd_snapshot_names:  # noqa: var-naming[no-role-prefix]
+  named: "{{ _etcd_parsed_snapshot | expanduser }}"
+  hosts: "{{ groups.all }}"
+  directory: "{{ lookup('ansible.builtin.env', 'PWD') }}"
+# That snapshot, or the one that was chosen for its time, and its name for the user.
+_etcd_source: "{{ _etcd_catalogue.chosen | default(_etcd_inventory.file) }}"  # noqa: var-naming[no-role-prefix]
+_etcd_origin: "{{ (_etcd_source.host ~ ':' if _etcd_source.host else '') ~ _etcd_source.path }}"  # noqa: var-naming[no-role-prefix]
+# Whether obtain_snapshot.yml leaves it where it is. The caller names the hosts on which it can use a plain file.
+_etcd_stays: "{{ _etcd_source.form | default('plain') == 'plain' and _etcd_source.host in _etcd_usable_on }}"  # noqa: var-naming[no-role-prefix]
+# Where lend_snapshot.yml puts it on a member.
+_etcd_lent: "{{ _etcd_parsed_backup_dir }}/.quorum-restore-lent.db"  # noqa: var-naming[no-role-prefix]
+
+_etcd_credentials: >-  # noqa: var-naming[no-role-prefix]
+  {{ (etcd_backup_credentials | from_yaml if etcd_backup_credentials | default([]) is string else etcd_backup_credentials | default([])) or [] }}
+_etcd_credentials_file:  # noqa: var-naming[no-role-prefix]
+  path: /etc/etcd/backup-credentials.json
+  state: "{{ 'present' if _etcd_credentials else 'absent' }}"
+  # A string, because ansible-core 2.17 would make a list of it.
+  content: "{{ (_etcd_credentials | to_json(vault_to_text=true) ~ '\n') | string }}"
+  mode: '0600'
+  sensitive: true

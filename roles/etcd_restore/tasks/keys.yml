@@ -1,0 +1,57 @@
+---
+- name: Check the request
+  quorum.etcd.etcd_plan:
+    state: keys
+    clusters: "{{ _etcd_inventory.clusters }}"
+    key_prefix: "{{ _etcd_parsed_restore_prefix }}"
+    snapshot: "{{ _etcd_parsed_snapshot }}"
+    revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
+    replaces: "{{ _etcd_parsed_restore_overwrite | bool or _etcd_parsed_restore_delete | bool }}"
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+
+- name: Put keys back
+  block:
+    - name: Bring the snapshot to a member
+      ansible.builtin.include_role:
+        name: quorum.etcd.etcd_common
+        tasks_from: lend_snapshot.yml
+        rolespec_validate: false
+        apply:
+          tags: [always]
+      when: _etcd_restore_reads
+
+    - name: Compare the keys, and write those that are missing
+      quorum.etcd.etcd_keys:
+        endpoints: "{{ _etcd_member.endpoints }}"
+        ca_cert: "{{ _etcd_member.ca_cert }}"
+        client_cert: "{{ _etcd_member.client_cert }}"
+        client_key: "{{ _etcd_member.client_key }}"
+        login_user: root
+        login_password: "{{ _etcd_parsed_root_password }}"
+        timeout: "{{ _etcd_parsed_timeout }}"
+        prefix: "{{ _etcd_parsed_restore_prefix }}"
+        path: "{{ _etcd_borrowed.path if _etcd_restore_reads else omit }}"
+        origin: "{{ _etcd_obtained.origin if _etcd_restore_reads else omit }}"
+        revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
+        overwrite: "{{ _etcd_parsed_restore_overwrite }}"
+        delete: "{{ _etcd_parsed_restore_delete }}"
+        show_values: "{{ _etcd_parsed_restore_show_values }}"
+        without_hash: "{{ 'unhashed' in _etcd_member.forced }}"
+      when: inventory_hostname == (_etcd_borrowed.host if _etcd_restore_reads else _etcd_first)
+      register: _etcd_restore_put
+
+    - name: Show the difference
+      ansible.builtin.debug:
+        msg: "{{ _etcd_restore_put.report }}"
+      when: _etcd_restore_put is not skipped
+  always:
+    - name: Remove the copy of the snapshot
+      quorum.etcd.etcd_send:
+        dest: "{{ _etcd_lent }}"
+        state: absent
+      check_mode: false
+      changed_when: false
+      when: inventory_hostname == _etcd_borrowed.host | default('')
