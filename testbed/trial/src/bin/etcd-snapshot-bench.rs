@@ -3,7 +3,7 @@
 
 use anyhow::{Context, Result, ensure};
 use clap::{Arg, Command, value_parser};
-use etcd_testbed::{Cluster, Options, Version};
+use etcd_testbed::{Cluster, Options, Store, Version};
 use etcd_trial::chance::Chance;
 use etcd_trial::executable::{arguments, path, succeed};
 use etcd_trial::filled::{bulk, small};
@@ -67,6 +67,43 @@ fn main() -> Result<()> {
     println!("| --- | --- | --- | --- | --- | --- |");
     row("save", &save, "etcdctl snapshot save", &etcdctl);
     row("verify", &verify, "sha256sum", &sha256sum);
+    remove(&ours)?;
+    upload(&cluster, runs)
+}
+
+/// A backup that is packed and uploaded to MinIO on this host, in comparison with the usual tools in turn.
+fn upload(cluster: &Cluster, runs: usize) -> Result<()> {
+    let (dir, store) = (cluster.directory(), Store::start("minio", None));
+    let key = std::process::Command::new("sh").args(["-c", "age-keygen 2>/dev/null | age-keygen -y"]).output()?;
+    let recipient = String::from_utf8(key.stdout)?.trim().to_owned();
+    let config = json!({
+        "cluster": "bench", "member": cluster.member(0).name(), "endpoints": cluster.endpoints(), "dir": dir.join("backups"), "status_dir": dir,
+        "window": 1, "credentials_file": dir.join("keys.json"),
+        "copy_to": [{ "path": "s3://backups", "endpoint": store.endpoint(), "region": "home", "recipients": [recipient] }],
+    });
+    fs::write(dir.join("backup.json"), config.to_string())?;
+    fs::write(
+        dir.join("keys.json"),
+        json!([{ "access_key_id": Store::KEY_ID, "secret_access_key": Store::SECRET }]).to_string(),
+    )?;
+    let script = r#"set -e; cd "$1"; "$2" --endpoints "$3" snapshot save x.db; zstd -q x.db; age -r "$4" -o x.age x.db.zst; shift 4; "$@" copy x.age store:backups"#;
+    let (rclone, mut tools) = (store.client(), std::process::Command::new("env"));
+    tools.args(rclone.get_envs().map(|(name, value)| [name, value.unwrap_or_default()].join("=".as_ref())));
+    tools.args(["sh", "-c", script, "tools"]).arg(dir.join("backups")).arg(Version::V3_6.executable("etcdctl"));
+    tools.args([&cluster.endpoints()[0], &recipient]).arg(rclone.get_program()).args(rclone.get_args());
+    let mut backup = std::process::Command::new(path()?);
+    backup.args(["etcd-backup", "--config"]).arg(dir.join("backup.json"));
+    let (mut ours, mut theirs) = (Vec::new(), Vec::new());
+    for _ in 0..runs.min(3) {
+        for (command, costs) in [(&backup, &mut ours), (&tools, &mut theirs)] {
+            fs::create_dir_all(dir.join("backups"))?;
+            costs.push(measure(command)?);
+            fs::remove_dir_all(dir.join("backups"))?;
+            store.rclone(&["delete", "store:backups"]);
+            cluster.etcdctl(&["del", "--prefix", "/quorum.etcd/"]);
+        }
+    }
+    row("save, verify, pack and upload", &ours, "etcdctl, zstd, age and rclone", &theirs);
     Ok(())
 }
 
