@@ -14,6 +14,7 @@ sections:
       - certificates
       - hardening
       - backups
+      - offsite
       - upgrades
       - maintenance
   - title: When something is wrong
@@ -21,6 +22,7 @@ sections:
       - status
       - recovery
       - restore
+      - keys
   - title: Around a cluster
     toctree:
       - clients
