@@ -1,5 +1,7 @@
 //! Turns the texts of the tables into Markdown.
 
+use crate::root;
+
 /// Markdown for Ansible's markup: `C(x)`, `O(x)` and the like become code.
 pub(super) fn markdown(text: &str) -> String {
     let mut result = String::new();
@@ -25,8 +27,10 @@ pub(super) fn markdown(text: &str) -> String {
 
 /// Names playbooks as the guides do: the code `./etcd-rm.yml` becomes `quorum.etcd.etcd_rm`.
 pub(super) fn with_playbook_names(text: &str) -> String {
+    let is_playbook =
+        |name: &str| root().join(format!("collection/playbooks/{}.yml", name.replace('-', "_"))).is_file();
     let parts = text.split('`').map(|part| match part.trim_start_matches("./").split_once(".yml") {
-        Some((name, arguments)) if name.starts_with("etcd") && !name.contains([' ', '/']) => {
+        Some((name, arguments)) if is_playbook(name) => {
             format!("quorum.etcd.{}{arguments}", name.replace('-', "_"))
         }
         _ => part.to_owned(),
@@ -54,8 +58,8 @@ mod tests {
     #[test]
     fn only_playbooks_are_renamed() {
         assert_eq!(
-            markdown("C(./etcd-rm.yml -l HOST), C(etcd.yml), C(prometheus/etcd.yml), C(hosts.yml)"),
-            "`quorum.etcd.etcd_rm -l HOST`, `quorum.etcd.etcd`, `prometheus/etcd.yml`, `hosts.yml`"
+            markdown("C(./etcd-rm.yml -l HOST), C(etcd.yml), C(prometheus/etcd.yml), C(etcd-adopted.yml)"),
+            "`quorum.etcd.etcd_rm -l HOST`, `quorum.etcd.etcd`, `prometheus/etcd.yml`, `etcd-adopted.yml`"
         );
     }
 }
