@@ -66,11 +66,11 @@ names:
     says: ["has the members etcd-1, etcd-2, etcd-3", "https://{{ addresses[0] }}:2379"]
   - name: Tags select their steps also after names are resolved
     args: [-t, etcd_conf, -e, etcd_heartbeat_interval=150]
-    leaves: [process]
+    leaves: [file /etc/etcd/etcd.conf]
     says: [applies these keys only after a restart]
     pending: true
   - name: The next run writes the settings back
-    leaves: [process]
+    leaves: [file /etc/etcd/etcd.conf]
   - name: A fourth one joins
     prepare: |
       {{ tools }}

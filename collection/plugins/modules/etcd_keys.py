@@ -87,7 +87,7 @@ EXAMPLES = r"""
     login_user: root
     login_password: "{{ etcd_root_password }}"
     prefix: /app/
-    revision: "{{ good_revision }}"
+    revision: 41200
   run_once: true
 """
 

@@ -254,7 +254,7 @@ mod tests {
     #[test_case(json!({ "login_user": "root" }), "login_user, password_file are required together"; "one of two")]
     #[test_case(json!({ "status_dir": null }), "one of status_dir, status_file is required"; "no status")]
     #[test_case(json!({ "grace": -1 }), "grace must be 1 or more"; "grace")]
-    #[test_case(json!({ "copy_to": ["backups"] }), "copy_to must contain absolute directories"; "copies")]
+    #[test_case(json!({ "copy_to": ["backups"] }), r#"copy_to has "backups", but must have absolute directories"#; "copies")]
     fn problems_are_reported(more: Value, wanted: &str) {
         let problem = check(more).unwrap_err();
         assert!(problem.starts_with("invalid options of etcd-backup: ") && problem.contains(wanted), "{problem}");

@@ -54,7 +54,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     login_user: root
     login_password: "{{ etcd_root_password }}"
     prefix: /app/
-    revision: "{{ good_revision }}"
+    revision: 41200
   run_once: true
 "#,
     returns: &[
