@@ -12,6 +12,9 @@ const NAMES: &[&str] = &["LICENSE", "LICENCE", "COPYING", "COPYRIGHT", "NOTICE",
 
 const MUSL: &str = include_str!("../LICENSE-musl");
 
+const STANDARD: [(&str, &str); 2] =
+    [("Apache-2.0", include_str!("../../LICENSES/Apache-2.0.txt")), ("MIT", include_str!("../LICENSE-MIT"))];
+
 /// A list of the crates, then each text once, with the crates that it belongs to.
 pub(crate) fn third_party(crates: &[Crate]) -> Result<String> {
     let mut list = String::new();
@@ -43,7 +46,8 @@ pub(crate) fn standard_library() -> Result<PathBuf> {
     Ok(Path::new(sysroot.trim()).join("share/doc/rust/COPYRIGHT-library.html"))
 }
 
-/// The licences in a crate's sources. Some crates have none: then those of another one from the same repository.
+/// The licences in a crate's sources. Some crates have none: then those of another one from the same repository,
+/// or else the standard text of a licence that it offers.
 fn texts_of(other: &Crate, crates: &[Crate]) -> Result<Vec<String>> {
     let same = |found: &&Crate| found.repository.is_some() && found.repository == other.repository;
     for source in std::iter::once(other).chain(crates.iter().filter(same)) {
@@ -52,6 +56,10 @@ fn texts_of(other: &Crate, crates: &[Crate]) -> Result<Vec<String>> {
         if !texts.is_empty() {
             return Ok(texts);
         }
+    }
+    let choices = || other.license.split(" OR ").flat_map(|choice| choice.split('/'));
+    if let Some((_, text)) = STANDARD.iter().find(|(name, _)| choices().any(|choice| choice == *name)) {
+        return Ok(vec![(*text).to_owned()]);
     }
     bail!("no text of the licence of {} {} is in its sources", other.name, other.version)
 }
@@ -100,6 +108,8 @@ mod tests {
         assert_eq!(text.matches("Copyright A").count(), 1);
 
         crates[1].repository = Some("elsewhere".into());
+        assert!(third_party(&crates).unwrap().contains("\ntonic-prost 1.0.0\n\nMIT License\n"));
+        crates[1].license = "MIT AND ISC".into();
         assert!(third_party(&crates).unwrap_err().to_string().contains("tonic-prost 1.0.0"));
     }
 }
