@@ -13,6 +13,16 @@
     force: true
   register: _etcd_restore_stopped
 
+# On a host that was prepared for this restore. If it loses its data later, it must not bootstrap another cluster.
+- name: Configure it for an existing cluster
+  quorum.etcd.etcd_conf:
+    config: {initial-cluster-state: existing}
+    merge: true
+    group: etcd
+  when:
+    - _etcd_restore_seen.etcd.configured.initial_cluster_state | default('') == 'new'
+    - _etcd_restore_seen.etcd.data.state != 'member'
+
 - name: Restore the member
   quorum.etcd.etcd_snapshot:
     predicted: ["{{ _etcd_restore_verified }}", "{{ _etcd_restore_stopped }}"]

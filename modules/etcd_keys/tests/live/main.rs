@@ -113,7 +113,7 @@ fn ten_thousand_keys_return_and_no_concurrent_write_is_overwritten() {
     let (written, result) = std::thread::scope(|scope| {
         let due = || names.split_whitespace().rev().take_while(|_| !has_ended.load(Ordering::Relaxed));
         let cluster = &cluster;
-        let writer = scope.spawn(move || due().map(|key| cluster.etcdctl(&["put", key, "newer"])).count());
+        let writer = scope.spawn(move || due().inspect(|key| drop(cluster.etcdctl(&["put", key, "newer"]))).count());
         let result = put_back(cluster, &source, &json!({}));
         has_ended.store(true, Ordering::Relaxed);
         (writer.join().unwrap(), result)
