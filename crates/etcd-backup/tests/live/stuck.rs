@@ -161,15 +161,15 @@ fn a_backup_is_recorded_after_its_claim_has_expired() {
     assert!(site.run(0, &[]).ok().starts_with("not this member's turn: etcd-1 took "));
 }
 
-/// The time limit of a member includes its copies, and none starts after it.
+/// The time limit of a member includes its copies.
 #[test]
-fn copies_share_one_time_limit() {
+fn a_destination_that_hangs_leaves_time_for_the_next() {
     let site = Site::start(Version::V3_6, 1, Options::tls());
     let path = slow_host(&site, Path::new("/nowhere"));
-    site.configure(0, &json!({ "timeout": 3, "copy_to": ["nas-a:/srv", "nas-b:/srv"] }));
+    site.configure(0, &json!({ "timeout": 9, "copy_to": ["nas-a:/srv", "nas-b:/srv"] }));
     let done = wait(site.command(0, &[]).env("PATH", path).spawn().unwrap());
     assert!(done.failed().contains("increase etcd_backup_timeout"), "{}", done.error);
     let log = fs::read_to_string(site.disks.path().join("ssh.log")).unwrap();
     let called: Vec<&str> = log.lines().filter(|line| line.starts_with("nas-")).collect();
-    assert_eq!(called, ["nas-a"]);
+    assert_eq!(called, ["nas-a", "nas-b"]);
 }
