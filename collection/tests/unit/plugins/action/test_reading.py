@@ -79,7 +79,8 @@ def test_a_group_includes_its_other_hosts(arguments):
         read = {"hosts": "one", "group": {"variable": variable, "default": default}, "variables": "numbers", "secrets": "none", "play": "none"}
         return sorted(arguments({"read": read})["hosts"])
     assert hosts("unset", "etcd") == ["a", "b"]
-    assert hosts("number", "etcd") == ["a"], "there is no group 2"
+    assert hosts("number", "etcd") == ["a", "b"], "there is no group 2, so its members are in the default one"
+    assert hosts("number", "other") == ["a"], "neither group exists"
     assert hosts("address", "etcd") == ["a"], "the address cannot be read"
 
 
