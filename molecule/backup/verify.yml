@@ -72,12 +72,14 @@
             on etcd-1 sed -i 's,"etcd": "etcd","etcd": "/usr/local/bin/etcd-elsewhere",' /etc/etcd/backup.json
             for unit in main all; do
               on etcd-1 systemctl start --no-block etcd-drill
-              # Only a client with a certificate and the password has access.
-              await on etcd-1 bash -lc 'ETCDCTL_ENDPOINTS=https://127.0.0.1:12379 exec etcdctl get key'
+              # Only a client with the drill's own certificate and the password has access.
+              ask="env -i PATH=/usr/bin:/usr/local/bin ETCDCTL_API=3 etcdctl --endpoints https://127.0.0.1:12379 get key"
+              own=/var/backups/etcd/.quorum-drill/client
+              await on etcd-1 $ask --cacert $own.crt --cert $own.crt --key $own.key --user root:Etcd.Root
               drills etcd-1
-              ask="etcdctl --endpoints https://127.0.0.1:12379 --cacert /etc/etcd/ca.crt get key"
-              ! on etcd-1 env -i PATH=/usr/bin:/usr/local/bin ETCDCTL_API=3 $ask || exit 1
-              ! on etcd-1 env -i PATH=/usr/bin:/usr/local/bin ETCDCTL_API=3 $ask --cert /etc/etcd/server.crt --key /etc/etcd/server.key || exit 1
+              ! on etcd-1 $ask --cacert $own.crt --user root:Etcd.Root || exit 1
+              ! on etcd-1 $ask --cacert $own.crt --cert /etc/etcd/server.crt --key /etc/etcd/server.key --user root:Etcd.Root || exit 1
+              ! on etcd-1 $ask --cacert $own.crt --cert $own.crt --key $own.key || exit 1
               # Other users cannot read its directory, and it runs as etcd's user.
               is 'etcd 700' on etcd-1 stat -c '%U %a' /var/backups/etcd/.quorum-drill
               is etcd on etcd-1 sh -c 'stat -c %U $(dirname $(grep -lsae "--name=[d]rill" /proc/[0-9]*/cmdline | tail -n 1))'
