@@ -110,7 +110,10 @@ impl<'a> Site<'a> {
             |script: &str| output(Command::new("sh").args(["-c", script]).current_dir(self.bed.join("files/pki/ca")));
         match preparation {
             Preparation::Move(seq, address) => {
-                self.campaign.hosts(&["move", &self.campaign.bed, &format!("etcd-{seq}"), address])
+                let host = format!("etcd-{seq}");
+                // Its name moves with it.
+                self.on(&host, &format!("sed -i 's/.* {host}$/{address} {host}/' /etc/hosts"))?;
+                self.campaign.hosts(&["move", &self.campaign.bed, &host, address])
             }
             Preparation::NewAuthority => in_authority(NEW_AUTHORITY),
             Preparation::DropOldAuthority => in_authority("mv new.crt ca.crt; rm old.crt"),
