@@ -104,6 +104,25 @@ build_clients() {
   "$here/../.venv/bin/pip" install --quiet --no-deps --target "$root/opt/patroni" patroni==4.1.5
 }
 
+# Adds monitoring servers to a mounted host, and the package of node_exporter,
+# which other hosts can install from there.
+build_monitoring() {
+  local root=$1
+  mount -t proc proc "$root/proc"
+  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
+  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
+  chmod +x "$root/usr/sbin/policy-rc.d"
+  chroot "$root" apt-get -q update
+  # Debian 13 has promtool in a package of its own.
+  DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get -q install -y --no-install-recommends \
+    '?exact-name(promtool)' prometheus victoria-metrics
+  chroot "$root" sh -c 'cd /srv && apt-get -q download prometheus-node-exporter && mv ./*.deb node-exporter.deb'
+  chroot "$root" systemctl disable prometheus.service victoria-metrics.service
+  chroot "$root" apt-get clean
+  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/*
+  umount "$root/etc/resolv.conf" "$root/proc"
+}
+
 # Adds etcd to a mounted host.
 build_layer() {
   local etcd=$1 root=$2
