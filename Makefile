@@ -32,7 +32,7 @@ lint: stage  ## formatting, lints, licences, generated files, and the tests of p
 	@$(MAKE) --no-print-directory gates
 
 gates:
-	@.ci/gates shell python protoc yaml alerts reuse changelog guides units lint
+	@.ci/gates shell python protoc yaml alerts dashboard reuse changelog guides units lint
 
 unit: tools  ## the Rust tests: those of cargo test, and the live ones with real etcd on loopback
 	@testbed/setup cargo-nextest tests

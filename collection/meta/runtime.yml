@@ -45,6 +45,10 @@ plugin_routing:
       action_plugin: quorum.etcd.native
     etcd_member:
       action_plugin: quorum.etcd.native
+    etcd_metrics:
+      action_plugin: quorum.etcd.native
+    etcd_monitor:
+      action_plugin: quorum.etcd.native
     etcd_perf:
       action_plugin: quorum.etcd.native
     etcd_plan:

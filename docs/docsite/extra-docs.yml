@@ -42,5 +42,6 @@ sections:
       - files
       - sandbox
       - metrics
+      - thresholds
       - limits
       - benchmarks

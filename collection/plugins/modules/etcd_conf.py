@@ -153,6 +153,8 @@ options:
           - etcd-drill.timer
           - etcd-defrag.service
           - etcd-defrag.timer
+          - etcd-metrics.service
+          - etcd-metrics.timer
       template_values:
         description:
           - The values for O(files[].template).
@@ -486,6 +488,8 @@ def main():
                             "etcd-drill.timer",
                             "etcd-defrag.service",
                             "etcd-defrag.timer",
+                            "etcd-metrics.service",
+                            "etcd-metrics.timer",
                         ],
                     },
                     "template_values": {

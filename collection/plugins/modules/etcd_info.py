@@ -65,7 +65,7 @@ options:
     type: int
   timers:
     description:
-      - Report the timers of backups, drills and defragmentation.
+      - Report the timers of backups, drills, defragmentation and metrics.
     type: bool
     default: false
   restore_file:

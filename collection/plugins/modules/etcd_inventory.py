@@ -307,8 +307,8 @@ file:
   returned: O(file) is set
 files:
   description: >
-    The controller's directories for this inventory, C(pki), C(backups), C(diagnoses) and C(releases).
-    They are outside of directories that Ansible reads as an inventory.
+    The controller's directories for this inventory, C(pki), C(backups), C(diagnoses), C(releases) and
+    C(monitoring). They are outside of directories that Ansible reads as an inventory.
   type: dict
   returned: success
 targets:
@@ -319,6 +319,13 @@ targets:
   type: list
   returned: success
   elements: str
+monitoring:
+  description: >
+    C(clusters) for M(quorum.etcd.etcd_monitor), and C(members): for each host of the run, options of
+    M(quorum.etcd.etcd_metrics). Null unless O(role=etcd_monitor), or the run configures members and the
+    group C(infra) has hosts.
+  type: dict
+  returned: success
 environments:
   description: >
     For each cluster, the file with the environment of C(etcdctl), in the format of

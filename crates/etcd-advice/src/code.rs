@@ -237,6 +237,14 @@ codes! {
         StopInUse: Conflict, "stopping a cluster in use",
             "its clients would fail, and Patroni would stop PostgreSQL; `-e etcd_force=in_use` overrides it";
     }
+    "Monitoring" {
+        NodeExporterMissing: Conflict, "a member without a node_exporter that serves text files",
+            "alarms, certificates and backups would have no metrics; the message names the flag or the variable";
+        ScraperCertificate: InvalidOption, "`etcd_cert_method: files` without `etcd_monitor_cert_file`",
+            "etcd serves its metrics only to clients with a certificate, which no run can issue then";
+        ServerConfiguration: Conflict, "a configuration of Prometheus or VictoriaMetrics that its validator rejects, or that cannot get our entries without other changes",
+            "the server would not start again, or your own settings would change";
+    }
     "Removing" {
         RemoveSafeguard: InvalidOption, "`etcd_safeguard: true` on any host of the run",
             "the host is protected; `-e etcd_safeguard=false` overrides it";

@@ -23,6 +23,8 @@ pub enum Playbook {
     Consumers,
     #[serde(rename = "etcd_maintain")]
     Maintain,
+    #[serde(rename = "etcd_monitor")]
+    Monitor,
     #[serde(rename = "etcd_recover")]
     Recover,
     #[serde(rename = "etcd_rm")]

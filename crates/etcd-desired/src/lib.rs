@@ -15,6 +15,8 @@ mod file;
 mod identity;
 /// Settings without an effect.
 mod ineffective;
+/// What monitoring needs.
+mod monitoring;
 /// The options.
 mod options;
 /// The values of variables in their plain form.
@@ -119,7 +121,10 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
     let selected = params.selected.filter(|selected| !(params.removes && *selected));
     let mut steps = steps::select(&steps::effective(&params.run_tags, selected), &params.skip_tags);
-    steps.register &= monitored;
+    // Monitoring hosts have certificates too.
+    steps.register = (steps.register
+        || steps.certify && !params.skip_tags.iter().any(|tag| steps::REGISTER.contains(&tag.as_str())))
+        && monitored;
     let mut secrets = Secrets::read(&params.secrets)?;
     secrets.override_with(&Secrets::read(&params.play_secrets)?);
     let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
@@ -172,6 +177,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
             .any(|users| !users.is_empty());
         cluster.rotates = steps.rotate;
         consumers::summarize(cluster, &secrets);
+        cluster.has_local_certificates |= files.monitoring.join("certificates/prometheus").join(&cluster.name).exists();
         findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
     }
     findings.problems.extend(steps.rotate.then(|| rotation::refusals(&inventory, &clusters)).into_iter().flatten());
@@ -190,6 +196,9 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let removes_hosts = params.removes && params.removed_members.is_none();
     let leaving = |host: &str| removes_hosts && inventory.play_hosts.iter().any(|other| other == host);
     let consumers = consumers::of(&clusters, &hosts, &inventory.groups, &secrets, leaving, &mut findings);
+    let sets_up = params.role == monitoring::ROLE;
+    let monitoring = (sets_up || params.configures && monitored)
+        .then(|| monitoring::of(&inventory, &clusters, &hosts, sets_up, &mut findings));
     findings.report()?;
     let environments: BTreeMap<&str, Value> =
         clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();
@@ -205,6 +214,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         .with("file", file)
         .with("files", files)
         .with("targets", targets::files(&clusters, &params.targets_dir))
+        .with("monitoring", monitoring)
         .with("environments", environments)
         .with("proxies", etcd_files::templates::PROXIES)
         .with("consumers", consumers)

@@ -26,6 +26,8 @@ pub(crate) struct Files {
     pub(crate) diagnoses: PathBuf,
     /// For fetched release archives.
     pub(crate) releases: PathBuf,
+    /// For the files of monitoring servers that Ansible does not manage.
+    pub(crate) monitoring: PathBuf,
 }
 
 impl Places {
@@ -43,6 +45,7 @@ impl Places {
             backups: self.of("backups"),
             diagnoses: self.of("diagnoses"),
             releases: self.of("releases"),
+            monitoring: self.of("monitoring"),
         }
     }
 
@@ -60,7 +63,7 @@ impl Places {
 
     /// Warnings about existing directories that Ansible reads as inventory, or deletes with the collection.
     pub(crate) fn advice(&self) -> Vec<String> {
-        let names = ["pki", "backups", "diagnoses", "releases"];
+        let names = ["pki", "backups", "diagnoses", "releases", "monitoring"];
         if let Some(playbook) = &self.playbook {
             let installed = playbook.components().any(|part| part.as_os_str() == "ansible_collections");
             let found = names.map(|name| (self.of(name), self.dir.join("files").join(name)));

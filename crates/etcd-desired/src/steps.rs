@@ -10,6 +10,9 @@ const CLEAN: [&str; 2] = ["etcd_clean", "etcd_purge"];
 /// The tags that need all steps of role `etcd`.
 const WHOLE: [&str; 3] = ["all", "etcd_ca_rotate", "etcd_takeover"];
 
+/// The names of the tag for monitoring hosts.
+pub(crate) const REGISTER: [&str; 3] = ["etcd_register", "register", "add_metrics"];
+
 /// The tags of all roles.
 pub const TAGS: &[&str] = &[
     "add_metrics",
@@ -43,6 +46,8 @@ pub const TAGS: &[&str] = &[
     "etcd_leave",
     "etcd_maintain_conf",
     "etcd_member",
+    "etcd_metrics",
+    "etcd_monitor_conf",
     "etcd_move_leader",
     "etcd_pause",
     "etcd_perf",
@@ -106,7 +111,7 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
         ]),
         conf,
         partial: !conf && any_of(&partial) && partial.iter().any(|tag| named(run, tag)),
-        register: any_of(&["etcd_register", "register", "add_metrics"]),
+        register: any_of(&REGISTER),
         consumers: selected(&["etcd_consumers"]),
         env: selected(&["etcd_env", "etcd_config", "etcd_conf"]),
         certify: any_of(&["etcd_cert", "etcd_config", "etcd_cert_issue", "etcd_cert_copy"]),

@@ -3,7 +3,7 @@
 use crate::Fact;
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The facts of a host.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
@@ -43,6 +43,19 @@ pub struct Machine {
     pub boot: Fact<String>,
     /// The network namespace, from `/proc/self/ns/net`.
     pub network: Fact<String>,
+}
+
+impl Host {
+    /// The process that runs with the member's data, if another installer has set it up.
+    #[must_use]
+    pub fn unmanaged(&self) -> Option<&EtcdProcess> {
+        let is_ours = |process: &EtcdProcess| {
+            process.unit.as_deref() == Some("etcd.service")
+                && process.config_file.as_deref() == Some(Path::new("/etc/etcd/etcd.conf"))
+        };
+        let mut processes = self.processes.known()?.iter();
+        processes.find(|process| process.place == Place::Here && process.holds != Holds::Absent && !is_ours(process))
+    }
 }
 
 impl Machine {

@@ -1,7 +1,7 @@
 //! The value `etcd` that `etcd_info` returns, and `etcd_plan` reads.
 
 use crate::perf::Perf;
-use crate::{Fact, Host, Live, Space, Timer, Trouble};
+use crate::{Fact, Host, Job, Live, Space, Timer, Trouble};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -127,6 +127,18 @@ pub struct Backups {
     pub destinations: Vec<crate::backup::Copied>,
 }
 
+impl Backups {
+    /// Why the last run of a job has failed, if it keeps a status.
+    #[must_use]
+    pub fn error_of(&self, job: Job) -> Option<&str> {
+        match job {
+            Job::Backup => self.error.as_deref(),
+            Job::Drill => self.drill_error.as_deref(),
+            Job::Defrag | Job::Metrics => None,
+        }
+    }
+}
+
 /// The state of the member's unit, as systemd reports it.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Unit {
@@ -151,6 +163,14 @@ pub struct Unit {
     /// Why systemd could not be queried.
     #[serde(deserialize_with = "Option::deserialize")]
     pub error: Option<String>,
+}
+
+impl Unit {
+    /// Whether it is disabled or masked, so that it does not start at boot.
+    #[must_use]
+    pub fn is_disabled(&self) -> bool {
+        self.unit_file_state == "disabled" || self.unit_file_state.starts_with("masked")
+    }
 }
 
 /// What a data directory holds.

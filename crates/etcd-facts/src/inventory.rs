@@ -79,6 +79,10 @@ impl Cluster {
             "ca_cert": files.ca_cert,
             "client_cert": files.client_cert,
             "client_key": files.client_key,
+            "authentication": member.security.authentication,
+            "data_dir": member.data_dir,
+            "wal_dir": member.wal_dir,
+            "learners": Vec::from_iter(self.members.iter().filter(|other| other.learns).map(|other| &other.name)),
         })
     }
 }

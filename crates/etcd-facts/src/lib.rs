@@ -23,6 +23,8 @@ mod inventory;
 mod logins;
 /// Host names on a host.
 mod lookup;
+/// A cluster to watch.
+mod monitoring;
 /// How fast members and clusters are.
 pub mod perf;
 /// What `etcd_preflight` measures.
@@ -50,9 +52,10 @@ pub use instance::Instance;
 pub use inventory::{Cluster, Member, Steps, Trust};
 pub use logins::Logins;
 pub use lookup::Lookup;
+pub use monitoring::Monitored;
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};
 pub use snapshot::{Restored, SavedMember, Snapshot};
 pub use space::Space;
-pub use timer::{Job, Timer};
+pub use timer::{Job, Obstacle, Timer};

@@ -13,6 +13,21 @@ pub enum Job {
     Drill,
     /// `etcd-defrag.timer`.
     Defrag,
+    /// `etcd-metrics.timer`.
+    Metrics,
+}
+
+impl Job {
+    /// The name of its units, without `etcd-` and their type.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Backup => "backup",
+            Self::Drill => "drill",
+            Self::Defrag => "defrag",
+            Self::Metrics => "metrics",
+        }
+    }
 }
 
 /// A job that is scheduled on a host.
@@ -26,4 +41,42 @@ pub struct Timer {
     pub service: Unit,
     /// The files that the service needs, and that do not exist.
     pub missing: Vec<String>,
+}
+
+/// Why a job does not run at its next time, or after the next boot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Obstacle<'a> {
+    /// systemd cannot be queried, for this reason.
+    Unknown(&'a str),
+    /// This unit is missing, masked or invalid.
+    NotLoaded(&'a Unit),
+    /// The timer is stopped.
+    Inactive,
+    /// The timer does not start at boot.
+    Disabled,
+    /// The timer has no next time.
+    Elapsed,
+    /// The service needs this file.
+    Missing(&'a str),
+}
+
+impl Timer {
+    /// `None` if the job will run.
+    #[must_use]
+    pub fn obstacle(&self) -> Option<Obstacle<'_>> {
+        let Self { timer, service, missing, .. } = self;
+        Some(if let Some(error) = &timer.error {
+            Obstacle::Unknown(error)
+        } else if let Some(unit) = [timer, service].into_iter().find(|unit| unit.load_state != "loaded") {
+            Obstacle::NotLoaded(unit)
+        } else if timer.active_state != "active" {
+            Obstacle::Inactive
+        } else if timer.unit_file_state != "enabled" {
+            Obstacle::Disabled
+        } else if timer.sub_state == "elapsed" {
+            Obstacle::Elapsed
+        } else {
+            Obstacle::Missing(missing.first()?)
+        })
+    }
 }

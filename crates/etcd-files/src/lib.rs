@@ -100,6 +100,15 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     Ok(outcome)
 }
 
+/// The same for other libraries, with the module's options.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn write(options: serde_json::Value, context: &Context) -> Result<Outcome, Failure> {
+    run(TABLE.parameters(serde_json::from_value(options).unwrap_or_default()).0?, context)
+}
+
 /// The changes that the module would make to the configuration and the files. No configuration is tested, and nothing is
 /// planned for `units`. An `initial-cluster-token` without a value stands for the one in the file. The name that the file
 /// requires of peers is kept too, because the planner decides about it. `None` if the module would fail.

@@ -38,7 +38,9 @@ templates!(
     "etcd-drill.service",
     "etcd-drill.timer",
     "etcd-defrag.service",
-    "etcd-defrag.timer"
+    "etcd-defrag.timer",
+    "etcd-metrics.service",
+    "etcd-metrics.timer"
 );
 
 /// The template of this name with these values.

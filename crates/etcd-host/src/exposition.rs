@@ -1,7 +1,5 @@
 //! Metrics in the format of Prometheus, for node_exporter's textfile collector.
 
-use std::fmt::Write;
-
 /// Gauges with their names, help texts and values, and an info metric with the given labels. All have the first `labels`.
 #[must_use]
 pub fn exposition(
@@ -10,19 +8,17 @@ pub fn exposition(
     values: &[(&str, &str, String)],
     (help, info): (&str, &[(&str, &str)]),
 ) -> String {
-    let labels = labels.iter().map(label).collect::<Vec<_>>().join(",");
-    let mut text = String::new();
-    let mut gauge = |name: &str, help: &str, labels: &str, value: &str| {
-        // Writing to a string does not fail.
-        let _ = write!(text, "# HELP {prefix}_{name} {help}\n# TYPE {prefix}_{name} gauge\n");
-        let _ = writeln!(text, "{prefix}_{name}{{{labels}}} {value}");
-    };
-    for (name, help, value) in values {
-        gauge(name, help, &labels, value);
-    }
-    let info = info.iter().fold(labels, |text, pair| format!("{text},{}", label(pair)));
-    gauge("info", help, &info, "1");
+    let mut text: String =
+        values.iter().map(|(name, help, value)| gauge(&format!("{prefix}_{name}"), help, labels, value)).collect();
+    text.push_str(&gauge(&format!("{prefix}_info"), help, &[labels, info].concat(), "1"));
     text
+}
+
+/// A gauge with one series.
+#[must_use]
+pub fn gauge(name: &str, help: &str, labels: &[(&str, &str)], value: &str) -> String {
+    let labels = labels.iter().map(label).collect::<Vec<_>>().join(",");
+    format!("# HELP {name} {help}\n# TYPE {name} gauge\n{name}{{{labels}}} {value}\n")
 }
 
 /// A gauge with one series for each value of a further label. Empty without any.

@@ -2,6 +2,8 @@
 
 /// Scratch etcd servers.
 pub mod beside;
+/// Other programs that run as services.
+pub mod daemons;
 /// The identity and the log of a data directory.
 pub mod datadir;
 /// Metrics in the format of Prometheus.

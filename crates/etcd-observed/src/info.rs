@@ -10,6 +10,8 @@ mod foreign;
 mod host;
 /// Whom the host's member lets in.
 mod logins;
+/// The options.
+mod options;
 /// The record of the host's member, and its configuration.
 mod own;
 /// What other modules would change on the host.
@@ -31,6 +33,7 @@ use etcd_cluster::{block_on, hex, turn};
 use etcd_facts::{Hashes, Live, Place, Trouble};
 use etcd_host::datadir::{self, DataDir};
 use host::Host;
+pub use options::TABLE;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

@@ -148,6 +148,24 @@ pub fn installed(certificate: &Path, trusted: &Path) -> Option<Fact<Installed>> 
     Some(found.into())
 }
 
+/// When a certificate and its chain expire, in seconds since 1970.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Expiry {
+    /// The certificate itself.
+    pub certificate: i64,
+    /// The first of the CAs above it. `None` if the files have none.
+    pub authority: Option<i64>,
+}
+
+/// The expiry of the certificate on a host, if it can be read. Trusted CAs that have not issued it do not count.
+#[must_use]
+pub fn expiry(certificate: &Path, trusted: &Path) -> Option<Expiry> {
+    let read = |path| Certificate::all_from_pem(disk::read(path).present()?).ok();
+    let all = [read(certificate)?, read(trusted).unwrap_or_default()].concat();
+    let mut ends = crate::chain::path(&all).into_iter().map(|one| one.not_after.as_second());
+    Some(Expiry { certificate: ends.next()?, authority: ends.min() })
+}
+
 /// The source addresses of this host's connections to these addresses, for those that it has a route to. Address
 /// translation on the way may change them. Sends nothing.
 pub(crate) fn sources(others: &[std::net::IpAddr]) -> std::collections::BTreeSet<std::net::IpAddr> {

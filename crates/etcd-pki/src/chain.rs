@@ -16,7 +16,7 @@ pub(crate) fn anchor<'a>(chain: &[Certificate], trusted: &'a [Certificate]) -> O
 }
 
 /// The chain of the first certificate: itself, its issuer, and so on.
-fn path(all: &[Certificate]) -> Vec<&Certificate> {
+pub(crate) fn path(all: &[Certificate]) -> Vec<&Certificate> {
     let mut path: Vec<&Certificate> = all.first().into_iter().collect();
     while let Some(issuer) =
         path.last().and_then(|last| all.iter().find(|one| !path.contains(one) && last.is_signed_by(one)))

@@ -3,13 +3,11 @@
 use crate::answers::Answers;
 use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Force, Holds, Listed, Member, Place, Settings};
+use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Force, Listed, Member, Place, Settings};
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
-use etcd_host::unit_file;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::ops::Deref;
-use std::path::Path;
 
 /// The facts that `etcd_info` returned for a host.
 #[derive(Clone, Debug, Deserialize)]
@@ -53,12 +51,7 @@ impl Observed {
 
     /// The process that runs with the member's data, if another installer has set it up.
     pub(crate) fn unmanaged(&self) -> Option<&EtcdProcess> {
-        let is_ours = |process: &EtcdProcess| {
-            process.unit.as_deref() == Some(unit_file::NAME)
-                && process.config_file.as_deref() == Some(Path::new("/etc/etcd/etcd.conf"))
-        };
-        let mut processes = self.host.processes.known()?.iter();
-        processes.find(|process| process.place == Place::Here && process.holds != Holds::Absent && !is_ours(process))
+        self.host.unmanaged()
     }
 
     /// Whether the configuration file has this peer URL.

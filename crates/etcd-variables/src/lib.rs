@@ -8,6 +8,7 @@ mod consumers;
 mod destination;
 mod etcd;
 mod maintain;
+mod monitor;
 /// Parsing values into their types.
 mod parse;
 mod recover;
@@ -40,9 +41,10 @@ pub struct Role {
 }
 
 /// All roles, in the order of the manual.
-pub const ROLES: [Role; 10] = [
+pub const ROLES: [Role; 11] = [
     etcd::ROLE,
     status::ROLE,
+    monitor::ROLE,
     maintain::ROLE,
     upgrade::ROLE,
     consumers::ROLE,

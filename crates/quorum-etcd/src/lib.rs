@@ -22,6 +22,8 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_keys::EtcdKeys>(),
     Entry::of::<etcd_maintenance::EtcdMaintenance>(),
     Entry::of::<etcd_member::EtcdMember>(),
+    Entry::of::<etcd_metrics::EtcdMetrics>(),
+    Entry::of::<etcd_monitor::EtcdMonitor>(),
     Entry::of::<etcd_perf::EtcdPerf>(),
     Entry::of::<etcd_plan::EtcdPlan>(),
     Entry::of::<etcd_preflight::EtcdPreflight>(),

@@ -23,6 +23,10 @@ fn main() -> ExitCode {
             Invocation::unknown().set();
             etcd_check::main(words)
         }
+        Some(etcd_metrics_program::NAME) => {
+            Invocation::unknown().set();
+            etcd_metrics_program::main(words)
+        }
         Some(name) if etcd_scripts::SCRIPTS.contains(&name) => etcd_scripts::main(name, words),
         _ => {
             let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, advice::HOOKS);

@@ -1,8 +1,7 @@
 //! The option table and documentation.
 
-use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
-use etcd_cluster::connection::CONNECTION;
-use etcd_host::running::MEMBER;
+use ansible_protocol::{ModuleSpec, Ret, Support};
+use etcd_observed::info::TABLE;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_info",
@@ -11,41 +10,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Tells in one call what is installed on the host, the state of the unit, whose data the data directory holds, what a restart would pick up, and how the cluster and each of its members are.",
         "Never fails because a cluster is down or there is no systemd: the reason is part of the result.",
     ],
-    options: &[
-        Opt::new("unit", Kind::Str, &["The systemd unit of the member."]).default(Default::Str("etcd")),
-        Opt::new("binary", Kind::Str, &["The etcd executable; a name is looked up in the member's unit, and then in the usual directories."]).default(Default::Str("etcd")),
-        Opt::new("cert_file", Kind::Path, &["The member's certificate."]).default(Default::Str("/etc/etcd/server.crt")),
-        Opt::new("probe", Kind::List(&Kind::Str), &["URLs to probe when the host has no data of its own, to find out whether a cluster already runs there."])
-            .default(Default::Strs(&[])),
-        Opt::new("cluster", Kind::Bool, &["Look at the cluster as well, and not only at the host and whether its member serves. That takes a login wherever the cluster asks for one."])
-            .default(Default::Bool(true)),
-        Opt::new("cluster_without_data", Kind::Bool, &["With O(cluster=false), query the cluster nevertheless if the host has no data."])
-            .default(Default::Bool(false)),
-        Opt::new("hash", Kind::Bool, &["Compare the members' data: each one's hash of all keys at a common revision."])
-            .default(Default::Bool(false)),
-        Opt::new("contents_at", Kind::Int, &["Tell what the cluster holds, as of this revision: how many keys, and which users and roles there are now. Needs O(cluster) and, where the cluster asks for a login, one as root."]),
-        Opt::new("timers", Kind::Bool, &["Report the timers of backups, drills and defragmentation."]).default(Default::Bool(false)),
-        Opt::new("restore_file", Kind::Path, &["What role P(quorum.etcd.etcd_restore#role) notes on the host of a restore."])
-            .default(Default::Str("/var/lib/etcd-restore/restore.json")),
-        Opt::new("backup_status_dir", Kind::Path, &["Where C(etcd-backup) notes its last runs."]).default(Default::Str("/var/lib/etcd-backup")),
-        Opt::new("log", Kind::Bool, &["Report how far the log of the data directory goes, by which the data of members that do not run can be compared. Reads a file of up to 64 MB."])
-            .default(Default::Bool(false)),
-        Opt::new("usage", Kind::Bool, &["Tell who uses the cluster, by its leases, its watchers, its writes within a second, and the names of its keys. Needs O(cluster) and, where the cluster asks for a login, one as root. Of more than 10000 keys, only those at the usual prefixes of Patroni and Kubernetes are looked at."])
-            .default(Default::Bool(false)),
-        Opt::new("logins", Kind::Bool, &["Check the logins on the host's own member: O(login_password) for root, and an empty password for each user. Each takes the member about 0.1 s, and it logs a warning for each that it rejects."])
-            .default(Default::Bool(false)),
-        Opt::new("password_file", Kind::Path, &["If this file has another password than O(login_password), O(logins) is implied. If the member rejects the password, O(configuration) leaves the file out."]),
-        Opt::new("metrics", Kind::Bool, &["Return the metrics of the host's own member, and the hash of its keys, as text."]).default(Default::Bool(false)),
-        Opt::new("wait", Kind::Bool, &["Wait first, at most O(timeout), while another run adds, removes or restarts a member of the cluster. It continues on its host if its controller was killed."])
-            .default(Default::Bool(false)),
-        Opt::new("read", Kind::Dict, &["Takes further options from the result of M(quorum.etcd.etcd_inventory) for this host: C(own) is the variable that the task with it has registered."]),
-        Opt::new("certificate", Kind::Dict, &["Options of M(quorum.etcd.etcd_cert) with its C(state=requested): tell whether the host needs another certificate, or other files with it."]),
-        Opt::new("copies", Kind::List(&Kind::Dict), &["Options of M(quorum.etcd.etcd_cert) with C(state=copied), for each certificate. Whether they would change anything is reported like that of O(certificate)."]).default(Default::Strs(&[])),
-        Opt::new("configuration", Kind::Dict, &["Options of M(quorum.etcd.etcd_conf): tell what it would change, except for timers. An C(initial-cluster-token) without a value stands for the one in the configuration file."]).hidden(),
-        Opt::new("authentication", Kind::Dict, &["Options of M(quorum.etcd.etcd_auth), without those of the connection: tell what it would change, if the host's member serves."]).hidden(),
-        Opt::new("perf", Kind::Dict, &["Options of M(quorum.etcd.etcd_perf), without those of the connection: tell how fast the host's member is, if it serves. Like that module, it keeps counters on the host, except in check mode."]),
-    ],
-    fragments: &[&MEMBER, &CONNECTION],
+    options: TABLE.options,
+    fragments: TABLE.fragments,
     rules: &[],
     check_mode: Support::Full,
     diff_mode: Support::NotApplicable,

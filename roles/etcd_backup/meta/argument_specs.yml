@@ -67,8 +67,9 @@ argument_specs:
       etcd_backup_metrics_dir:
         description:
           - >
-            The existing directory of node_exporter's textfile collector. Scheduled defragmentations write
-            there too. Without it, no metrics are written.
+            The existing directory of node_exporter's textfile collector. Backups, drills and scheduled
+            defragmentations write their own metrics only if it is set. Role C(etcd_monitor) finds the directory by
+            itself without it.
         type: path
       etcd_backup_timeout:
         description:

@@ -3,6 +3,10 @@
   when: inventory_hostname in _etcd_remove_step.hosts
   tags: [etcd_data]
   block:
+    - name: Remove the timer that exports metrics, and its metrics
+      quorum.etcd.etcd_metrics:
+        state: absent
+
     - name: Remove configuration, certificates, unit and environment
       quorum.etcd.etcd_conf:
         config_state: absent

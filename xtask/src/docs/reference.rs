@@ -1,4 +1,4 @@
-//! The generated parts of the manual: five pages of docs/reference, and the variables in the README of each role.
+//! The generated parts of the manual: six pages of docs/reference, and the variables in the README of each role.
 
 use super::markup::{markdown, table, with_playbook_names};
 use super::tags::TAGS;
@@ -23,6 +23,7 @@ pub(super) fn files() -> Result<Vec<(PathBuf, String)>> {
         ("tags", "xtask/src/docs/tags.rs", tags()),
         ("refusals", "crates/etcd-advice/src/code.rs", refusals()),
         ("overrides", "crates/etcd-facts/src/force.rs", overrides()),
+        ("thresholds", "crates/etcd-alerts/src/alerts.yml", thresholds()),
     ];
     let pages = pages.map(|(name, source, part)| (format!("docs/reference/{name}.md"), source, part));
     let readmes = ROLES.map(|role| (format!("roles/{}/README.md", role.name), VARIABLES_SOURCE, variables(&role)));
@@ -95,4 +96,13 @@ fn overrides() -> String {
         [format!("`{}`", force.words().join("` or `")), permits.to_owned(), risks.to_owned()]
     });
     table(["`etcd_force`", "permits", "what you accept"], rows)
+}
+
+fn thresholds() -> String {
+    let rows = etcd_alerts::alerts().into_iter().map(|alert| {
+        let link = format!("[{}](../guides/alerts.md#{})", alert.name, alert.name.to_lowercase());
+        let threshold = alert.threshold.map(|number| format!("{number} {}", alert.unit));
+        [link, alert.severity, alert.duration.unwrap_or_default(), threshold.unwrap_or_default()]
+    });
+    table(["alert", "`severity`", "`for`", "`threshold`"], rows)
 }

@@ -7,6 +7,7 @@ type Tag = (&'static [&'static str], &'static str);
 pub(super) const TAGS: &[(&str, &[Tag])] = &[
     ("etcd", ETCD),
     ("etcd_status", STATUS),
+    ("etcd_monitor", MONITOR),
     ("etcd_maintain", MAINTAIN),
     ("etcd_upgrade", UPGRADE),
     ("etcd_consumers", CONSUMERS),
@@ -34,7 +35,10 @@ const ETCD: &[Tag] = &[
     (&["etcd_member"], "joins new hosts to the running cluster (`etcd_init=existing`), and promotes learners"),
     (&["etcd_launch"], "starts stopped members, and restarts those that run with an older configuration"),
     (&["etcd_auth"], "manages root and further users, roles and permissions, and enables authentication"),
-    (&["etcd_register", "register", "add_metrics"], "writes scrape targets to the hosts of group `infra`"),
+    (
+        &["etcd_register", "register", "add_metrics"],
+        "writes scrape targets to the hosts of group `infra`, and renews the certificates of their servers; runs with `etcd_cert` too",
+    ),
     (&["etcd_consumers"], "gives applications their users, certificates and endpoints"),
     (&["etcd_ca_rotate"], "only if named: all steps, and then replaces the CA with a new one, in three rounds"),
     (&["etcd_clean"], "only if named: removes members and clusters, as role `etcd_remove` does"),
@@ -56,6 +60,11 @@ const STATUS: &[Tag] = &[
         &["etcd_diagnose"],
         "only if named: writes configuration, logs and metrics of all members to one file for each cluster, and explains known problems in the logs",
     ),
+];
+
+const MONITOR: &[Tag] = &[
+    (&["etcd_metrics"], "installs the timer on the members, and runs it once"),
+    (&["etcd_monitor_conf"], "configures the servers, or writes their files on the controller"),
 ];
 
 const MAINTAIN: &[Tag] = &[

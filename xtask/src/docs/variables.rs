@@ -65,7 +65,12 @@ fn expression(variable: &Variable) -> String {
             format!("({name} | from_yaml if {name} | default([]) is string else {name} | default([])) or []")
         }
         (Read::Secret, _) => format!("{default} if {name} is none else {name}"),
-        _ => format!("_etcd_inventory.hosts[inventory_hostname].parsed.{name} | default({name}) | default({default})"),
+        _ => {
+            let space = if default.len() > 60 { "\n  " } else { " " };
+            format!(
+                "_etcd_inventory.hosts[inventory_hostname].parsed.{name} | default({name}){space}| default({default})"
+            )
+        }
     }
 }
 

@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 
 /// The settings and units of all jobs, by path. They have no secrets.
 pub(crate) fn observe(config_file: &Path) -> BTreeMap<PathBuf, String> {
-    let settings = ["backup.json", "defrag.json"].map(|name| config_file.with_file_name(name));
-    let units = ["backup", "drill", "defrag"].into_iter().flat_map(|job| {
+    let settings = ["backup.json", "defrag.json", "metrics.json"].map(|name| config_file.with_file_name(name));
+    let units = ["backup", "drill", "defrag", "metrics"].into_iter().flat_map(|job| {
         ["service", "timer"].map(|kind| PathBuf::from(format!("/etc/systemd/system/etcd-{job}.{kind}")))
     });
     settings

@@ -10,10 +10,11 @@ const UNITS: &str = "/etc/systemd/system";
 const PROGRAM: &str = "/usr/local/bin/quorum-etcd";
 
 /// Each job with its unit, its settings, and whether these settings exist only together with its timer.
-const JOBS: [(Job, &str, &str, bool); 3] = [
+const JOBS: [(Job, &str, &str, bool); 4] = [
     (Job::Backup, "etcd-backup", "backup.json", true),
     (Job::Drill, "etcd-drill", "backup.json", false),
     (Job::Defrag, "etcd-defrag", "defrag.json", true),
+    (Job::Metrics, "etcd-metrics", "metrics.json", true),
 ];
 
 /// The jobs that have a timer, or had one. Their settings are beside the member's configuration file.

@@ -78,7 +78,7 @@ pub(crate) enum Action {
     FinishJoin,
     /// List new members in the files of members that are not in the run.
     UpdateOthers,
-    /// Write scrape targets.
+    /// Write scrape targets, and keep the certificates of monitoring servers valid.
     Register,
     RefreshConsumers,
     /// Take the rotation of the CA one step further.

@@ -3,7 +3,7 @@
 use super::ClusterStatus;
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook};
-use etcd_facts::{DataState, Job, Timer};
+use etcd_facts::{DataState, Job, Obstacle, Timer};
 
 impl ClusterStatus<'_> {
     /// The messages about the units of all hosts.
@@ -11,7 +11,7 @@ impl ClusterStatus<'_> {
         let mut messages = Vec::new();
         for (host, seen) in &self.seen {
             let state = seen.unit.unit_file_state.as_str();
-            if seen.serving && seen.unmanaged().is_none() && (state == "disabled" || state.starts_with("masked")) {
+            if seen.serving && seen.unmanaged().is_none() && seen.unit.is_disabled() {
                 let unmask = if state == "disabled" { "" } else { "systemctl unmask etcd there, then " };
                 messages.push(format!(
                     "etcd.service on {host} is {state}, so its member does not start at boot: {unmask}{converge}",
@@ -22,7 +22,7 @@ impl ClusterStatus<'_> {
             messages.extend(timers().filter_map(|timer| self.idle(host, timer)));
             messages.extend(timers().filter_map(|timer| failed(host, seen, timer)));
         }
-        messages.extend([Job::Drill, Job::Defrag].into_iter().filter_map(|job| self.unscheduled(job)));
+        messages.extend([Job::Drill, Job::Defrag, Job::Metrics].into_iter().filter_map(|job| self.unscheduled(job)));
         messages
     }
 
@@ -32,29 +32,29 @@ impl ClusterStatus<'_> {
         match job {
             Job::Backup | Job::Drill => Playbook::Backup.run().limit(name).tag("etcd_backup_conf"),
             Job::Defrag => Playbook::Maintain.run().limit(name).tag("etcd_maintain_conf"),
+            Job::Metrics => Playbook::Monitor.run().limit(name).tag("etcd_metrics"),
         }
     }
 
     /// Why a job does not run at its next time, or after the next boot.
     fn idle(&self, host: &str, scheduled: &Timer) -> Option<String> {
-        let Timer { job, timer, service, missing } = scheduled;
+        let Timer { job, timer, .. } = scheduled;
         let mut next = self.installing(*job).to_string();
-        let cause = if let Some(error) = &timer.error {
-            format!("systemd cannot be queried ({error})")
-        } else if let Some(unit) = [timer, service].into_iter().find(|unit| unit.load_state != "loaded") {
-            if unit.load_state == "masked" {
-                next = format!("systemctl unmask {} there, then {next}", unit.name);
+        let cause = match scheduled.obstacle()? {
+            Obstacle::Unknown(error) => format!("systemd cannot be queried ({error})"),
+            Obstacle::NotLoaded(unit) => {
+                if unit.load_state == "masked" {
+                    next = format!("systemctl unmask {} there, then {next}", unit.name);
+                }
+                format!("{} is {}", unit.name, unit.load_state)
             }
-            format!("{} is {}", unit.name, unit.load_state)
-        } else if timer.active_state != "active" {
-            format!("{} is {}", timer.name, timer.active_state)
-        } else if timer.unit_file_state != "enabled" {
-            format!("{} does not start at boot", timer.name)
-        } else if timer.sub_state == "elapsed" {
-            next = format!("correct its schedule, and run {next}");
-            format!("{} has no next time", timer.name)
-        } else {
-            format!("{} is missing", missing.first()?)
+            Obstacle::Inactive => format!("{} is {}", timer.name, timer.active_state),
+            Obstacle::Disabled => format!("{} does not start at boot", timer.name),
+            Obstacle::Elapsed => {
+                next = format!("correct its schedule, and run {next}");
+                format!("{} has no next time", timer.name)
+            }
+            Obstacle::Missing(file) => format!("{file} is missing"),
         };
         Some(format!("the scheduled {} on {host} will not run, because {cause}: {next}", noun(*job)))
     }
@@ -79,11 +79,7 @@ impl ClusterStatus<'_> {
 
 /// A failed run that has left no reason in a status file, for example because it did not start.
 fn failed(host: &str, seen: &Observed, timer: &Timer) -> Option<String> {
-    let reason = seen.backups.as_ref().and_then(|backups| match timer.job {
-        Job::Backup => backups.error.as_ref(),
-        Job::Drill => backups.drill_error.as_ref(),
-        Job::Defrag => None,
-    });
+    let reason = seen.backups.as_ref().and_then(|backups| backups.error_of(timer.job));
     let service = &timer.service;
     let unit = service.name.trim_end_matches(".service");
     (service.active_state == "failed" && reason.is_none()).then(|| {
@@ -100,5 +96,6 @@ fn noun(job: Job) -> &'static str {
         Job::Backup => "backup",
         Job::Drill => "restore drill",
         Job::Defrag => "defragmentation",
+        Job::Metrics => "export of metrics",
     }
 }

@@ -1,4 +1,5 @@
-//! The alerts for Prometheus: etcd and the collection export every metric that they need.
+//! The alerts for Prometheus: etcd and the scheduled jobs export every metric that they need. The journey `monitoring` checks those that
+//! need peers, node_exporter or systemd, and the panels.
 
 use crate::support::{call, quorum_etcd};
 use etcd_testbed::{Cluster, Member, Options, Version};
@@ -11,8 +12,8 @@ const RULES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../collection/exten
 
 /// The metrics that an expression names: what has an underscore, and is neither a label nor a function.
 fn metrics(expression: &str) -> Vec<String> {
-    let mut rest = expression.to_owned();
-    for (begin, end) in [("{", '}'), ("by (", ')'), ("on (", ')'), ("group_left (", ')')] {
+    let mut rest: String = expression.split('"').step_by(2).collect();
+    for (begin, end) in [("{", '}'), ("by (", ')'), ("on (", ')'), ("without (", ')'), ("group_left (", ')')] {
         while let Some(at) = rest.find(begin) {
             let length = rest[at..].find(end).unwrap();
             rest.replace_range(at..=at + length, " ");
@@ -28,7 +29,9 @@ fn needed() -> BTreeSet<String> {
     let rules: Value = serde_saphyr::from_str(&fs::read_to_string(RULES).unwrap()).unwrap();
     let groups = rules["groups"].as_array().unwrap().iter();
     let rules = groups.flat_map(|group| group["rules"].as_array().unwrap());
-    rules.flat_map(|rule| metrics(rule["expr"].as_str().unwrap())).collect()
+    let needs_hosts =
+        |name: &String| ["etcd_status_", "etcd_network_peer_", "node_"].iter().any(|start| name.starts_with(start));
+    rules.flat_map(|rule| metrics(rule["expr"].as_str().unwrap())).filter(|name| !needs_hosts(name)).collect()
 }
 
 /// The names of the metrics with a value.

@@ -1,0 +1,115 @@
+//! What monitoring needs of the inventory: for the servers each cluster, and for its timer each member.
+
+use crate::identity::{Host, Inventory};
+use ansible_protocol::{Object, listed};
+use etcd_advice::{Findings, refusal};
+use etcd_alerts::Settings;
+use etcd_facts::{Cluster, Member, Monitored};
+use etcd_variables::{text, value_or_default};
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::path::PathBuf;
+
+/// The role that sets monitoring up.
+pub(crate) const ROLE: &str = "etcd_monitor";
+
+const FILES: [&str; 3] = ["etcd_monitor_ca_file", "etcd_monitor_cert_file", "etcd_monitor_key_file"];
+/// With those, the variables that apply to a whole cluster.
+const SHARED: [&str; 4] =
+    ["etcd_monitor_alerts", "etcd_monitor_interval", "etcd_monitor_runbook_url", "etcd_node_exporter_port"];
+
+/// The result.
+#[derive(Debug, Default, Serialize)]
+pub(crate) struct Monitoring {
+    clusters: BTreeMap<String, Monitored>,
+    /// By host, and only for that role.
+    members: BTreeMap<String, Timer>,
+}
+
+/// Options of `etcd_metrics`.
+#[derive(Debug, Serialize)]
+struct Timer {
+    member: Value,
+    node_exporter: Option<String>,
+}
+
+/// Problems fail only a run that `sets_up` monitoring.
+pub(crate) fn of(
+    inventory: &Inventory,
+    clusters: &BTreeMap<String, Cluster>,
+    hosts: &BTreeMap<&str, Host<'_>>,
+    sets_up: bool,
+    findings: &mut Findings,
+) -> Monitoring {
+    let (mut found, none) = (Monitoring::default(), Object::new());
+    let variables = |member: &Member| inventory.hosts.get(&member.host).unwrap_or(&none);
+    for (name, cluster) in clusters {
+        let Some(first) = cluster.members.first() else { continue };
+        let (own, mut problems) = (variables(first), Vec::new());
+        for variable in SHARED.iter().chain(&FILES) {
+            if cluster
+                .members
+                .iter()
+                .any(|member| value_or_default(variables(member), variable) != value_or_default(own, variable))
+            {
+                let hosts: Vec<&str> = cluster.hosts.iter().map(String::as_str).collect();
+                problems.push(refusal!(SettingsDiffer, name; "{variable} differs between {}: set it for the whole cluster", listed(&hosts)));
+            }
+        }
+        let mut invalid = |problem: String| problems.push(refusal!(InvalidVariable, name; "{problem}"));
+        let overrides =
+            etcd_alerts::overrides(value_or_default(own, "etcd_monitor_alerts").as_object().unwrap_or(&none));
+        for problem in overrides.as_ref().err().into_iter().flatten() {
+            invalid(format!("etcd_monitor_alerts of cluster {name} {problem}"));
+        }
+        let files: Vec<PathBuf> = FILES.iter().filter_map(|variable| text(own, variable)).map(PathBuf::from).collect();
+        if !files.is_empty() && files.len() < FILES.len() {
+            invalid(format!("cluster {name} has only some of {}: set all, or none", listed(&FILES)));
+        }
+        let port = value_or_default(own, "etcd_node_exporter_port").as_u64().and_then(|port| u16::try_from(port).ok());
+        if port.is_none() {
+            invalid(format!("etcd_node_exporter_port of cluster {name} is no port: set one up to 65535, or 0"));
+        }
+        findings.refuse_if(sets_up, problems);
+        let in_run = || cluster.members.iter().filter(|member| inventory.play_hosts.contains(&member.host));
+        let monitored = Monitored {
+            members: in_run().map(|member| member.name.clone()).collect(),
+            has_group: !cluster.ungrouped,
+            tls: cluster.members.iter().any(|member| member.metrics_url.starts_with("https:")),
+            certificate: hosts.get(first.host.as_str()).filter(|_| first.security.issues()).and_then(certificate),
+            files: files.try_into().ok(),
+            interval: value_or_default(own, "etcd_monitor_interval").as_u64().unwrap_or_default(),
+            node_exporter_port: port.unwrap_or_default(),
+            alerts: json!(Settings::new(own, overrides.unwrap_or_default())),
+        };
+        let timers = in_run()
+            .filter(|_| sets_up)
+            .map(|member| (member.host.clone(), timer(variables(member), cluster, member, port)));
+        found.members.extend(timers);
+        found.clusters.insert(name.clone(), monitored);
+    }
+    found
+}
+
+/// The options for a client's certificate from the cluster's CA. Nothing else uses its files, so it follows whatever CA that is.
+fn certificate(member: &Host<'_>) -> Option<Object> {
+    let mut options = json!(member.certificate).as_object()?.clone();
+    let own =
+        json!({ "common_name": "", "peers": [], "usage": "client", "replace_foreign": true, "create_directory": true });
+    options.extend(own.as_object()?.clone());
+    Some(options)
+}
+
+fn timer(variables: &Object, cluster: &Cluster, member: &Member, port: Option<u16>) -> Timer {
+    let mut settings = cluster.job_settings(member);
+    settings["cluster"] = json!(cluster.name);
+    settings["etcd"] = value_or_default(variables, "etcd_binary");
+    settings["hash_interval"] = value_or_default(variables, "etcd_monitor_hash_interval");
+    // Behind NAT, a host may not reach its own address.
+    let listens =
+        text(variables, "etcd_listen_address").and_then(|address| address.parse().ok()).unwrap_or(member.address);
+    let node_exporter = port.filter(|port| *port > 0).map(|port| SocketAddr::new(listens, port).to_string());
+    Timer { member: settings, node_exporter }
+}

@@ -1,0 +1,155 @@
+//! The metrics. What is not known has no series, so that no alert relies on a guess.
+
+use crate::memory::Memory;
+use crate::settings::Settings;
+use ansible_protocol::clock;
+use etcd_facts::{Backups, Facts, Job, Live};
+use etcd_host::exposition::{family, gauge};
+use etcd_host::space;
+use std::fmt::Display;
+use std::path::Path;
+
+/// The file's content.
+pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> String {
+    let mut file = File { labels: [("cluster", &settings.cluster), ("member", &settings.member)], text: String::new() };
+    file.one("last_run_timestamp_seconds", "When the host was inspected.", facts.clock);
+    file.flag("serving", "Whether its member serves.", facts.serving);
+    file.flag("cluster_readable", "Whether it could query its cluster.", facts.cluster.is_some());
+    file.one("advisories", "The known security problems of its release.", facts.advisories.len());
+    if let Some(live) = &facts.cluster {
+        file.cluster(live, settings, memory, facts.clock);
+    }
+    // The unit and the files of another installer are not known.
+    if facts.host.unmanaged().is_none() {
+        file.flag(
+            "restart_pending",
+            "Whether a restart would apply changes.",
+            facts.serving && !facts.pending.is_empty(),
+        );
+        file.flag(
+            "starts_at_boot",
+            "Whether the member's unit is neither disabled nor masked.",
+            !facts.unit.is_disabled(),
+        );
+    }
+    file.certificates(settings);
+    file.disks(facts);
+    file.jobs(facts);
+    file.text
+}
+
+struct File<'a> {
+    labels: [(&'a str, &'a str); 2],
+    text: String,
+}
+
+impl File<'_> {
+    fn one(&mut self, name: &str, help: &str, value: impl Display) {
+        self.text.push_str(&gauge(&format!("etcd_status_{name}"), help, &self.labels, &value.to_string()));
+    }
+
+    fn flag(&mut self, name: &str, help: &str, value: bool) {
+        self.one(name, help, u8::from(value));
+    }
+
+    /// A series for each value of a label.
+    fn each<'a>(
+        &mut self,
+        name: &str,
+        help: &str,
+        label: &'a str,
+        series: impl IntoIterator<Item = (&'a str, impl Display)>,
+    ) {
+        let series = series.into_iter().map(|(own, value)| ((label, own), value.to_string()));
+        self.text.push_str(&family(&format!("etcd_status_{name}"), help, &self.labels, series));
+    }
+
+    fn cluster(&mut self, live: &Live, settings: &Settings, memory: &Memory, now: i64) {
+        let has = |kind| (kind, u8::from(live.alarms.iter().any(|alarm| alarm.kind == kind)));
+        self.each("alarm", "Whether the cluster has this alarm.", "kind", ["NOSPACE", "CORRUPT"].map(has));
+        let voters = || live.members.iter().filter(|member| !member.is_learner);
+        self.one("members", "The members of the cluster.", live.members.len());
+        self.one("voters", "The members that vote.", voters().count());
+        self.one("voters_serving", "The voters that serve.", voters().filter(|member| member.healthy).count());
+        let age = memory.learners.values().min().map_or(0, |since| (now - since).max(0));
+        self.one("learner_age_seconds", "For how long a learner has waited for its promotion.", age);
+        if let Some(agree) = memory.hashes_agree {
+            self.flag("hashes_agree", "Whether all members had the same hash of their keys.", agree);
+        }
+        if settings.authentication {
+            let is_safe = live.auth.as_deref() != Some("off") && !memory.has_empty_password;
+            self.flag("logins_safe", "Whether authentication is enabled, and no password is empty.", is_safe);
+        }
+    }
+
+    fn certificates(&mut self, settings: &Settings) {
+        if !settings.endpoints.first().is_some_and(|own| own.starts_with("https:")) {
+            return;
+        }
+        let files = [
+            ("server", settings.client_cert.as_path(), settings.ca_cert.as_path()),
+            ("peer", Path::new("/etc/etcd/peer.crt"), Path::new("/etc/etcd/peer-ca.crt")),
+        ];
+        let found =
+            files.into_iter().filter_map(|(kind, own, trusted)| Some((kind, etcd_pki::ca::expiry(own, trusted)?)));
+        let found: Vec<_> = found.collect();
+        let own = found.iter().map(|(kind, expiry)| (*kind, expiry.certificate));
+        self.each("certificate_expiry_timestamp_seconds", "When the certificate expires.", "kind", own);
+        let issuers = found.iter().filter_map(|(kind, expiry)| Some((*kind, expiry.authority?)));
+        self.each("ca_expiry_timestamp_seconds", "When the first CA of its chain expires.", "kind", issuers);
+    }
+
+    fn disks(&mut self, facts: &Facts) {
+        let Some(free) = facts.space else { return };
+        let series = [("data", free.data)].into_iter().chain(free.wal.map(|bytes| ("wal", bytes)));
+        self.each("disk_free_bytes", "What the member can still write there.", "directory", series);
+        if let Some(status) = facts.cluster.as_ref().and_then(|live| live.local_member.as_ref()?.status.as_ref()) {
+            let lacking = space::lacking(free, space::defragmented(status.db_size_in_use));
+            self.one(
+                "defrag_lacking_bytes",
+                "The space that a defragmentation would need in addition.",
+                lacking.unwrap_or(0),
+            );
+        }
+    }
+
+    fn jobs(&mut self, facts: &Facts) {
+        let none = Backups::default();
+        let backups = facts.backups.as_ref().unwrap_or(&none);
+        let timers = || facts.timers.iter().flatten().filter(|timer| timer.job != Job::Metrics);
+        let has = |job: Job| (job.name(), u8::from(timers().any(|timer| timer.job == job)));
+        self.each(
+            "timer_installed",
+            "Whether the job is scheduled.",
+            "timer",
+            [Job::Backup, Job::Drill, Job::Defrag].map(has),
+        );
+        let ready = timers().map(|timer| (timer.job.name(), u8::from(timer.obstacle().is_none())));
+        self.each("timer_ready", "Whether it will run at its next time, and after a boot.", "timer", ready);
+        let has_failed = |job| {
+            backups.error_of(job).is_some()
+                || timers().any(|timer| timer.job == job && timer.service.active_state == "failed")
+        };
+        let failed = [Job::Backup, Job::Drill, Job::Defrag].map(|job| (job.name(), u8::from(has_failed(job))));
+        self.each("timer_failed", "Whether its last run has failed.", "timer", failed);
+        let seconds =
+            |time: &Option<String>| time.as_deref().and_then(clock::read).map_or(0, jiff::Timestamp::as_second);
+        self.one(
+            "backup_timestamp_seconds",
+            "When the cluster's last backup was taken; 0 if never.",
+            seconds(&backups.taken_at),
+        );
+        self.one(
+            "drill_timestamp_seconds",
+            "When a drill last succeeded on the host; 0 if never.",
+            seconds(&backups.drilled_at),
+        );
+        let copies = backups.destinations.iter().map(|copied| (copied.destination.as_str(), seconds(&copied.taken_at)));
+        self.each(
+            "backup_copy_timestamp_seconds",
+            "When the last backup was taken that has arrived there.",
+            "destination",
+            copies,
+        );
+    }
+}

@@ -1,0 +1,74 @@
+//! The program `etcd-metrics`: a timer starts it each minute on every member. It inspects the host and its cluster as the status does,
+//! and writes what etcd does not export itself to a file for node_exporter's textfile collector.
+//!
+//! The Ansible module `etcd_metrics` installs it.
+
+/// The metrics of what was found.
+mod gauges;
+/// Installs and removes the timer.
+mod install;
+/// What a run keeps for the next one.
+mod memory;
+/// node_exporter on the host.
+mod node_exporter;
+/// The configuration file.
+mod settings;
+
+use ansible_protocol::{Failure, clock};
+use clap::{Arg, Command, value_parser};
+use etcd_host::files::write_atomic;
+pub use install::{Params, run};
+use memory::Memory;
+use settings::{Extent, Settings};
+use std::ffi::OsString;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+
+/// The program's name, on which the multi-call executable dispatches.
+pub const NAME: &str = "etcd-metrics";
+
+/// Runs the program with its command-line arguments.
+pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
+    let config =
+        Arg::new("config").long("config").value_name("FILE").required(true).value_parser(value_parser!(PathBuf));
+    let command = Command::new(NAME)
+        .version(env!("CARGO_PKG_VERSION"))
+        .about("Writes the status of this host's member for node_exporter's textfile collector")
+        .arg(config.help("The configuration, a JSON object"));
+    // Errors of a closed terminal or journal are ignored.
+    let matches = match command.try_get_matches_from(std::iter::once(NAME.into()).chain(words)) {
+        Ok(matches) => matches,
+        Err(error) => {
+            let _ = error.print();
+            return ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2));
+        }
+    };
+    match export(&matches.get_one::<PathBuf>("config").cloned().unwrap_or_default()) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(failure) => {
+            let _ = writeln!(std::io::stderr(), "{NAME}: {failure}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+/// A cluster that is down is a result, and no failure.
+fn export(path: &Path) -> Result<(), Failure> {
+    let settings =
+        Settings::read(path)?.ok_or_else(|| Failure::io(format!("read {}", path.display()), "it does not exist"))?;
+    let mut memory = Memory::read(&settings);
+    let facts = settings.observe(Extent::default())?;
+    memory.note_learners(&facts, &settings.learners, clock::now().as_second());
+    let write = |memory: &Memory| {
+        let (file, text) = (settings.file(), gauges::text(&settings, &facts, memory));
+        memory.write(&settings)?;
+        write_atomic(&file, text.as_bytes(), None, 0o644)
+            .map_err(|error| Failure::io(format!("write {}", file.display()), error))
+    };
+    // Before the checks that may take minutes, so that the rest is never late.
+    write(&memory)?;
+    let Some(extent) = memory.due(&facts, settings.hash_interval, clock::now().as_second()) else { return Ok(()) };
+    memory.note_checks(&settings.observe(extent)?, extent, clock::now().as_second());
+    write(&memory)
+}

@@ -1,0 +1,81 @@
+//! `/etc/etcd/metrics.json`. Runs of role `etcd` keep those keys up to date that follow from the inventory.
+
+use ansible_protocol::{Context, Failure, Object};
+use etcd_facts::Facts;
+use etcd_host::files::{existing, read_parsed};
+use etcd_observed::info;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::path::{Path, PathBuf};
+
+/// The settings of one member.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Settings {
+    pub cluster: String,
+    pub member: String,
+    /// The client URLs, the member's own first.
+    pub endpoints: Vec<String>,
+    pub ca_cert: PathBuf,
+    pub client_cert: PathBuf,
+    pub client_key: PathBuf,
+    pub password_file: PathBuf,
+    /// Whether the inventory asks for authentication.
+    pub authentication: bool,
+    /// The executable.
+    pub etcd: String,
+    pub data_dir: PathBuf,
+    pub wal_dir: Option<PathBuf>,
+    /// The members that are meant to stay learners.
+    pub learners: Vec<String>,
+    /// The seconds between the checks that cost more; 0 for none.
+    pub hash_interval: i64,
+    pub status_dir: PathBuf,
+    pub metrics_dir: PathBuf,
+}
+
+/// The checks that cost too much for each minute.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Extent {
+    /// Each member reads all its keys for that.
+    pub hashes: bool,
+    /// etcd logs a warning for each login that it rejects.
+    pub logins: bool,
+}
+
+impl Settings {
+    /// `None` if the file does not exist.
+    pub(crate) fn read(path: &Path) -> Result<Option<Self>, Failure> {
+        read_parsed(path, |text| serde_json::from_str(text))
+            .map_err(|problem| Failure::io("read the settings", problem))
+    }
+
+    /// The file with the metrics.
+    pub(crate) fn file(&self) -> PathBuf {
+        self.metrics_dir.join("etcd_status.prom")
+    }
+
+    /// The facts of the host and its cluster, as module `etcd_info` returns them.
+    pub(crate) fn observe(&self, extent: Extent) -> Result<Facts, Failure> {
+        let password = existing(std::fs::read_to_string(&self.password_file))
+            .map_err(|error| Failure::io(format!("read {}", self.password_file.display()), error))?;
+        let options = json!({
+            "endpoints": self.endpoints,
+            "ca_cert": self.ca_cert,
+            "client_cert": self.client_cert,
+            "client_key": self.client_key,
+            "cert_file": self.client_cert,
+            "login_user": password.as_ref().map(|_| "root"),
+            "login_password": password.as_ref().map(|password| password.trim_end_matches('\n')),
+            "binary": self.etcd,
+            "data_dir": self.data_dir,
+            "wal_dir": self.wal_dir,
+            "timers": true,
+            "hash": extent.hashes,
+            "logins": extent.logins,
+            "timeout": if extent.hashes { 180 } else { 20 },
+        });
+        let options: Object = serde_json::from_value(options).unwrap_or_default();
+        let mut found = info::run(info::TABLE.parameters(options).0?, &Context::default())?;
+        serde_json::from_value(found.values["etcd"].take()).map_err(|error| Failure::io("read the facts", error))
+    }
+}

@@ -1,0 +1,75 @@
+//! The scrape jobs of a cluster. Each cluster has its own, because each may have its own CA. Both read the members' target files, so they
+//! follow when members join or leave.
+
+use crate::entries::{Entry, items};
+use ansible_protocol::Object;
+use etcd_facts::Monitored;
+use serde_json::{Value, json};
+use std::path::Path;
+
+const LIST: &str = "scrape_configs";
+const PREFIX: &str = "quorum-etcd";
+/// The label `job` of members and of their node_exporters, on which the rules rely.
+pub(crate) const MEMBERS: &str = "etcd";
+pub(crate) const NODES: &str = "etcd-node";
+
+/// What both jobs have in common.
+pub(crate) struct Jobs<'a> {
+    pub name: &'a str,
+    pub cluster: &'a Monitored,
+    pub targets_dir: &'a Path,
+}
+
+impl Jobs<'_> {
+    /// The job for the members. `files` are the CA, the certificate and its key.
+    pub(crate) fn members(&self, files: Option<&[String; 3]>) -> Entry {
+        let mut entry = self.entry(MEMBERS, &[]);
+        if let Some((job, [ca, certificate, key])) = entry.value.as_mut().zip(files) {
+            job["scheme"] = json!("https");
+            job["tls_config"] = json!({ "ca_file": ca, "cert_file": certificate, "key_file": key });
+        }
+        entry
+    }
+
+    /// The job for their node_exporters. It keeps only what the rules need, because another job may scrape the rest already.
+    pub(crate) fn nodes(&self) -> Entry {
+        let port = self.cluster.node_exporter_port;
+        let address = json!({ "source_labels": ["__address__"], "regex": "(.+):[0-9]+", "target_label": "__address__", "replacement": format!("${{1}}:{port}") });
+        let mut entry = self.entry(NODES, &[address]);
+        entry.value.take_if(|_| port == 0);
+        if let Some(job) = &mut entry.value {
+            job["params"] = json!({ "collect[]": ["textfile", "time"] });
+            job["metric_relabel_configs"] =
+                json!([{ "source_labels": ["__name__"], "regex": "etcd_.+|node_time_seconds", "action": "keep" }]);
+        }
+        entry
+    }
+
+    fn entry(&self, job: &str, more: &[Value]) -> Entry {
+        let name = format!("{PREFIX}/{}/{job}", self.name);
+        let own = [
+            json!({ "source_labels": ["cls"], "regex": self.name.replace('.', "[.]"), "action": "keep" }),
+            json!({ "target_label": "job", "replacement": job }),
+        ];
+        let value = json!({
+            "job_name": name,
+            "scrape_interval": format!("{}s", self.cluster.interval),
+            "file_sd_configs": [{ "files": [self.targets_dir.join("*.yml")] }],
+            "relabel_configs": ([&own, more].concat()),
+        });
+        Entry { list: LIST, name, value: Some(value) }
+    }
+}
+
+/// Whether the user has a job `etcd` that reads the target files. Ours would deliver the same series again.
+pub(crate) fn has_own(config: &Object, targets_dir: &Path) -> bool {
+    let jobs = items(config, LIST).iter().filter(|job| job["job_name"] == MEMBERS);
+    let sources = jobs.flat_map(|job| job["file_sd_configs"].as_array().into_iter().flatten());
+    let mut files = sources.flat_map(|source| source["files"].as_array().into_iter().flatten());
+    files.any(|file| file.as_str().is_some_and(|file| Path::new(file).parent() == Some(targets_dir)))
+}
+
+/// Whether an earlier run has added a job.
+pub(crate) fn has_ours(config: &Object) -> bool {
+    items(config, LIST).iter().any(|job| job["job_name"].as_str().is_some_and(|name| name.starts_with(PREFIX)))
+}

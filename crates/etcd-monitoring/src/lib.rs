@@ -1,0 +1,186 @@
+//! Configures the Prometheus and VictoriaMetrics servers of one host for clusters: targets, scrape jobs, rules and the dashboard. On the
+//! controller, it writes the same files to a directory.
+//!
+//! The user's configuration file gets marked entries, and is otherwise kept byte for byte. Nothing is replaced before the server's own
+//! validator has accepted it.
+
+/// What the servers report about targets and rules.
+mod api;
+/// Our entries in the user's configuration file.
+mod entries;
+/// The files that no server has to reload.
+mod files;
+/// The scrape jobs.
+mod jobs;
+/// What one server needs.
+mod plan;
+/// The servers that run on the host.
+mod server;
+/// Their validators.
+mod validate;
+
+use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome, listed};
+use etcd_advice::Findings;
+use etcd_facts::Monitored;
+use plan::Plan;
+use serde::Deserialize;
+use server::Server;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::{Duration, Instant};
+
+/// The directory for our files on a monitoring host.
+const ROOT: &str = "/etc/etcd-monitor";
+
+/// The parameters.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    clusters: BTreeMap<String, Monitored>,
+    /// The files with the members' targets, in the format of `etcd_conf`.
+    targets: Vec<Object>,
+    targets_dir: PathBuf,
+    /// On the controller, the directory for all files.
+    dir: Option<PathBuf>,
+    /// Whether to set up what is missing. Otherwise only existing jobs follow their cluster.
+    create: bool,
+    /// In seconds.
+    timeout: u64,
+}
+
+impl Params {
+    fn root(&self) -> &Path {
+        self.dir.as_deref().unwrap_or(Path::new(ROOT))
+    }
+
+    fn targets_dir(&self) -> PathBuf {
+        self.dir.as_ref().map_or_else(|| self.targets_dir.clone(), |dir| dir.join("targets"))
+    }
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+    params.dir.take_if(|dir| dir.as_os_str().is_empty());
+    let (servers, missing) = match &params.dir {
+        Some(dir) => (vec![Server::on_controller(dir)], Vec::new()),
+        None if params.create || params.root().exists() => server::discover(),
+        None => Default::default(),
+    };
+    let mut findings = Findings::default();
+    let plans: Vec<Plan<'_>> = servers.iter().filter_map(|server| Plan::of(server, &params, &mut findings)).collect();
+    // A monitoring host does not stop a run that is about the members.
+    if !params.create {
+        findings.only_warn();
+    }
+    findings.report()?;
+    let mut outcome = Outcome { warnings: findings.warnings, ..Outcome::new(false) };
+    add(&mut outcome, files::write(&params, context)?);
+    plans.iter().filter(|_| !context.check_mode).try_for_each(|plan| plan.announce(&params))?;
+    for plan in &plans {
+        let done = plan.apply(&params, context).map_err(|failure| failure.with("changed", outcome.changed))?;
+        add(&mut outcome, done);
+    }
+    let certificates: Vec<&Object> = plans.iter().flat_map(|plan| &plan.certificates).collect();
+    outcome.changed |= context.check_mode && !certificates.is_empty();
+    let mut report = Vec::new();
+    if params.create && !context.check_mode {
+        report = verify(&plans, &params, &mut outcome)?;
+        report.push(files::report(&params));
+    }
+    Ok(outcome
+        .with("scrapes", servers.iter().any(|server| server.config.is_some()))
+        .with("evaluates", servers.iter().any(|server| server.rules.is_some()))
+        .with("missing", missing)
+        .with("certificates", certificates)
+        .with("report", report))
+}
+
+fn add(outcome: &mut Outcome, part: Outcome) {
+    outcome.changed |= part.changed;
+    outcome.diff.extend(part.diff);
+    outcome.warnings.extend(part.warnings);
+}
+
+/// Waits until each server reports that the targets are up and the rules are loaded. Returns a line about each.
+fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<Vec<String>, Failure> {
+    // Prometheus takes up to five seconds for new targets, and then up to one interval for their first scrape.
+    let interval = params.clusters.values().map(|cluster| cluster.interval).max().unwrap_or_default();
+    let deadline = Instant::now() + Duration::from_secs(params.timeout + interval);
+    let names: Vec<&str> = params.clusters.keys().map(String::as_str).collect();
+    let mut report = Vec::new();
+    for plan in plans {
+        let Some(url) = &plan.server.url else { continue };
+        let unit = &plan.server.name;
+        match api::wait(url, &plan.expected, deadline) {
+            Ok(api::Answer::Fine(warnings)) => {
+                outcome.warnings.extend(warnings.into_iter().map(|warning| format!("{unit} {warning}")));
+                report.push(format!("{unit} watches {}: {}", listed(&names), plan.expected));
+            }
+            Ok(api::Answer::Protected(status)) => outcome.warn(format!(
+                "{unit} is configured, but needs TLS or a login at {url} ({status}): check on its page of targets that those of etcd are up"
+            )),
+            Err(problems) => {
+                let msg = format!("{unit} is configured, but {}: correct that, and run this again", problems.join("; "));
+                return Err(Failure::new(ErrorKind::Unreachable, msg).with("changed", outcome.changed));
+            }
+        }
+    }
+    Ok(report)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    /// Writes the files of a cluster with these members to the directory, and returns its configuration.
+    fn written(dir: &Path, name: &str, members: &[&str], more: &Value) -> Result<Value, Failure> {
+        let alerts = etcd_alerts::Settings::new(&Object::new(), BTreeMap::new());
+        let mut cluster = json!({ "members": members, "has_group": true, "tls": false, "interval": 15, "node_exporter_port": 9100, "alerts": alerts });
+        cluster.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+        let target =
+            |member| json!({ "path": format!("/t/{member}.yml"), "content": format!("- labels:\n    cls: {name}\n") });
+        let targets: Vec<Value> = members.iter().map(target).collect();
+        let params = json!({ "clusters": { name: cluster }, "targets": targets, "targets_dir": "/t", "dir": dir, "create": true, "timeout": 1 });
+        run(serde_json::from_value(params).unwrap(), &Context::default())?;
+        Ok(entries::read(&std::fs::read_to_string(dir.join("prometheus.yml")).unwrap()).unwrap().into())
+    }
+
+    fn jobs(config: &Value) -> Vec<&str> {
+        config["scrape_configs"].as_array().unwrap().iter().map(|job| job["job_name"].as_str().unwrap()).collect()
+    }
+
+    #[test]
+    fn a_run_for_one_cluster_keeps_the_others() {
+        let dir = tempfile::tempdir().unwrap();
+        written(dir.path(), "a", &["a-1", "a-2"], &json!({})).unwrap();
+        written(dir.path(), "b", &["b-1"], &json!({})).unwrap();
+        let config = written(dir.path(), "a", &["a-1"], &json!({ "node_exporter_port": 0 })).unwrap();
+        assert_eq!(jobs(&config), ["quorum-etcd/a/etcd", "quorum-etcd/b/etcd", "quorum-etcd/b/etcd-node"]);
+        let files = ["targets/a-1.yml", "targets/a-2.yml", "targets/b-1.yml", "rules/quorum-etcd-b.yml"];
+        assert_eq!(files.map(|file| dir.path().join(file).exists()), [true, false, true, true]);
+    }
+
+    #[test]
+    fn members_that_a_job_of_the_user_scrapes_get_no_second_one() {
+        let dir = tempfile::tempdir().unwrap();
+        let own = "scrape_configs:\n- {job_name: etcd, file_sd_configs: [{files: [targets/*.yml]}]}\n";
+        std::fs::write(dir.path().join("prometheus.yml"), own).unwrap();
+        let config = written(dir.path(), "a", &["a-1"], &json!({ "tls": true })).unwrap();
+        assert_eq!(jobs(&config), ["etcd", "quorum-etcd/a/etcd-node"]);
+    }
+
+    #[test]
+    fn own_files_are_needed_where_no_run_issues_a_certificate() {
+        let dir = tempfile::tempdir().unwrap();
+        let failure = written(dir.path(), "a", &["a-1"], &json!({ "tls": true })).unwrap_err();
+        assert_eq!(failure.details["refusals"][0]["code"], "scraper_certificate");
+        assert_eq!(dir.path().read_dir().unwrap().count(), 0);
+        let config =
+            written(dir.path(), "a", &["a-1"], &json!({ "tls": true, "files": ["/ca", "/crt", "/key"] })).unwrap();
+        assert_eq!(config["scrape_configs"][0]["tls_config"]["key_file"], "/key");
+    }
+}

@@ -1,0 +1,257 @@
+//! What one server needs: certificates, entries in its configuration, files of rules, and then a reload.
+
+use crate::api::Expected;
+use crate::entries::{self, Entry};
+use crate::files::own;
+use crate::jobs::{self, Jobs};
+use crate::server::Server;
+use crate::{Params, validate};
+use ansible_protocol::{Context, Diff, Failure, Object, Outcome};
+use etcd_advice::{Findings, Refusal, refusal};
+use etcd_alerts::Scope;
+use etcd_facts::Monitored;
+use etcd_host::files::{existing, write_atomic};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::{Pid, getegid, geteuid};
+use serde_json::{Value, json};
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
+
+/// The changes for a server.
+pub(crate) struct Plan<'a> {
+    pub server: &'a Server,
+    /// The options of `etcd_cert` for the certificates that are missing or due.
+    pub certificates: Vec<Object>,
+    /// The directories above all its certificates.
+    directories: Vec<PathBuf>,
+    /// The new content of its configuration file, if that changes.
+    config: Option<String>,
+    /// Only of our entries, because the rest may have passwords.
+    diff: Vec<Diff>,
+    /// The files of rules that change, with their content.
+    rules: Vec<(PathBuf, String)>,
+    pub expected: Expected,
+}
+
+impl<'a> Plan<'a> {
+    /// `None` if it is refused.
+    pub(crate) fn of(server: &'a Server, params: &Params, findings: &mut Findings) -> Option<Self> {
+        let mut plan = Self {
+            server,
+            certificates: Vec::new(),
+            directories: Vec::new(),
+            config: None,
+            diff: Vec::new(),
+            rules: Vec::new(),
+            expected: Expected::default(),
+        };
+        let planned = plan.add_rules(params).and_then(|()| plan.add_jobs(params));
+        planned.map(|()| plan).map_err(|problem| findings.problems.push(problem)).ok()
+    }
+
+    fn add_rules(&mut self, params: &Params) -> Result<(), Refusal> {
+        let Some(rules) = self.server.rules.as_ref().filter(|_| params.create) else { return Ok(()) };
+        for (name, cluster) in &params.clusters {
+            let settings = serde_json::from_value(cluster.alerts.clone()).map_err(
+                |error| refusal!(InvalidVariable, name; "the alerts of cluster {name} cannot be read: {error}"),
+            )?;
+            let text = etcd_alerts::rules(
+                Scope::Cluster { name, has_group: cluster.has_group, interval: cluster.interval },
+                &settings,
+            );
+            let (path, text) =
+                (rules.file(name), format!("# Managed by quorum.etcd: the next run overwrites changes.\n{text}"));
+            self.expected.add_rules(&text);
+            if std::fs::read_to_string(&path).ok().as_ref() != Some(&text) {
+                validate::rules(self.server, &text)?;
+                self.rules.push((path, text));
+            }
+        }
+        Ok(())
+    }
+
+    fn add_jobs(&mut self, params: &Params) -> Result<(), Refusal> {
+        let Some(path) = &self.server.config else { return Ok(()) };
+        let name = &self.server.name;
+        let refused = |problem: String| refusal!(ServerConfiguration, name; "{} of {name} {problem}", path.display());
+        let before =
+            existing(std::fs::read_to_string(path)).map_err(|error| refused(format!("cannot be read: {error}")))?;
+        let before = before.or(params.dir.as_ref().map(|_| String::new()));
+        let before =
+            before.ok_or_else(|| refused("does not exist: start the server with the full path of its file".into()))?;
+        let config = entries::read(&before).map_err(|problem| refused(format!("{problem}: correct it")))?;
+        let mut after = before.clone();
+        for entry in self.entries(params, &config)? {
+            after = entry.set(&after).map_err(refused)?;
+            let [old, new] = [entry.present(&config), entry.value.as_ref()].map(|value| entry.block(value));
+            self.diff.extend((old != new).then(|| Diff::of(path.display().to_string(), old, new)));
+        }
+        // A reload would fail for what is wrong with it already. Our own entries may lack files that this run writes.
+        let lacks_files = !self.certificates.is_empty() && jobs::has_ours(&config);
+        if (after != before || !self.rules.is_empty()) && !lacks_files {
+            validate::config(self.server, path)?;
+        }
+        self.config = (after != before).then_some(after);
+        Ok(())
+    }
+
+    fn entries(&mut self, params: &Params, config: &Object) -> Result<Vec<Entry>, Refusal> {
+        // The directory on the controller can be copied anywhere, because paths are relative to the configuration file.
+        let shown =
+            |path: &Path| params.dir.as_ref().and_then(|dir| path.strip_prefix(dir).ok()).unwrap_or(path).to_owned();
+        let targets_dir = shown(&params.targets_dir());
+        let has_own = jobs::has_own(config, &targets_dir);
+        let mut entries = Vec::new();
+        for (name, cluster) in &params.clusters {
+            let jobs = Jobs { name, cluster, targets_dir: &targets_dir };
+            let (mut members, nodes) = (jobs.members(None), jobs.nodes());
+            let present = members.present(config);
+            if has_own {
+                members.value = None;
+            } else if params.create || present.is_some() {
+                let files = self.client_files(params, name, cluster)?;
+                members =
+                    jobs.members(files.map(|files| files.map(|file| shown(&file).display().to_string())).as_ref());
+            }
+            if params.create {
+                self.expected.add_targets(name, cluster);
+                entries.extend([members, nodes]);
+            } else {
+                entries.extend([members, nodes].into_iter().filter_map(|entry| following(entry, config)));
+            }
+        }
+        if let Some(rules) = self.server.rules.as_ref().filter(|_| params.create) {
+            let value = Some(json!(shown(&rules.directory).join("*.yml")));
+            entries.push(Entry { list: "rule_files", name: "quorum-etcd/rules".into(), value });
+        }
+        Ok(entries)
+    }
+
+    /// The CA, the certificate and the key with which the server scrapes a cluster, if it needs them.
+    fn client_files(
+        &mut self,
+        params: &Params,
+        name: &str,
+        cluster: &Monitored,
+    ) -> Result<Option<[PathBuf; 3]>, Refusal> {
+        if !cluster.tls || cluster.files.is_some() {
+            return Ok(cluster.files.clone().filter(|_| cluster.tls));
+        }
+        let mut options = cluster.certificate.clone().ok_or_else(|| {
+            refusal!(ScraperCertificate, name;
+                "no run can issue a certificate with which {} scrapes cluster {name}, because etcd_cert_method is files: put one on its host, and set etcd_monitor_ca_file, etcd_monitor_cert_file and etcd_monitor_key_file; or serve metrics without TLS, with listen-metrics-urls in etcd_config_extra",
+                self.server.name)
+        })?;
+        let all = params.root().join("certificates");
+        let own = all.join(self.server.stem());
+        let files = ["ca.crt", "client.crt", "client.key"].map(|file| own.join(name).join(file));
+        let (user, group) =
+            self.server.daemon.as_ref().map_or((geteuid().as_raw(), getegid().as_raw()), |daemon| daemon.owner);
+        let more = json!({
+            "ca_file": files[0], "cert_file": files[1], "key_file": files[2], "owner": user.to_string(), "group": group.to_string(),
+            "subject_alt_names": [format!("{}.invalid", self.server.daemon.as_ref().map_or("prometheus", |daemon| &daemon.program))],
+        });
+        options.extend(more.as_object().cloned().unwrap_or_default());
+        let found = etcd_pki::preview(options.clone()).map_err(
+            |failure| refusal!(CertificateFailed, name; "the certificate of {}: {}", self.server.name, failure.msg),
+        )?;
+        if found.changed || found.values["needed"].as_array().is_some_and(|needed| !needed.is_empty()) {
+            self.certificates.push(options);
+        }
+        self.directories = vec![all, own];
+        Ok(Some(files))
+    }
+
+    /// The file that says that a reload is due. It outlasts a run that is killed between the writes and the reload.
+    fn mark(&self, params: &Params) -> PathBuf {
+        params.root().join(format!(".reload-{}", self.server.stem()))
+    }
+
+    /// Writes that file if anything changes. All servers get it first, because they may read the same rules.
+    pub(crate) fn announce(&self, params: &Params) -> Result<(), Failure> {
+        let mark = self.mark(params);
+        let changes = self.config.is_some() || !self.rules.is_empty();
+        if changes { std::fs::write(&mark, "").map_err(|error| unwritten(&mark, error)) } else { Ok(()) }
+    }
+
+    /// Writes the files, and lets the server read them.
+    pub(crate) fn apply(&self, params: &Params, context: &Context) -> Result<Outcome, Failure> {
+        let mut directories: Vec<Value> = self.directories.iter().map(|path| own(path, json!({}))).collect();
+        let rules = self.server.rules.iter().filter(|_| params.create);
+        directories.extend(rules.map(|rules| own(&rules.directory, json!({ "preserve": true }))));
+        let mut outcome = etcd_files::write(json!({ "directories": directories }), context)?;
+        let mark = self.mark(params);
+        if self.config.is_none() && self.rules.is_empty() && !mark.exists() {
+            return Ok(outcome);
+        }
+        outcome.changed = true;
+        outcome.diff.extend(self.diff.iter().cloned());
+        for (path, text) in &self.rules {
+            outcome.diff.push(Diff::of(
+                path.display().to_string(),
+                std::fs::read_to_string(path).unwrap_or_default(),
+                text,
+            ));
+        }
+        if context.check_mode {
+            return Ok(outcome);
+        }
+        let write = |path: &Path, text: &str| {
+            write_atomic(path, text.as_bytes(), None, 0o644).map_err(|error| unwritten(path, error))
+        };
+        let staged = self
+            .server
+            .config
+            .as_ref()
+            .zip(self.config.as_ref())
+            .map(|(path, text)| self.stage(path, text))
+            .transpose()?;
+        self.rules.iter().try_for_each(|(path, text)| write(path, text))?;
+        if let Some((staged, path)) = staged {
+            std::fs::rename(staged, &path).map_err(|error| unwritten(&path, error))?;
+        }
+        if let Some(daemon) = &self.server.daemon {
+            kill(Pid::from_raw(daemon.pid), Signal::SIGHUP)
+                .map_err(|error| Failure::io(format!("reload {}", daemon.unit), error))?;
+        }
+        std::fs::remove_file(&mark).map_err(|error| unwritten(&mark, error))?;
+        Ok(outcome)
+    }
+
+    /// Writes the new configuration beside the present one, because paths in it may be relative, and has it validated. Returns that file,
+    /// and the one that it replaces.
+    fn stage(&self, path: &Path, text: &str) -> Result<(PathBuf, PathBuf), Failure> {
+        let real = path.canonicalize().unwrap_or_else(|_| path.to_owned());
+        let present = std::fs::metadata(&real).ok();
+        let (owner, mode) =
+            present.map_or((None, 0o644), |file| (Some((file.uid(), file.gid())), file.mode() & 0o7777));
+        let write = |beside: &Path| {
+            let staged = beside.with_file_name(".quorum-etcd-new");
+            write_atomic(&staged, text.as_bytes(), owner, mode)
+                .map(|()| staged)
+                .map_err(|error| unwritten(beside, error))
+        };
+        let tried = write(path)?;
+        let problems = Vec::from_iter(validate::config(self.server, &tried).err());
+        std::fs::remove_file(&tried).map_err(|error| unwritten(&tried, error))?;
+        if let Some(problem) = problems.first() {
+            let msg = format!("{problem}; {} is unchanged, and nothing was reloaded", path.display());
+            return Err(Failure::new(problem.code.kind(), msg).with("refusals", &problems));
+        }
+        Ok((write(&real)?, real))
+    }
+}
+
+/// An existing job with what has to follow its cluster: the place of the targets, and TLS.
+fn following(mut entry: Entry, config: &Object) -> Option<Entry> {
+    let (mut job, wanted) = (entry.present(config)?.clone(), entry.value?);
+    for key in ["file_sd_configs", "scheme", "tls_config"].into_iter().filter(|key| !wanted[key].is_null()) {
+        job[key] = wanted[key].clone();
+    }
+    entry.value = Some(job);
+    Some(entry)
+}
+
+fn unwritten(path: &Path, error: std::io::Error) -> Failure {
+    Failure::io(format!("write {}", path.display()), error)
+}

@@ -1,0 +1,6 @@
+//! The Ansible module `etcd_metrics`: installs the timer that exports a member's status to node_exporter.
+
+/// The option table and documentation.
+mod spec;
+
+ansible_protocol::module!(EtcdMetrics, spec::SPEC, etcd_metrics_program::Params, etcd_metrics_program::run);

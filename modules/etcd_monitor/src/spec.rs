@@ -1,0 +1,61 @@
+//! The option table and documentation.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
+
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_monitor",
+    summary: "Configures Prometheus and VictoriaMetrics for etcd clusters",
+    description: &[
+        "Finds the services of the host that run Prometheus, VictoriaMetrics, vmagent or vmalert, and gives them targets, scrape jobs and rules. It writes the dashboard for Grafana too.",
+        "It adds marked entries to their configuration, validates that before it reloads them, and waits until they report that the targets are up.",
+    ],
+    options: &[
+        Opt::new(
+            "clusters",
+            Kind::Dict,
+            &["The clusters, as M(quorum.etcd.etcd_inventory) returns them in C(monitoring.clusters)."],
+        )
+        .default(Default::EmptyDict),
+        Opt::new("targets", Kind::List(&Kind::Dict), &["The files that it returns in C(targets)."])
+            .default(Default::Strs(&[])),
+        Opt::new("targets_dir", Kind::Path, &["The directory for those files."])
+            .default(Default::Str("/infra/targets/etcd")),
+        Opt::new(
+            "dir",
+            Kind::Path,
+            &["Write all files to this directory, with a F(prometheus.yml) of their own, and configure no server."],
+        ),
+        Opt::new(
+            "create",
+            Kind::Bool,
+            &["With V(false), only existing jobs are updated: their certificates, TLS, and O(targets_dir)."],
+        )
+        .default(Default::Bool(true)),
+        Opt::new("timeout", Kind::Int, &["Seconds to wait for the targets, in addition to one scrape interval."])
+            .default(Default::Int(60)),
+    ],
+    fragments: &[],
+    rules: &[],
+    check_mode: Support::Full,
+    diff_mode: Support::Full,
+    notes: &[
+        "It issues no certificate. Run it in check mode first, and pass each of RV(certificates) to M(quorum.etcd.etcd_cert).",
+    ],
+    examples: r"
+- name: Find out whether the host has a server to configure
+  quorum.etcd.etcd_monitor:
+  check_mode: true
+  register: servers
+",
+    returns: &[
+        Ret::new("scrapes", "bool", "Whether a server on the host scrapes targets."),
+        Ret::new("evaluates", "bool", "Whether one evaluates rules."),
+        Ret::new("missing", "list", "For each server that cannot be configured, the flag that it lacks."),
+        Ret::new(
+            "certificates",
+            "list",
+            "The options of M(quorum.etcd.etcd_cert) for each certificate that is missing or due.",
+        ),
+        Ret::new("report", "list", "A line about each server, and one about the dashboard."),
+    ],
+};
