@@ -1,0 +1,107 @@
+---
+watch: "{{ shared }}/watch {{ bed }}"
+config: /etc/prometheus/prometheus.yml
+# The last try shows what is missing.
+complete: |
+  {{ watch }} export
+  pause=2 patience=120 await {{ watch }} complete || {{ watch }} complete
+  {{ watch }} silent
+
+steps:
+  - name: A cluster with all its jobs
+    prepare: |
+      {{ watch }} host
+      {{ root }}/testbed/etcd/archives {{ bed_dir }}/releases
+      on etcd-4 cat {{ config }} >{{ bed_dir }}/own-config
+    set:
+      etcd_monitor_interval: 3
+      etcd_monitor_hash_interval: 1
+      etcd_backup_copy_to: [{path: /srv/copies, anywhere: true}]
+      etcd_defrag_schedule: '2199-01-01'
+      etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
+    unaudited: it is not complete
+
+  - name: Members without node_exporter, and a monitoring host without a server, are refused
+    playbook: etcd-monitor.yml
+    fails: true
+    leaves: []
+    says: [no node_exporter runs, apt install prometheus-node-exporter, install Prometheus or VictoriaMetrics]
+
+  - name: A configuration that the server would reject is refused
+    prepare: |
+      {{ watch }} exporters
+      {{ watch }} servers
+      on etcd-4 sh -c 'echo "mistyped: 1" >>{{ config }}'
+    playbook: etcd-monitor.yml
+    fails: true
+    leaves: []
+    says: [prometheus.service would reject its configuration, field mistyped not found]
+    restore: on etcd-4 sed -i /^mistyped/d {{ config }}
+
+  - name: One run sets everything up, and keeps the user's configuration
+    playbook: etcd-monitor.yml
+    predicted: true
+    says:
+      - "prometheus.service watches etcd: 6 targets are up, 41 alerts are loaded"
+      - "victoria-metrics.service watches etcd: 6 targets are up"
+      - "vmalert.service watches etcd: 41 alerts are loaded"
+    proves: on etcd-4 sed '/# BEGIN quorum/,/# END quorum/d' {{ config }} | cmp - {{ bed_dir }}/own-config
+
+  - name: A second run changes nothing
+    playbook: etcd-monitor.yml
+    leaves: []
+    recap: 0
+    unaudited: it changes nothing
+
+  - name: With etcd 3.5, all metrics exist, and all panels have data
+    prepare: |
+      all mkdir /srv/copies
+      setting etcd_backup_metrics_dir /var/lib/prometheus/node-exporter
+      {{ shared }}/play {{ bed }} etcd-maintain.yml -t etcd_maintain_conf
+    playbook: etcd-backup.yml
+    args: [-t, "all,etcd_drill"]
+    proves: |
+      all systemctl start etcd-defrag etcd-drill
+      {{ complete }}
+
+  - name: A rolling restart fires nothing
+    set: {etcd_heartbeat_interval: 110}
+    unaudited: the upgrades are audited
+    proves: "{{ watch }} silent"
+
+  - name: Nor does the upgrade to 3.6, which has the same metrics
+    set: {etcd_install_method: archive, etcd_version: '3.6'}
+    playbook: etcd-upgrade.yml
+    unaudited: the next one is audited
+    proves: "{{ complete }}"
+
+  - name: Nor that to 3.7
+    set: {etcd_version: '3.7'}
+    playbook: etcd-upgrade.yml
+    args: [-e, etcd_force=release]
+    proves: "{{ complete }}"
+
+  - name: A member that leaves takes its targets and its metrics with it
+    playbook: etcd-rm.yml
+    args: [-l, "{{ addresses[2] }}", --skip-tags, etcd_pause]
+    unaudited: the inventory still has it
+    proves: |
+      await {{ watch }} up 4
+      test -z "$(on etcd-3 find /var/lib/prometheus /etc/systemd/system -name 'etcd*')"
+
+  - name: A member that joins gets both
+    args: [-l, "{{ addresses[2] }}", -e, etcd_init=existing]
+    proves: |
+      await {{ watch }} up 6
+      patience=120 await on etcd-3 grep -q 'etcd_status_serving{cluster="etcd",member="etcd-3"} 1' /var/lib/prometheus/node-exporter/etcd_status.prom
+
+  - name: Without the group infra, the files are on the controller, and work in any directory
+    prepare: sed -i /^infra:/d {{ bed_dir }}/inventory.yml
+    playbook: etcd-monitor.yml
+    leaves: []
+    unaudited: it changes no host
+    proves: |
+      tar --create --directory {{ bed_dir }}/files monitoring | on etcd-4 tar --extract --directory /srv
+      on etcd-4 systemd-run --quiet prometheus --config.file=/srv/monitoring/prometheus.yml --web.listen-address=:9091 --storage.tsdb.path=/srv/tsdb
+      scrapes() { on etcd-4 promtool query instant http://127.0.0.1:9091 'sum(up)' | grep -q '=> 6 '; }
+      await scrapes
