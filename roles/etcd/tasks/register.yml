@@ -24,6 +24,7 @@
       diff: false
       loop: "{{ groups.infra if inventory_hostname == ansible_play_batch[0] else [] }}"
       delegate_to: "{{ item }}"
+      # A monitoring host may be down for a while. The next run finds what is due there.
       ignore_unreachable: true
       register: _etcd_monitors
 
