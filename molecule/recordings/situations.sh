@@ -9,7 +9,7 @@ plain_etcdctl() { on "$1" etcdctl "${patient[@]}" "${@:2}"; }
 etcdctl() { on "$1" bash -lc 'ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 exec etcdctl "$@"' etcdctl "${patient[@]}" "${@:2}"; }
 
 # etcd writes its database a moment after it has answered.
-stored() { await on "$1" grep --quiet "$2" /data/etcd/member/snap/db; }
+stored() { await on "$1" grep --quiet "$2" "${3:-/data/etcd}/member/snap/db"; }
 
 drop_in() {
     printf '%s\n' '[Service]' "${@:2}" | on "$1" sh -c "mkdir -p $drop_ins; cat >$drop_ins/own.conf; systemctl daemon-reload"
@@ -22,6 +22,12 @@ self_signed() { openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -n
 has_no_leader() {
     [[ $(on "$1" etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/etcd/ca.crt --cert /etc/etcd/server.crt \
         --key /etc/etcd/server.key endpoint status) == *'no leader'* ]]
+}
+
+# A removal that has timed out may still take effect.
+is_removed() {
+    local said
+    said=$(etcdctl 1 member remove "$1" 2>&1) || [[ $said == *'member not found'* ]]
 }
 
 new_hosts() {
@@ -47,6 +53,7 @@ foreign_instances() {
 
     drop_in 1 User=root
     plain_etcdctl 2 put /app/key value
+    stored 2 /app/key /var/lib/etcd/default
     on 3 systemd-run --quiet --unit hand --service-type notify --uid etcd etcd --name hand --data-dir /var/lib/etcd/hand \
         --listen-client-urls http://127.0.0.1:4001 --advertise-client-urls http://127.0.0.1:4001 \
         --listen-peer-urls http://127.0.0.1:4002 --initial-advertise-peer-urls http://127.0.0.1:4002 \
@@ -65,7 +72,7 @@ http_cluster() {
 [Service]
 Type=notify
 User=etcd
-Environment=ETCD_NAME=infra$n ETCD_DATA_DIR=/data/etcd
+Environment=ETCD_NAME=infra$n ETCD_DATA_DIR=/data/etcd ETCD_ELECTION_TIMEOUT=5000
 Environment=ETCD_LISTEN_CLIENT_URLS=http://192.0.2.1$n:2379 ETCD_ADVERTISE_CLIENT_URLS=http://192.0.2.1$n:2379
 Environment=ETCD_LISTEN_PEER_URLS=http://192.0.2.1$n:2380 ETCD_INITIAL_ADVERTISE_PEER_URLS=http://192.0.2.1$n:2380
 Environment=ETCD_INITIAL_CLUSTER=infra1=http://192.0.2.11:2380,infra2=http://192.0.2.12:2380,infra3=http://192.0.2.13:2380
@@ -77,7 +84,11 @@ UNIT
     await plain_etcdctl 1 --endpoints http://192.0.2.11:2379 put /app/key value
     for n in 1 2 3; do stored $n /app/key; done
     record http host
-    on_all systemctl stop etcd
+    # A leader that stops adds an entry to the logs of the others, and a follower does not. This write puts the first log behind in both cases.
+    on 1 systemctl stop etcd
+    await plain_etcdctl 2 --endpoints http://192.0.2.12:2379 put /app/later value
+    for n in 2 3; do stored $n /app/later; done
+    for n in 2 3; do on $n systemctl stop etcd; done
     record http_stopped recover
     on_all sh -c 'rm -r /etc/systemd/system/etcd.service /data; systemctl daemon-reload'
 }
@@ -99,9 +110,9 @@ create_cluster() {
 }
 
 all_members_serve() {
-    local lease
+    local lease n
     # Members agree on the version of their cluster after the first election.
-    stored 1 'clusterVersion3[.]5'
+    for n in 1 2 3; do stored $n 'clusterVersion3[.]5'; done
     etcdctl 1 snapshot save /var/backups/good.db
     on 1 sh -ec 'cd /var/backups
         head --bytes -32 good.db >copy.db
@@ -140,10 +151,12 @@ all_members_serve() {
 }
 
 third_member_down() {
+    local n
     on 3 sh -c 'systemctl stop etcd; rm -r /data/etcd'
     # From here on, the data of the third member is older.
     await etcdctl 1 get /
     etcdctl 1 put /newer value
+    for n in 1 2; do stored $n /newer; done
     record data_lost host cluster member recover compare@1
 
     on 3 mv /var/tmp/other /data/etcd
@@ -211,7 +224,7 @@ third_member_removed() {
     on 1 systemctl start --no-block etcd
     for n in 2 1; do on $n systemctl start etcd; done
     id=$(on 3 cat /etc/etcd/member.json | jq --raw-output .member_id)
-    await etcdctl 1 member remove "$id"
+    await is_removed "$id"
     etcdctl 1 put /after-removal value
     for n in 1 2; do stored $n /after-removal; done
     record removed host cluster member

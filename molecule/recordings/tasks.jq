@@ -71,5 +71,6 @@ def calls($given; $tasks):
   | ($tasks / " ")[] / "@"
   | select((.[1] // $n) == $n)
   | ($known[.[0]] // error("tasks.jq has no task \(.[0])")) as [$name, $arguments]
-  | ($given["192.0.2.1\($n)"].etcd_timeout | if . then {timeout: .} else {} end) as $timeout
+  # Only a start has the short timeout of a situation. A query would not end within it on a busy machine.
+  | (($given["192.0.2.1\($n)"].etcd_timeout | select($name == "etcd_service") | values | {timeout: .}) // {}) as $timeout
   | "\($n) \(.[0]) \($name) \($arguments + $timeout)";
