@@ -14,7 +14,7 @@ first:
       # The conditions are the usual ones, without their waits.
       etcd_monitor_alerts: >-
         {{ dict(faults | map(attribute='alert') | product([{'for': 0}])) | combine({'EtcdLearnerNotPromoted': {'threshold': 0}}) }}
-    unaudited: the next step is audited
+    unscheduled: [metrics]
 
   - name: Its monitoring
     playbook: etcd-monitor.yml

@@ -10,6 +10,7 @@ steps:
     prepare: on etcd-1 sh -c 'mkdir /disk /data; mount --bind /disk /data'
     # Only the audit starts the service, and each time counts as a backup of its own.
     set: {etcd_backup_schedule: '2199-01-01 00:00 UTC', etcd_backup_window: 3}
+    unscheduled: [backup]
 
   - name: A schedule that systemd cannot parse
     playbook: etcd-backup.yml

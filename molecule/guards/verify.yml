@@ -17,6 +17,7 @@
             echo | etcdctl etcd-1 user add open --interactive=false
             setting etcd_users '[{name: open, password: Not.Empty}]'
             setting etcd_consumers '[{name: app, user: {password: App.Secret, readwrite: [/app/]}, endpoints: {path: /nonexistent/app.env}}]'
+            setting etcd_backup_copy_to '[/srv/copies]'
             fake_etcd etcd-2 3.4.1
             on etcd-2 mv /usr/local/bin/etcd-fake /usr/local/bin/etcd-copy
             on etcd-3 sh -c 'cd /etc/systemd/system
@@ -27,16 +28,21 @@
           findings:
             - and its unit would start 3.4.1
             - 'logins of etcd-2: open with the password "": is let in'
-            - 'timers of etcd-3: etcd-broken.service fails'
+            - 'timers of etcd-3: it lacks etcd-backup.timer, which the inventory asks for'
+            - 'destination "/srv/copies": it has no snapshot'
             - 'sandbox of etcd-3: its exposure is'
             - 'writes: etcd-1 has lost'
             - 'permissions: the roles are {"stray"'
             - 'application app: on the controller'
         - damage: |
-            rm {{ bed_dir }}/group_vars/etcd/etcd_consumers.yml
+            rm {{ bed_dir }}/group_vars/etcd/etcd_{consumers,backup_copy_to}.yml
             on etcd-2 cp /usr/bin/etcd /usr/local/bin/etcd-copy
             etcdctl etcd-1 auth disable
-          findings: ['logins of etcd-1: a client without a login: is let in', 'check mode: it predicts further changes']
+          findings:
+            - 'logins of etcd-1: a client without a login: is let in'
+            - 'timers of etcd-1: it lacks etcd-broken.timer, which etcd-3 has'
+            - 'timers of etcd-3: etcd-broken.service fails'
+            - 'check mode: it predicts further changes'
         - damage: on etcd-3 systemctl stop etcd
           findings: ['membership of etcd-3: its unit has']
       loop_control:

@@ -22,7 +22,7 @@ life:
   - name: Backups are set up
     set: {etcd_backup_window: 1, etcd_drill_schedule: Sun 05:00 UTC, etcd_defrag_schedule: Sun 03:00 UTC}
     playbook: etcd-backup.yml
-    unaudited: the next step is audited
+    unscheduled: [defrag]
   - name: So is defragmentation
     playbook: etcd-maintain.yml
   - name: The status finds nothing critical
@@ -48,6 +48,7 @@ life:
     unaudited: there is no cluster
     proves: |
       all test ! -e /etc/etcd
+      rm {{ bed_dir }}/group_vars/etcd/etcd_{drill,defrag}_schedule.yml
       all sh -c 'rm -r /opt/etcd /usr/local/bin/etcd* /var/backups/etcd'
 
 names:

@@ -5,6 +5,8 @@
 #   writer     a list of one host, with whose certificate a client writes meanwhile; no write may fail or be lost
 #   connects   the options with which that client connects instead
 #   pending    whether the run leaves changes to the next one by design, as -t etcd_conf does
+#   unscheduled  the jobs that the inventory names, and whose playbook has not run on these hosts: backup, drill, defrag, metrics
+#   foreign    whether another installer has set up the members, and they have not been taken over
 #   unaudited  why there is nothing to audit after this green run
 - name: Start the writes
   ansible.builtin.include_tasks: writer_start.yml
@@ -29,7 +31,8 @@
 - name: "Audit: {{ step.name }}"
   ansible.builtin.raw: |
     {{ prelude }}
-    INVENTORY={{ bed_dir ~ '/case.yml' if step.alone | default(false) else '' }} audit {{ '--pending' if step.pending | default(false) else '' }}
+    INVENTORY={{ bed_dir ~ '/case.yml' if step.alone | default(false) else '' }} audit {{ '--pending' if step.pending | default(false) else '' }} \
+      {{ '--foreign' if step.foreign | default(false) else '' }} {{ step.unscheduled | default([]) | map('regex_replace', '^', '--unscheduled=') | join(' ') }}
   args:
     executable: /bin/bash
   when: not step.fails | default(false) and step.unaudited is undefined

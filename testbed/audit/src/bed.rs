@@ -16,6 +16,8 @@ pub(crate) struct Bed {
     pub(crate) directory: PathBuf,
     /// For each run of Ansible.
     options: Vec<String>,
+    /// Whether another installer has set up the members, and they have not been taken over.
+    pub(crate) is_foreign: bool,
 }
 
 /// An entry of hosts.json.
@@ -28,9 +30,9 @@ struct Host {
 }
 
 impl Bed {
-    pub(crate) fn open(name: &str, options: Vec<String>) -> Result<Self> {
+    pub(crate) fn open(name: &str, options: Vec<String>, is_foreign: bool) -> Result<Self> {
         let directory = output(script("testbed/hosts").args(["dir", name]))?.trim().into();
-        Ok(Self { name: name.to_owned(), directory, options })
+        Ok(Self { name: name.to_owned(), directory, options, is_foreign })
     }
 
     fn host(&self, named: &str) -> Result<Host> {
@@ -64,17 +66,9 @@ impl Bed {
 
     /// Asks this member alone, with its certificate and without a login.
     pub(crate) fn etcdctl(&self, member: &Member, arguments: &[&str]) -> Result<String> {
-        let tls = ["--cacert=/etc/etcd/ca.crt", "--cert=/etc/etcd/server.crt", "--key=/etc/etcd/server.key"];
-        self.on(
-            &member.host,
-            &[
-                &["etcdctl", "--endpoints", &member.url()][..],
-                if member.has_tls() { &tls[..] } else { &[] },
-                &TIMEOUTS,
-                arguments,
-            ]
-            .concat(),
-        )
+        let (url, tls) = (member.url(), member.tls_options(self.is_foreign));
+        let tls: Vec<&str> = tls.iter().map(String::as_str).collect();
+        self.on(&member.host, &[&["etcdctl", "--endpoints", &url][..], &tls, &TIMEOUTS, arguments].concat())
     }
 
     /// The same, with the root password of the inventory.

@@ -11,6 +11,8 @@ use std::collections::BTreeMap;
 /// It has at least one member.
 pub(crate) struct Cluster {
     pub(crate) members: Vec<Member>,
+    /// The hosts of the group `infra`.
+    pub(crate) monitors: Vec<String>,
 }
 
 impl Cluster {
@@ -47,6 +49,25 @@ pub(crate) struct Member {
     pub(crate) roles: Vec<Role>,
     #[serde(rename = "etcd_consumers", default)]
     pub(crate) consumers: Vec<Consumer>,
+    etcd_backup_schedule: Option<String>,
+    etcd_drill_schedule: Option<String>,
+    etcd_defrag_schedule: Option<String>,
+    etcd_monitor_interval: Option<u32>,
+    #[serde(rename = "etcd_backup_copy_to", default)]
+    pub(crate) destinations: Vec<Value>,
+    #[serde(rename = "etcd_backup_credentials", default)]
+    pub(crate) credentials: Vec<Credentials>,
+    #[serde(rename = "etcd_targets_dir")]
+    pub(crate) targets_dir: Option<String>,
+    etcd_ca_file: Option<String>,
+    etcd_cert_file: Option<String>,
+    etcd_key_file: Option<String>,
+}
+
+#[derive(Deserialize)]
+pub(crate) struct Credentials {
+    pub(crate) access_key_id: String,
+    pub(crate) secret_access_key: String,
 }
 
 impl Member {
@@ -89,6 +110,35 @@ impl Member {
 
     pub(crate) fn peer_url(&self) -> String {
         format!("https://{}:{}", self.address, self.etcd_peer_port.unwrap_or(2380))
+    }
+
+    /// The jobs that it names, each with its schedule if it names that too.
+    pub(crate) fn jobs(&self) -> Vec<(&'static str, Option<&str>)> {
+        let jobs = [
+            ("backup", &self.etcd_backup_schedule, !self.destinations.is_empty()),
+            ("drill", &self.etcd_drill_schedule, false),
+            ("defrag", &self.etcd_defrag_schedule, false),
+            ("metrics", &None, self.etcd_monitor_interval.is_some()),
+        ];
+        let jobs =
+            jobs.map(|(job, schedule, is_named)| (job, schedule.as_deref().filter(|text| !text.is_empty()), is_named));
+        let named = jobs.into_iter().filter(|(_, schedule, is_named)| *is_named || schedule.is_some());
+        named.map(|(job, schedule, _)| (job, schedule)).collect()
+    }
+
+    /// The options of etcdctl for its certificate. A member of another installer has only the files that the inventory names.
+    pub(crate) fn tls_options(&self, is_foreign: bool) -> Vec<String> {
+        let files = [
+            ("cacert", &self.etcd_ca_file, "/etc/etcd/ca.crt"),
+            ("cert", &self.etcd_cert_file, "/etc/etcd/server.crt"),
+            ("key", &self.etcd_key_file, "/etc/etcd/server.key"),
+        ];
+        let files = files.into_iter().filter(|_| self.has_tls());
+        files
+            .map(|(option, named, ours)| {
+                format!("--{option}={}", named.as_deref().filter(|_| is_foreign).unwrap_or(ours))
+            })
+            .collect()
     }
 
     pub(crate) fn root_password(&self) -> &str {
@@ -179,7 +229,8 @@ pub(crate) fn read(bed: &Bed) -> Result<Vec<Cluster>> {
         clusters.entry(member.cluster().to_owned()).or_default().push(member);
     }
     ensure!(!clusters.is_empty(), "the group etcd has no hosts");
-    Ok(clusters.into_values().map(|members| Cluster { members }).collect())
+    let monitors = hosts(&inventory, &inventory["infra"]["hosts"]);
+    Ok(clusters.into_values().map(|members| Cluster { members, monitors: monitors.clone() }).collect())
 }
 
 fn hosts(inventory: &Value, patterns: &Value) -> Vec<String> {

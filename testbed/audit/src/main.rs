@@ -14,6 +14,8 @@ mod applications;
 mod bed;
 /// The sandbox and the peer port.
 mod confinement;
+/// Copies of snapshots.
+mod copies;
 /// What the inventory asks for.
 mod inventory;
 /// Who can log in.
@@ -22,6 +24,8 @@ mod logins;
 mod members;
 /// Users, roles and permissions.
 mod permissions;
+/// Scrape targets.
+mod targets;
 /// Scheduled services.
 mod timers;
 /// Acknowledged writes.
@@ -44,14 +48,29 @@ fn main() -> Result<()> {
                 .conflicts_with("pending")
                 .help("The run is one of several that make a change, so check mode may predict anything"),
         )
+        .arg(
+            Arg::new("unscheduled")
+                .long("unscheduled")
+                .action(ArgAction::Append)
+                .value_parser(["backup", "drill", "defrag", "metrics"])
+                .help("The inventory names this job, and the playbook that installs it has not run"),
+        )
+        .arg(
+            Arg::new("foreign")
+                .long("foreign")
+                .action(ArgAction::SetTrue)
+                .help("Another installer has set up the members, so only membership, jobs and writes are checked"),
+        )
         .arg(Arg::new("options").last(true).num_args(0..).help("Options for Ansible, such as -e"))
         .get_matches();
     let options = matches.get_many::<String>("options").into_iter().flatten().cloned().collect();
-    let bed = Bed::open(matches.get_one::<String>("bed").context("which bed?")?, options)?;
+    let bed = Bed::open(matches.get_one::<String>("bed").context("which bed?")?, options, matches.get_flag("foreign"))?;
+    let unscheduled: Vec<String> = matches.get_many("unscheduled").into_iter().flatten().cloned().collect();
 
     let pending = matches.get_flag("pending");
-    let mut results: Vec<_> = inventory::read(&bed)?.iter().flat_map(|cluster| audit(&bed, cluster, pending)).collect();
-    if !matches.get_flag("unfinished") {
+    let mut results: Vec<_> =
+        inventory::read(&bed)?.iter().flat_map(|cluster| audit(&bed, cluster, pending, &unscheduled)).collect();
+    if !matches.get_flag("unfinished") && !bed.is_foreign {
         results.push(check_mode(&bed, pending).context("check mode"));
     }
     let findings: Vec<_> = results.into_iter().filter_map(Result::err).map(|error| format!("{error:#}")).collect();
@@ -59,21 +78,30 @@ fn main() -> Result<()> {
     Ok(())
 }
 
-fn audit(bed: &Bed, cluster: &Cluster, pending: bool) -> Vec<Result<()>> {
+fn audit(bed: &Bed, cluster: &Cluster, pending: bool, unscheduled: &[String]) -> Vec<Result<()>> {
     let mut results = on_each(cluster, "membership", |member| members::serves(bed, cluster, member));
     // All else would only time out.
     if results.iter().any(Result::is_err) {
         return results;
     }
+    results.extend(on_each(cluster, "timers", |member| timers::check(bed, cluster, member, unscheduled)));
+    for destination in cluster.first().destinations.iter().filter(|_| !unscheduled.iter().any(|job| job == "backup")) {
+        results.push(copies::check(bed, cluster, destination).with_context(|| format!("destination {destination}")));
+    }
+    results.push(writes::check(bed, cluster).context("writes"));
+    if bed.is_foreign {
+        return results;
+    }
     results.extend(on_each(cluster, "release", |member| members::release(bed, member)));
     results.extend(on_each(cluster, "logins", |member| logins::check(bed, member)));
-    results.extend(on_each(cluster, "timers", |member| timers::check(bed, cluster.first(), member)));
+    for host in &cluster.monitors {
+        results.push(targets::check(bed, cluster, host).with_context(|| format!("targets on {host}")));
+    }
     // Both come with a restart.
     if !pending {
         results.extend(on_each(cluster, "sandbox", |member| confinement::sandbox(bed, member)));
         results.extend(on_each(cluster, "peer port", |member| confinement::peer_port(bed, member)));
     }
-    results.push(writes::check(bed, cluster).context("writes"));
     results.extend(cluster.first().authenticates().then(|| permissions::check(bed, cluster).context("permissions")));
     for consumer in &cluster.first().consumers {
         results.push(applications::check(bed, consumer).with_context(|| format!("application {}", consumer.name)));

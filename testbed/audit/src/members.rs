@@ -10,7 +10,8 @@ use std::collections::BTreeSet;
 pub(crate) fn serves(bed: &Bed, cluster: &Cluster, member: &Member) -> Result<()> {
     let unit = bed.on(&member.host, &["systemctl", "show", "etcd", "--property=ActiveState,UnitFileState"])?;
     let properties: BTreeSet<_> = unit.lines().collect();
-    ensure!(properties == ["ActiveState=active", "UnitFileState=enabled"].into(), "its unit has {properties:?}");
+    let is_enabled = properties == ["ActiveState=active", "UnitFileState=enabled"].into();
+    ensure!(is_enabled || bed.is_foreign, "its unit has {properties:?}");
 
     let list = bed.as_root(member, &["member", "list"])?;
     let found: BTreeSet<_> = list.lines().map(voter).collect();

@@ -1,28 +1,46 @@
-//! Each member has the timers of the first one. Each installed timer is active, and its service succeeds.
+//! Each member has the jobs that the inventory names, with its schedules, and those that any other member has. Each installed timer is
+//! active, and its service succeeds.
 
 use crate::bed::Bed;
-use crate::inventory::Member;
+use crate::inventory::{Cluster, Member};
 use anyhow::{Context, Result, bail, ensure};
 
-pub(crate) fn check(bed: &Bed, first: &Member, member: &Member) -> Result<()> {
-    let on_host = |command: &[&str]| bed.on(&member.host, command);
-    let units = on_host(&["ls", "/etc/systemd/system"])?;
-    for timer in timers(&bed.on(&first.host, &["ls", "/etc/systemd/system"])?) {
-        ensure!(timers(&units).any(|own| own == timer), "it lacks {timer}, which {} has", first.name());
+const UNITS: &str = "/etc/systemd/system";
+
+/// `unscheduled` are jobs of the inventory whose playbook has not run.
+pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: &[String]) -> Result<()> {
+    let installed = timers(bed, member)?;
+    for (job, schedule) in member.jobs().into_iter().filter(|(job, _)| !unscheduled.iter().any(|other| other == job)) {
+        let timer = format!("etcd-{job}.timer");
+        ensure!(installed.contains(&timer), "it lacks {timer}, which the inventory asks for");
+        let Some(schedule) = schedule else { continue };
+        let unit = bed.on(&member.host, &["cat", &format!("{UNITS}/{timer}")])?;
+        let has_schedule = unit.lines().any(|line| line.strip_prefix("OnCalendar=") == Some(schedule));
+        ensure!(has_schedule, "{timer} does not have the inventory's schedule {schedule}:\n{unit}");
     }
-    for timer in timers(&units) {
-        for question in ["is-enabled", "is-active"] {
-            on_host(&["systemctl", question, timer]).with_context(|| format!("{timer} would not fire"))?;
+    // A playbook also installs its job with the defaults, of which the inventory says nothing.
+    for other in &cluster.members {
+        for timer in timers(bed, other)? {
+            ensure!(installed.contains(&timer), "it lacks {timer}, which {} has", other.name());
         }
-        let service = timer.replace(".timer", ".service");
-        // A defragmentation that fails tries again after ten minutes.
-        if on_host(&["timeout", "180", "systemctl", "start", &service]).is_err() {
-            bail!("{service} fails:\n{}", on_host(&["journalctl", "--unit", &service, "--lines=10", "--output=cat"])?);
-        }
+    }
+    installed.iter().try_for_each(|timer| works(bed, member, timer))
+}
+
+fn works(bed: &Bed, member: &Member, timer: &str) -> Result<()> {
+    for question in ["is-enabled", "is-active"] {
+        bed.on(&member.host, &["systemctl", question, timer]).with_context(|| format!("{timer} would not fire"))?;
+    }
+    let service = timer.replace(".timer", ".service");
+    // A defragmentation that fails tries again after ten minutes.
+    if bed.on(&member.host, &["timeout", "180", "systemctl", "start", &service]).is_err() {
+        let log = bed.on(&member.host, &["journalctl", "--unit", &service, "--lines=10", "--output=cat"])?;
+        bail!("{service} fails:\n{log}");
     }
     Ok(())
 }
 
-fn timers(units: &str) -> impl Iterator<Item = &str> {
-    units.lines().filter(|unit| unit.starts_with("etcd") && unit.ends_with(".timer"))
+fn timers(bed: &Bed, member: &Member) -> Result<Vec<String>> {
+    let units = bed.on(&member.host, &["ls", UNITS])?;
+    Ok(units.lines().filter(|unit| unit.starts_with("etcd") && unit.ends_with(".timer")).map(str::to_owned).collect())
 }
