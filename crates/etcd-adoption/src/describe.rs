@@ -179,6 +179,9 @@ fn group(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
         (authentication == Some(&true))
             .then(|| "it has authentication: add etcd_root_password to the inventory".to_owned()),
     );
+    if members.values().any(|instance| instance.config.get("enable-v2") == Some(&json!(true))) {
+        lines.push(format!("it may have {}: {}", etcd_facts::V2_KEYS, etcd_facts::V2_ADVICE));
+    }
     lines.extend(remarks.into_iter().map(|(remark, hosts)| format!("{}: {remark}", listed(&hosts))));
     json!({ "hosts": hosts, "vars": common })
 }

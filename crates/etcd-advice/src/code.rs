@@ -288,6 +288,10 @@ codes! {
             "its keys, users and passwords would replace those of this one; `-e etcd_force=other_cluster` overrides it";
         RestoreInUse: Conflict, "a cluster in use",
             "everything written since the snapshot would be lost; `-e etcd_force=in_use` overrides it; members that run without a quorum are not in use, so `./etcd-recover.yml -e etcd_snapshot=FILE` restores over them";
+        NoRoomForKeys: Conflict, "putting keys back into a cluster that has an alarm, or whose databases may reach their quota",
+            "the cluster would reject the writes of all clients; the message names a quota that is enough";
+        SnapshotExceedsQuota: Conflict, "a snapshot that is larger than `etcd_quota_backend_bytes`, unless it was taken with the alarm `NOSPACE`",
+            "the restored cluster would reject all writes";
         RestoreSafeguard: Conflict, "`etcd_safeguard: true`",
             "everything written since the snapshot would be lost; `-e etcd_safeguard=false` overrides it";
         SnapshotLocation: InvalidOption, "`HOST:FILE` without an absolute path, a `HOST` that the inventory does not have, or the temporary copy of an earlier restore",

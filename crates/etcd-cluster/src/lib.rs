@@ -24,6 +24,8 @@ pub mod load;
 pub mod membership;
 /// Validation of passwords.
 pub mod password;
+/// The quotas of databases.
+pub mod quota;
 /// Clusters in which no password may be set, because of their members' releases.
 pub mod series;
 /// Streaming a snapshot from a member.

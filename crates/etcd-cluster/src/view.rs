@@ -246,6 +246,7 @@ impl ClusterView {
             hashes: None,
             contents: None,
             usage: None,
+            v2_keys: false,
         }
     }
 }

@@ -32,7 +32,15 @@ pub struct Live {
     /// The clients of the cluster, if requested.
     #[serde(deserialize_with = "Option::deserialize")]
     pub usage: Option<Usage>,
+    /// Whether the endpoint serves keys of the v2 API.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub v2_keys: bool,
 }
+
+/// What a snapshot lacks, for messages.
+pub const V2_KEYS: &str = "keys of etcd's v2 API (enable-v2), which no snapshot holds";
+/// What to do about that.
+pub const V2_ADVICE: &str = "move their clients to the v3 API, or save those keys with a client of the v2 API";
 
 /// A member of a live cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]

@@ -161,6 +161,9 @@ pub struct Settings {
     /// The name that its configuration file requires in the certificates of peers.
     #[serde(deserialize_with = "Option::deserialize")]
     pub peer_name: Option<String>,
+    /// `enable-v2` in its configuration file.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub enables_v2: bool,
 }
 
 impl Settings {

@@ -40,7 +40,9 @@ mod space;
 /// Scheduled jobs.
 mod timer;
 
-pub use cluster::{Alarm, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage};
+pub use cluster::{
+    Alarm, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage, V2_ADVICE, V2_KEYS,
+};
 pub use fact::Fact;
 pub use force::Force;
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};

@@ -253,6 +253,7 @@ async fn describe(
     if live.auth.as_deref() == Some("on") && !session.has_logged_in() {
         logins::check_password(&params.connection, session, view).await?;
     }
+    live.v2_keys = contents::has_v2_keys(session, view).await;
     if params.hash {
         live.hashes = Some(hashes(session, view).await?);
     }

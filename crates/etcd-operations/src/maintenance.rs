@@ -5,6 +5,8 @@
 
 /// Runs the operations.
 mod apply;
+/// The revision to compact at.
+mod compaction;
 /// Metrics of the last run.
 mod metrics;
 /// Decides what is allowed, and in which order.

@@ -123,6 +123,7 @@ impl Observed {
             hashes: None,
             contents: None,
             usage: None,
+            v2_keys: false,
         })
     }
 }

@@ -28,6 +28,18 @@ pub(crate) struct Difference<'a> {
     pub(crate) now: Option<&'a Stored>,
 }
 
+impl Difference<'_> {
+    /// The bytes of the key and of its earlier value.
+    pub(crate) fn size(&self) -> usize {
+        self.key.len() + self.then.map_or(0, |then| then.value.len())
+    }
+
+    /// The revision of the key's last change when it was read; 0 if it did not exist.
+    pub(crate) fn read_at(&self) -> i64 {
+        self.now.map_or(0, |now| now.mod_revision)
+    }
+}
+
 /// The keys whose existence or value differs, in their order.
 pub(crate) fn differences<'a>(then: &'a Keys, now: &'a Keys) -> Vec<Difference<'a>> {
     let all: BTreeSet<&Vec<u8>> = then.keys().chain(now.keys()).collect();

@@ -1,17 +1,23 @@
 //! Puts the keys with a prefix back into a running cluster, from a snapshot or from an earlier revision.
 
-/// Reads and writes the keys of the cluster.
+/// The cluster, and its keys.
 mod cluster;
+/// Whether the keys fit.
+mod room;
+/// Writes the keys.
+mod write;
 
 use crate::keys::{self, Difference, differences, shown};
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome, listed};
 use cluster::Live;
+use etcd_advice::{Findings, Playbook};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_host::snapshot::{Keys, Stored};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use write::{Left, Writer};
 
 /// The collection's own keys describe the runs of their time.
 const OWN: &[u8] = b"/quorum.etcd/";
@@ -31,6 +37,7 @@ pub struct Params {
     delete: bool,
     show_values: bool,
     without_hash: bool,
+    quota: u64,
 }
 
 /// What becomes of a key that differs.
@@ -42,17 +49,20 @@ enum Fate {
     Deleted,
     /// Another client has written it since it was read.
     Conflicting,
+    /// No member accepts a request of its size.
+    TooLarge,
     Leased,
     Differing,
     Extra,
 }
 
 impl Fate {
-    const ALL: [Self; 7] = [
+    const ALL: [Self; 8] = [
         Self::Created,
         Self::Overwritten,
         Self::Deleted,
         Self::Conflicting,
+        Self::TooLarge,
         Self::Leased,
         Self::Differing,
         Self::Extra,
@@ -81,6 +91,7 @@ impl Fate {
             Self::Overwritten => format!("changed, and {would_be}overwritten"),
             Self::Deleted => format!("new, and {would_be}deleted"),
             Self::Conflicting => "written by another client meanwhile, and left as they are".into(),
+            Self::TooLarge => "larger than the members accept, and left as they are".into(),
             Self::Leased => "with a lease, and left to their clients".into(),
             Self::Differing => "changed, and left as they are without etcd_restore_overwrite".into(),
             Self::Extra => "new, and left as they are without etcd_restore_delete".into(),
@@ -129,15 +140,18 @@ async fn put_back(params: &Params, saved: Option<(i64, Keys)>, check_mode: bool)
         ));
     }
     let differences = differences(&then, &now);
-    let due: Vec<&Difference<'_>> =
-        differences.iter().filter(|one| Fate::of(one, params).writes() && !check_mode).collect();
-    let conflicting = live.write(&due).await?;
+    let due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();
+    let left = Box::pin(write(&live, &due, params, check_mode)).await?;
     let mut fates: BTreeMap<Fate, Vec<&Difference<'_>>> = Fate::ALL.map(|fate| (fate, Vec::new())).into();
     for one in &differences {
-        fates
-            .entry(if conflicting.contains(one.key) { Fate::Conflicting } else { Fate::of(one, params) })
-            .or_default()
-            .push(one);
+        let fate = if left.conflicting.contains(one.key) {
+            Fate::Conflicting
+        } else if left.too_large.contains(one.key) {
+            Fate::TooLarge
+        } else {
+            Fate::of(one, params)
+        };
+        fates.entry(fate).or_default().push(one);
     }
     let same = then.len() - differences.iter().filter(|one| one.then.is_some()).count();
     let mut report = vec![format!(
@@ -152,7 +166,43 @@ async fn put_back(params: &Params, saved: Option<(i64, Keys)>, check_mode: bool)
     let changed = fates.iter().any(|(fate, all)| fate.writes() && !all.is_empty());
     let names = |all: &Vec<&Difference<'_>>| all.iter().map(|one| shown(one.key)).collect::<Vec<_>>();
     let names: BTreeMap<Fate, Vec<String>> = fates.iter().map(|(fate, all)| (*fate, names(all))).collect();
-    Ok(Outcome::new(changed).with("differences", names).with("report", report))
+    match too_large(&fates[&Fate::TooLarge], check_mode) {
+        Some(failure) => Err(failure.with("changed", changed).with("differences", names).with("report", report)),
+        None => Ok(Outcome::new(changed).with("differences", names).with("report", report)),
+    }
+}
+
+/// Checks the limits of the cluster, and writes the keys or, in check mode, predicts that.
+async fn write<'a>(
+    live: &Live,
+    due: &[&Difference<'a>],
+    params: &Params,
+    check_mode: bool,
+) -> Result<Left<'a>, Failure> {
+    if due.is_empty() {
+        return Ok(Left::default());
+    }
+    let (view, quotas) = live.limits(params.quota).await?;
+    let problems = room::refusal(&view, &quotas, room::growth(due), params.revision).into_iter().collect();
+    Findings { problems, ..Findings::default() }.report()?;
+    let quota = quotas.sizes(&view).map(|(_, _, quota)| quota).min().unwrap_or(u64::MAX);
+    let writer = Writer { live, view: &view, quota };
+    if check_mode { writer.predict(due).await } else { writer.write(due).await }
+}
+
+/// The failure for keys that no member accepts. All others are written.
+fn too_large(keys: &[&Difference<'_>], check_mode: bool) -> Option<Failure> {
+    // With room for the condition, which has the key again, and for the name of the user.
+    let enough = (keys.iter().map(|one| one.size() + one.key.len()).max()? + 1024).next_multiple_of(1024);
+    let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
+    let msg = format!(
+        "no member accepts a request as large as {}; all other keys {} written: set max-request-bytes: {enough} in etcd_config_extra, \
+         apply it with {}, and run this again",
+        listed(&names.iter().map(String::as_str).collect::<Vec<_>>()),
+        if check_mode { "would be" } else { "were" },
+        Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch")
+    );
+    Some(Failure::new(ErrorKind::Conflict, msg))
 }
 
 fn line(one: &Difference<'_>, values: bool) -> String {

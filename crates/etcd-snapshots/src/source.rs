@@ -10,6 +10,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
+use etcd_facts::{V2_ADVICE, V2_KEYS};
 use serde_json::{Value, json};
 
 /// The chosen member, with a connection.
@@ -24,6 +25,7 @@ pub(crate) struct Source {
     pub(crate) database: u64,
     /// The alarm CORRUPT, if it is active.
     corruption: Option<String>,
+    has_v2_keys: bool,
 }
 
 impl Source {
@@ -41,6 +43,7 @@ impl Source {
             None => connect(session, member).await?,
         };
         Ok(Self {
+            has_v2_keys: client.with_deadline(session.soon()).has_v2_keys().await,
             client,
             cluster_id: status.header().map_or(view.id, ResponseHeader::cluster_id),
             member: member.clone(),
@@ -55,7 +58,7 @@ impl Source {
         self.member.label()
     }
 
-    /// Warnings if the data of this member may differ from that of others.
+    /// Warnings if the data of this member may differ from that of others, or is not all in a snapshot.
     pub(crate) fn doubts(&self) -> Vec<String> {
         let version: Option<Version> = self.version.parse().ok();
         let version = version.filter(|version| version.may_diverge()).map(|version| {
@@ -72,7 +75,8 @@ impl Source {
                 recover = Playbook::Recover
             )
         });
-        version.into_iter().chain(corruption).collect()
+        let v2 = self.has_v2_keys.then(|| format!("{} has {V2_KEYS}: {V2_ADVICE}", self.label()));
+        version.into_iter().chain(corruption).chain(v2).collect()
     }
 
     /// Its part of the result.

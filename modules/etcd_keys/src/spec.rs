@@ -9,6 +9,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     description: &[
         "Compares the keys with a prefix with those of a snapshot, or of an earlier revision, and creates the missing ones.",
         "A key is written only if no other client has written it since it was read. Keys that had or have a lease are never written.",
+        "Nothing is written if the keys may take a database to its quota. A key that is larger than the members accept fails the task, after all others were written.",
     ],
     options: &[
         Opt::new("prefix", Kind::Str, &["The start of the keys."]).required(),
@@ -31,6 +32,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             &["Whether O(path) may be a copy of a member's database, which has no SHA-256."],
         )
         .default(Default::Bool(false)),
+        Opt::new(
+            "quota",
+            Kind::Int,
+            &["The C(quota-backend-bytes) of members whose metrics do not report it. 0 is etcd's default, 2 GiB."],
+        )
+        .default(Default::Int(0)),
     ],
     fragments: &[&CONNECTION],
     rules: &[
@@ -62,7 +69,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new(
             "differences",
             "dict",
-            "All keys that differed, in the lists C(created), C(overwritten) and C(deleted), and, left as they are, C(conflicting), C(leased), C(differing) and C(extra).",
+            "All keys that differed, in the lists C(created), C(overwritten) and C(deleted), and, left as they are, C(conflicting), C(too_large), C(leased), C(differing) and C(extra).",
         ),
     ],
 };

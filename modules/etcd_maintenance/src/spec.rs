@@ -16,7 +16,10 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new(
             "compact",
             Kind::Bool,
-            &["Delete all revisions before the newest one. Clients that read or watch older revisions get an error."],
+            &[
+                "Delete all revisions before the newest one. Clients that read or watch older revisions get an error.",
+                "If the newest one deletes a key and puts it again, an earlier one is taken, because etcd would lose that key.",
+            ],
         )
         .default(Default::Bool(false)),
         Opt::new("defragment", Kind::Bool, &["Release unused space of the databases to the file system."])

@@ -36,6 +36,7 @@
         path: "{{ _etcd_borrowed.path if _etcd_restore_reads else omit }}"
         origin: "{{ _etcd_obtained.origin if _etcd_restore_reads else omit }}"
         revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
+        quota: "{{ [_etcd_member.quota, 0] | max }}"
         overwrite: "{{ _etcd_parsed_restore_overwrite }}"
         delete: "{{ _etcd_parsed_restore_delete }}"
         show_values: "{{ _etcd_parsed_restore_show_values }}"

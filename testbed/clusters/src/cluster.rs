@@ -99,7 +99,7 @@ impl Cluster {
             &["user", "grant-role", "root", "root"],
             &["auth", "enable"],
         ] {
-            let result = self.run_etcdctl(None, arguments);
+            let result = self.run_etcdctl(None, arguments, Stdio::null());
             // etcdctl retries after a slow answer, and the user then exists already.
             assert!(result.is_ok() || said_exists(&result), "etcdctl {arguments:?}: {result:?}");
         }
@@ -199,10 +199,26 @@ impl Cluster {
         self.try_etcdctl(arguments).unwrap_or_else(|error| panic!("etcdctl {} failed: {error}", arguments.join(" ")))
     }
 
+    /// The same with this on standard input: a transaction, or a value that is too long for an argument.
+    ///
+    /// # Errors
+    ///
+    /// The message of etcdctl.
+    ///
+    /// # Panics
+    ///
+    /// When the input cannot be stored.
+    pub fn etcdctl_reading(&self, input: &str, arguments: &[&str]) -> Result<String, String> {
+        let path = self.directory().join("input");
+        std::fs::write(&path, input).expect("write the input");
+        let user = self.root_password.map(|password| format!("root:{password}"));
+        self.run_etcdctl(user.as_deref(), arguments, std::fs::File::open(path).expect("open the input").into())
+    }
+
     /// The same for commands that may fail.
     pub(crate) fn try_etcdctl(&self, arguments: &[&str]) -> Result<String, String> {
         let user = self.root_password.map(|password| format!("root:{password}"));
-        self.run_etcdctl(user.as_deref(), arguments)
+        self.run_etcdctl(user.as_deref(), arguments, Stdio::null())
     }
 
     /// The same as `user:password`, or without a login.
@@ -211,15 +227,15 @@ impl Cluster {
     ///
     /// The message of etcdctl.
     pub fn etcdctl_as(&self, user: Option<&str>, arguments: &[&str]) -> Result<String, String> {
-        self.run_etcdctl(user, arguments)
+        self.run_etcdctl(user, arguments, Stdio::null())
     }
 
-    fn run_etcdctl(&self, user: Option<&str>, arguments: &[&str]) -> Result<String, String> {
+    fn run_etcdctl(&self, user: Option<&str>, arguments: &[&str], input: Stdio) -> Result<String, String> {
         let mut command = Command::new(self.version.executable("etcdctl"));
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("ETCDCTL_")) {
             command.env_remove(name);
         }
-        command.args(["--command-timeout", "20s", "--dial-timeout", "20s"]).env("GOGC", "400").stdin(Stdio::null());
+        command.args(["--command-timeout", "20s", "--dial-timeout", "20s"]).env("GOGC", "400").stdin(input);
         if !arguments.iter().any(|argument| argument.starts_with("--endpoints")) {
             let running: Vec<String> =
                 self.members.iter().filter(|member| member.pid().is_some()).map(Member::client_url).collect();

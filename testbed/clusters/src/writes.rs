@@ -19,6 +19,24 @@ impl Cluster {
             && self.endpoints().iter().all(has_alarm)
     }
 
+    /// Writes a key through the v2 API, which the members have to enable.
+    ///
+    /// # Panics
+    ///
+    /// When that fails.
+    pub fn put_v2(&self, key: &str, value: &str) {
+        let url = format!("{}/v2/keys{key}", self.member(0).client_url());
+        let mut curl = crate::needs::program("curl", "curl");
+        curl.args(["--silent", "--show-error", "--fail", "--noproxy", "*", "--request", "PUT", "--data"]);
+        curl.arg(format!("value={value}")).arg(&url);
+        if url.starts_with("https://") {
+            let client = self.pki().client();
+            curl.arg("--cacert").arg(self.pki().ca_cert()).arg("--cert").arg(client.cert).arg("--key").arg(client.key);
+        }
+        let output = curl.output().expect("run curl");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    }
+
     /// Writes keys through these endpoints from another thread during a change. All acknowledged keys must exist afterwards, and some must
     /// have been written after the change.
     ///

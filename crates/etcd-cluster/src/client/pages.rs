@@ -104,6 +104,14 @@ impl MemberClient {
         self.metric("etcd_debugging_mvcc_watcher_total", "read the number of watchers").await.map(whole)
     }
 
+    /// Whether the member serves the v2 API, and has keys there or does not show them without a login of that API.
+    pub async fn has_v2_keys(&self) -> bool {
+        /// etcd's code for insufficient credentials.
+        const UNAUTHORIZED: u64 = 110;
+        let root = self.get("/v2/keys/", "list the keys of the v2 API").await;
+        root.is_ok_and(|root| root["node"]["nodes"].get(0).is_some() || root["errorCode"] == UNAUTHORIZED)
+    }
+
     /// All metrics, in Prometheus' text format. Needs no login.
     ///
     /// # Errors

@@ -4,6 +4,7 @@ use ansible_protocol::Failure;
 use etcd_client::{Client, GetOptions};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
+use etcd_config::version::Version;
 use etcd_facts::Contents;
 
 /// Queries the leader. `None` if there is no leader. If the revision has been compacted, the number of keys is unknown,
@@ -30,4 +31,14 @@ pub(crate) async fn contents(
     users.sort();
     roles.sort();
     Ok(Some(Contents { revision, keys, users, roles }))
+}
+
+/// Whether the endpoint of the view serves keys of the v2 API, which etcd 3.6 has removed.
+pub(crate) async fn has_v2_keys(session: &Session, view: &ClusterView) -> bool {
+    let mut versions = view.members.iter().filter_map(|member| member.status.as_ref()?.version.parse::<Version>().ok());
+    if !versions.any(|version| version.series() < (3, 6)) {
+        return false;
+    }
+    let Ok(client) = session.connect(&view.endpoint).await else { return false };
+    client.with_deadline(session.soon()).has_v2_keys().await
 }

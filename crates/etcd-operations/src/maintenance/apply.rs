@@ -1,14 +1,15 @@
 //! Runs the operations. Before each one, it checks the current state of the cluster.
 
-use crate::maintenance::find_leader;
-use crate::maintenance::plan::{self, Alarm, Quotas, Wanted};
+use crate::maintenance::plan::{self, Alarm, Wanted};
 use crate::maintenance::room::Disks;
+use crate::maintenance::{compaction, find_leader};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::Playbook;
-use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions, GetOptions, ResponseHeader};
+use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions};
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
+use etcd_cluster::quota::Quotas;
 use etcd_cluster::turn::{self, Asked, Purpose};
 use etcd_cluster::view::{self, ClusterView, MemberView};
 use etcd_cluster::{hex, leader};
@@ -42,7 +43,7 @@ pub(crate) struct Done {
     pub(crate) moved_leader: bool,
     /// The names of members that were defragmented although their free space was unknown.
     pub(crate) unchecked: BTreeSet<String>,
-    /// Databases that are nearly full, and a missing lock against other runs.
+    /// Databases that are nearly full, revisions that were not compacted, and a missing lock against other runs.
     pub(crate) warnings: Vec<String>,
 }
 
@@ -69,6 +70,8 @@ pub(crate) struct Work<'a> {
     view: ClusterView,
     client: MemberClient,
     disks: Disks<'a>,
+    /// That is warned of once.
+    has_missed_a_turn: bool,
     pub(crate) done: Done,
 }
 
@@ -80,7 +83,7 @@ impl<'a> Work<'a> {
             plan::may_begin(&view, backup(&client).await?.as_deref())?;
         }
         let disks = Disks::of(wanted, &view)?;
-        let work = Self { session, wanted, view, client, disks, done: Done::default() };
+        let work = Self { session, wanted, view, client, disks, has_missed_a_turn: false, done: Done::default() };
         // Before the first member pauses. What a compaction leaves in use is known only afterwards.
         if wanted.defragment && !wanted.compact {
             let mut due = work.view.members.iter().filter(|member| work.is_due(member));
@@ -92,7 +95,7 @@ impl<'a> Work<'a> {
     /// Predicts the changes. How much space a compaction frees is unknown before it runs.
     pub(crate) async fn predict(&mut self) -> Result<(), Failure> {
         if self.wanted.compact {
-            self.done.compacted = Some(self.revision().await?);
+            self.done.compacted = self.revision().await?;
         }
         if self.wanted.defragment {
             for member in &self.view.members {
@@ -148,21 +151,21 @@ impl<'a> Work<'a> {
         self.disks.selects(member) && (self.wanted.compact || wasteful)
     }
 
-    async fn revision(&self) -> Result<i64, Failure> {
-        let count =
-            async |mut etcd: Client| etcd.get("", Some(GetOptions::new().with_all_keys().with_count_only())).await;
-        let answer = self.client.call("read the newest revision", count).await?;
-        Ok(answer.header().map_or(0, ResponseHeader::revision))
+    /// The revision to compact at. `None` if there is nothing to compact.
+    async fn revision(&mut self) -> Result<Option<i64>, Failure> {
+        let target = compaction::target(&self.client).await?;
+        self.done.warnings.extend(target.warning());
+        Ok(target.revision)
     }
 
     async fn compact(&mut self) -> Result<(), Failure> {
-        let revision = self.revision().await?;
+        let Some(revision) = self.revision().await? else { return Ok(()) };
         // With this option, etcd answers only after the compaction is completed.
         let options = CompactionOptions::new().with_physical();
         let compact = async |mut etcd: Client| etcd.compact(revision, Some(options.clone())).await;
         match self.client.ask("compact", compact).await? {
             Ok(_) => self.done.compacted = Some(revision),
-            // Nothing was written since the last compaction.
+            // Another client has compacted meanwhile.
             Err(status) if status.message().contains("has been compacted") => {}
             Err(status) => return Err(self.client.refused("compact", &status)),
         }
@@ -189,7 +192,9 @@ impl<'a> Work<'a> {
         let before = sizes(member);
         self.until_room(member).await.map_err(|failure| self.with_completed(failure))?;
         let turn = self.turn(member).await?;
-        if let (Asked::Untaken { reason, .. }, true) = (&turn, self.done.warnings.is_empty()) {
+        if let Asked::Untaken { reason, .. } = &turn
+            && !std::mem::replace(&mut self.has_missed_a_turn, true)
+        {
             let msg =
                 format!("could not prevent other runs from taking a member down at the same time: {}", reason.msg);
             self.done.warnings.push(msg);
@@ -296,20 +301,8 @@ impl<'a> Work<'a> {
         Err(Failure::new(ErrorKind::Conflict, msg))
     }
 
-    /// The quotas that the members run with. The configured one is used for members without metrics on their client
-    /// URLs.
     async fn quotas(&self) -> Quotas {
-        let mut quotas = Quotas { configured: self.wanted.quota, ..Quotas::default() };
-        for member in &self.view.members {
-            for url in &member.client_urls {
-                let Ok(client) = self.session.connect(url).await else { continue };
-                if let Ok(quota) = client.with_deadline(self.session.soon()).quota().await {
-                    quotas.running.insert(member.id, quota);
-                    break;
-                }
-            }
-        }
-        quotas
+        Quotas::observe(self.session, &self.view, self.wanted.quota).await
     }
 
     /// Adds the completed operations to the failure.

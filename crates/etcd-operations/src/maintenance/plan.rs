@@ -3,14 +3,12 @@
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::Playbook;
 use etcd_client::AlarmType;
+use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_facts::Space;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-
-/// etcd's default quota, in bytes.
-const DEFAULT_QUOTA: u64 = 2 << 30;
 
 /// The requested operations.
 #[derive(Clone, Debug, Deserialize)]
@@ -122,34 +120,6 @@ pub(crate) fn may_pause(view: &ClusterView, id: u64) -> Result<(), Failure> {
         down.join("; ")
     );
     Err(Failure::new(ErrorKind::QuorumRisk, msg))
-}
-
-/// The quotas of the members' databases, in bytes.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Quotas {
-    /// The quotas that members report; 0 for none. They differ from the configured one until the member is restarted.
-    pub(crate) running: BTreeMap<u64, u64>,
-    /// The configured quota, for members that report none; 0 for etcd's default.
-    pub(crate) configured: u64,
-}
-
-impl Quotas {
-    fn of(&self, id: u64) -> u64 {
-        match (self.running.get(&id), self.configured) {
-            (Some(0), _) => u64::MAX,
-            (Some(quota), _) => *quota,
-            (None, 0) => DEFAULT_QUOTA,
-            (None, quota) => quota,
-        }
-    }
-
-    /// The size and the quota of each member's database.
-    fn sizes<'a>(&self, view: &'a ClusterView) -> impl Iterator<Item = (&'a MemberView, u64, u64)> {
-        view.members.iter().filter_map(|member| {
-            let size = u64::try_from(member.status.as_ref()?.db_size).unwrap_or(0);
-            Some((member, size, self.of(member.id)))
-        })
-    }
 }
 
 /// Checks that all databases are smaller than their quotas. Otherwise the next write would raise the alarm again.

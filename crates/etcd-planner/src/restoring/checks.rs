@@ -119,6 +119,19 @@ impl ClusterRestore<'_> {
         }
     }
 
+    /// Refuses a snapshot with which the first write would raise `NOSPACE`. One that has the alarm already causes only a warning, because
+    /// a recovery ends it.
+    pub(super) fn too_large(&self, snapshot: &Snapshot) -> Option<Refusal> {
+        // etcd takes 0 for its default, and a negative quota for none.
+        let quotas = self.cluster.members.iter().filter_map(|member| u64::try_from(member.quota).ok());
+        let quota = quotas.map(|quota| if quota == 0 { etcd_cluster::quota::DEFAULT } else { quota }).min()?;
+        (snapshot.size >= quota && snapshot.alarms.is_empty()).then(|| {
+            refusal!(SnapshotExceedsQuota, self.name(), configure = Playbook::Etcd.run().tag("etcd_config");
+                "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: raise etcd_quota_backend_bytes, and write it with {configure}",
+                snapshot.path, snapshot.size, self.name())
+        })
+    }
+
     /// Refuses a snapshot of a newer release series, because etcd does not start with its data.
     pub(super) fn too_old(&self, snapshot: &Snapshot) -> Option<Refusal> {
         let saved: Version = snapshot.cluster_version.as_deref()?.parse().ok()?;

@@ -34,7 +34,9 @@ impl ClusterRestore<'_> {
                 snapshot.path, snapshot.alarms.join(" and "), recover = Playbook::Recover
             ));
         }
+        findings.warnings.extend(crate::v2::lost_by_restore(self.cluster, &self.seen));
         findings.problems.extend(self.too_old(snapshot));
+        findings.problems.extend(self.too_large(snapshot));
         let unconfigured =
             |member: &Member| moved::unconfigured(self.cluster, member, self.seen.get(member.host.as_str())?);
         findings.problems.extend(self.cluster.members.iter().filter_map(unconfigured));

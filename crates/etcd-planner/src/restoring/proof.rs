@@ -220,7 +220,7 @@ impl RestoredCluster<'_> {
         let mut other = Vec::new();
         if live.auth.as_deref().is_some_and(|auth| auth != wanted) {
             other.push(format!("authentication is not {wanted} as in the snapshot"));
-        } else if !snapshot.auth {
+        } else if !snapshot.auth && self.cluster.authenticates() {
             self.warnings.push(format!(
                 "authentication is off in cluster {name}, as in the snapshot: to enable it: {converge}",
                 converge = Playbook::Etcd

@@ -48,6 +48,7 @@ impl ClusterStatus<'_> {
         }
         add(Urgency::Warning, self.mixed().map(String::from).or_else(|| self.insecure()).into_iter().collect());
         add(Urgency::Warning, self.clocks());
+        add(Urgency::Warning, crate::v2::finding(self.cluster, &self.seen).into_iter().collect());
         add(Urgency::Warning, self.backups());
         if self.live.is_some() && self.seen.values().all(|seen| seen.backups.is_none()) {
             let name = &self.cluster.name;

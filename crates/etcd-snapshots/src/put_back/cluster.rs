@@ -1,21 +1,19 @@
-//! Reads the keys of a cluster page by page, and writes them only if they are still as they were read.
+//! The cluster that keys go back into: its members, their limits, and its keys, page by page.
 
-use crate::keys::Difference;
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_client::{Client, Compare, CompareOp, GetOptions, ResponseHeader, Txn, TxnOp, TxnOpResponse};
+use etcd_client::{Client, GetOptions, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::quota::Quotas;
+use etcd_cluster::view::ClusterView;
 use etcd_host::snapshot::{Keys, Stored};
-use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::Instant;
 
 const PAGE: i64 = 500;
-/// etcd's defaults allow 128 operations in a transaction, the nested ones included, and 1.5 MiB in a request.
-const OPERATIONS: usize = 100;
-const BYTES: usize = 512 << 10;
 
 pub(super) struct Live {
+    session: Session,
     client: MemberClient,
     /// The time limit of each call.
     timeout: Duration,
@@ -23,14 +21,33 @@ pub(super) struct Live {
 
 impl Live {
     pub(super) async fn connect(connection: &Connection) -> Result<Self, Failure> {
-        Ok(Self {
-            client: Session::new(connection)?.connect_any().await?,
-            timeout: Duration::from_secs(connection.timeout),
-        })
+        let session = Session::new(connection)?;
+        Ok(Self { client: session.connect_any().await?, session, timeout: Duration::from_secs(connection.timeout) })
     }
 
-    fn client(&self) -> MemberClient {
+    pub(super) fn client(&self) -> MemberClient {
         self.client.with_deadline(Instant::now() + self.timeout)
+    }
+
+    fn session(&self) -> Session {
+        self.session.with_deadline(Instant::now() + self.timeout)
+    }
+
+    /// The members with the sizes of their databases, and the quotas that they run with.
+    pub(super) async fn limits(&self, configured: u64) -> Result<(ClusterView, Quotas), Failure> {
+        let session = self.session();
+        let view = Box::pin(ClusterView::observe(&session)).await?;
+        let quotas = Box::pin(Quotas::observe(&session, &view, configured)).await;
+        Ok((view, quotas))
+    }
+
+    /// A client for each voter that serves, or else the one of the connection.
+    pub(super) async fn voters(&self, view: &ClusterView) -> Vec<MemberClient> {
+        let mut clients = Vec::new();
+        for member in view.voters().filter(|member| member.health.is_healthy()) {
+            clients.extend(self.client().connect_to(&self.session(), &member.client_urls).await);
+        }
+        if clients.is_empty() { vec![self.client()] } else { clients }
     }
 
     /// The keys with the prefix at one revision; 0 stands for the current one.
@@ -76,43 +93,4 @@ impl Live {
             }
         }
     }
-
-    /// Gives the keys their earlier state. Returns those that another client has written meanwhile.
-    pub(super) async fn write<'a>(&self, all: &[&Difference<'a>]) -> Result<BTreeSet<&'a [u8]>, Failure> {
-        let (mut conflicting, mut rest) = (BTreeSet::new(), all);
-        while !rest.is_empty() {
-            let mut bytes = 0;
-            let fits = |one: &&&Difference<'_>| {
-                bytes += 2 * one.key.len() + one.then.map_or(0, |then| then.value.len());
-                bytes <= BYTES
-            };
-            let done = all.len() - rest.len();
-            let (batch, later) = rest.split_at(rest.iter().take(OPERATIONS).take_while(fits).count().max(1));
-            let txn = Txn::new().and_then(batch.iter().map(|one| TxnOp::txn(guarded(one))).collect::<Vec<_>>());
-            let answer =
-                self.client().call("write the keys", async |mut etcd| etcd.txn(txn.clone()).await).await.map_err(
-                    |failure| {
-                        let msg = format!(
-                            "{failure}; {done} of {} keys were written before, and the same command writes the rest",
-                            all.len()
-                        );
-                        Failure::new(failure.kind, msg).with("changed", done > 0)
-                    },
-                )?;
-            let refused = batch
-                .iter()
-                .zip(answer.op_responses())
-                .filter(|(_, answer)| !matches!(answer, TxnOpResponse::Txn(one) if one.succeeded()));
-            conflicting.extend(refused.map(|(one, _)| one.key));
-            rest = later;
-        }
-        Ok(conflicting)
-    }
-}
-
-fn guarded(one: &Difference<'_>) -> Txn {
-    let unchanged = Compare::mod_revision(one.key, CompareOp::Equal, one.now.map_or(0, |now| now.mod_revision));
-    let write =
-        one.then.map_or_else(|| TxnOp::delete(one.key, None), |then| TxnOp::put(one.key, then.value.clone(), None));
-    Txn::new().when([unchanged]).and_then([write])
 }

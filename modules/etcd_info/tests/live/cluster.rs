@@ -9,6 +9,18 @@ use std::process::Command;
 const ALL: [&str; 3] = ["etcd-1", "etcd-2", "etcd-3"];
 
 #[test]
+fn keys_of_the_v2_api_are_reported() {
+    for (version, tls) in [(Version::V3_4, false), (Version::V3_5, true)] {
+        let config = vec![("enable-v2", "true".to_owned())];
+        let cluster = Cluster::start(version, 1, Options { tls, config, ..Options::default() });
+        let has_keys = || observe(&cluster, 0, &json!({}))["cluster"].get("v2_keys").cloned();
+        assert_eq!(has_keys(), None);
+        cluster.put_v2("/service/leader", "pg-1");
+        assert_eq!(has_keys(), Some(json!(true)), "{version:?}");
+    }
+}
+
+#[test]
 fn three_members_serve_and_hold_the_same() {
     for version in Version::tested(&[Version::V3_5]) {
         let cluster = Cluster::start(version, 3, Options::tls());

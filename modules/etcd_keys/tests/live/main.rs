@@ -72,7 +72,7 @@ fn only_missing_keys_return_unless_more_is_asked_for(version: Version, from_file
     let predicted = put_back(&cluster, &source, &json!({ "_ansible_check_mode": true }));
     assert!(revision(&cluster) == untouched && !format!("{predicted}{compared}").contains("secret-"), "{predicted}");
     let done = put_back(&cluster, &source, &json!({ "show_values": true }));
-    let expected = json!({ "created": ["/app/lost"], "overwritten": [], "deleted": [], "conflicting": [], "leased": ["/app/lock"], "differing": ["/app/changed"], "extra": ["/app/new"] });
+    let expected = json!({ "created": ["/app/lost"], "overwritten": [], "deleted": [], "conflicting": [], "too_large": [], "leased": ["/app/lock"], "differing": ["/app/changed"], "extra": ["/app/new"] });
     assert_eq!([&predicted["differences"], &done["differences"]], [&expected; 2]);
     assert!(done["report"].to_string().contains("/app/changed  then: secret-then  now: secret-now"), "{done}");
     assert_eq!(put_back(&cluster, &source, &json!({}))["changed"], false);
@@ -97,6 +97,67 @@ fn a_source_without_the_keys_changes_nothing() {
         assert!(result["msg"].as_str().unwrap().contains(cause), "{result}");
     }
     assert_eq!(revision(&cluster), 3);
+}
+
+fn restart_with(cluster: &Cluster, key: &str, value: &str) {
+    cluster.member(0).configure(key, value);
+    cluster.member(0).restart();
+}
+
+/// The number that follows these words in the message.
+fn advised(result: &Value, words: &str) -> String {
+    let rest = result["msg"].as_str().and_then(|msg| msg.split_once(words)).unwrap_or_else(|| panic!("{result}")).1;
+    rest.split(' ').next().unwrap().to_owned()
+}
+
+#[test_case(Version::V3_4; "3.4, which checks no nested transaction")]
+#[test_case(Version::V3_7; "3.7")]
+fn keys_that_would_exceed_the_quota_are_refused_until_it_is_raised(version: Version) {
+    let config = vec![("quota-backend-bytes", "20000000".to_owned())];
+    let cluster = Cluster::start(version, 1, Options { config, ..Options::tls() });
+    for number in 0..30 {
+        cluster.etcdctl_reading(&"x".repeat(400_000), &["put", &format!("/app/{number}")]).unwrap();
+    }
+    let source = json!({ "revision": revision(&cluster) });
+    cluster.etcdctl(&["del", "--prefix", "/app/"]);
+    let predicted = put_back(&cluster, &source, &json!({ "_ansible_check_mode": true }));
+    let refused = put_back(&cluster, &source, &json!({}));
+    assert_eq!([&predicted["refusals"][0]["code"], &refused["refusals"][0]["code"]], ["no_room_for_keys"; 2]);
+    assert_eq!(revision(&cluster), 32);
+
+    restart_with(&cluster, "quota-backend-bytes", &advised(&refused, "raise etcd_quota_backend_bytes to "));
+    let done = put_back(&cluster, &source, &json!({}));
+    assert_eq!(done["differences"]["created"].as_array().map(Vec::len), Some(30), "{done}");
+    cluster.etcdctl(&["put", "/other", "client"]);
+}
+
+#[test]
+fn what_a_client_could_write_returns_and_no_key_blocks_the_others() {
+    let config = vec![("max-request-bytes", "100000".to_owned()), ("max-txn-ops", "3".to_owned())];
+    let cluster = Cluster::start(Version::V3_6, 1, Options { config, ..Options::tls() });
+    let sizes: Vec<usize> = (99_900..100_000).collect();
+    let put = |size: usize| cluster.etcdctl_reading(&"x".repeat(size), &["put", "/app/0"]).is_ok();
+    let largest = sizes[sizes.partition_point(|size| put(*size)) - 1];
+    assert!(put(largest) && !put(largest + 1));
+    for number in 1..9 {
+        cluster.etcdctl(&["put", &format!("/app/{number}"), "small"]);
+    }
+    let (source, saved) = (json!({ "revision": revision(&cluster) }), cluster.etcdctl(&["get", "--prefix", "/app/"]));
+    let both = || [true, false].map(|check| put_back(&cluster, &source, &json!({ "_ansible_check_mode": check })));
+    cluster.etcdctl(&["del", "--prefix", "/app/"]);
+    assert!(both().iter().all(|result| result["failed"] != true && result["differences"]["created"][0] == "/app/0"));
+    assert!(cluster.etcdctl(&["get", "--prefix", "/app/"]) == saved);
+
+    cluster.etcdctl(&["del", "--prefix", "/app/"]);
+    restart_with(&cluster, "max-request-bytes", "99999");
+    let [predicted, failed] = both();
+    assert_eq!(predicted["differences"], failed["differences"]);
+    assert_eq!([&failed["failed"], &failed["changed"], &predicted["failed"]], [true; 3]);
+    assert!(failed["msg"].as_str().unwrap().contains("as large as /app/0; all other keys were written"), "{failed}");
+    assert_eq!(cluster.etcdctl(&["get", "--prefix", "/app/", "--keys-only"]).split_whitespace().count(), 8);
+
+    restart_with(&cluster, "max-request-bytes", &advised(&failed, "set max-request-bytes: "));
+    assert_eq!(put_back(&cluster, &source, &json!({}))["differences"]["created"], json!(["/app/0"]));
 }
 
 /// The writer creates keys of the same names meanwhile, from the last one down.

@@ -103,6 +103,35 @@ fn an_alarm_that_would_be_raised_again_is_not_disarmed() {
 }
 
 #[test]
+fn no_compaction_is_at_a_revision_that_deletes_a_key_and_puts_it_again() {
+    for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
+        let cluster = Cluster::start(version, 1, Options::auth("Secret.1"));
+        let recreate =
+            |value: usize| cluster.etcdctl_reading(&format!("\ndel /a --from-key\nput /a {value}\n\n\n"), &["txn"]);
+        let compact = |check: bool| call(&cluster, &json!({ "compact": true, "_ansible_check_mode": check })).unwrap();
+        cluster.etcdctl(&["put", "/a", "0"]);
+        cluster.etcdctl(&["put", "/a", "1"]);
+        // The one before the newest is no better.
+        recreate(2).and_then(|_| recreate(3)).unwrap();
+        for (check, expected) in [(true, json!(3)), (false, json!(3)), (true, Value::Null), (false, Value::Null)] {
+            let done = compact(check);
+            assert_eq!((&done.values["revision"], done.changed), (&expected, !expected.is_null()), "{version:?}");
+            assert!(done.warnings[0].contains("revision 5 deletes a key and puts it again"), "{:?}", done.warnings);
+        }
+        cluster.member(0).restart();
+        assert_eq!(cluster.etcdctl(&["get", "/a", "--print-value-only"]).trim(), "3");
+
+        // As the warning says.
+        cluster.etcdctl(&["put", "/0", "other"]);
+        let done = compact(false);
+        assert_eq!((&done.values["revision"], done.warnings.len()), (&json!(6), 0));
+        assert!(!compact(true).changed);
+        cluster.member(0).restart();
+        assert_eq!(cluster.etcdctl(&["get", "/a", "--print-value-only"]).trim(), "3");
+    }
+}
+
+#[test]
 fn no_member_is_defragmented_while_another_one_is_down() {
     let cluster = small(Version::V3_7);
     cluster.etcdctl(&["put", "a", "b"]);

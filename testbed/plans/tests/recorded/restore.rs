@@ -44,6 +44,36 @@ fn unusable_locations_of_snapshots(named: &str, parts: &[&str]) {
 }
 
 #[test]
+fn a_snapshot_has_to_fit_into_the_quota() {
+    let run = Run::on("healthy").set_on(THIRD, json!({ "etcd_quota_backend_bytes": "64MB" }));
+    let mut verified = run.recording.result(FIRST, "verify_good").clone();
+    verified["snapshot"]["size"] = json!(64 << 20);
+    run.restore_with("good", json!({ "verified": verified })).refused(
+        &[Code::SnapshotExceedsQuota],
+        &["has 67108864 bytes, and the quota of cluster etcd is 67108864", "./etcd.yml -t etcd_config"],
+    );
+    let raised = run.set(json!({ "etcd_quota_backend_bytes": "65MB" }));
+    raised.restore_with("good", json!({ "verified": verified })).accepted();
+}
+
+#[test]
+fn keys_that_no_snapshot_holds_are_named() {
+    let serving = Run::on("healthy").edit(|host, facts| {
+        if host == THIRD && facts["cluster"].is_object() {
+            facts["cluster"]["v2_keys"] = true.into();
+        }
+    });
+    says(&serving.status().accepted()["report"], &["cluster etcd has keys of etcd's v2 API", "no snapshot holds"]);
+    says(
+        &serving.restore("good").accepted()["warnings"],
+        &["has keys of etcd's v2 API", "restored cluster lacks them"],
+    );
+    let stopped = Run::on("stopped").edit(|_, facts| facts["host"]["configured"]["known"]["enables_v2"] = true.into());
+    says(&stopped.restore("good").accepted()["warnings"], &["may have keys of etcd's v2 API"]);
+    assert!(!Run::on("stopped").restore("good").accepted().to_string().contains("v2 API"));
+}
+
+#[test]
 fn a_protected_cluster_is_not_restored() {
     let run = Run::on("healthy").set_on(FIRST, json!({ "etcd_safeguard": "true" }));
     run.restore("good")

@@ -1,0 +1,130 @@
+//! Finds the newest revision at which a compaction loses no key.
+//!
+//! A transaction can delete a key and put it again. A compaction at exactly that revision drops the new value, but leaves it in the
+//! index: the next read ends etcd, which then restarts without the key (etcd#22376). All other revisions are safe, also later ones.
+
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_client::{Client, Error, Event, EventType, GetOptions, WatchOptions};
+use etcd_cluster::client::MemberClient;
+use std::collections::BTreeSet;
+
+/// How many of the newest revisions are read, in turn, until one is safe. Nearly always, the newest one is.
+const DEPTHS: [i64; 3] = [1, 16, 1000];
+
+/// Where to compact.
+#[derive(Debug)]
+pub(super) struct Target {
+    /// `None` if no revision since the last compaction is safe, or there is none.
+    pub(super) revision: Option<i64>,
+    /// The newest revision, if it is not safe.
+    avoided: Option<i64>,
+}
+
+impl Target {
+    /// Why history is left.
+    pub(super) fn warning(&self) -> Option<String> {
+        let avoided = self.avoided?;
+        let instead = self.revision.map_or("nothing can be compacted".to_owned(), |revision| {
+            format!("the compaction ends at revision {revision}")
+        });
+        Some(format!(
+            "{instead}, because revision {avoided} deletes a key and puts it again, and etcd loses that key in a compaction at such a \
+             revision: to compact the rest, delete or put any key, and run it again"
+        ))
+    }
+}
+
+/// Reads the newest revisions of a cluster.
+pub(super) async fn target(client: &MemberClient) -> Result<Target, Failure> {
+    let newest = revision_of_read(client, 0).await?.unwrap_or(0);
+    // The first revision has no changes, and a watch would wait for them for ever. So has one that a restore has marked as compacted.
+    if newest < 2 || revision_of_read(client, newest - 1).await?.is_none() {
+        return Ok(Target { revision: None, avoided: None });
+    }
+    let mut revision = None;
+    for depth in DEPTHS {
+        let oldest = (newest - depth + 1).max(2);
+        let (first, hazards) = hazards(client, oldest, newest).await?;
+        revision = (first..=newest).rev().find(|revision| !hazards.contains(revision));
+        if revision.is_some() || first > oldest || first == 2 {
+            break;
+        }
+    }
+    let avoided = Some(newest).filter(|_| revision != Some(newest));
+    // A watch may begin at the revision of the last compaction.
+    if let Some(found) = revision.filter(|_| avoided.is_some())
+        && revision_of_read(client, found - 1).await?.is_none()
+    {
+        revision = None;
+    }
+    Ok(Target { revision, avoided })
+}
+
+/// Reads one key at a revision; 0 stands for the newest. Returns the newest revision, or `None` if that one has been compacted.
+async fn revision_of_read(client: &MemberClient, at: i64) -> Result<Option<i64>, Failure> {
+    let what = "read the newest revision";
+    let options = GetOptions::new().with_revision(at).with_count_only();
+    match client.ask(what, async |mut etcd: Client| etcd.get("health", Some(options.clone())).await).await? {
+        Ok(answer) => Ok(answer.header().map(etcd_client::ResponseHeader::revision)),
+        Err(status) if status.message().contains("has been compacted") => Ok(None),
+        Err(status) => Err(client.refused(what, &status)),
+    }
+}
+
+/// The revisions up to `newest` that are not safe, and the first one that was read: `oldest`, or the one after the last compaction.
+async fn hazards(client: &MemberClient, mut oldest: i64, newest: i64) -> Result<(i64, BTreeSet<i64>), Failure> {
+    while oldest <= newest {
+        match client.call("read the newest changes", |etcd| watch(etcd, oldest, newest)).await? {
+            Watched::Read(hazards) => return Ok((oldest, hazards)),
+            Watched::Compacted(revision) => oldest = revision + 1,
+            Watched::Ended(reason) => {
+                let msg = format!(
+                    "cannot compact, because {} does not show its newest changes, at which a compaction may lose keys: {reason}",
+                    client.endpoint()
+                );
+                return Err(Failure::new(ErrorKind::Conflict, msg));
+            }
+        }
+    }
+    Ok((oldest, BTreeSet::new()))
+}
+
+/// How a watch has ended.
+enum Watched {
+    Read(BTreeSet<i64>),
+    Compacted(i64),
+    Ended(String),
+}
+
+/// Without fragments, a response has all events of each of its revisions.
+async fn watch(etcd: Client, oldest: i64, newest: i64) -> Result<Watched, Error> {
+    let options = WatchOptions::new().with_all_keys().with_start_revision(oldest);
+    let mut stream = etcd.watch_client().max_decoding_message_size(usize::MAX).watch("", Some(options)).await?;
+    let mut hazards = BTreeSet::new();
+    while let Some(response) = stream.message().await? {
+        if response.compact_revision() > 0 {
+            return Ok(Watched::Compacted(response.compact_revision()));
+        }
+        if response.canceled() {
+            return Ok(Watched::Ended(response.cancel_reason().to_owned()));
+        }
+        hazards.extend(recreating(response.events()));
+        if response.events().iter().filter_map(Event::kv).any(|change| change.mod_revision() >= newest) {
+            return Ok(Watched::Read(hazards));
+        }
+    }
+    Ok(Watched::Ended("it has closed the watch".to_owned()))
+}
+
+/// The revisions that put a key after they have deleted it.
+fn recreating(events: &[Event]) -> Vec<i64> {
+    let (mut deleted, mut revisions) = (BTreeSet::new(), Vec::new());
+    for (kind, change) in events.iter().filter_map(|event| Some((event.event_type(), event.kv()?))) {
+        let key = (change.mod_revision(), change.key());
+        match kind {
+            EventType::Delete => deleted.extend([key]),
+            EventType::Put => revisions.extend(deleted.get(&key).map(|(revision, _)| revision)),
+        }
+    }
+    revisions
+}

@@ -1,0 +1,238 @@
+//! Writes keys only if they are still as they were read, in requests that the members accept.
+//!
+//! Members do not report `max-txn-ops` and `max-request-bytes`, so a rejected transaction is halved. None is nested, because older releases
+//! check neither their quota nor their alarm for those.
+
+use super::cluster::Live;
+use crate::keys::Difference;
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
+use etcd_cluster::claim::PREFIX;
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::view::{self, ClusterView};
+use std::collections::BTreeSet;
+
+/// etcd's defaults allow 128 operations in a transaction, and 1.5 MiB in a request.
+const OPERATIONS: usize = 100;
+const BYTES: usize = 512 << 10;
+/// What etcd adds to each put when it checks the quota.
+const PUT_COST: usize = 256;
+/// No member that works rejects a smaller request.
+const SMALL: usize = 1024;
+const WRITE: &str = "write the keys";
+
+/// The keys that were not written.
+#[derive(Debug, Default)]
+pub(super) struct Left<'a> {
+    /// Another client has written them meanwhile.
+    pub(super) conflicting: BTreeSet<&'a [u8]>,
+    /// No member accepts a request of their size.
+    pub(super) too_large: BTreeSet<&'a [u8]>,
+}
+
+/// What has become of a request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Answer {
+    Written,
+    Conflicting,
+    TooLarge,
+}
+
+/// Writes to one cluster.
+pub(super) struct Writer<'a> {
+    pub(super) live: &'a Live,
+    pub(super) view: &'a ClusterView,
+    /// The smallest quota of the members, in bytes.
+    pub(super) quota: u64,
+}
+
+impl Writer<'_> {
+    /// Gives the keys their earlier state. One that cannot be written does not stop the others.
+    pub(super) async fn write<'a>(&self, all: &[&Difference<'a>]) -> Result<Left<'a>, Failure> {
+        let (mut left, mut written) = (Left::default(), 0);
+        let mut pending = batches(all);
+        pending.reverse();
+        while let Some(batch) = pending.pop() {
+            match Box::pin(self.attempt(batch)).await.map_err(|failure| interrupted(&failure, written, all.len()))? {
+                Answer::Written => written += batch.len(),
+                _ if batch.len() > 1 => {
+                    let (first, second) = batch.split_at(batch.len() / 2);
+                    pending.extend([second, first]);
+                }
+                Answer::Conflicting => left.conflicting.extend(batch.iter().map(|change| change.key)),
+                Answer::TooLarge => left.too_large.extend(batch.iter().map(|change| change.key)),
+            }
+        }
+        Ok(left)
+    }
+
+    /// Finds the keys that are too large, and writes none.
+    pub(super) async fn predict<'a>(&self, all: &[&Difference<'a>]) -> Result<Left<'a>, Failure> {
+        let mut large: Vec<&Difference<'a>> = all.iter().copied().filter(|change| change.size() > SMALL).collect();
+        large.sort_by_key(|change| request_size(change));
+        let voters = if large.is_empty() { Vec::new() } else { self.live.voters(self.view).await };
+        // The largest is tried first, because it nearly always fits.
+        let (mut fitting, mut end, mut next) = (0, large.len(), large.len().saturating_sub(1));
+        while fitting < end {
+            if is_accepted(&voters, request_size(large[next])).await? {
+                fitting = next + 1;
+            } else {
+                end = next;
+            }
+            next = fitting.midpoint(end);
+        }
+        Ok(Left { too_large: large[fitting..].iter().map(|change| change.key).collect(), ..Left::default() })
+    }
+
+    async fn attempt(&self, batch: &[&Difference<'_>]) -> Result<Answer, Failure> {
+        let client = self.live.client();
+        self.check_room(&client, batch).await?;
+        let unchanged =
+            batch.iter().map(|change| Compare::mod_revision(change.key, CompareOp::Equal, change.read_at()));
+        let writes = batch.iter().map(|change| match change.then {
+            Some(then) => TxnOp::put(change.key, then.value.clone(), None),
+            None => TxnOp::delete(change.key, None),
+        });
+        let txn = Txn::new().when(unchanged.collect::<Vec<_>>()).and_then(writes.collect::<Vec<_>>());
+        match (client.ask(WRITE, async |mut etcd| etcd.txn(txn.clone()).await).await?, batch) {
+            (Ok(answer), _) if answer.succeeded() => Ok(Answer::Written),
+            (Ok(_), _) => Ok(Answer::Conflicting),
+            (Err(status), [change]) if is_too_large(status.message()) => Box::pin(self.without_condition(change)).await,
+            (Err(status), _) if is_too_large(status.message()) => Ok(Answer::TooLarge),
+            (Err(status), _) => Err(client.refused(WRITE, &status)),
+        }
+    }
+
+    /// Other clients may have taken the room since it was checked. This is etcd's own test, but it raises no alarm.
+    async fn check_room(&self, client: &MemberClient, batch: &[&Difference<'_>]) -> Result<(), Failure> {
+        let size = view::status(client).await?.1.db_size.unsigned_abs();
+        let cost: usize = batch.iter().map(|change| PUT_COST + change.size()).sum();
+        if size + (cost as u64) < self.quota {
+            return Ok(());
+        }
+        let msg = format!(
+            "the database has grown to {size} bytes, and the next keys would exceed its quota of {}",
+            self.quota
+        );
+        Err(Failure::new(ErrorKind::Conflict, msg))
+    }
+
+    /// Writes a key that leaves no room for a condition in its request. The condition is checked before the write, and afterwards in the
+    /// history. If another client has written the key in between, it gets that state again.
+    async fn without_condition(&self, change: &Difference<'_>) -> Result<Answer, Failure> {
+        let (client, voters) = (self.live.client(), self.live.voters(self.view).await);
+        if mod_revision(read(&client, change.key, 0).await?.as_ref()) != change.read_at() {
+            return Ok(Answer::Conflicting);
+        }
+        let value = change.then.map(|then| (then.value.as_slice(), 0));
+        let revision = match set(&voters, change.key, value).await? {
+            Set::At(revision) => revision,
+            Set::Absent => return Ok(Answer::Conflicting),
+            Set::TooLarge => return Ok(Answer::TooLarge),
+        };
+        let replaced = read(&client, change.key, revision - 1).await?;
+        if mod_revision(replaced.as_ref()) == change.read_at() {
+            return Ok(Answer::Written);
+        }
+        if mod_revision(read(&client, change.key, 0).await?.as_ref()) == value.map_or(0, |_| revision) {
+            set(&voters, change.key, replaced.as_ref().map(|other| (other.value(), other.lease()))).await?;
+        }
+        Ok(Answer::Conflicting)
+    }
+}
+
+fn batches<'a, 'b>(mut rest: &'a [&'a Difference<'b>]) -> Vec<&'a [&'a Difference<'b>]> {
+    let mut batches = Vec::new();
+    while !rest.is_empty() {
+        let totals = rest.iter().take(OPERATIONS).scan(0, |bytes, change| {
+            *bytes += change.key.len() + change.size();
+            Some(*bytes)
+        });
+        let (batch, later) = rest.split_at(totals.take_while(|bytes| *bytes <= BYTES).count().max(1));
+        batches.push(batch);
+        rest = later;
+    }
+    batches
+}
+
+fn interrupted(failure: &Failure, written: usize, all: usize) -> Failure {
+    let msg =
+        format!("{failure}; {written} of {all} keys were written before, and the same command goes on with the rest");
+    Failure::new(failure.kind, msg).with("changed", written > 0)
+}
+
+fn is_too_large(message: &str) -> bool {
+    ["request is too large", "too many operations", "larger than max"].iter().any(|part| message.contains(part))
+}
+
+fn mod_revision(found: Option<&KeyValue>) -> i64 {
+    found.map_or(0, KeyValue::mod_revision)
+}
+
+/// A key at a revision; 0 stands for the current one.
+async fn read(client: &MemberClient, key: &[u8], revision: i64) -> Result<Option<KeyValue>, Failure> {
+    let get = async |etcd: Client| {
+        let options = GetOptions::new().with_revision(revision);
+        etcd.kv_client().max_decoding_message_size(usize::MAX).get(key, Some(options)).await
+    };
+    Ok(client.call("read a key", get).await?.take_kvs().pop())
+}
+
+/// What has become of a put or a deletion.
+enum Set {
+    At(i64),
+    /// There was nothing to delete.
+    Absent,
+    TooLarge,
+}
+
+/// Puts a value with its lease, or deletes the key, through the first member that accepts it. The ID of a request begins with that of its
+/// member, and counts towards its size. So the largest value that one member has accepted can be too large for another.
+async fn set(voters: &[MemberClient], key: &[u8], value: Option<(&[u8], i64)>) -> Result<Set, Failure> {
+    let request = async |mut etcd: Client| match value {
+        Some((value, lease)) => {
+            let answer = etcd.put(key, value, Some(PutOptions::new().with_lease(lease))).await?;
+            Ok(answer.header().map(ResponseHeader::revision))
+        }
+        None => {
+            let answer = etcd.delete(key, None).await?;
+            Ok(answer.header().map(ResponseHeader::revision).filter(|_| answer.deleted() > 0))
+        }
+    };
+    for client in voters {
+        match client.ask(WRITE, request).await? {
+            Ok(revision) => return Ok(revision.map_or(Set::Absent, Set::At)),
+            Err(status) if is_too_large(status.message()) => {}
+            Err(status) => return Err(client.refused(WRITE, &status)),
+        }
+    }
+    Ok(Set::TooLarge)
+}
+
+/// Whether a member accepts a put of this size. It is asked to keep the lease of a key that does not exist, which it rejects after it has
+/// checked the size.
+async fn is_accepted(voters: &[MemberClient], size: usize) -> Result<bool, Failure> {
+    let key = format!("{PREFIX}absent");
+    // The option takes two bytes.
+    let field = size - field_size(key.len()) - 2;
+    let value = vec![0; field - (field_size(field) - field)];
+    let put = async |mut etcd: Client| {
+        etcd.put(key.clone(), value.clone(), Some(PutOptions::new().with_ignore_lease())).await
+    };
+    for client in voters {
+        if !client.ask("try the size of a key", put).await?.is_err_and(|status| is_too_large(status.message())) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The size of the protobuf message that writes only this key.
+fn request_size(change: &Difference<'_>) -> usize {
+    field_size(change.key.len()) + change.then.map_or(0, |then| field_size(then.value.len()))
+}
+
+/// A field has a tag, its length in groups of seven bits, and its bytes.
+fn field_size(length: usize) -> usize {
+    2 + length.checked_ilog(128).unwrap_or(0) as usize + length
+}
