@@ -19,7 +19,7 @@ steps:
       etcd_backup_copy_to: [{path: /srv/copies, anywhere: true}]
       etcd_defrag_schedule: '2199-01-01'
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
-    unaudited: it is not complete
+    unscheduled: [backup, defrag, metrics]
 
   - name: Members without node_exporter, and a monitoring host without a server, are refused
     playbook: etcd-monitor.yml
@@ -41,17 +41,26 @@ steps:
   - name: One run sets everything up, and keeps the user's configuration
     playbook: etcd-monitor.yml
     predicted: true
+    unscheduled: [backup, defrag]
     says:
-      - "prometheus.service watches etcd: 6 targets are up, 41 alerts are loaded"
+      - "prometheus.service watches etcd: 6 targets are up, 42 alerts are loaded"
       - "victoria-metrics.service watches etcd: 6 targets are up"
-      - "vmalert.service watches etcd: 41 alerts are loaded"
+      - "vmalert.service watches etcd: 42 alerts are loaded"
     proves: on etcd-4 sed '/# BEGIN quorum/,/# END quorum/d' {{ config }} | cmp - {{ bed_dir }}/own-config
+
+  - name: A copy of the controller's files with another CA is refused
+    prepare: ca {{ bed_dir }}/stale
+    playbook: etcd-monitor.yml
+    args: [-e, "etcd_pki_dir={{ bed_dir }}/stale"]
+    fails: true
+    recap: 0
+    says: [its members would reject the monitoring servers]
 
   - name: A second run changes nothing
     playbook: etcd-monitor.yml
     leaves: []
     recap: 0
-    unaudited: it changes nothing
+    unscheduled: [backup, defrag]
 
   - name: With etcd 3.5, all metrics exist, and all panels have data
     prepare: |
@@ -66,13 +75,11 @@ steps:
 
   - name: A rolling restart fires nothing
     set: {etcd_heartbeat_interval: 110}
-    unaudited: the upgrades are audited
     proves: "{{ watch }} silent"
 
   - name: Nor does the upgrade to 3.6, which has the same metrics
     set: {etcd_install_method: archive, etcd_version: '3.6'}
     playbook: etcd-upgrade.yml
-    unaudited: the next one is audited
     proves: "{{ complete }}"
 
   - name: Nor that to 3.7
@@ -84,12 +91,13 @@ steps:
   - name: A member that leaves takes its targets and its metrics with it
     playbook: etcd-rm.yml
     args: [-l, "{{ addresses[2] }}", --skip-tags, etcd_pause]
-    unaudited: the inventory still has it
     proves: |
+      members 1 2
       await {{ watch }} up 4
       test -z "$(on etcd-3 find /var/lib/prometheus /etc/systemd/system -name 'etcd*')"
 
   - name: A member that joins gets both
+    prepare: members 1 2 3
     args: [-l, "{{ addresses[2] }}", -e, etcd_init=existing]
     proves: |
       await {{ watch }} up 6
@@ -99,7 +107,6 @@ steps:
     prepare: sed -i /^infra:/d {{ bed_dir }}/inventory.yml
     playbook: etcd-monitor.yml
     leaves: []
-    unaudited: it changes no host
     proves: |
       tar --create --directory {{ bed_dir }}/files monitoring | on etcd-4 tar --extract --directory /srv
       on etcd-4 systemd-run --quiet prometheus --config.file=/srv/monitoring/prometheus.yml --web.listen-address=:9091 --storage.tsdb.path=/srv/tsdb

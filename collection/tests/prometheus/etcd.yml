@@ -95,6 +95,7 @@ tests:
     interval: 1m
     input_series:
       - {series: 'etcd_server_leader_changes_seen_total{cls="main", ins="main-1"}', values: 1x40 2x5 3x5 4x5 5x10 6+1x10}
+      - {series: 'process_start_time_seconds{cls="main", ins="main-1", job="etcd"}', values: 0x80}
     promql_expr_test:
       - expr: *firing
         eval_time: 65m
@@ -256,6 +257,25 @@ tests:
         eval_time: 95m
         exp_samples:
           - {labels: '{alertname="EtcdLeaderChanges", severity="warning", cluster="main"}', value: 1}
+
+  - name: Members restart three times; then the host of one is off
+    interval: 1m
+    input_series:
+      - {series: 'etcd_server_leader_changes_seen_total{cls="main", ins="main-1"}', values: 1x39 2 1 2 1 2 1 2 2 stale}
+      - {series: 'process_start_time_seconds{cls="main", ins="main-1", job="etcd"}', values: 0x40 2460x1 2580x1 2700x2 stale}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 50m, exp_samples: []}
+
+  - name: One comparison of hashes fails, and later all do
+    interval: 1m
+    input_series:
+      - {series: 'etcd_status_hashes_compared{cluster="main", member="main-1"}', values: 1x9 0x59 1x9 0x120}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 69m, exp_samples: []}
+      - expr: *firing
+        eval_time: 180m
+        exp_samples:
+          - {labels: '{alertname="EtcdDataNotCompared", severity="warning", cluster="main"}', value: 1}
 
   - name: A disk stalls
     interval: 1m

@@ -76,9 +76,10 @@ etcd:
 
   - name: EtcdLeaderChanges
     # Not by members that have started meanwhile: they count the leader that they find as a change, and restarts move it on purpose.
+    # Nor by those that are down, which may have started just before.
     expr: >-
       max by (cls) (increase(etcd_server_leader_changes_seen_total{@cls}[30m])
-      unless on (cls, ins) (time() - process_start_time_seconds{job="etcd", @cls} < 1800)) >= @threshold
+      and on (cls, ins) (time() - process_start_time_seconds{job="etcd", @cls} >= 1800)) >= @threshold
     threshold: 5
     unit: changes in 30 minutes
     severity: warning
@@ -286,6 +287,14 @@ etcd-status:
     severity: critical
     summary: The members of etcd cluster {{ $labels.cluster }} have different data
     description: *recover
+
+  - name: EtcdDataNotCompared
+    expr: min by (cluster) (etcd_status_hashes_compared{@cluster}) == 0
+    # So that one failure among hourly comparisons is no alert.
+    for: 90m
+    severity: warning
+    summary: The data of the members of etcd cluster {{ $labels.cluster }} cannot be compared
+    description: 'A difference would not be noticed. To compare it now, and see why that fails: @run.etcd_recover @limit --check --diff'
 
   - name: EtcdLoginsUnsafe
     expr: min by (cluster) (etcd_status_logins_safe{@cluster}) == 0

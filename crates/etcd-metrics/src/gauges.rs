@@ -73,6 +73,9 @@ impl File<'_> {
         self.one("voters_serving", "The voters that serve.", voters().filter(|member| member.healthy).count());
         let age = memory.learners.values().min().map_or(0, |since| (now - since).max(0));
         self.one("learner_age_seconds", "For how long a learner has waited for its promotion.", age);
+        if let Some(compared) = memory.hashes_compared {
+            self.flag("hashes_compared", "Whether the last comparison of the members' hashes had a result.", compared);
+        }
         if let Some(agree) = memory.hashes_agree {
             self.flag("hashes_agree", "Whether all members had the same hash of their keys.", agree);
         }

@@ -18,6 +18,8 @@ pub(crate) struct Memory {
     checked_at: i64,
     /// `None` if another host compares them.
     pub hashes_agree: Option<bool>,
+    /// Whether the last comparison had a result. `None` if another host compares them.
+    pub hashes_compared: Option<bool>,
     /// Whether a user could log in with an empty password.
     pub has_empty_password: bool,
 }
@@ -53,7 +55,7 @@ impl Memory {
         let leads = live.local_member.as_ref().is_some_and(|own| live.leader.as_ref() == Some(&own.id));
         let hashes = is_time && leads || self.hashes_agree == Some(false);
         if is_time && !hashes {
-            self.hashes_agree = None;
+            (self.hashes_agree, self.hashes_compared) = (None, None);
         }
         let extent = Extent { hashes, logins: is_time || self.has_empty_password };
         (extent != Extent::default()).then_some(extent)
@@ -61,7 +63,11 @@ impl Memory {
 
     /// Notes their results. A check that has failed keeps its last result, and waits for its next time, because it may overload a member.
     pub(crate) fn note_checks(&mut self, facts: &Facts, extent: Extent, now: i64) {
-        if let Some(hashes) = facts.cluster.as_ref().and_then(|live| live.hashes.as_ref()) {
+        let hashes = facts.cluster.as_ref().and_then(|live| live.hashes.as_ref());
+        if extent.hashes {
+            self.hashes_compared = Some(hashes.is_some());
+        }
+        if let Some(hashes) = hashes {
             self.hashes_agree = Some(BTreeSet::from_iter(hashes.members.values()).len() < 2);
         }
         if let Some(logins) = facts.logins.as_ref().and_then(Fact::known) {

@@ -18,8 +18,13 @@ pub(crate) fn directory() -> Result<PathBuf, String> {
     let given = daemon.flags(FLAG).into_iter().find(|directory| !directory.is_empty() && !directory.contains('*'));
     let directory =
         given.or_else(|| (daemon.program == DEBIAN).then(|| "/var/lib/prometheus/node-exporter".to_owned()));
-    let directory = directory
-        .ok_or_else(|| format!("{} reads no text files: start it with --{FLAG}=/var/lib/node_exporter", daemon.unit))?;
+    let directory = directory.ok_or_else(|| {
+        format!(
+            "{} reads no text files: create /var/lib/node_exporter, and start it with --{FLAG}=/var/lib/node_exporter (with Pigsty, add that \
+             to node_exporter_options)",
+            daemon.unit
+        )
+    })?;
     Ok(daemon.directory.join(directory))
 }
 

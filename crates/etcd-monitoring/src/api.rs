@@ -1,8 +1,10 @@
 //! Asks a server about its targets and rules. Prometheus and VictoriaMetrics answer alike.
 
 use crate::jobs::{MEMBERS, NODES};
+use crate::loaded;
 use etcd_facts::Monitored;
 use etcd_http::Client;
+use jiff::Timestamp;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fmt::{self, Display, Formatter};
@@ -11,13 +13,16 @@ use std::time::{Duration, Instant};
 /// The prefixes of the servers' metrics about the configuration that we change.
 const SERVERS: [&str; 3] = ["prometheus", "vm_promscrape", "vmalert"];
 
+/// The pause between two questions.
+const POLL: Duration = Duration::from_millis(500);
+
 /// What a server has to report.
 #[derive(Debug, Default)]
 pub(crate) struct Expected {
     /// The labels `job`, `cls` and `ins` of each target.
     targets: Vec<[String; 3]>,
     /// Each alert, with its group.
-    alerts: Vec<(String, String)>,
+    alerts: Vec<(String, Value)>,
 }
 
 /// How a server has answered, if nothing is wrong.
@@ -37,7 +42,7 @@ impl Expected {
 
     pub(crate) fn add_rules(&mut self, text: &str) {
         let file = Value::from(etcd_config::file::parse(text).unwrap_or_default());
-        self.alerts.extend(rules(&file).map(|(group, rule)| (group.to_owned(), word(&rule["alert"]).to_owned())));
+        self.alerts.extend(rules(&file).map(|(group, rule)| (group.to_owned(), rule.clone())));
     }
 }
 
@@ -49,20 +54,27 @@ impl Display for Expected {
     }
 }
 
-/// Asks until the server has all, or the time is over. Fails with what is wrong then.
-pub(crate) fn wait(url: &str, expected: &Expected, deadline: Instant) -> Result<Answer, Vec<String>> {
+/// Asks until the server has scraped and evaluated all `since` that time, or the time is over. Fails with what is wrong then.
+pub(crate) fn wait(url: &str, expected: &Expected, since: Timestamp, deadline: Instant) -> Result<Answer, Vec<String>> {
+    until(deadline, || ask(url, expected, since))
+}
+
+/// Repeats a question until its answer is no error, or the time is over.
+pub(crate) fn until<T, E>(deadline: Instant, ask: impl Fn() -> Result<T, E>) -> Result<T, E> {
     loop {
-        // First, because a reload takes a moment.
-        std::thread::sleep(Duration::from_millis(500));
-        match ask(url, expected) {
-            Err(_) if Instant::now() < deadline => {}
+        match ask() {
+            Err(_) if Instant::now() < deadline => std::thread::sleep(POLL),
             result => return result,
         }
     }
 }
 
-fn ask(url: &str, expected: &Expected) -> Result<Answer, Vec<String>> {
-    let client = Client::new(Duration::from_secs(5), Duration::from_secs(20));
+pub(crate) fn client() -> Client {
+    Client::new(Duration::from_secs(5), Duration::from_secs(20))
+}
+
+fn ask(url: &str, expected: &Expected, since: Timestamp) -> Result<Answer, Vec<String>> {
+    let client = client();
     let get = |path: &str| {
         client
             .get_blocking(&format!("{url}{path}"))
@@ -86,17 +98,18 @@ fn ask(url: &str, expected: &Expected) -> Result<Answer, Vec<String>> {
     let (mut problems, mut warnings) = (Vec::new(), Vec::new());
     if !expected.targets.is_empty() {
         let found = data("/api/v1/targets?state=active")?;
-        problems.extend(expected.targets.iter().filter_map(|labels| target_problem(&found, labels)));
+        problems.extend(expected.targets.iter().filter_map(|labels| target_problem(&found, labels, since)));
     }
     if !expected.alerts.is_empty() {
         let found = data("/api/v1/rules")?;
-        problems.extend(expected.alerts.iter().find_map(|(group, name)| rule_problem(&found, group, name)));
+        problems.extend(expected.alerts.iter().find_map(|(group, rule)| rule_problem(&found, group, rule, since)));
+        problems.extend(removed_rule(&found, expected));
         warnings.extend(other_copies(&found, expected));
     }
     if problems.is_empty() { Ok(Answer::Fine(warnings)) } else { Err(problems) }
 }
 
-fn target_problem(found: &Value, wanted: &[String; 3]) -> Option<String> {
+fn target_problem(found: &Value, wanted: &[String; 3], since: Timestamp) -> Option<String> {
     let [job, _, member] = wanted;
     let what = if job == NODES { format!("node_exporter of {member}") } else { format!("member {member}") };
     let has_labels = |target: &&Value| {
@@ -107,22 +120,43 @@ fn target_problem(found: &Value, wanted: &[String; 3]) -> Option<String> {
     };
     let cause =
         Some(word(&target["lastError"])).filter(|error| !error.is_empty()).unwrap_or("it has not been scraped yet");
-    (target["health"] != "up").then(|| format!("{what} is down ({cause})"))
+    if target["health"] != "up" {
+        return Some(format!("{what} is down ({cause})"));
+    }
+    (!is_after(&target["lastScrape"], since)).then(|| format!("it has not scraped {what} since its files were written"))
 }
 
-fn rule_problem(found: &Value, group: &str, name: &str) -> Option<String> {
+fn rule_problem(found: &Value, group: &str, written: &Value, since: Timestamp) -> Option<String> {
+    let name = word(&written["alert"]);
     match rules(found).find(|(own, rule)| *own == group && rule["name"] == name) {
         None => Some(format!("it has not loaded the alert {name} of group {group}")),
+        Some((_, rule)) if !loaded::is_same(rule, written) => Some(format!("it still has the former alert {name}")),
         Some((_, rule)) if rule["health"] == "err" => {
             Some(format!("it cannot evaluate {name} ({})", word(&rule["lastError"])))
+        }
+        Some((_, rule)) if !is_after(&rule["lastEvaluation"], since) => {
+            Some(format!("it has not evaluated {name} since its files were written"))
         }
         Some(_) => None,
     }
 }
 
+/// A rule in one of our groups that its file no longer has.
+fn removed_rule(found: &Value, expected: &Expected) -> Option<String> {
+    let (_, rule) = rules(found).find(|(group, rule)| {
+        let mut written = expected.alerts.iter().filter(|(own, _)| own == group).peekable();
+        written.peek().is_some() && written.all(|(_, written)| written["alert"] != rule["name"])
+    })?;
+    Some(format!("it still has the alert {}", word(&rule["name"])))
+}
+
+fn is_after(time: &Value, since: Timestamp) -> bool {
+    word(time).parse::<Timestamp>().is_ok_and(|time| time >= since)
+}
+
 /// Files that have our alerts for all clusters.
 fn other_copies(found: &Value, expected: &Expected) -> Vec<String> {
-    let is_ours = |rule: &Value| expected.alerts.iter().any(|(_, name)| rule["name"] == **name);
+    let is_ours = |rule: &Value| expected.alerts.iter().any(|(_, written)| rule["name"] == written["alert"]);
     let groups = list(&found["groups"])
         .filter(|group| !word(&group["name"]).contains('/') && list(&group["rules"]).any(is_ours));
     let files: BTreeSet<&str> = groups.map(|group| word(&group["file"])).collect();
@@ -137,10 +171,29 @@ fn rules(groups: &Value) -> impl Iterator<Item = (&str, &Value)> {
     list(&groups["groups"]).flat_map(|group| list(&group["rules"]).map(|rule| (word(&group["name"]), rule)))
 }
 
-fn list(value: &Value) -> impl Iterator<Item = &Value> {
+pub(crate) fn list(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
 
-fn word(value: &Value) -> &str {
+pub(crate) fn word(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_scrape_from_before_the_change_does_not_count() {
+        let labels = json!({ "job": "etcd", "cls": "main", "ins": "main-1" });
+        let found = json!({ "activeTargets": [{ "labels": labels, "health": "up", "lastScrape": "2026-01-02T10:00:00.5+01:00" }] });
+        let problem =
+            |since: &str| target_problem(&found, &["etcd", "main", "main-1"].map(String::from), since.parse().unwrap());
+        assert_eq!(problem("2026-01-02T09:00:00Z"), None);
+        assert_eq!(
+            problem("2026-01-02T09:00:01Z").unwrap(),
+            "it has not scraped member main-1 since its files were written"
+        );
+    }
 }

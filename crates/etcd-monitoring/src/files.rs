@@ -1,7 +1,7 @@
 //! The files that no server has to reload: the targets and the dashboard.
 
 use crate::Params;
-use ansible_protocol::{Context, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Object, Outcome};
 use nix::unistd::{getegid, geteuid};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -26,6 +26,15 @@ fn has_grafana(params: &Params) -> bool {
     params.dir.is_none() && Path::new(PROVIDERS).is_dir()
 }
 
+fn target(params: &Params, file: &Object) -> Option<PathBuf> {
+    Some(params.targets_dir().join(Path::new(file.get("path")?.as_str()?).file_name()?))
+}
+
+/// The files with the members' targets.
+pub(crate) fn targets(params: &Params) -> impl Iterator<Item = PathBuf> {
+    params.targets.iter().filter_map(|file| target(params, file))
+}
+
 pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome, Failure> {
     if !params.create {
         return Ok(Outcome::new(false));
@@ -36,11 +45,8 @@ pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome, Failu
         own(&targets_dir, json!({ "preserve": true })),
         own(&dashboards, json!({})),
     ];
-    let target = |file: &ansible_protocol::Object| {
-        let name = Path::new(file.get("path")?.as_str()?).file_name()?;
-        Some(own(&targets_dir.join(name), json!(file)))
-    };
-    let mut files: Vec<Value> = params.targets.iter().filter_map(target).collect();
+    let mut files: Vec<Value> =
+        params.targets.iter().filter_map(|file| Some(own(&target(params, file)?, json!(file)))).collect();
     if params.dir.is_some() {
         let left = left(params, &targets_dir, &files);
         files.extend(left.iter().map(|path| json!({ "path": path, "state": "absent" })));

@@ -38,6 +38,8 @@ impl Jobs<'_> {
         let mut entry = self.entry(NODES, &[address]);
         entry.value.take_if(|_| port == 0);
         if let Some(job) = &mut entry.value {
+            // VictoriaMetrics would rename our labels cluster and member if the server has external labels of those names.
+            job["honor_labels"] = json!(true);
             job["params"] = json!({ "collect[]": ["textfile", "time"] });
             job["metric_relabel_configs"] =
                 json!([{ "source_labels": ["__name__"], "regex": "etcd_.+|node_time_seconds", "action": "keep" }]);

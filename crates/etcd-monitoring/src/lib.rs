@@ -12,8 +12,12 @@ mod entries;
 mod files;
 /// The scrape jobs.
 mod jobs;
+/// Whether a loaded rule is the one in its file.
+mod loaded;
 /// What one server needs.
 mod plan;
+/// The series that the rules select.
+mod series;
 /// The servers that run on the host.
 mod server;
 /// Their validators.
@@ -43,6 +47,8 @@ pub struct Params {
     dir: Option<PathBuf>,
     /// Whether to set up what is missing. Otherwise only existing jobs follow their cluster.
     create: bool,
+    /// Whether the members export their status.
+    status: bool,
     /// In seconds.
     timeout: u64,
 }
@@ -106,15 +112,20 @@ fn add(outcome: &mut Outcome, part: Outcome) {
 
 /// Waits until each server reports that the targets are up and the rules are loaded. Returns a line about each.
 fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<Vec<String>, Failure> {
-    // Prometheus takes up to five seconds for new targets, and then up to one interval for their first scrape.
+    // Prometheus takes up to five seconds for new targets, then up to one interval for their first scrape, and one for the rules.
     let interval = params.clusters.values().map(|cluster| cluster.interval).max().unwrap_or_default();
-    let deadline = Instant::now() + Duration::from_secs(params.timeout + interval);
+    let deadline = Instant::now() + Duration::from_secs(params.timeout + 2 * interval);
     let names: Vec<&str> = params.clusters.keys().map(String::as_str).collect();
     let mut report = Vec::new();
     for plan in plans {
         let Some(url) = &plan.server.url else { continue };
         let unit = &plan.server.name;
-        match api::wait(url, &plan.expected, deadline) {
+        let changed_at = plan.changed_at(params);
+        let answer = api::wait(url, &plan.expected, changed_at, deadline).and_then(|answer| {
+            outcome.warnings.extend(series::wait(plan.server, params, changed_at, deadline)?);
+            Ok(answer)
+        });
+        match answer {
             Ok(api::Answer::Fine(warnings)) => {
                 outcome.warnings.extend(warnings.into_iter().map(|warning| format!("{unit} {warning}")));
                 report.push(format!("{unit} watches {}: {}", listed(&names), plan.expected));
@@ -144,7 +155,7 @@ mod tests {
         let target =
             |member| json!({ "path": format!("/t/{member}.yml"), "content": format!("- labels:\n    cls: {name}\n") });
         let targets: Vec<Value> = members.iter().map(target).collect();
-        let params = json!({ "clusters": { name: cluster }, "targets": targets, "targets_dir": "/t", "dir": dir, "create": true, "timeout": 1 });
+        let params = json!({ "clusters": { name: cluster }, "targets": targets, "targets_dir": "/t", "dir": dir, "create": true, "status": false, "timeout": 1 });
         run(serde_json::from_value(params).unwrap(), &Context::default())?;
         Ok(entries::read(&std::fs::read_to_string(dir.join("prometheus.yml")).unwrap()).unwrap().into())
     }

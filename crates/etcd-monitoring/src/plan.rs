@@ -2,15 +2,16 @@
 
 use crate::api::Expected;
 use crate::entries::{self, Entry};
-use crate::files::own;
+use crate::files::{self, own};
 use crate::jobs::{self, Jobs};
 use crate::server::Server;
 use crate::{Params, validate};
-use ansible_protocol::{Context, Diff, Failure, Object, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Object, Outcome, clock};
 use etcd_advice::{Findings, Refusal, refusal};
 use etcd_alerts::Scope;
 use etcd_facts::Monitored;
 use etcd_host::files::{existing, write_atomic};
+use jiff::{SignedDuration, Timestamp};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, getegid, geteuid};
 use serde_json::{Value, json};
@@ -24,6 +25,8 @@ pub(crate) struct Plan<'a> {
     pub certificates: Vec<Object>,
     /// The directories above all its certificates.
     directories: Vec<PathBuf>,
+    /// The CAs and certificates with which it scrapes.
+    client_files: Vec<PathBuf>,
     /// The new content of its configuration file, if that changes.
     config: Option<String>,
     /// Only of our entries, because the rest may have passwords.
@@ -40,6 +43,7 @@ impl<'a> Plan<'a> {
             server,
             certificates: Vec::new(),
             directories: Vec::new(),
+            client_files: Vec::new(),
             config: None,
             diff: Vec::new(),
             rules: Vec::new(),
@@ -110,6 +114,7 @@ impl<'a> Plan<'a> {
                 members.value = None;
             } else if params.create || present.is_some() {
                 let files = self.client_files(params, name, cluster)?;
+                self.client_files.extend(files.iter().flatten().cloned());
                 members =
                     jobs.members(files.map(|files| files.map(|file| shown(&file).display().to_string())).as_ref());
             }
@@ -160,6 +165,17 @@ impl<'a> Plan<'a> {
         }
         self.directories = vec![all, own];
         Ok(Some(files))
+    }
+
+    /// When the last of the files was written that the server reads for these clusters. What it did before shows nothing.
+    pub(crate) fn changed_at(&self, params: &Params) -> Timestamp {
+        let rules = self.server.rules.iter().flat_map(|rules| params.clusters.keys().map(|name| rules.file(name)));
+        let files =
+            self.client_files.iter().chain(&self.server.config).cloned().chain(rules).chain(files::targets(params));
+        let times = files.filter_map(|file| Timestamp::try_from(file.metadata().ok()?.modified().ok()?).ok());
+        // A copied file may have a time of another clock.
+        let now = clock::now();
+        times.filter(|time| *time <= now + SignedDuration::from_secs(1)).max().unwrap_or_default()
     }
 
     /// The file that says that a reload is due. It outlasts a run that is killed between the writes and the reload.

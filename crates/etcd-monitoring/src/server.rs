@@ -96,6 +96,21 @@ impl Server {
         })
     }
 
+    /// The beginning of the URLs that answer queries as its rules make them. `None` for an agent, and for a source that needs TLS.
+    pub(crate) fn queries(&self) -> Option<String> {
+        let daemon = self.daemon.as_ref()?;
+        match daemon.program.trim_end_matches("-prod") {
+            "prometheus" => self.url.clone().filter(|_| self.rules.is_some()),
+            "victoria-metrics" => self.url.clone(),
+            "vmalert" => {
+                let source = flags(daemon, "datasource.url").pop()?;
+                (source.starts_with("http://") && !source.contains(['@', '?']))
+                    .then(|| source.trim_end_matches('/').to_owned())
+            }
+            _ => None,
+        }
+    }
+
     /// Its unit without the type, for the names of files.
     pub(crate) fn stem(&self) -> &str {
         self.name.trim_end_matches(".service")

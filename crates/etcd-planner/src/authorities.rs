@@ -68,6 +68,29 @@ impl<'a> ForeignCertificates<'a> {
     }
 }
 
+/// Refuses to certify clients with another CA than that of the members that serve, as with an old copy of the controller's files. Runs that
+/// change the CA have their own checks.
+pub(crate) fn not_of_the_members(
+    cluster: &Cluster,
+    observed: &BTreeMap<&str, Observed>,
+    clients: &str,
+) -> Option<Refusal> {
+    let forces = [Force::ForeignCa, Force::NewCa, Force::RenewCa];
+    if cluster.rotates || cluster.members.iter().any(|member| forces.iter().any(|force| member.is_forced(*force))) {
+        return None;
+    }
+    let foreign = ForeignCertificates::of(cluster, observed).trusted_there();
+    let hosts = foreign.hosts();
+    let serving: Vec<&str> = observed.iter().filter(|(_, host)| host.serving).map(|(host, _)| *host).collect();
+    if serving.is_empty() || !serving.iter().all(|host| hosts.contains(host)) {
+        return None;
+    }
+    let (first, _) = foreign.0.first()?;
+    Some(refusal!(ForeignCa, cluster.name, converge = Playbook::Etcd;
+        "the certificates of cluster {} were issued by another CA, {}, than {} in {}, so its members would reject {clients}: put their CA there, or set etcd_pki_dir to its directory; if you are changing the CA, finish that first with {converge}",
+        cluster.name, foreign.issuers(), first.authority.as_ref()?.description, first.ca_dir))
+}
+
 /// Whether members trust this CA by the files in the directory. `None` without a CA there, or one that cannot be used, which was
 /// reported before.
 fn is_trusted(member: &Member, issuer: &Issuer) -> Option<bool> {

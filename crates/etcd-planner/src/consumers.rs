@@ -4,6 +4,7 @@
 mod ending;
 
 use crate::answers::Answers;
+use crate::authorities;
 use crate::observed::{LiveMember, Observed, read};
 use ansible_protocol::Failure;
 use ending::{Ending, Leaving, Moving};
@@ -122,10 +123,13 @@ impl Plan<'_> {
         self.deletes_users = false;
     }
 
+    fn certifies(&self) -> bool {
+        self.due.iter().any(|due| due.certify) || self.controller.iter().any(|place| place.certified)
+    }
+
     /// The refusal to certify applications with a new authority.
     fn without_authority(&self, name: &str, missing: &[String]) -> Option<Refusal> {
-        let certifies = self.due.iter().any(|due| due.certify) || self.controller.iter().any(|place| place.certified);
-        (certifies && !missing.is_empty()).then(|| {
+        (self.certifies() && !missing.is_empty()).then(|| {
             refusal!(CaMissing, name;
                 "{} has no certificate authority, and the applications of cluster {name} need certificates of the one that the members have: copy its ca.key and ca.crt there, and run the same command again",
                 missing.join(", "))
@@ -223,6 +227,8 @@ fn decide<'a>(
         return ending.change_port(seen, plan);
     }
     let unsigned = plan.without_authority(name, &request.missing_authorities).filter(|_| !check_mode);
+    let foreign = authorities::not_of_the_members(ending.cluster, seen, "the applications");
+    let unsigned = unsigned.or(foreign.filter(|_| plan.certifies()));
     if request.leaving.is_empty() {
         if unsigned.is_some() {
             plan.update_none();

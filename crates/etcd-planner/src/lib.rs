@@ -33,6 +33,8 @@ mod live;
 mod logins;
 /// Maintenance.
 mod maintenance;
+/// Setting up monitoring.
+mod monitoring;
 /// Members with a new address.
 mod moved;
 /// The facts of hosts and clusters.
@@ -65,6 +67,8 @@ mod steps;
 mod takeover;
 /// Upgrades.
 mod upgrade;
+/// Keys that no snapshot holds.
+mod v2;
 /// The order of restarts.
 mod waves;
 
@@ -138,6 +142,11 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             backups::check(&request, &mut findings);
             findings.report()?;
             Outcome::new(false).with("unmanaged", hosts::unmanaged(&request.observed))
+        }
+        Params::Monitor(request) => {
+            monitoring::check(&request, &mut findings);
+            findings.report()?;
+            Outcome::new(false)
         }
         Params::Consumers(request) => {
             let plans = consumers::plan(&request, context.check_mode, &mut findings);

@@ -2,8 +2,8 @@
 
 use crate::answers::Answers;
 use crate::{
-    backups, catalogue, consumers, fetching, keys, maintenance, perf, preflight, recovery, removal, restoring, status,
-    takeover, upgrade,
+    backups, catalogue, consumers, fetching, keys, maintenance, monitoring, perf, preflight, recovery, removal,
+    restoring, status, takeover, upgrade,
 };
 use ansible_protocol::Object;
 use etcd_facts::{Cluster, Steps};
@@ -43,6 +43,8 @@ pub enum Params {
     Preflight(preflight::Input),
     /// Check that backups can be set up.
     Backup(backups::Request),
+    /// Check that monitoring can be set up.
+    Monitor(monitoring::Request),
     /// Plan the updates of applications.
     Consumers(consumers::Request),
     /// Choose the newest snapshots, to fetch them or to run drills.
@@ -71,6 +73,7 @@ impl Params {
             | Self::Perf(perf::Input { clusters, .. })
             | Self::Preflight(preflight::Input { clusters, .. })
             | Self::Backup(backups::Request { clusters, .. })
+            | Self::Monitor(monitoring::Request { clusters, .. })
             | Self::Consumers(consumers::Request { clusters, .. })
             | Self::Catalogue(catalogue::Request { clusters, .. })
             | Self::Keys(keys::Request { clusters, .. })

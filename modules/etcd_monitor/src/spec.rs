@@ -7,7 +7,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     summary: "Configures Prometheus and VictoriaMetrics for etcd clusters",
     description: &[
         "Finds the services of the host that run Prometheus, VictoriaMetrics, vmagent or vmalert, and gives them targets, scrape jobs and rules. It writes the dashboard for Grafana too.",
-        "It adds marked entries to their configuration, validates that before it reloads them, and waits until they report that the targets are up.",
+        "It adds marked entries to their configuration, validates that before it reloads them, and waits until they have scraped the targets and evaluated the rules since the last change.",
     ],
     options: &[
         Opt::new(
@@ -31,7 +31,13 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             &["With V(false), only existing jobs are updated: their certificates, TLS, and O(targets_dir)."],
         )
         .default(Default::Bool(true)),
-        Opt::new("timeout", Kind::Int, &["Seconds to wait for the targets, in addition to one scrape interval."])
+        Opt::new(
+            "status",
+            Kind::Bool,
+            &["Whether the members export their status with M(quorum.etcd.etcd_metrics). Then the servers must have it too."],
+        )
+        .default(Default::Bool(false)),
+        Opt::new("timeout", Kind::Int, &["Seconds to wait for the targets, in addition to two scrape intervals."])
             .default(Default::Int(60)),
     ],
     fragments: &[],

@@ -1,11 +1,27 @@
 ---
-- name: Refuse a cluster that has not been created
-  ansible.builtin.fail:
-    msg: >-
-      there is no CA in {{ _etcd_inventory.missing_authorities | join(', ') }}: create the cluster with the playbook quorum.etcd.etcd first,
-      or set etcd_pki_dir to the directory of its CA. Nothing was changed on any host.
-  when: _etcd_inventory.monitoring.clusters.values() | selectattr('tls') | rejectattr('files') | map(attribute='certificate') | select
-    | selectattr('ca_dir', 'in', _etcd_inventory.missing_authorities) | list | length > 0
+- name: Inspect the certificate of the member
+  quorum.etcd.etcd_info:
+    binary: "{{ _etcd_member.binary }}"
+    endpoints: "{{ _etcd_member.endpoints }}"
+    data_dir: "{{ _etcd_member.data_dir }}"
+    wal_dir: "{{ _etcd_member.wal_dir }}"
+    cluster: false
+    ca_cert: "{{ _etcd_member.ca_cert }}"
+    client_cert: "{{ _etcd_member.client_cert }}"
+    client_key: "{{ _etcd_member.client_key }}"
+  # The other members show the CA as well.
+  ignore_unreachable: true
+  register: _etcd_monitor_observed
+
+- name: Refuse a CA that is missing, or not that of the members
+  quorum.etcd.etcd_plan:
+    state: monitor
+    clusters: "{{ _etcd_inventory.clusters }}"
+    monitored: "{{ _etcd_inventory.monitoring.clusters }}"
+    read: {observed: _etcd_monitor_observed}
+  delegate_to: localhost
+  connection: local
+  become: false
   run_once: true
 
 - name: Inspect the servers

@@ -49,6 +49,7 @@
     - name: Install the timer that exports the status of the member
       quorum.etcd.etcd_metrics:
         state: present
+      register: _etcd_monitor_timer
       tags: [etcd_metrics]
 
     - name: Configure the servers

@@ -37,6 +37,18 @@ fn an_expired_authority_is_named_with_the_command_that_renews_it() {
 }
 
 #[test]
+fn monitoring_servers_are_certified_only_by_the_ca_of_the_members() {
+    let run = Run::on("healthy");
+    run.monitor().accepted();
+    write_authority(&run.path("ca"), |_| ());
+    // As the hosts report it for a CA with another key.
+    let stale = run.edit(|_, facts| facts["certificate_request"] = serde_json::Value::Null);
+    stale.monitor().refused(&[Code::ForeignCa], &["would reject the monitoring servers", "put their CA there"]);
+    fs::remove_dir_all(run.path("ca")).unwrap();
+    run.monitor().refused(&[Code::CaMissing], &["there is no CA in", "set etcd_pki_dir"]);
+}
+
+#[test]
 fn an_authority_for_servers_only() {
     let run = Run::on("fresh");
     write_authority(&run.path("ca"), |params| params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth]);

@@ -137,6 +137,13 @@ impl Run {
     }
 
     /// A variable as a task with `run_once` sees it.
+    /// `etcd-monitor.yml`
+    pub(crate) fn monitor(&self) -> Result<Outcome, Failure> {
+        let inventory = self.with(json!({ "role": "etcd_monitor" })).inventory()?.values;
+        let options = json!({ "state": "monitor", "monitored": inventory["monitoring"]["clusters"] });
+        plan(&inventory, self.registered(&self.play_hosts(), "host"), &options)
+    }
+
     fn variable(&self, name: &str) -> &Value {
         &self.hosts[&self.play_hosts()[0]][name]
     }
