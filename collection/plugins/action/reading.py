@@ -95,8 +95,8 @@ class ActionModule(Native):
 
     @staticmethod
     def _settings(variables: Mapping[str, object], prefix: str) -> list[str]:
-        """The names with this prefix, except those of registered results."""
-        found = {name: variables[name] for name in variables if name.startswith(prefix)}
+        """The names with this prefix in any case, except those of registered results."""
+        found = {name: variables[name] for name in variables if name.lower().startswith(prefix)}
         return [name for name, value in found.items() if not (isinstance(value, Mapping) and "changed" in value)]
 
     def _read(self, of, host, name, task_vars, secret=False):

@@ -113,6 +113,15 @@ impl Findings {
     ///
     /// All problems in one message, and the warnings. The kind is `quorum_risk` if any problem has it, or else that of the first.
     pub fn report(&self) -> Result<(), Failure> {
+        self.report_after(None)
+    }
+
+    /// Like [`Self::report`] in a run that may have changed hosts. `done` is a sentence that says so, and how to go on.
+    ///
+    /// # Errors
+    ///
+    /// The same.
+    pub fn report_after(&self, done: Option<&str>) -> Result<(), Failure> {
         let kinds = self.problems.iter().map(|refusal| refusal.code.kind());
         let Some(kind) = kinds.min_by_key(|kind| *kind != ErrorKind::QuorumRisk) else { return Ok(()) };
         let count = self.problems.len();
@@ -120,7 +129,10 @@ impl Findings {
         let problems = Refusal::join(&self.problems);
         // The last one may end with a question: did you mean log-level?
         let end = if problems.ends_with('?') { "" } else { "." };
-        let failure = Failure::new(kind, format!("{intro}{problems}{end} Nothing was changed on any host."));
+        let failure = Failure::new(
+            kind,
+            format!("{intro}{problems}{end} {}", done.unwrap_or("Nothing was changed on any host.")),
+        );
         let failure = failure.with("problems", Refusal::messages(&self.problems)).with("refusals", &self.problems);
         Err(Failure { warnings: self.warnings.clone(), ..failure })
     }

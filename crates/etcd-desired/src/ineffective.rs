@@ -43,9 +43,10 @@ const ENDINGS: &[&str] = &["_dir", "_directory", "_path", "_ms", "_seconds", "_d
 pub(crate) fn unknown(names: &[String]) -> Vec<String> {
     let (mut warnings, mut others) = (Vec::new(), Vec::new());
     for name in names.iter().filter(|name| named(name).is_none() && !FACTS.contains(&name.as_str())) {
-        match name.strip_prefix(PREFIX).and_then(meant) {
+        match name.to_lowercase().strip_prefix(PREFIX).and_then(meant) {
             Some(meant) => warnings.push(format!("the roles do not use the variable {name}: did you mean {meant}?")),
-            None => others.push(name.as_str()),
+            None if name.starts_with(PREFIX) => others.push(name.as_str()),
+            None => {}
         }
     }
     if !others.is_empty() {
@@ -123,6 +124,7 @@ mod tests {
     use test_case::test_case;
 
     #[test_case("etcd_timout", "etcd_timeout")]
+    #[test_case("ETCD_SAFEGUARD", "etcd_safeguard")]
     #[test_case("etcd_prot", "etcd_port")]
     #[test_case("etcd_root_passwd", "etcd_root_password")]
     #[test_case("etcd_data_dir", "etcd_data")]

@@ -27,6 +27,8 @@ mod pigsty;
 mod places;
 /// The strategy of the play.
 mod play;
+/// Relative paths on the controller.
+mod relative;
 /// The clusters and hosts of a run that removes members.
 mod removal;
 /// What a rotation of the CA needs of the inventory.
@@ -130,21 +132,19 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
     findings.warnings.extend(pigsty::adopt(&mut params.hosts, &mut params.play, play_host.as_ref()));
     let (given, unreadable) = rendered(params.hosts);
-    let parsing::Parsed { hosts, play, corrections } =
-        parsing::Parsed::of(&given, &params.play, play_host.as_ref(), &params.role, &mut findings);
     let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());
-    let places = places::Places::new(
-        params.inventory_dir,
-        current.unwrap_or_default(),
-        params.playbook_dir,
-        params.inventory_sources,
-    );
+    let current = current.unwrap_or_default();
+    let places =
+        places::Places::new(params.inventory_dir, current.clone(), params.playbook_dir, params.inventory_sources);
+    let bases = relative::Bases { current, inventory: places.dir.clone() };
+    let parsing::Parsed { hosts, play, corrections } =
+        parsing::Parsed::of(&given, &params.play, play_host.as_ref(), &params.role, &bases, &mut findings);
     let files = places.files();
     findings.warnings.extend(places.advice());
     let inventory = Inventory {
         groups: params.groups,
         default_passwords: hosts.keys().filter(|host| secrets.is_default(host)).cloned().collect(),
-        authorities: Authorities::read(&hosts, params.pki_dir.as_deref().unwrap_or(&files.pki)),
+        authorities: Authorities::read(&hosts, &bases.path(params.pki_dir.as_deref().unwrap_or(&files.pki))),
         unreadable: unreadable.iter().map(|one| (one.host.clone(), one.name.clone())).collect(),
         hosts,
         play_host,

@@ -1,5 +1,6 @@
 //! Parses every variable once, before anything else reads it.
 
+use crate::relative::Bases;
 use ansible_protocol::{Object, boolean, listed};
 use etcd_advice::{Findings, refusal};
 use etcd_variables::{ROLES, Read, Variable, named};
@@ -24,6 +25,7 @@ impl Parsed {
         play: &Object,
         first: Option<&String>,
         role: &str,
+        bases: &Bases,
         findings: &mut Findings,
     ) -> Self {
         let own = first.and_then(|first| hosts.get(first));
@@ -34,14 +36,14 @@ impl Parsed {
             })
         });
         let overrides: Object = overrides.map(|(name, value)| (name.clone(), value.clone())).collect();
-        let mut parsed = Self { play: plain(play), ..Self::default() };
+        let mut parsed = Self { play: plain(play, bases), ..Self::default() };
         let mut remarks: BTreeMap<(&str, bool, String), Vec<&str>> = BTreeMap::new();
         for (host, variables) in hosts {
             let mut corrections = Object::new();
             for (name, value) in variables.iter().filter(|(name, _)| !overrides.contains_key(*name)).chain(&overrides) {
                 let Some(variable) = named(name) else { continue };
                 let mut remark = |fails, text| remarks.entry((name, fails, text)).or_default().push(host);
-                match variable.parse(value) {
+                match variable.parse(&bases.value(variables, name, value)) {
                     Ok(plain) => {
                         if let Some(comment) = variable.comment(&plain) {
                             remark(false, commented(name, &plain, comment));
@@ -51,7 +53,7 @@ impl Parsed {
                     Err(problem) => remark(variable.read != Read::Role || declares(role, name), problem),
                 }
             }
-            parsed.hosts.insert(host.clone(), plain(variables));
+            parsed.hosts.insert(host.clone(), plain(variables, bases));
             parsed.corrections.insert(host.clone(), corrections);
         }
         for ((name, fails, text), hosts) in remarks {
@@ -72,9 +74,10 @@ fn declares(role: &str, name: &str) -> bool {
     roles.flat_map(|role| role.variables).any(|variable| variable.option.name == name)
 }
 
-fn plain(variables: &Object) -> Object {
+fn plain(variables: &Object, bases: &Bases) -> Object {
     let parsed = variables.iter().map(|(name, value)| {
-        (name.clone(), named(name).and_then(|variable| variable.parse(value).ok()).unwrap_or_else(|| value.clone()))
+        let value = bases.value(variables, name, value);
+        (name.clone(), named(name).and_then(|variable| variable.parse(&value).ok()).unwrap_or(value))
     });
     parsed.filter(|(_, value)| !value.is_null()).collect()
 }
@@ -106,7 +109,7 @@ mod tests {
     fn parsed(hosts: Value, play: Value, role: &str) -> (Value, Findings) {
         let (hosts, play) = (serde_json::from_value(hosts).unwrap(), serde_json::from_value(play).unwrap());
         let mut findings = Findings::default();
-        let parsed = Parsed::of(&hosts, &play, Some(&"a".to_owned()), role, &mut findings);
+        let parsed = Parsed::of(&hosts, &play, Some(&"a".to_owned()), role, &Bases::default(), &mut findings);
         (json!(parsed.corrections), findings)
     }
 

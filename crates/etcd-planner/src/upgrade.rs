@@ -227,17 +227,9 @@ impl Upgrade {
 impl Request {
     /// Fails if there are problems. After the first step, the message does not claim that nothing was changed.
     fn check(&self, findings: &Findings) -> Result<(), Failure> {
-        let checked = findings.report();
-        if self.previous.is_none() {
-            return checked;
-        }
-        checked.map_err(|failure| {
-            let msg = format!(
-                "{}. Members were upgraded before that, and keep their versions: run the same command again to continue.",
-                Refusal::join(&findings.problems)
-            );
-            Failure { msg, ..failure }
-        })
+        let done =
+            "Members were upgraded before that, and keep their versions: run the same command again to continue.";
+        findings.report_after(self.previous.map(|_| done))
     }
 }
 

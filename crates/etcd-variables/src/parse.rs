@@ -166,7 +166,7 @@ mod tests {
     #[test_case("etcd_install_method", json!("pakage"), "did you mean package?"; "misspelt method")]
     #[test_case("etcd_init", json!("exsting"), "did you mean existing?"; "misspelt state")]
     #[test_case("etcd_force", json!("restrat"), "did you mean restart?"; "misspelt override")]
-    #[test_case("etcd_pki_dir", json!("files/pki"), "an absolute path"; "relative path")]
+    #[test_case("etcd_backup_dir", json!("backups"), "an absolute path"; "relative path")]
     #[test_case("etcd_data", json!(["/data"]), "an absolute path"; "list for a path")]
     #[test_case("etcd_version", json!("v3"), "a version such as"; "no version")]
     #[test_case("etcd_config_extra", json!([]), "not a mapping"; "list for a mapping")]

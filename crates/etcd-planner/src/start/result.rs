@@ -30,7 +30,8 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     let only_writes = !start.starts && (writes_mistakes || !certificates.is_empty());
     if start.starts || plan.refuses || only_writes {
         findings.problems.extend(certificates);
-        findings.report()?;
+        let done = "The earlier rounds of this run have changed hosts: correct that, and run the same command again to continue.";
+        findings.report_after((start.round > 0).then_some(done))?;
     }
     findings.only_warn();
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
