@@ -41,12 +41,26 @@ pub(crate) fn show(name: &str) -> Result<Shown, Failure> {
 pub(crate) fn unreadable(schedules: &BTreeMap<String, String>) -> Vec<String> {
     let wanted = schedules.iter().filter(|(_, time)| !time.is_empty());
     let problem = |(name, time): (&String, &String)| {
+        if let Some(unquoted) = sexagesimal(time) {
+            return Some(format!(
+                "{name} is {time}, because YAML reads {unquoted} without quotes as that number: write '{unquoted} UTC', with the quotes"
+            ));
+        }
         let reason = systemd::read_calendar(time).err()?;
         Some(format!(
             "{name} is not a valid OnCalendar expression ({reason}): see systemd.time(7), for example *-*-* 03:17:00 UTC"
         ))
     };
     wanted.filter_map(problem).collect()
+}
+
+/// The time of day that YAML 1.1 reads as this number, in base 60.
+fn sexagesimal(number: &str) -> Option<String> {
+    match number.parse::<u32>().ok()? {
+        minutes @ 60..1440 => Some(format!("{}:{:02}", minutes / 60, minutes % 60)),
+        seconds @ 3600..86_400 => Some(format!("{}:{:02}:{:02}", seconds / 3600, seconds / 60 % 60, seconds % 60)),
+        _ => None,
+    }
 }
 
 /// Plans the actions.
@@ -199,6 +213,14 @@ mod tests {
             problems[0].starts_with("wrong is not a valid OnCalendar expression (")
                 && problems[0].contains("every day")
         );
+    }
+
+    #[test]
+    fn a_time_that_yaml_has_made_a_number_is_named() {
+        for (number, time) in [("1410", "23:30"), ("185", "3:05"), ("84605", "23:30:05")] {
+            let problems = unreadable(&[("schedule".to_owned(), number.to_owned())].into());
+            assert!(problems[0].ends_with(&format!("write '{time} UTC', with the quotes")), "{problems:?}");
+        }
     }
 
     #[test]
