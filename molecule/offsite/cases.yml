@@ -38,7 +38,14 @@ steps:
     omits: ["{{ secret }}"]
     unaudited: the next step is audited
 
-  - name: So does a host that joins
+  - name: A mistyped recipient is refused before it is installed
+    playbook: etcd-backup.yml
+    args: [-e, '{"etcd_backup_copy_to": [{"path": "/srv/copies", "anywhere": true, "recipients": "age1mistyped"}]}']
+    fails: true
+    leaves: []
+    says: [age1mistyped in recipients is no public key of age, Nothing was changed]
+
+  - name: A host that joins gets the keys too
     prepare: members 1 2 3
     args: [-l, "{{ addresses[2] }}", -e, etcd_init=existing, -vvv, --diff]
     omits: ["{{ secret }}"]

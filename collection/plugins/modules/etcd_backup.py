@@ -28,12 +28,16 @@ options:
       - >
         V(listed): the snapshots on the host are looked at, and the newest ones verified, until one is
         whole.
+      - >
+        V(checked): refuses O(copy_to) and O(credentials) if they can never work, or if a bucket works only
+        with the settings that they would replace.
     type: str
     required: true
     choices:
       - taken
       - drilled
       - listed
+      - checked
   path:
     description:
       - >
@@ -44,6 +48,23 @@ options:
     description:
       - What to call O(path) in the result.
     type: str
+  copy_to:
+    description:
+      - >
+        Destinations that are to be installed, as in C(etcd_backup_copy_to). For O(state=checked), and for
+        O(state=taken) in check mode, which fails if the host does not reach one.
+    type: list
+    elements: raw
+    default: []
+  credentials:
+    description:
+      - Their C(etcd_backup_credentials), in JSON.
+    type: str
+  timeout:
+    description:
+      - Seconds that each of them has to answer.
+    type: int
+    default: 600
   config:
     description:
       - The configuration of the services.
@@ -84,7 +105,7 @@ message:
 backup:
   description: >
     The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(taken_at),
-    C(copies), C(warnings).
+    C(copies), C(fingerprints), C(warnings).
   type: dict
   returned: O(state=taken), and not in check mode
 drill:
@@ -147,13 +168,26 @@ def main():
             "state": {
                 "type": "str",
                 "required": True,
-                "choices": ["taken", "drilled", "listed"],
+                "choices": ["taken", "drilled", "listed", "checked"],
             },
             "path": {
                 "type": "path",
             },
             "origin": {
                 "type": "str",
+            },
+            "copy_to": {
+                "type": "list",
+                "elements": "raw",
+                "default": [],
+            },
+            "credentials": {
+                "type": "str",
+                "no_log": True,
+            },
+            "timeout": {
+                "type": "int",
+                "default": 600,
             },
             "config": {
                 "type": "path",

@@ -101,7 +101,7 @@ options:
     default: false
   timeout:
     description:
-      - Seconds for the listing of each place, or until a download begins.
+      - Seconds for the listing of each place, until a download begins, and for each pause in it.
     type: int
     default: 120
 extends_documentation_fragment:

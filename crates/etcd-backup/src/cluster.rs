@@ -1,5 +1,6 @@
 //! How a member observes the cluster while it waits for its turn.
 
+use crate::arrivals;
 use crate::config::Config;
 use crate::keys::{self, Claim, LOOK, text, time};
 use crate::turn::{Me, Patience, Seen, Step, Waited, decide};
@@ -11,6 +12,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::leader;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{block_on, hex};
+use etcd_facts::backup::Copied;
 use jiff::Timestamp;
 use serde_json::Value;
 use std::time::Duration;
@@ -42,11 +44,11 @@ pub(crate) struct Mine {
 /// # Errors
 ///
 /// When the cluster cannot be reached, has no leader, does not list this member, or no member takes the snapshot.
-pub(crate) fn turn(config: &Config, begun: Timestamp) -> Result<Turn, Failure> {
-    block_on(await_turn(config, begun))
+pub(crate) fn turn(config: &Config, copied: &[Copied], begun: Timestamp) -> Result<Turn, Failure> {
+    block_on(await_turn(config, copied, begun))
 }
 
-async fn await_turn(config: &Config, begun: Timestamp) -> Result<Turn, Failure> {
+async fn await_turn(config: &Config, copied: &[Copied], begun: Timestamp) -> Result<Turn, Failure> {
     let base = Session::new(&config.connection()?)?;
     let start = Instant::now();
     let mut memory = Memory {
@@ -58,6 +60,7 @@ async fn await_turn(config: &Config, begun: Timestamp) -> Result<Turn, Failure> 
         no_space: false,
         cluster_id: 0,
         trouble: String::new(),
+        copied: copied.to_vec(),
     };
     let mut poll = etcd_cluster::polling(POLL);
     loop {
@@ -96,6 +99,8 @@ struct Memory {
     cluster_id: u64,
     /// Why this member cannot take it; empty where it can.
     trouble: String,
+    /// What earlier runs have learnt about the destinations.
+    copied: Vec<Copied>,
 }
 
 impl Memory {
@@ -160,10 +165,11 @@ fn troubles(view: &ClusterView) -> String {
     troubles.join("; ")
 }
 
-/// Whether the backup of this record has a copy in each of this member's destinations.
-fn is_everywhere(config: &Config, record: &Value) -> bool {
-    let copies = || record["copies"].as_array().into_iter().flatten().filter_map(Value::as_str);
-    config.copy_to.iter().all(|destination| copies().any(|copy| destination.place.has(copy)))
+/// Whether the backup of this record makes one of this member unnecessary, if it is recent.
+fn suffices(config: &Config, record: &Value, me: Me, begun: Timestamp, copied: &[Copied]) -> bool {
+    let recorded: Vec<String> = serde_json::from_value(record["fingerprints"].clone()).unwrap_or_default();
+    let since = me.leads.then(|| begun.as_second().saturating_sub_unsigned(config.window.as_secs()));
+    !me.able || arrivals::are_served(config, copied, &recorded, since)
 }
 
 /// Reads the keys once, and returns the result if there is one already.
@@ -178,8 +184,7 @@ async fn next(
     memory.note(keys.claim.as_ref().map(|(revision, _)| *revision));
     // After a restore, the record may belong to another cluster.
     let own = |last: &Value| last["cluster_id"] == hex(memory.cluster_id);
-    // Only the leader makes up for a new destination, or members with different ones would each take a backup.
-    let counts = |last: &Value| own(last) && (!me.leads || is_everywhere(config, last));
+    let counts = |last: &Value| own(last) && suffices(config, last, me, begun, &memory.copied);
     let seen = Seen {
         last: keys.last.as_ref().filter(|(_, last)| counts(last)).and_then(|(_, last)| time(last, "finished_at")),
         failed: keys.failed.as_ref().and_then(|failed| time(failed, "failed_at")),

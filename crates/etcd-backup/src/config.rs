@@ -6,7 +6,7 @@ use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Su
 use etcd_cluster::connection::Connection;
 use etcd_host::running;
 use etcd_snapshots::series::{Retention, Series};
-use etcd_variables::Destination;
+use etcd_variables::{Destination, Place};
 use secrecy::SecretString;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
@@ -83,6 +83,8 @@ pub struct Config {
     pub(crate) prefix: String,
     pub(crate) retention: Retention,
     pub(crate) copy_to: Vec<Destination>,
+    /// What is wrong with the other items of `copy_to`. They fail a backup only after the snapshot is saved and copied.
+    pub(crate) unusable: Vec<String>,
     pub(crate) reports: Reports,
     pub(crate) user: Option<String>,
     pub(crate) timeout: Duration,
@@ -131,17 +133,15 @@ impl Config {
         };
         let (timeout, window, grace) = (seconds("timeout"), seconds("window"), seconds("grace"));
         let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days"), tiers: [0; 4] };
-        let mut copy_to = Vec::new();
+        let (mut copy_to, mut unusable) = (Vec::new(), Vec::new());
         if let Some(Value::Array(values)) = given.shift_remove("copy_to") {
             for value in values {
                 match Destination::read(&value) {
                     Ok(destination) => copy_to.push(destination),
-                    Err(problem) => problems.push(format!("copy_to {problem}")),
+                    Err(problem) => unusable.push(format!("copy_to {problem}")),
                 }
             }
         }
-        problems
-            .extend(copy_to.iter().filter_map(|destination| etcd_stores::check_recipients(&destination.packing).err()));
         for name in ["cluster", "member"] {
             if !text(&given, name).is_some_and(|word| Series::is_word(&word)) {
                 problems.push(format!(
@@ -162,7 +162,8 @@ impl Config {
             reports: Reports::of(&given),
             user: text(&given, "user"),
             retention,
-            copy_to,
+            copy_to: Destination::together(copy_to),
+            unusable,
             timeout,
             window,
             grace,
@@ -200,6 +201,11 @@ impl Config {
     /// The keys for object stores.
     pub(crate) fn credentials(&self) -> Result<Vec<etcd_stores::Credentials>, Failure> {
         etcd_stores::Credentials::read(Path::new(&text(&self.given, "credentials_file").unwrap_or_default()))
+    }
+
+    /// Those that a destination may need. A file that is invalid concerns only buckets.
+    pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<etcd_stores::Credentials>, Failure> {
+        if matches!(destination.place, Place::Bucket(_)) { self.credentials() } else { Ok(Vec::new()) }
     }
 
     /// The value of an option.
@@ -249,12 +255,18 @@ mod tests {
         assert_eq!(seconds, [600, 300, 30]);
     }
 
+    #[test]
+    fn an_invalid_destination_leaves_the_others() {
+        let config = check(json!({ "copy_to": ["backups", "/mnt/nas"] })).unwrap();
+        assert!(config.unusable[0].starts_with(r#"copy_to has "backups", but must have absolute directories"#));
+        assert_eq!(config.copy_to.len(), 1);
+    }
+
     #[test_case(json!({ "keeps": 3 }), "keeps is unknown, did you mean keep?"; "unknown")]
     #[test_case(json!({ "member": null }), "member is required"; "missing")]
     #[test_case(json!({ "login_user": "root" }), "login_user, password_file are required together"; "one of two")]
     #[test_case(json!({ "status_dir": null }), "one of status_dir, status_file is required"; "no status")]
     #[test_case(json!({ "grace": -1 }), "grace must be 1 or more"; "grace")]
-    #[test_case(json!({ "copy_to": ["backups"] }), r#"copy_to has "backups", but must have absolute directories"#; "copies")]
     fn problems_are_reported(more: Value, wanted: &str) {
         let problem = check(more).unwrap_err();
         assert!(problem.starts_with("invalid options of etcd-backup: ") && problem.contains(wanted), "{problem}");

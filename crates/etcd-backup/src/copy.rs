@@ -6,6 +6,8 @@ use ansible_protocol::{ErrorKind, Failure};
 use etcd_host::mounts::is_mount_point;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::{Part, sweep};
+use nix::errno::Errno;
+use nix::unistd::{AccessFlags, access};
 use std::fs::File;
 use std::io::{self, Read, Write};
 use std::path::Path;
@@ -48,8 +50,18 @@ pub(crate) fn copy(
     Ok(path.display().to_string())
 }
 
+/// Fails unless a copy could be written to the directory, which is created if it may be `anywhere`.
+pub(crate) fn check(dir: &Path, anywhere: bool) -> Result<(), Failure> {
+    if !anywhere {
+        check_mounted(dir)?;
+    }
+    let existing = dir.ancestors().find(|path| path.exists()).unwrap_or(dir);
+    let usable = if existing.is_dir() { access(existing, AccessFlags::W_OK) } else { Err(Errno::ENOTDIR) };
+    usable.map_err(|error| Failure::io(format_args!("copy to {}", dir.display()), io::Error::from(error)))
+}
+
 /// Fails unless something is mounted on the directory.
-pub(crate) fn check_mounted(dir: &Path) -> Result<(), Failure> {
+fn check_mounted(dir: &Path) -> Result<(), Failure> {
     let name = dir.display();
     let mounted = is_mount_point(dir).map_err(|error| Failure::io(format_args!("copy to {name}"), error))?;
     if !mounted {

@@ -8,9 +8,12 @@ use etcd_facts::backup::Copied;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::Part;
 use etcd_snapshots::series::Retention;
-use etcd_stores::{Client, pack};
+use etcd_stores::{Client, check_recipients, fingerprint, pack};
 use etcd_variables::{Bucket, Destination, Packing, Place};
-use std::time::Instant;
+use std::panic::resume_unwind;
+use std::sync::mpsc;
+use std::thread;
+use std::time::{Duration, Instant};
 
 /// The field of a failure that says how each destination has fared.
 pub(crate) const COPIED: &str = "destinations";
@@ -26,24 +29,46 @@ pub(crate) fn copy_to_all(
     taken_at: &str,
     warnings: &mut Vec<String>,
 ) -> Result<Vec<String>, Failure> {
-    let (mut copies, mut results, mut kind) = (Vec::new(), Vec::new(), None);
-    for (destination, remaining) in config.copy_to.iter().zip((1..=config.copy_to.len() as u32).rev()) {
-        // One that hangs leaves time for those that follow.
-        let left = taken.until.saturating_duration_since(Instant::now());
-        let until = taken.until - if remaining > 1 { left / 3 } else { std::time::Duration::ZERO };
-        let copied = copy_to(config, destination, &Taken { until, ..*taken }, warnings);
+    let (mut copies, mut results) = (Vec::new(), Vec::new());
+    let mut kind = config.unusable.first().map(|_| ErrorKind::InvalidOption);
+    for (destination, (copied, mut more)) in config.copy_to.iter().zip(in_turn(config, taken)) {
+        warnings.append(&mut more);
         kind = kind.or(copied.as_ref().err().map(|failure| failure.kind));
         results.push(Copied {
             destination: destination.place.to_string(),
             taken_at: copied.is_ok().then(|| taken_at.to_owned()),
+            fingerprint: copied.is_ok().then(|| fingerprint(destination)),
             error: copied.map(|copy| copies.push(copy)).err().map(|failure| failure.msg),
         });
     }
     let Some(kind) = kind else { return Ok(copies) };
-    let errors: Vec<&str> = results.iter().filter_map(|result| result.error.as_deref()).collect();
+    let errors = results.iter().filter_map(|result| result.error.as_ref()).chain(&config.unusable);
+    let errors: Vec<&str> = errors.map(String::as_str).collect();
     let others: String = copies.iter().map(|copy| format!("; it was copied to {copy}")).collect();
     let msg = format!("{} was saved, but not copied: {}{others}", taken.path.display(), errors.join("; "));
     Err(Failure::new(kind, msg).with(COPIED, results))
+}
+
+/// Copies to one destination after the other. Returns the result and the warnings of each.
+///
+/// One that hangs leaves time for those that follow. Each has a thread, because no time limit ends a call to a mount that hangs.
+fn in_turn(config: &Config, taken: &Taken<'_>) -> Vec<(Result<String, Failure>, Vec<String>)> {
+    thread::scope(|scope| {
+        let mut threads = Vec::new();
+        for (destination, following) in config.copy_to.iter().zip((0..config.copy_to.len()).rev()) {
+            let left = taken.until.saturating_duration_since(Instant::now());
+            let until = taken.until - if following > 0 { left / 3 } else { Duration::ZERO };
+            let (running, ended) = mpsc::channel::<()>();
+            threads.push(scope.spawn(move || {
+                let mut warnings = Vec::new();
+                let copied = copy_to(config, destination, &Taken { until, ..*taken }, &mut warnings);
+                drop(running);
+                (copied, warnings)
+            }));
+            let _ = ended.recv_timeout(until.saturating_duration_since(Instant::now()));
+        }
+        threads.into_iter().map(|thread| thread.join().unwrap_or_else(|panic| resume_unwind(panic))).collect()
+    })
 }
 
 fn copy_to(
@@ -53,6 +78,8 @@ fn copy_to(
     warnings: &mut Vec<String>,
 ) -> Result<String, Failure> {
     let Destination { place, packing, keep, keep_days, tiers } = destination;
+    check_recipients(packing)
+        .map_err(|problem| Failure::invalid_option(format!("cannot encrypt for {place}: {problem}")))?;
     let own = Retention { keep: *keep, days: *keep_days, tiers: *tiers };
     let name = taken.name.to_owned() + &packing.suffix();
     let taken =
@@ -94,7 +121,7 @@ fn upload(
 ) -> Result<String, Failure> {
     let client = Client::new(bucket, &config.credentials()?, taken.until)?;
     let sent = client.upload(taken.name, |output| pack(taken.path, taken.sha256, packing, output))?;
-    let (objects, address) = (client.list()?, client.address(taken.name));
+    let (objects, address) = (client.current()?, client.address(taken.name));
     if !objects.iter().any(|(name, size)| name == taken.name && *size == sent.size) {
         let msg = format!(
             "the store has accepted {address}, but does not list it with its {} bytes; check the store",
@@ -106,5 +133,6 @@ fn upload(
     warnings.extend(
         deleted.err().map(|failure| format!("{failure}; if the bucket forbids that, let its own rules delete them")),
     );
+    warnings.extend(client.versioning_warning());
     Ok(address)
 }

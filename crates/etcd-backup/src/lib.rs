@@ -15,6 +15,8 @@
 //!
 //! The Ansible module `etcd_backup` starts the program's services, and reads their status here.
 
+/// What is known about the copies in each destination.
+mod arrivals;
 /// How a member observes the cluster while it waits for its turn.
 mod cluster;
 /// The command line.
@@ -23,6 +25,8 @@ mod command;
 mod config;
 /// Copies to a directory.
 mod copy;
+/// Checks destinations before they are installed.
+mod desired;
 /// Copies to all destinations.
 mod destinations;
 /// The restore drill.
@@ -51,6 +55,7 @@ mod untried;
 use ansible_protocol::Failure;
 use command::What;
 pub use config::Config;
+pub use desired::DesiredCopies;
 pub use drill::{drill_file, drill_status};
 use reports::Reports;
 use serde::Serialize;

@@ -52,13 +52,19 @@ pub(crate) fn copy(
 }
 
 /// Fails unless ssh reaches the host, and may write to the directory or create it.
-pub(crate) fn check(config: &Config, host: &str, dir: &Path) -> Result<(), Failure> {
+pub(crate) fn check(host: &str, dir: &Path, until: Instant) -> Result<(), Failure> {
     let script = format!(
         "d={}; until [ -e \"$d\" ]; do d=$(dirname \"$d\"); done; [ -w \"$d\" ] || {{ echo \"$d is not writable\" >&2; exit 1; }}",
         quoted(&dir.to_string_lossy())
     );
-    let called = call(Instant::now() + config.timeout, host, &script, Stdio::null());
+    let called = call(until, host, &script, Stdio::null());
     called.map(drop).map_err(|error| Failure::io(format_args!("copy to {host}:{}", dir.display()), error))
+}
+
+/// The names of the files in the directory.
+pub(crate) fn names(host: &str, dir: &Path, until: Instant) -> Result<Vec<String>, Failure> {
+    let script = format!("ls -1 {}", quoted(&format!("{}/", dir.display())));
+    Ok(call(until, host, &script, Stdio::null())?.lines().map(str::to_owned).collect())
 }
 
 /// The part of a series' file names before time and revision.

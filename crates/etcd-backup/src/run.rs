@@ -3,10 +3,10 @@
 use crate::cluster::{self, Mine, Turn};
 use crate::config::Config;
 use crate::keys::{self, Recorded};
-use crate::{status, take, to_value};
+use crate::{arrivals, status, take, to_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_facts::backup::Backup;
+use etcd_facts::backup::{Backup, Copied};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -22,17 +22,17 @@ pub(crate) fn take(config: &Config) -> Result<String, Failure> {
     let (known, copied) =
         status::backup_status(config).map(|status| (status.last, status.destinations)).unwrap_or_default();
     let begun = clock::now();
-    let (said, last) = match attempt(config, begun) {
+    let (said, last) = match attempt(config, &copied, begun) {
         Ok((said, last)) => (Ok(said), Some(last)),
         Err(failure) => (Err(failure), known),
     };
-    let destinations = status::destinations(config, &copied, last.as_ref(), &said);
+    let destinations = arrivals::after_run(config, &copied, last.as_ref(), &said);
     status::write(&config.reports, begun, said, last.as_ref(), &destinations)
 }
 
 /// The message, and the record of the cluster's last backup.
-fn attempt(config: &Config, begun: Timestamp) -> Result<(String, Backup), Failure> {
-    let mine = match cluster::turn(config, begun)? {
+fn attempt(config: &Config, copied: &[Copied], begun: Timestamp) -> Result<(String, Backup), Failure> {
+    let mine = match cluster::turn(config, copied, begun)? {
         Turn::Done(last) => {
             let last = read_record(last)?;
             return Ok((format!("not this member's turn: {}", summary(&last)), last));

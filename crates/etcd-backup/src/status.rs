@@ -69,31 +69,6 @@ pub(crate) fn write(
     and_then(said, written)
 }
 
-/// What is known about each destination after a run: from the previous status, the cluster's last backup, and the run's own failure.
-pub(crate) fn destinations(
-    config: &Config,
-    known: &[Copied],
-    last: Option<&Backup>,
-    said: &Result<String, Failure>,
-) -> Vec<Copied> {
-    let tried = said.as_ref().err().and_then(|failure| failure.details.get(crate::destinations::COPIED));
-    let tried: Vec<Copied> = tried.and_then(|tried| serde_json::from_value(tried.clone()).ok()).unwrap_or_default();
-    let mut all: Vec<Copied> = Vec::new();
-    for place in config.copy_to.iter().map(|destination| &destination.place) {
-        let destination = place.to_string();
-        let own = || tried.iter().filter(|copied| copied.destination == destination);
-        let earlier = known.iter().filter(|copied| copied.destination == destination);
-        let recorded = last.filter(|last| last.copies.iter().any(|copy| place.has(copy))).map(|last| &last.taken_at);
-        let taken_at =
-            own().chain(earlier).filter_map(|copied| copied.taken_at.as_ref()).chain(recorded).max().cloned();
-        let error = own().find_map(|copied| copied.error.clone());
-        if all.iter().all(|other| other.destination != destination) {
-            all.push(Copied { destination, taken_at, error });
-        }
-    }
-    all
-}
-
 /// Reports a backup that could not start as a failed one.
 ///
 /// # Errors
@@ -225,6 +200,7 @@ mod tests {
             revision: 7,
             verified: true,
             copies: Vec::new(),
+            fingerprints: Vec::new(),
             warnings: Vec::new(),
         };
         let status = Status { error: Some("a \"b\" \\\nc".into()), last: Some(last), ..never_taken() };

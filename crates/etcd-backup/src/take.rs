@@ -69,6 +69,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         revision: found.contents.revision,
         verified: true,
         copies,
+        fingerprints: config.copy_to.iter().map(etcd_stores::fingerprint).collect(),
         warnings,
     })
 }

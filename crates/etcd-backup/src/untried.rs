@@ -1,12 +1,12 @@
-//! The destinations of copies on a member that has not taken the backup.
+//! Checks destinations without copying a snapshot there, as on a member that has not taken the backup.
 
 use crate::config::Config;
 use crate::{copy, remote};
 use ansible_protocol::Failure;
 use etcd_facts::backup::Backup;
-use etcd_stores::Client;
-use etcd_variables::Place;
-use std::time::Instant;
+use etcd_stores::{Client, Credentials, fingerprint};
+use etcd_variables::{Destination, Place};
+use std::time::{Duration, Instant};
 
 /// Checks that this member could copy a snapshot. Returns warnings about destinations that only other members reach.
 ///
@@ -16,20 +16,48 @@ use std::time::Instant;
 pub fn check_destinations(config: &Config, last: Option<&Backup>) -> Result<Vec<String>, Failure> {
     let mut warnings = Vec::new();
     for destination in &config.copy_to {
-        let checked = match &destination.place {
-            Place::Directory { anywhere: true, .. } => continue,
-            Place::Directory { path, .. } => copy::check_mounted(path),
-            Place::Host { host, path } => remote::check(config, host, path),
-            Place::Bucket(bucket) => config
-                .credentials()
-                .and_then(|keys| Client::new(bucket, &keys, Instant::now() + config.timeout)?.list().map(drop)),
-        };
-        let Err(failure) = checked else { continue };
-        let failure = failure.context(format_args!("the backups of {} will fail", config.member));
-        if !last.is_some_and(|last| last.copies.iter().any(|copy| destination.place.has(copy))) {
-            return Err(failure);
+        let copy = last.and_then(|last| copy_in(last, destination));
+        let checked = config.credentials_for(destination).and_then(|keys| probe(destination, &keys, config.timeout));
+        match (checked, copy) {
+            (Ok(Some(names)), Some(copy)) if !names.iter().any(|name| copy.ends_with(&format!("/{name}"))) => {
+                warnings.push(format!(
+                    "{} does not find the last backup, {copy}, in the store: check what has deleted it",
+                    config.member
+                ));
+            }
+            (Ok(_), _) => {}
+            (Err(failure), _) => {
+                let failure = failure.context(format_args!("the backups of {} will fail", config.member));
+                if copy.is_none() {
+                    return Err(failure);
+                }
+                warnings.push(failure.msg);
+            }
         }
-        warnings.push(failure.msg);
     }
     Ok(warnings)
+}
+
+/// The backup's copy in the destination. Earlier releases have recorded only its address.
+pub(crate) fn copy_in<'a>(backup: &'a Backup, destination: &Destination) -> Option<&'a String> {
+    let is_same = backup.fingerprints.is_empty() || backup.fingerprints.contains(&fingerprint(destination));
+    backup.copies.iter().find(|copy| is_same && destination.place.has(copy))
+}
+
+/// Fails for what would keep a copy from the destination, as far as that shows without writing. Returns the names in a bucket.
+pub(crate) fn probe(
+    destination: &Destination,
+    keys: &[Credentials],
+    timeout: Duration,
+) -> Result<Option<Vec<String>>, Failure> {
+    etcd_stores::check_recipients(&destination.packing).map_err(Failure::invalid_option)?;
+    let until = Instant::now() + timeout;
+    match &destination.place {
+        Place::Directory { path, anywhere } => copy::check(path, *anywhere).map(|()| None),
+        Place::Host { host, path } => remote::check(host, path, until).map(|()| None),
+        Place::Bucket(bucket) => {
+            let objects = Client::new(bucket, keys, until)?.current()?;
+            Ok(Some(objects.into_iter().map(|(name, _)| name).collect()))
+        }
+    }
 }

@@ -42,6 +42,9 @@ pub struct Copied {
     pub taken_at: Option<String>,
     /// Why the copy of this host's last run did not.
     pub error: Option<String>,
+    /// The store and the form of a copy that is known to have arrived. None if `taken_at` is only from a file's name.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fingerprint: Option<String>,
 }
 
 /// The snapshots that a host or the controller finds, by their names alone.
@@ -124,6 +127,9 @@ pub struct Backup {
     pub verified: bool,
     /// The copies, each as `/DIR/FILE`, `HOST:/DIR/FILE` or `s3://BUCKET/KEY`.
     pub copies: Vec<String>,
+    /// For each of them, what tells its store and its form from others with the same address.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub fingerprints: Vec<String>,
     /// Problems that did not make the backup fail.
     pub warnings: Vec<String>,
 }

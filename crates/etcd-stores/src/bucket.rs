@@ -1,68 +1,41 @@
 //! A client of an object store, for code that does not run in an async runtime.
 
 use crate::Credentials;
+use crate::transport::{METADATA_SERVICE, Transport};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_variables::Bucket;
 use futures_util::{StreamExt, TryStreamExt};
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
-use object_store::client::{HttpClient, HttpConnector};
 use object_store::path::Path as Key;
-use object_store::{BackoffConfig, ClientOptions, ObjectStore, ObjectStoreExt, RetryConfig};
+use object_store::{BackoffConfig, GetOptions, ObjectStore, ObjectStoreExt, RetryConfig};
 use secrecy::ExposeSecret;
 use std::error::Error;
 use std::io::{self, Read};
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 use tokio::runtime::Runtime;
 
-const CONNECT: Duration = Duration::from_secs(10);
-/// How long a store may be silent. That includes the time that a part takes to arrive there.
-const SILENCE: Duration = Duration::from_secs(180);
-/// Asked directly, and only with `instance_credentials`.
-const METADATA_SERVICE: &str = "169.254.169.254";
+/// What is left to `object_store`: downloads that break off, and errors in the body of a response. [`Transport`] repeats the rest.
+const RETRY: RetryConfig = RetryConfig {
+    backoff: BackoffConfig { init_backoff: Duration::from_millis(100), max_backoff: Duration::from_secs(1), base: 2. },
+    max_retries: 10,
+    retry_timeout: Duration::MAX,
+};
 
 /// A prefix in a bucket.
 pub struct Client {
     pub(crate) store: AmazonS3,
+    pub(crate) transport: Transport,
     pub(crate) runtime: Runtime,
-    bucket: Bucket,
+    pub(crate) bucket: Bucket,
+    /// Whether the store has given an upload the ID of a version.
+    pub(crate) got_version: AtomicBool,
     /// Some stores repeat it in their errors.
     access_key_id: Option<String>,
     /// When all calls must have ended.
     until: Instant,
-}
-
-/// The client of `object_store` itself would take a proxy from the environment.
-#[derive(Debug)]
-struct Connector(reqwest::Client);
-
-impl HttpConnector for Connector {
-    fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
-        Ok(HttpClient::new(self.0.clone()))
-    }
-}
-
-impl Connector {
-    fn new(bucket: &Bucket) -> reqwest::Result<Self> {
-        // It fails only if there is one already.
-        let _ = rustls::crypto::ring::default_provider().install_default();
-        let mut builder = reqwest::Client::builder().no_proxy().connect_timeout(CONNECT).read_timeout(SILENCE);
-        builder = builder
-            .redirect(reqwest::redirect::Policy::none())
-            .user_agent(concat!("quorum.etcd/", env!("CARGO_PKG_VERSION")));
-        if let Some(proxy) = &bucket.proxy {
-            builder =
-                builder.proxy(reqwest::Proxy::all(proxy)?.no_proxy(reqwest::NoProxy::from_string(METADATA_SERVICE)));
-        }
-        // Without TLS, the host need not have any CA.
-        if bucket.ca.is_some()
-            || bucket.proxy.is_none() && bucket.endpoint.as_ref().is_some_and(|url| url.starts_with("http://"))
-        {
-            builder = builder.tls_certs_only(reqwest::Certificate::from_pem_bundle(
-                bucket.ca.as_deref().unwrap_or_default().as_bytes(),
-            )?);
-        }
-        builder.build().map(Self)
-    }
+    /// How long a download may pause. It has no limit as a whole.
+    limit: Duration,
 }
 
 impl Client {
@@ -73,15 +46,18 @@ impl Client {
     /// Kind `invalid_option` without credentials, or with settings that cannot be used.
     pub fn new(bucket: &Bucket, credentials: &[Credentials], until: Instant) -> Result<Self, Failure> {
         let invalid = |error: &dyn Error| Failure::invalid_option(format!("cannot use {bucket}: {}", deepest(error)));
-        let retry = RetryConfig { backoff: BackoffConfig::default(), max_retries: 4, retry_timeout: SILENCE };
+        let limit = until.saturating_duration_since(Instant::now());
+        let transport = Transport::new(bucket, limit)
+            .map_err(|problem| Failure::invalid_option(format!("cannot use {bucket}: {problem}")))?;
         let mut builder = AmazonS3Builder::new()
             .with_bucket_name(&bucket.name)
             .with_virtual_hosted_style_request(!bucket.path_style)
-            .with_http_connector(Connector::new(bucket).map_err(|error| invalid(&error))?)
+            .with_http_connector(transport.clone())
             .with_disable_bulk_delete(true)
-            .with_retry(retry);
-        let keys = Credentials::of(credentials, bucket).filter(|_| !bucket.instance_credentials);
+            .with_retry(RETRY);
+        let keys = Credentials::of(credentials, bucket);
         if let Some(keys) = keys {
+            keys.check().map_err(|problem| Failure::invalid_option(format!("cannot use {bucket}: {problem}")))?;
             builder = builder
                 .with_access_key_id(keys.access_key_id.trim())
                 .with_secret_access_key(keys.secret_access_key.expose_secret().trim());
@@ -90,11 +66,15 @@ impl Client {
                 "there are no keys for {bucket}: set etcd_backup_credentials, or give the destination instance_credentials: true"
             )));
         }
-        let in_host = |url: &String| {
-            if bucket.path_style { url.clone() } else { url.replacen("://", &format!("://{}.", bucket.name), 1) }
-        };
+        if url::Url::parse(&bucket.url()).is_err() || !bucket.region().bytes().all(|byte| byte.is_ascii_graphic()) {
+            return Err(Failure::invalid_option(format!(
+                "cannot use {bucket}: its endpoint and region yield no valid request to {}; an endpoint with an IP address needs path_style: true",
+                bucket.url()
+            )));
+        }
+        let endpoint = if bucket.path_style { bucket.endpoint.clone() } else { Some(bucket.url()) };
         let settings = [
-            ("aws_endpoint", bucket.endpoint.as_ref().map(in_host)),
+            ("aws_endpoint", endpoint),
             ("aws_region", bucket.region.clone()),
             (
                 "aws_session_token",
@@ -117,7 +97,10 @@ impl Client {
                 .map_err(|error| invalid(&error))?,
             bucket: bucket.clone(),
             access_key_id: keys.map(|keys| keys.access_key_id.clone()).filter(|id| !id.is_empty()),
+            got_version: AtomicBool::new(false),
+            transport,
             until,
+            limit,
         })
     }
 
@@ -140,25 +123,13 @@ impl Client {
         let failed = |kind, cause: String| Failure::new(kind, format!("cannot {what} {}: {cause}", self.bucket));
         match self.runtime.block_on(async { tokio::time::timeout_at(self.until.into(), call).await }) {
             Ok(answer) => answer.map_err(|error| failed(ErrorKind::Io, self.cause(&error))),
-            Err(_) => Err(failed(
-                ErrorKind::Timeout,
-                "the store has not finished in time; check it, or increase etcd_backup_timeout".into(),
-            )),
+            Err(_) => Err(failed(ErrorKind::Timeout, self.lateness())),
         }
     }
 
-    /// The names and sizes of all objects directly below the prefix.
-    ///
-    /// # Errors
-    ///
-    /// Kind `io` or `timeout`, with the cause.
-    pub fn list(&self) -> Result<Vec<(String, u64)>, Failure> {
-        let listed = self.call("list", self.store.list_with_delimiter(Some(&self.key(""))))?;
-        Ok(listed
-            .objects
-            .iter()
-            .filter_map(|object| Some((object.location.filename()?.to_owned(), object.size)))
-            .collect())
+    fn lateness(&self) -> String {
+        let fault = self.transport.last_fault().map(|fault| format!(" (last error: {fault})")).unwrap_or_default();
+        format!("the store has not finished in time{fault}; check it, or increase etcd_backup_timeout")
     }
 
     /// Deletes objects, up to the first one that the store does not let go.
@@ -177,34 +148,40 @@ impl Client {
         )
     }
 
-    /// The content of an object, as it arrives.
-    pub(crate) fn open(&self, name: &str) -> Result<impl Read + '_, Failure> {
-        let mut stream = self.call(&format!("read {name} in"), self.store.get(&self.key(name)))?.into_stream();
+    /// The content of an object, or of one of its versions, as it arrives.
+    pub(crate) fn open(&self, name: &str, version: Option<&str>) -> Result<impl Read + '_, Failure> {
+        let (key, options) =
+            (self.key(name), GetOptions { version: version.map(str::to_owned), ..GetOptions::default() });
+        let mut stream = self.call(&format!("read {name} in"), self.store.get_opts(&key, options))?.into_stream();
         let next = move || {
-            let chunk =
-                self.runtime.block_on(stream.try_next()).map_err(|error| io::Error::other(self.cause(&error)))?;
-            Ok(chunk.map(Vec::from))
+            let chunk = self.runtime.block_on(async { tokio::time::timeout(self.limit, stream.try_next()).await });
+            let chunk = chunk.map_err(|_| io::Error::other(self.lateness()))?;
+            Ok(chunk.map_err(|error| io::Error::other(self.cause(&error)))?.map(Vec::from))
         };
         Ok(Chunks { next, current: io::Cursor::default() })
     }
 
     /// The code and the message of the store, or why it was not reached. The rest of its answer may have keys and signed requests.
-    fn cause(&self, error: &object_store::Error) -> String {
+    pub(crate) fn cause(&self, error: &object_store::Error) -> String {
         let text = error.to_string();
         let element = |name: &str| Some(text.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
         let Some(code) = element("Code") else {
             let store = self.bucket.endpoint.as_deref().unwrap_or("the store");
             let cause: String = deepest(error).chars().take(300).collect();
-            let next = if cause.contains("certificate") {
-                "set ca in its destination"
-            } else {
-                "check that it runs, and endpoint, region and proxy in its destination"
-            };
-            return format!("{store} does not answer as expected ({cause}): {next}");
+            if self.access_key_id.is_none() && text.contains(METADATA_SERVICE) {
+                return format!(
+                    "this machine's metadata service gives no keys ({cause}): set etcd_backup_credentials, with path: {}",
+                    self.bucket
+                );
+            }
+            return format!("{store} does not answer as expected ({cause}): {}", next_step(&cause));
         };
         let next = match code {
             "InvalidAccessKeyId" | "SignatureDoesNotMatch" | "ExpiredToken" | "InvalidToken" | "AccessDenied" => {
                 "; check etcd_backup_credentials, and what those keys may do"
+            }
+            "InvalidRequest" | "MissingContentMD5" if text.contains("MD5") => {
+                "; a bucket with object lock needs checksum: true in its destination"
             }
             "NoSuchBucket" => "; create the bucket, or correct its name",
             "NoSuchKey" => "; the tag etcd_list shows what there is",
@@ -219,7 +196,21 @@ impl Client {
     }
 }
 
-fn deepest(mut error: &dyn Error) -> String {
+/// For a store that was not reached.
+fn next_step(cause: &str) -> &'static str {
+    let cause = cause.to_lowercase().replace(' ', "");
+    if !cause.contains("certificate") {
+        "check that it runs, and endpoint, region and proxy in its destination"
+    } else if cause.contains("notvalidforname") {
+        "endpoint must have a name or an address from the subjectAltName of its certificate"
+    } else if cause.contains("expired") || cause.contains("notvalidyet") {
+        "renew its certificate, or correct this machine's clock"
+    } else {
+        "set ca in its destination to the store's certificate, or to that of its CA"
+    }
+}
+
+pub(crate) fn deepest(mut error: &dyn Error) -> String {
     while let Some(source) = error.source() {
         error = source;
     }
@@ -242,5 +233,19 @@ impl<F: FnMut() -> io::Result<Option<Vec<u8>>>> Read for Chunks<F> {
             let Some(chunk) = (self.next)()? else { return Ok(0) };
             self.current = io::Cursor::new(chunk);
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("invalid peer certificate: UnknownIssuer", "set ca")]
+    #[test_case("invalid peer certificate: certificate not valid for name \"a\"", "subjectAltName")]
+    #[test_case("invalid peer certificate: Expired", "renew")]
+    #[test_case("Connection refused", "check that it runs")]
+    fn the_next_step_fits_the_cause(cause: &str, step: &str) {
+        assert!(next_step(cause).contains(step));
     }
 }

@@ -6,20 +6,26 @@ mod bucket;
 mod credentials;
 /// Finds snapshots by their names.
 mod index;
+/// Lists buckets.
+mod listing;
 /// Compresses and encrypts.
 mod pack;
 /// Scripts on other hosts.
 pub mod ssh;
+/// Connections to object stores, and retries.
+mod transport;
 /// The reverse of packing.
 mod unpack;
 /// Streams a snapshot into a bucket.
 mod upload;
+/// Buckets that keep what is deleted.
+mod versioning;
 
 use ansible_protocol::{Context, Failure, Outcome};
 pub use bucket::Client;
 pub use credentials::Credentials;
 use etcd_variables::Destination;
-pub use pack::{Digest, check_recipients, digest, pack};
+pub use pack::{Digest, check_recipients, digest, fingerprint, pack};
 use serde::Deserialize;
 use serde_json::Value;
 use std::path::PathBuf;
@@ -62,5 +68,5 @@ fn destinations(copy_to: &[Value]) -> Result<Vec<Destination>, Failure> {
     let read = |item| {
         Destination::read(item).map_err(|problem| Failure::invalid_option(format!("etcd_backup_copy_to {problem}")))
     };
-    copy_to.iter().map(read).collect()
+    copy_to.iter().map(read).collect::<Result<_, _>>().map(Destination::together)
 }

@@ -1,8 +1,9 @@
 //! Compresses with zstd and encrypts with age, so that `age -d | zstd -d` yields the snapshot.
 
 use age::Recipient;
-use etcd_variables::Packing;
+use etcd_variables::{Destination, Packing, Place};
 use sha2::{Digest as _, Sha256};
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{self, BufReader, BufWriter, Read, Write};
 use std::path::Path;
@@ -66,6 +67,19 @@ pub fn digest(path: &Path) -> io::Result<Digest> {
     let mut input = BufReader::with_capacity(BUFFER, Hashing::new(File::open(path)?));
     io::copy(&mut input, &mut io::sink())?;
     Ok(input.into_inner().digest())
+}
+
+/// Tells where the copies of a destination are, and in which form. An address does not: it lacks the store and the recipients.
+#[must_use]
+pub fn fingerprint(destination: &Destination) -> String {
+    let Destination { place, packing, .. } = destination;
+    let store = match place {
+        Place::Bucket(bucket) => Some([&bucket.endpoint, &bucket.server_side_encryption, &bucket.kms_key_id]),
+        Place::Directory { .. } | Place::Host { .. } => None,
+    };
+    let recipients: BTreeSet<&String> = packing.recipients.iter().collect();
+    let parts = serde_json::json!([place.to_string().trim_end_matches('/'), store, packing.compresses, recipients]);
+    Sha256::digest(parts.to_string()).iter().take(8).map(|byte| format!("{byte:02x}")).collect()
 }
 
 #[expect(deprecated, reason = "age-keygen of most distributions creates only these keys")]

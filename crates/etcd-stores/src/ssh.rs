@@ -25,7 +25,44 @@ pub fn call(until: Instant, host: &str, script: &str, input: Stdio) -> Result<St
             format!("not finished within the remaining {seconds} s; increase etcd_backup_timeout")
         }
         ("", _) => output.status.to_string(),
-        (said, _) => said.replace('\n', "; "),
+        (said, code) => said.lines().collect::<Vec<_>>().join("; ") + &next_step(host, said, code).unwrap_or_default(),
     };
     Err(Failure::new(ErrorKind::Io, said))
+}
+
+/// What to do about a failure of ssh itself. It follows the message of ssh.
+fn next_step(host: &str, said: &str, code: Option<i32>) -> Option<String> {
+    let step = match code? {
+        255 if said.contains("IDENTIFICATION HAS CHANGED") => format!(
+            "if that host has a new key, remove the old one from root's known_hosts on each member, and run ssh {host} true there"
+        ),
+        255 if said.contains("Host key verification failed") => format!(
+            "root's known_hosts lacks the key of that host: on each member, run ssh {host} true as root, and compare the fingerprint"
+        ),
+        255 if said.contains("Permission denied (") => {
+            format!("root on each member needs a key without a passphrase in the authorized_keys of {host}")
+        }
+        127 if said.starts_with("timeout:") => "install the OpenSSH client on each member".to_owned(),
+        _ => return None,
+    };
+    Some(format!(" ({step})"))
+}
+
+#[cfg(test)]
+mod tests {
+    use test_case::test_case;
+
+    #[test_case("Host key verification failed.", 255, Some("run ssh b@nas true as root"); "an unknown host")]
+    #[test_case("WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!\nHost key verification failed.", 255, Some("remove the old"); "another key")]
+    #[test_case("b@nas: Permission denied (publickey).", 255, Some("authorized_keys"); "no login")]
+    #[test_case("timeout: failed to run command 'ssh': No such file or directory", 127, Some("install"); "no ssh")]
+    #[test_case("mkdir: /srv: Permission denied", 1, None; "a failure of the script")]
+    fn failures_of_ssh_have_a_next_step(said: &str, code: i32, step: Option<&str>) {
+        let found = super::next_step("b@nas", said, Some(code));
+        assert_eq!(
+            found.as_ref().map(|found| step.is_some_and(|step| found.contains(step))),
+            step.map(|_| true),
+            "{found:?}"
+        );
+    }
 }

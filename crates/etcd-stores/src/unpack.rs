@@ -3,7 +3,7 @@
 use crate::pack::BUFFER;
 use crate::{Client, Credentials, destinations};
 use age::DecryptError;
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, ErrorKind, Failure, Outcome, clock};
 use etcd_host::{files, snapshot};
 use etcd_snapshots::disk;
 use etcd_snapshots::part::{Part, sweep};
@@ -42,7 +42,32 @@ impl Request {
         };
         let (bucket, name) = self.bucket(address)?;
         let client = Client::new(&bucket, &self.credentials, Instant::now() + Duration::from_secs(self.timeout))?;
-        self.unpack(client.open(name)?)
+        match client.open(name, None).and_then(|input| self.unpack(input)) {
+            // Only an object with a time in its name has never had another content.
+            Err(failure) if name.split(['-', '.']).any(|part| clock::read_compact(part).is_some()) => {
+                self.unpack_earlier(&client, name, failure)
+            }
+            unpacked => unpacked,
+        }
+    }
+
+    /// A bucket with versions still has a copy that was deleted or overwritten. `failure` is that of the current object.
+    fn unpack_earlier(&self, client: &Client, name: &str, mut failure: Failure) -> Result<Outcome, Failure> {
+        let Ok(versions) = client.earlier_versions(name) else { return Err(failure) };
+        for version in versions {
+            let id = &version.version_id;
+            match client.open(name, Some(id)).and_then(|input| self.unpack(input)) {
+                Ok(mut outcome) => {
+                    outcome.warnings.push(format!(
+                        "{} was deleted or overwritten, so this is its version {id} of {}",
+                        self.src, version.last_modified
+                    ));
+                    return Ok(outcome);
+                }
+                Err(other) => failure = other,
+            }
+        }
+        Err(failure)
     }
 
     /// The settings of the destination that has the object, with the prefix of the object; and its name.

@@ -3,8 +3,9 @@
 use crate::{Client, Digest};
 use ansible_protocol::{ErrorKind, Failure};
 use futures_util::{StreamExt, TryStreamExt, stream};
-use object_store::ObjectStoreExt;
+use object_store::{ObjectStoreExt, PutResult};
 use std::io::{self, Write};
+use std::sync::atomic::Ordering;
 use std::time::Duration;
 use tokio::sync::mpsc;
 
@@ -69,13 +70,14 @@ impl Client {
             let rest = stream::poll_fn(move |context| receiver.poll_recv(context));
             if first.len() < PART {
                 let digest = written()?;
-                return self.call("upload to", self.store.put(&key, first.into())).map(|_| digest);
+                return self.call("upload to", self.store.put(&key, first.into())).map(|put| self.stored(&put, digest));
             }
             let mut upload = self.call("upload to", self.store.put_multipart(&key))?;
             let parts = stream::iter([first]).chain(rest).map(|part| upload.put_part(part.into()));
             let sent =
                 self.call("upload to", parts.buffer_unordered(AT_ONCE).try_collect::<()>()).and_then(|()| written());
-            let completed = sent.and_then(|digest| self.call("upload to", upload.complete()).map(|_| digest));
+            let completed =
+                sent.and_then(|digest| self.call("upload to", upload.complete()).map(|put| self.stored(&put, digest)));
             if completed.is_err() {
                 // Otherwise the parts stay in the store, invisibly.
                 let _ =
@@ -83,5 +85,10 @@ impl Client {
             }
             completed
         })
+    }
+
+    fn stored(&self, put: &PutResult, digest: Digest) -> Digest {
+        self.got_version.store(put.version.as_ref().is_some_and(|id| id != "null"), Ordering::Relaxed);
+        digest
     }
 }

@@ -79,8 +79,10 @@ pub struct Bucket {
     pub kms_key_id: Option<String>,
     /// Whether uploads have a checksum header, which object lock requires and some stores reject.
     pub checksum: bool,
-    /// Whether to ask the metadata service of the machine for credentials.
+    /// Whether to ask the metadata service of the machine for credentials, unless keys are given.
     pub instance_credentials: bool,
+    /// Whether keys without a `path` are meant for other destinations.
+    pub needs_own_keys: bool,
 }
 
 /// The form of a copy.
@@ -147,6 +149,23 @@ impl Place {
 }
 
 impl Bucket {
+    /// The region for which requests are signed.
+    #[must_use]
+    pub fn region(&self) -> &str {
+        self.region.as_deref().unwrap_or("us-east-1")
+    }
+
+    /// The URL of the whole bucket.
+    #[must_use]
+    pub fn url(&self) -> String {
+        let store = self.endpoint.clone().unwrap_or_else(|| format!("https://s3.{}.amazonaws.com", self.region()));
+        if self.path_style {
+            format!("{store}/{}", self.name)
+        } else {
+            store.replacen("://", &format!("://{}.", self.name), 1)
+        }
+    }
+
     fn read(address: &str, settings: &Settings<'_>) -> Result<Option<Self>, String> {
         let mut parts = address.split('/').filter(|part| !part.is_empty());
         let is_word = |part: &str| {
@@ -172,6 +191,7 @@ impl Bucket {
             server_side_encryption: encryption.or_else(|| kms_key_id.as_ref().map(|_| "aws:kms".to_owned())),
             checksum: settings.flag("checksum")?.unwrap_or(false),
             instance_credentials: settings.flag("instance_credentials")?.unwrap_or(false),
+            needs_own_keys: false,
             endpoint,
             ca,
             kms_key_id,
@@ -202,6 +222,19 @@ impl Destination {
         let place = path.as_str().map(|text| Place::read(text, &settings)).transpose().map_err(wrong)?.flatten();
         let place = place.ok_or_else(|| format!("has {shown}, but must have {}", Self::NOTATIONS))?;
         settings.of(place).map_err(wrong)
+    }
+
+    /// Completes the destinations of one list: if a bucket has no `instance_credentials`, the keys without a `path` are for that one.
+    #[must_use]
+    pub fn together(mut all: Vec<Self>) -> Vec<Self> {
+        let are_taken =
+            all.iter().any(|one| matches!(&one.place, Place::Bucket(bucket) if !bucket.instance_credentials));
+        for destination in &mut all {
+            if let Place::Bucket(bucket) = &mut destination.place {
+                bucket.needs_own_keys = are_taken && bucket.instance_credentials;
+            }
+        }
+        all
     }
 }
 

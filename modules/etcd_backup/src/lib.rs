@@ -8,11 +8,14 @@ mod spec;
 
 use ansible_protocol::{Context, ErrorKind, Failure, Module, ModuleSpec, Outcome};
 use etcd_advice::Playbook;
-use etcd_backup_program::{Config, backup_status, check_destinations, drill_file, drill_status, list};
+use etcd_backup_program::{Config, DesiredCopies, backup_status, check_destinations, drill_file, drill_status, list};
 use etcd_facts::backup::{Backup, Status};
 use etcd_host::systemd;
+use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
+use serde_json::Value;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 /// The module.
 pub struct EtcdBackup;
@@ -24,6 +27,16 @@ pub struct Params {
     config: PathBuf,
     path: Option<PathBuf>,
     origin: Option<String>,
+    copy_to: Vec<Value>,
+    credentials: Option<SecretString>,
+    timeout: u64,
+}
+
+impl Params {
+    fn desired(&self) -> Result<DesiredCopies, Failure> {
+        let credentials = self.credentials.as_ref().map_or("[]", ExposeSecret::expose_secret);
+        DesiredCopies::read(&self.copy_to, credentials, Duration::from_secs(self.timeout))
+    }
 }
 
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
@@ -32,6 +45,7 @@ enum State {
     Taken,
     Drilled,
     Listed,
+    Checked,
 }
 
 impl Module for EtcdBackup {
@@ -48,10 +62,17 @@ fn run(
     check_mode: bool,
     systemctl: impl Fn(&[&str]) -> Result<String, Failure>,
 ) -> Result<Outcome, Failure> {
-    let predicted = |message: &str| Ok(Outcome::new(false).with("message", message));
+    let predicted = |message: &str| Ok::<_, Failure>(Outcome::new(false).with("message", message));
     match params.state {
         State::Taken if check_mode => {
-            predicted("one member would take a backup, unless the last one is younger than etcd_backup_window")
+            let warnings = params.desired()?.predict(Config::read(&params.config).ok().as_ref())?;
+            let message = "one member would take a backup, unless each destination has one that is younger than etcd_backup_window";
+            Ok(Outcome { warnings, ..predicted(message)? })
+        }
+        State::Checked => {
+            let desired = params.desired()?;
+            Config::read(&params.config).map_or(Ok(()), |installed| desired.check_against(&installed))?;
+            Ok(Outcome::new(false))
         }
         State::Drilled if check_mode => predicted("the newest snapshot would be restored on a scratch server"),
         State::Taken => {
@@ -121,7 +142,7 @@ fn start<T>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::{Value, json};
+    use serde_json::json;
     use std::fs;
     use tempfile::TempDir;
     use test_case::test_case;
@@ -155,6 +176,7 @@ mod tests {
             revision: 1,
             verified: true,
             copies: Vec::new(),
+            fingerprints: Vec::new(),
             warnings: Vec::new(),
         };
         let status = Status {
@@ -171,8 +193,20 @@ mod tests {
         fs::write(host.path().join("status.json"), serde_json::to_string(&status).unwrap()).unwrap();
     }
 
+    fn params(state: State, config: &Path) -> Params {
+        Params {
+            state,
+            config: config.into(),
+            path: None,
+            origin: None,
+            copy_to: Vec::new(),
+            credentials: None,
+            timeout: 60,
+        }
+    }
+
     fn call(host: &TempDir, state: State, systemctl: impl Fn() -> Result<String, Failure>) -> Result<Outcome, Failure> {
-        let params = Params { path: None, origin: None, state, config: host.path().join("backup.json") };
+        let params = params(state, &host.path().join("backup.json"));
         run(&params, false, |words| {
             assert_eq!(words, ["start", "etcd-backup.service"]);
             systemctl()
@@ -216,6 +250,17 @@ mod tests {
         assert!(told.starts_with("the backups of etcd-1 will fail: nothing is mounted on "), "{told}");
     }
 
+    #[test_case("", false, "nothing is mounted on"; "no mount")]
+    #[test_case("backup.json/copies", true, "Not a directory"; "below a file")]
+    fn check_mode_predicts_a_copy_that_fails_which_is_installed_nevertheless(path: &str, anywhere: bool, cause: &str) {
+        let host = host();
+        let copy_to = vec![json!({ "path": host.path().join(path), "anywhere": anywhere })];
+        let taken = Params { copy_to, ..params(State::Taken, &host.path().join("backup.json")) };
+        let failure = run(&taken, true, |_| panic!("nothing is started")).unwrap_err();
+        assert!(failure.msg.contains(cause), "{failure}");
+        assert!(run(&Params { state: State::Checked, ..taken }, false, |_| panic!("nothing is started")).is_ok());
+    }
+
     #[test]
     fn a_failure_says_why() {
         let host = host();
@@ -253,7 +298,7 @@ mod tests {
     #[test_case(State::Taken)]
     #[test_case(State::Drilled)]
     fn check_mode_starts_nothing_and_needs_nothing(state: State) {
-        let params = Params { path: None, origin: None, state, config: "/nowhere".into() };
+        let params = params(state, Path::new("/nowhere"));
         let outcome = run(&params, true, |_| panic!("nothing is started")).unwrap();
         assert!(!outcome.changed && outcome.values["message"].as_str().unwrap().contains(" would "));
     }

@@ -17,12 +17,16 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
                 "V(taken): the members agree on who takes a backup, unless the last one is recent enough. The others check that they could copy one. To be called on all members of a cluster at once.",
                 "V(drilled): the newest snapshot on the host is restored on a scratch server, and compared. Nothing is done to the cluster.",
                 "V(listed): the snapshots on the host are looked at, and the newest ones verified, until one is whole.",
+                "V(checked): refuses O(copy_to) and O(credentials) if they can never work, or if a bucket works only with the settings that they would replace.",
             ],
         )
-        .choices(&["taken", "drilled", "listed"])
+        .choices(&["taken", "drilled", "listed", "checked"])
         .required(),
         Opt::new("path", Kind::Path, &["With O(state=drilled), a snapshot on the host instead of the newest one. That drill runs without the service, and leaves its status."]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
+        Opt::new("copy_to", Kind::List(&Kind::Raw), &["Destinations that are to be installed, as in C(etcd_backup_copy_to). For O(state=checked), and for O(state=taken) in check mode, which fails if the host does not reach one."]).default(Default::Strs(&[])),
+        Opt::new("credentials", Kind::Str, &["Their C(etcd_backup_credentials), in JSON."]).no_log(),
+        Opt::new("timeout", Kind::Int, &["Seconds that each of them has to answer."]).default(Default::Int(600)),
         Opt::new("config", Kind::Path, &["The configuration of the services."]).default(Default::Str("/etc/etcd/backup.json")),
     ],
     fragments: &[],
@@ -42,7 +46,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
 ",
     returns: &[
         Ret::new("message", "str", "What was done, and by which member.").when("O(state=taken) or O(state=drilled)"),
-        Ret::new("backup", "dict", "The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(taken_at), C(copies), C(warnings).")
+        Ret::new("backup", "dict", "The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(taken_at), C(copies), C(fingerprints), C(warnings).")
             .when("O(state=taken), and not in check mode"),
         Ret::new("drill", "dict", "The last good drill on the host: C(path), C(taken_at), C(revision), C(total_keys), C(users), C(roles), C(root_password_fits), C(seconds). Null before the first one.")
             .when("O(state=drilled), and not in check mode"),

@@ -32,7 +32,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("identity", Kind::Str, &["The content of a file with private keys of age."]).no_log(),
         Opt::new("max_size", Kind::Int, &["At how many bytes the unpacking stops."]).default(Default::Int(137_438_953_472)),
         Opt::new("without_hash", Kind::Bool, &["Whether to accept a copy of a member's database, which has no SHA-256."]).default(Default::Bool(false)),
-        Opt::new("timeout", Kind::Int, &["Seconds for the listing of each place, or until a download begins."]).default(Default::Int(120)),
+        Opt::new("timeout", Kind::Int, &["Seconds for the listing of each place, until a download begins, and for each pause in it."]).default(Default::Int(120)),
     ],
     fragments: &[],
     rules: &[Rule::RequiredIf("state", "hashed", &["src"]), Rule::RequiredIf("state", "unpacked", &["src", "dest"])],

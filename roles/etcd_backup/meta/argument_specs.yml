@@ -75,14 +75,15 @@ argument_specs:
         description:
           - >
             Seconds that one member has to save, verify and copy a snapshot. After that it gives up, and
-            another member takes the backup.
+            another member takes the backup. It also limits how long the controller waits for a destination.
         type: raw
         default: 600
       etcd_backup_window:
         description:
           - >
-            Seconds after a backup in which further runs count as the same backup, and do nothing. It must be
-            shorter than the interval of the schedule, and longer than the difference between the members' clocks.
+            Seconds after a backup in which further runs count as the same backup, and do nothing, unless a
+            destination has changed. It must be shorter than the interval of the schedule, and longer than the
+            difference between the members' clocks.
         type: raw
         default: 300
       etcd_drill_schedule:

@@ -24,3 +24,12 @@
   become: false
   run_once: true
   register: _etcd_backup_checked
+
+- name: Refuse destinations that could only fail
+  quorum.etcd.etcd_backup:
+    state: checked
+    copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+    credentials: "{{ _etcd_credentials_file.content | string }}"
+    timeout: "{{ _etcd_parsed_backup_timeout }}"
+  any_errors_fatal: true
+  when: _etcd_parsed_backup_copy_to is truthy

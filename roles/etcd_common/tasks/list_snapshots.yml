@@ -6,6 +6,7 @@
     cluster: "{{ _etcd_parsed_cluster }}"
     dirs: "{{ [_etcd_parsed_backup_dir, _etcd_parsed_rm_snapshot_dir] | select | unique }}"
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+    timeout: "{{ _etcd_parsed_backup_timeout }}"
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_indexed  # noqa: var-naming[no-role-prefix]
@@ -16,6 +17,7 @@
     cluster: "{{ _etcd_parsed_cluster }}"
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
     credentials: "{{ _etcd_credentials }}"
+    timeout: "{{ _etcd_parsed_backup_timeout }}"
   delegate_to: localhost
   connection: local
   become: false

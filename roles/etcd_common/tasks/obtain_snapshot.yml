@@ -42,6 +42,7 @@
         dest: "{{ lookup('quorum.etcd.etcd_scratch') }}/snapshot.db"
         copy_to: "{{ _etcd_parsed_backup_copy_to }}"
         credentials: "{{ _etcd_credentials }}"
+        timeout: "{{ _etcd_parsed_backup_timeout }}"
         # The module reports a missing file. The lookup would print the value, which may be the key by mistake.
         identity: >-
           {{ lookup('ansible.builtin.file', [lookup('ansible.builtin.env', 'PWD'), etcd_backup_identity | expanduser] | path_join, errors='ignore')

@@ -1,6 +1,6 @@
 //! A real object store on loopback, with rclone as a client that shares no code with the collection.
 
-use crate::{Pki, free_port, wait_for};
+use crate::{CertFiles, free_port, wait_for};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
@@ -25,15 +25,15 @@ impl Store {
     ///
     /// When it cannot be installed, or does not start.
     #[must_use]
-    pub fn start(kind: &str, pki: Option<&Pki>) -> Self {
+    pub fn start(kind: &str, tls: Option<CertFiles>) -> Self {
         let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../stores");
         let programs = PathBuf::from(output(&mut Command::new(scripts.join("install"))).trim());
         let (directory, port) = (tempfile::tempdir().expect("a directory"), free_port());
-        if let Some(files) = pki.map(Pki::server) {
+        if let Some(files) = &tls {
             let certs = directory.path().join("certs");
             std::fs::create_dir(&certs).expect("a directory");
-            std::fs::copy(files.cert, certs.join("public.crt")).expect("a certificate");
-            std::fs::copy(files.key, certs.join("private.key")).expect("a key");
+            std::fs::copy(&files.cert, certs.join("public.crt")).expect("a certificate");
+            std::fs::copy(&files.key, certs.join("private.key")).expect("a key");
         }
         let mut command = Command::new("setpriv");
         command.args(["--pdeathsig", "KILL"]).arg(scripts.join("serve")).arg(kind).arg(directory.path());
@@ -43,7 +43,7 @@ impl Store {
             .env("STORE_KEY_ID", Self::KEY_ID)
             .env("STORE_SECRET", Self::SECRET);
         let server = command.stdin(Stdio::null()).spawn().expect("the store");
-        let endpoint = format!("{}://127.0.0.1:{port}", if pki.is_some() { "https" } else { "http" });
+        let endpoint = format!("{}://127.0.0.1:{port}", if tls.is_some() { "https" } else { "http" });
         let store = Self { server, programs, endpoint, directory };
         wait_for("the store", || store.directory.path().join("ready").exists());
         store

@@ -2,6 +2,8 @@
 
 #![expect(clippy::unwrap_used, reason = "helpers of tests")]
 
+/// Stores that are busy, keep versions, or are replaced.
+mod buckets;
 /// Copies: to directories, and to other hosts.
 mod copies;
 /// The restore drill.

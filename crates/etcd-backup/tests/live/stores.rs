@@ -11,50 +11,50 @@ use std::process::Command;
 use std::time::Instant;
 use test_case::test_case;
 
-fn shell(script: &str, arguments: &[&Path]) -> String {
+pub(super) fn shell(script: &str, arguments: &[&Path]) -> String {
     let output =
         Command::new("bash").args(["-o", "pipefail", "-ec", script, "shell"]).args(arguments).output().unwrap();
     assert!(output.status.success(), "{script}: {}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap().trim().to_owned()
 }
 
-fn keys(secret: &str) -> Value {
+pub(super) fn keys(secret: &str) -> Value {
     json!([{ "access_key_id": Store::KEY_ID, "secret_access_key": secret }])
 }
 
 /// A member, a store, and a key of age.
-struct Offsite {
-    site: Site,
-    store: Store,
-    recipient: String,
+pub(super) struct Offsite {
+    pub(super) site: Site,
+    pub(super) store: Store,
+    pub(super) recipient: String,
 }
 
 impl Offsite {
-    fn start(kind: &str, megabytes: u64, tls: bool) -> Self {
+    pub(super) fn start(kind: &str, megabytes: u64, tls: bool) -> Self {
         let site = Site::start(Version::V3_6, 1, Options::tls());
         etcd_trial::filled::bulk(&site.cluster, megabytes * 1_000_000, &mut Chance::new(1)).unwrap();
         let recipient = shell(r#"age-keygen -o "$1"; age-keygen -y "$1""#, &[&site.disk(0).join("identity")]);
-        Self { store: Store::start(kind, tls.then(|| site.cluster.pki())), site, recipient }
+        Self { store: Store::start(kind, tls.then(|| site.cluster.pki().server())), site, recipient }
     }
 
-    fn path(&self, name: &str) -> PathBuf {
+    pub(super) fn path(&self, name: &str) -> PathBuf {
         self.site.disk(0).join(name)
     }
 
-    fn destination(&self, more: &Value) -> Value {
+    pub(super) fn destination(&self, more: &Value) -> Value {
         let mut destination = json!({ "path": "s3://backups/site/etcd", "endpoint": self.store.endpoint(), "region": "home", "recipients": [self.recipient] });
         destination.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap());
         destination
     }
 
     /// The next run takes a backup with these.
-    fn configure(&self, copy_to: &[Value], keys: &Value) {
+    pub(super) fn configure(&self, copy_to: &[Value], keys: &Value) {
         fs::write(self.path("keys.json"), keys.to_string()).unwrap();
         self.site.configure(0, &json!({ "copy_to": copy_to, "credentials_file": self.path("keys.json"), "window": 1 }));
         self.site.cluster.etcdctl(&["del", "--prefix", "/quorum.etcd/"]);
     }
 
-    fn objects(&self) -> Vec<String> {
+    pub(super) fn objects(&self) -> Vec<String> {
         self.store
             .rclone(&["lsf", "--recursive", "--files-only", "store:backups/site/etcd"])
             .lines()
@@ -78,9 +78,14 @@ impl Offsite {
         self.path("object")
     }
 
-    fn storage(&self, state: &str, src: &str) -> Result<Outcome, Failure> {
+    pub(super) fn storage(&self, state: &str, src: &str) -> Result<Outcome, Failure> {
+        self.storage_with(state, src, &json!({}))
+    }
+
+    /// Like [`Self::storage`], with these settings of the destination.
+    pub(super) fn storage_with(&self, state: &str, src: &str, more: &Value) -> Result<Outcome, Failure> {
         let options = json!({
-            "state": state, "src": src, "dest": self.path("unpacked.db"), "cluster": "main", "dirs": [], "copy_to": [self.destination(&json!({}))],
+            "state": state, "src": src, "dest": self.path("unpacked.db"), "cluster": "main", "dirs": [], "copy_to": [self.destination(more)],
             "credentials": keys(Store::SECRET), "identity": fs::read_to_string(self.path("identity")).unwrap(),
             "max_size": 1 << 30, "without_hash": false, "timeout": 60,
         });
@@ -88,7 +93,7 @@ impl Offsite {
     }
 
     /// Puts empty objects there with the names of a cluster's snapshots, one for each hour before 2020.
-    fn seed(&self, cluster: &str, hours: i64) {
+    pub(super) fn seed(&self, cluster: &str, hours: i64) {
         let directory = tempfile::tempdir().unwrap();
         for hour in 1..=hours {
             let time = jiff::Timestamp::from_second(1_577_836_800 - hour * 3600).unwrap();
@@ -109,7 +114,7 @@ impl Offsite {
     }
 
     /// The cluster's name and ID in those of its snapshots.
-    fn label(&self) -> String {
+    pub(super) fn label(&self) -> String {
         format!("main-{:0>16}", self.site.status(0)["last"]["cluster_id"].as_str().unwrap())[..13].to_owned()
     }
 }
@@ -179,6 +184,7 @@ fn a_destination_that_fails_is_named_and_spares_the_others(kind: &str) {
         (json!({}), keys(&wrong), "check etcd_backup_credentials"),
         (json!({}), json!([]), "set etcd_backup_credentials"),
         (json!({ "endpoint": down }), keys(Store::SECRET), "Connection refused"),
+        (json!({ "recipients": offsite.recipient[..61] }), keys(Store::SECRET), "is no public key of age"),
         (json!({ "path": "s3://missing" }), keys(Store::SECRET), "create the bucket"),
     ] {
         let destination = offsite.destination(&more);

@@ -78,6 +78,19 @@ fn call(command: &mut Command) {
     assert!(output.status.success(), "{command:?} {output:?}: these tests mount, and so need root");
 }
 
+#[test]
+fn a_mount_that_hangs_keeps_no_copy_from_the_next_destination() {
+    etcd_testbed::require_root();
+    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let (frozen, next) = (Frozen::make(&site), site.disks.path().join("next"));
+    let copy_to = json!([frozen.dir, { "path": next, "anywhere": true }]);
+    site.configure(0, &json!({ "timeout": 12, "grace": 180, "copy_to": copy_to }));
+    let stuck = site.spawn(0);
+    wait_for("the second copy", || !super::snapshots(&next).is_empty());
+    frozen.thaw();
+    wait(stuck).ok();
+}
+
 /// The leader's destination for copies hangs. The leader reports that within its time limit, and another member takes the backup.
 #[test]
 fn a_hanging_copy_is_reported_and_another_member_takes_the_backup() {

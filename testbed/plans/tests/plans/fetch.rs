@@ -71,6 +71,7 @@ fn last(taken_at: &str) -> Backup {
         revision: of.revision,
         verified: true,
         copies: vec!["/mnt/nas/x.db".into(), "nas:/srv/x.db".into()],
+        fingerprints: Vec::new(),
         warnings: Vec::new(),
     }
 }

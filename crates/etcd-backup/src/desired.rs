@@ -1,0 +1,163 @@
+//! Checks the destinations of an inventory before they are installed.
+//!
+//! Settings that can never work are refused, and so are those that would end copies that work. A destination that is only out of
+//! reach is installed, because the members need their own snapshots meanwhile.
+
+use crate::config::Config;
+use crate::status::backup_status;
+use crate::untried::{copy_in, probe};
+use ansible_protocol::Failure;
+use etcd_advice::{Findings, refusal};
+use etcd_stores::{Client, Credentials};
+use etcd_variables::{Bucket, Destination, Place};
+use serde_json::Value;
+use std::time::{Duration, Instant};
+
+/// The destinations, and their keys.
+pub struct DesiredCopies {
+    copy_to: Vec<Destination>,
+    credentials: Vec<Credentials>,
+    timeout: Duration,
+}
+
+impl DesiredCopies {
+    /// Parses `etcd_backup_copy_to`, and the content of the file with the keys, as the backups will.
+    ///
+    /// # Errors
+    ///
+    /// Refuses all that cannot be used.
+    pub fn read(copy_to: &[Value], credentials: &str, timeout: Duration) -> Result<Self, Failure> {
+        let (mut destinations, mut problems) = (Vec::new(), Vec::new());
+        for item in copy_to {
+            match Destination::read(item) {
+                Ok(destination) => destinations.push(destination),
+                Err(problem) => problems.push(format!("etcd_backup_copy_to {problem}")),
+            }
+        }
+        let copy_to = Destination::together(destinations);
+        for Destination { place, packing, .. } in &copy_to {
+            let problem = etcd_stores::check_recipients(packing).err();
+            problems.extend(problem.map(|problem| format!("cannot encrypt for {place}: {problem}")));
+        }
+        let credentials = Credentials::parse(credentials.as_bytes());
+        for bucket in copy_to.iter().filter_map(bucket) {
+            let keys = credentials.as_ref().map_err(|failure| failure.msg.clone());
+            let client = keys.and_then(|keys| Client::new(bucket, keys, Instant::now()).map_err(|failure| failure.msg));
+            problems.extend(client.err());
+        }
+        problems.dedup();
+        refuse(problems)?;
+        Ok(Self { copy_to, credentials: credentials.unwrap_or_default(), timeout })
+    }
+
+    /// Refuses new settings of a bucket that do not work, if they replace some that do.
+    ///
+    /// # Errors
+    ///
+    /// The refusal.
+    pub fn check_against(&self, installed: &Config) -> Result<(), Failure> {
+        let Ok(keys) = installed.credentials() else { return Ok(()) };
+        let replaced: Vec<_> = self.only_in(&installed.copy_to, &self.copy_to, &keys).collect();
+        if replaced.is_empty() {
+            return Ok(());
+        }
+        let mut new = self.only_in(&self.copy_to, &installed.copy_to, &keys);
+        let Some(failure) = new.find_map(|new| probe(new, &self.credentials, self.timeout).err()) else {
+            return Ok(());
+        };
+        let working = replaced.into_iter().find(|old| probe(old, &keys, self.timeout).is_ok());
+        refuse(working.map(|old| {
+            format!(
+                "{} reaches {} with its installed settings, but with the new ones it {failure}",
+                installed.member, old.place
+            )
+        }))
+    }
+
+    /// The buckets of one list that the other does not have with the same settings and keys.
+    fn only_in<'a>(
+        &'a self,
+        some: &'a [Destination],
+        others: &'a [Destination],
+        installed_keys: &'a [Credentials],
+    ) -> impl Iterator<Item = &'a Destination> {
+        some.iter().filter(move |one| {
+            bucket(one).is_some_and(|bucket| {
+                !others.iter().any(|other| other.place == one.place)
+                    || !Credentials::are_same(&self.credentials, installed_keys, bucket)
+            })
+        })
+    }
+
+    /// Predicts the copies of a backup. Returns warnings.
+    ///
+    /// # Errors
+    ///
+    /// Fails for a destination that this host does not reach, unless the last backup shows that another member does.
+    pub fn predict(&self, installed: Option<&Config>) -> Result<Vec<String>, Failure> {
+        let status = installed.and_then(backup_status);
+        let by_other = status.and_then(|status| status.last.filter(|last| last.member != status.member));
+        let mut warnings = Vec::new();
+        for destination in &self.copy_to {
+            match (probe(destination, &self.credentials, self.timeout), bucket(destination)) {
+                (Ok(_), Some(bucket)) => {
+                    let client = Client::new(bucket, &self.credentials, Instant::now() + self.timeout)?;
+                    warnings.extend(client.versioning_warning());
+                }
+                (Ok(_), None) => {}
+                (Err(failure), _) => {
+                    let failure = failure.context("this host would not copy its snapshots");
+                    if by_other.as_ref().and_then(|last| copy_in(last, destination)).is_none() {
+                        return Err(failure);
+                    }
+                    warnings.push(failure.msg);
+                }
+            }
+        }
+        Ok(warnings)
+    }
+}
+
+fn bucket(destination: &Destination) -> Option<&Bucket> {
+    match &destination.place {
+        Place::Bucket(bucket) => Some(bucket),
+        Place::Directory { .. } | Place::Host { .. } => None,
+    }
+}
+
+fn refuse(problems: impl IntoIterator<Item = String>) -> Result<(), Failure> {
+    let problems = problems.into_iter().map(|problem| refusal!(InvalidVariable, ""; "{problem}")).collect();
+    Findings { problems, ..Findings::default() }.report()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+    use test_case::test_case;
+
+    const RECIPIENT: &str = "age1t84tanswr9sv7m5tp8lru6v03xs5lpllucmpj6g6c52x7lutrggs0cyrvq";
+    const KEYS: &str = r#"[{"access_key_id": "id", "secret_access_key": "SECRET"}]"#;
+
+    /// Nothing connects to it.
+    fn read(more: Value, keys: &str) -> Result<DesiredCopies, Failure> {
+        let mut item = json!({ "path": "s3://b", "endpoint": "http://127.0.0.1:1", "recipients": RECIPIENT });
+        item.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap());
+        DesiredCopies::read(&[item], keys, Duration::from_secs(1))
+    }
+
+    #[test_case(json!({ "recipients": RECIPIENT.replace('q', "p") }), KEYS, "is no public key of age"; "a wrong letter")]
+    #[test_case(json!({ "recipients": [RECIPIENT, &RECIPIENT[..61]] }), KEYS, "is no public key of age"; "a missing letter")]
+    #[test_case(json!({ "ca": "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----" }), KEYS, "its ca is not valid"; "no certificate")]
+    #[test_case(json!({ "path_style": false }), KEYS, "needs path_style: true"; "a bucket before an address")]
+    #[test_case(json!({ "region": "eu central" }), KEYS, "endpoint and region"; "a region of two words")]
+    #[test_case(json!({}), "[]", "there are no keys for s3://b"; "no keys")]
+    #[test_case(json!({}), &KEYS.replace("\"id\"", "7"), "in quotes"; "a number for a key")]
+    #[test_case(json!({}), &KEYS.replace("\"id\"", "\"\""), "is empty"; "an empty key")]
+    #[test_case(json!({}), &KEYS.replace("\"id\"", "\"a\\nb\""), "several lines"; "a key of two lines")]
+    fn what_can_never_work_is_refused(more: Value, keys: &str, cause: &str) {
+        assert!(read(json!({}), KEYS).is_ok());
+        let msg = read(more, keys).err().unwrap().msg;
+        assert!(msg.contains(cause) && msg.contains("Nothing was changed") && !msg.contains("SECRET"), "{msg}");
+    }
+}

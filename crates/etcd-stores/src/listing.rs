@@ -1,0 +1,181 @@
+//! Lists a bucket, with the versions of its objects.
+//!
+//! `object_store` knows no versions, and fails a whole listing for one key that is no path, such as `PREFIX//x`.
+
+use crate::Client;
+use ansible_protocol::{ErrorKind, Failure};
+use object_store::aws::AwsAuthorizer;
+use object_store::client::{HttpRequest, HttpRequestBody, HttpService};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+use std::collections::BTreeMap;
+use url::form_urlencoded;
+
+/// A response to `ListObjectsV2` or `ListObjectVersions`.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+struct Page {
+    contents: Vec<Object>,
+    version: Vec<Object>,
+    encoding_type: String,
+    is_truncated: bool,
+    next_continuation_token: String,
+    next_key_marker: String,
+    next_version_id_marker: String,
+}
+
+/// An object, or a version of it.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default, rename_all = "PascalCase")]
+pub(crate) struct Object {
+    /// In a listing that is complete, without the prefix.
+    key: String,
+    size: u64,
+    pub(crate) version_id: String,
+    pub(crate) last_modified: String,
+    is_latest: bool,
+}
+
+impl Page {
+    /// Some stores ignore the request to encode keys.
+    fn decoded(&self, key: &str) -> String {
+        if self.encoding_type != "url" {
+            return key.to_owned();
+        }
+        form_urlencoded::parse(format!("key={key}").as_bytes()).map(|(_, key)| key).collect()
+    }
+
+    /// The parameters that ask for the next page; empty after the last one.
+    fn next(&self) -> Vec<(&'static str, String)> {
+        let mut next = vec![("continuation-token", self.next_continuation_token.clone())];
+        if self.is_truncated {
+            next.push(("key-marker", self.decoded(&self.next_key_marker)));
+            next.push(("version-id-marker", self.next_version_id_marker.clone()));
+        }
+        next.retain(|(_, value)| !value.is_empty());
+        next
+    }
+
+    /// Those directly below the prefix, by their names there.
+    fn below(mut self, prefix: &str) -> Vec<Object> {
+        let mut objects = std::mem::take(&mut self.contents);
+        objects.append(&mut self.version);
+        let named = objects.into_iter().filter_map(|object| {
+            Some(Object { key: self.decoded(&object.key).strip_prefix(prefix)?.to_owned(), ..object })
+        });
+        named.filter(|object| !object.key.is_empty() && !object.key.contains('/')).collect()
+    }
+}
+
+/// The document, or the failure with which the store has rejected the request.
+pub(crate) type Answer<T> = Result<T, Failure>;
+
+impl Client {
+    /// The names and sizes of all objects directly below the prefix that can be read: also the deleted ones of which a version remains,
+    /// if the keys may list those.
+    ///
+    /// # Errors
+    ///
+    /// Kind `io` or `timeout`, with the cause.
+    pub fn list(&self) -> Result<Vec<(String, u64)>, Failure> {
+        let mut all: BTreeMap<String, u64> = self.current()?.into_iter().collect();
+        for version in self.objects(("versions", ""), "")?.unwrap_or_default() {
+            all.entry(version.key).or_insert(version.size);
+        }
+        Ok(all.into_iter().collect())
+    }
+
+    /// Like [`Self::list`], without deleted ones.
+    ///
+    /// # Errors
+    ///
+    /// Like [`Self::list`].
+    pub fn current(&self) -> Result<Vec<(String, u64)>, Failure> {
+        let objects = self.objects(("list-type", "2"), "")??;
+        Ok(objects.into_iter().map(|object| (object.key, object.size)).collect())
+    }
+
+    /// The versions of an object that were deleted or overwritten, newest first.
+    pub(crate) fn earlier_versions(&self, name: &str) -> Result<Vec<Object>, Failure> {
+        let mut versions = self.objects(("versions", ""), name)?.unwrap_or_default();
+        versions.retain(|version| version.key == name && !version.is_latest);
+        Ok(versions)
+    }
+
+    /// What the keys of all objects begin with.
+    pub(crate) fn prefix(&self) -> String {
+        if self.bucket.prefix.is_empty() { String::new() } else { format!("{}/", self.bucket.prefix) }
+    }
+
+    /// All pages of a listing of the names that begin with `start`.
+    fn objects(&self, operation: (&str, &str), start: &str) -> Result<Answer<Vec<Object>>, Failure> {
+        let (prefix, mut objects, mut next) = (self.prefix(), Vec::new(), Vec::<(&str, String)>::new());
+        let start = format!("{prefix}{start}");
+        loop {
+            let mut query = vec![operation, ("prefix", &start), ("delimiter", "/"), ("encoding-type", "url")];
+            query.extend(next.iter().map(|(name, value)| (*name, value.as_str())));
+            let page: Page = match self.ask(&query)? {
+                Ok(page) => page,
+                Err(rejection) => return Ok(Err(rejection)),
+            };
+            next = page.next();
+            objects.extend(page.below(&prefix));
+            if next.is_empty() {
+                return Ok(Ok(objects));
+            }
+        }
+    }
+
+    /// Reads a document about the bucket. It fails if the store gives no answer that counts.
+    pub(crate) fn ask<T: DeserializeOwned>(&self, query: &[(&str, &str)]) -> Result<Answer<T>, Failure> {
+        let (status, body) = self.call("list", self.get(query))?;
+        let cause = match status {
+            200 => match quick_xml::de::from_str(&body) {
+                Ok(document) => return Ok(Ok(document)),
+                Err(error) => self.cause(&generic(error)),
+            },
+            _ => self.cause(&generic(format!("status {status}: {body}"))),
+        };
+        let failure = Failure::new(ErrorKind::Io, format!("cannot list {}: {cause}", self.bucket));
+        if matches!(status, 400..=407 | 501) { Ok(Err(failure)) } else { Err(failure) }
+    }
+
+    async fn get(&self, query: &[(&str, &str)]) -> object_store::Result<(u16, String)> {
+        let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(query).finish();
+        let mut request = HttpRequest::new(HttpRequestBody::empty());
+        *request.uri_mut() = format!("{}?{query}", self.bucket.url()).parse().map_err(generic)?;
+        let keys = self.store.credentials().get_credential().await?;
+        AwsAuthorizer::new(&keys, "s3", self.bucket.region()).try_authorize(&mut request, None)?;
+        let mut attempts = 0;
+        loop {
+            let response = self.transport.call(request.clone()).await.map_err(generic)?;
+            let status = response.status().as_u16();
+            match response.into_body().bytes().await {
+                Ok(body) => return Ok((status, String::from_utf8_lossy(&body).into_owned())),
+                Err(_) if attempts < 3 => attempts += 1,
+                Err(error) => return Err(generic(error)),
+            }
+        }
+    }
+}
+
+fn generic(error: impl Into<Box<dyn std::error::Error + Send + Sync>>) -> object_store::Error {
+    object_store::Error::Generic { store: "S3", source: error.into() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn versions_are_read_between_delete_markers_and_foreign_keys() {
+        let text = "<ListVersionsResult><EncodingType>url</EncodingType><IsTruncated>true</IsTruncated>\
+            <NextKeyMarker>a%3D1/z+z</NextKeyMarker><NextVersionIdMarker>9</NextVersionIdMarker>\
+            <Version><Key>a%3D1//x</Key><Size>1</Size></Version><DeleteMarker><Key>a%3D1/b.db</Key></DeleteMarker>\
+            <Version><Key>a%3D1%2Fb.db</Key><Size>2</Size></Version><Version><Key>a%3D1/</Key></Version></ListVersionsResult>";
+        let page: Page = quick_xml::de::from_str(text).unwrap();
+        assert_eq!(page.next(), [("key-marker", "a=1/z z".to_owned()), ("version-id-marker", "9".to_owned())]);
+        let found: Vec<_> = page.below("a=1/").into_iter().map(|object| (object.key, object.size)).collect();
+        assert_eq!(found, [("b.db".to_owned(), 2)]);
+    }
+}
