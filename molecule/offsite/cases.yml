@@ -75,7 +75,16 @@ steps:
     args: "{{ ['-t', 'etcd_fetch,etcd_drill', '-e', '@' ~ bed_dir ~ '/object.yml'] + identity }}"
     says: ["restored {{ bucket }}/etcd-etcd-", the restored data matches the snapshot, unpacked and verified]
     unaudited: it changes nothing
-    proves: on etcd-1 sh -c 'cat >/root/x.db; etcdutl snapshot status /root/x.db' <{{ bed_dir }}/files/backups/etcd-*.db
+    proves: |
+      on etcd-1 sh -c 'cat >/root/x.db; etcdutl snapshot status /root/x.db' <{{ bed_dir }}/files/backups/etcd-*.db
+      on etcd-1 grep -q {{ bucket }} /var/lib/etcd-backup/drilled-copies.json
+
+  - name: A drill of the newest snapshot notices another private key
+    playbook: etcd-backup.yml
+    args: [-t, etcd_drill, -e, etcd_snapshot=latest, -e, "etcd_backup_identity={{ bed_dir }}/other-identity"]
+    fails: true
+    says: [the restored data matches the snapshot, it is encrypted for other keys]
+    unaudited: it changes nothing
 
   - name: Check mode shows the keys that were deleted, without values
     prepare: etcdctl etcd-1 del --prefix /app/

@@ -286,12 +286,14 @@ codes! {
             "that etcd could not start with it";
         ForeignSnapshot: Conflict, "a snapshot of another cluster",
             "its keys, users and passwords would replace those of this one; `-e etcd_force=other_cluster` overrides it";
+        SeveralHistories: Conflict, "`latest` or a time, if the snapshots of several clusters with this name fit",
+            "it could be the data of another site, or of a cluster that was recreated empty; the message lists them, and `-e etcd_snapshot_cluster_id=ID` chooses";
         RestoreInUse: Conflict, "a cluster in use",
             "everything written since the snapshot would be lost; `-e etcd_force=in_use` overrides it; members that run without a quorum are not in use, so `./etcd-recover.yml -e etcd_snapshot=FILE` restores over them";
         RestoreSafeguard: Conflict, "`etcd_safeguard: true`",
             "everything written since the snapshot would be lost; `-e etcd_safeguard=false` overrides it";
-        SnapshotLocation: InvalidOption, "`HOST:FILE` without an absolute path, a `HOST` that the inventory does not have, or the temporary copy of an earlier restore",
-            "the file would be looked up on this machine or nowhere, or be deleted";
+        SnapshotLocation: InvalidOption, "`HOST:FILE` without an absolute path, a `HOST` that the inventory does not have, the temporary copy of an earlier restore, or a time that is invalid or split at a space",
+            "the file would be looked up on this machine or nowhere, or be deleted; another moment would be restored";
         RestoreHostNotReady: Conflict, "a host of the cluster that is unreachable, left out by `-l`, without space, tool, etcd, user or unit, or with the unit masked",
             "it would come back with the old data; nothing has been stopped or sent yet";
         RevisionsDiffer: Conflict, "hosts whose tools would start with different revisions",

@@ -13,13 +13,14 @@ mod scratch;
 mod server;
 
 use crate::config::Config;
-use crate::status::{backup_status, seconds as seconds_of};
+use crate::status::backup_status;
 use crate::stored::{self, Whole};
 use crate::taken::DAMAGED;
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use compare::differences;
 use etcd_facts::backup::Drill;
+use etcd_history::Lineage;
 use etcd_host::snapshot::Fingerprint;
 pub use known::drill_status;
 pub(crate) use known::not_started;
@@ -54,7 +55,8 @@ pub(crate) fn drill(config: &Config) -> Result<String, Failure> {
     Ok(said)
 }
 
-/// Runs a drill with any snapshot on this host, which messages call `origin`. It does not count for the status of scheduled drills.
+/// Runs a drill with any snapshot on this host, which messages call `origin`. It does not count for the status of scheduled drills,
+/// but for that of the destination that it is from.
 ///
 /// # Errors
 ///
@@ -63,6 +65,7 @@ pub fn drill_file(config: &Config, path: &Path, origin: &str) -> Result<(String,
     stored::verify(path)?;
     let drilled =
         restore_and_compare(config, path, None).map(|drilled| Drill { path: origin.to_owned(), ..drilled })?;
+    known::write_copy(config, &drilled)?;
     Ok((summary(&drilled), drilled))
 }
 
@@ -102,7 +105,10 @@ fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
 /// Whether the cluster's last backup is a later one on another member.
 fn is_superseded(config: &Config, whole: &Whole) -> bool {
     let last = backup_status(config).and_then(|status| status.last);
-    last.is_some_and(|last| last.member != config.member && seconds_of(&last.taken_at) > whole.taken_at.as_second())
+    last.is_some_and(|last| {
+        let is_same_id = Lineage::of_path(&last.path).id() == Some(&whole.cluster_id);
+        last.member != config.member && (!is_same_id || last.revision > whole.snapshot.contents.revision)
+    })
 }
 
 /// Restores, serves, compares and cleans up. Returns the record.

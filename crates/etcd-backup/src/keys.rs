@@ -99,7 +99,7 @@ pub(crate) fn keep_alive(config: &Config, claim: Claim) -> Result<(), Failure> {
     })
 }
 
-async fn connect(config: &Config, patience: Duration) -> Result<MemberClient, Failure> {
+pub(crate) async fn connect(config: &Config, patience: Duration) -> Result<MemberClient, Failure> {
     Session::new(&config.connection()?)?.with_deadline(Instant::now() + patience).connect_any().await
 }
 

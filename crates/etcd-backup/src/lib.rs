@@ -4,6 +4,7 @@
 //! The members agree through etcd itself, on keys that begin with [`PREFIX`]:
 //!
 //! * `claim`: the member that takes it now; it has a lease, so it expires if the member dies;
+//! * `history`: the cluster's ID, and those that it was restored from;
 //! * `last`: the last backup that was saved, verified and copied;
 //! * `failed`: the member that failed to take it, and the error.
 //!

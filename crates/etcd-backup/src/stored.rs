@@ -6,16 +6,13 @@ use crate::{FOUND, status, to_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_facts::backup::{self, Listing, Other};
+use etcd_history::{Histories, Lineage, Saved};
 use etcd_host::files::existing;
 use etcd_host::snapshot::{self, Snapshot};
-use etcd_snapshots::disk;
-use etcd_snapshots::series::{Entry, Series};
 use jiff::Timestamp;
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use serde_json::Value;
-use std::collections::BTreeSet;
 use std::fs::File;
-use std::io;
 use std::path::{Path, PathBuf};
 
 /// Verifies the file on the disk, not in the page cache.
@@ -42,6 +39,7 @@ pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) 
     let files =
         listed.into_iter().flatten().flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
     let names: Vec<String> = files.filter_map(|entry| entry.file_name().into_string().ok()).collect();
+    warnings.extend(taken.beyond(names.iter().map(String::as_str)));
     for old in taken.expired(names.iter().map(String::as_str)) {
         let path = dir.join(old);
         if let Err(error) = existing(std::fs::remove_file(&path)) {
@@ -50,38 +48,24 @@ pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) 
     }
 }
 
-/// A snapshot, and the first digits of its cluster's ID.
-#[derive(Clone, Debug, PartialEq, Eq)]
-struct Stored {
-    cluster_id: String,
-    entry: Entry,
+/// The snapshots of all clusters with the name, with their paths.
+fn histories(config: &Config, own: &Lineage, now: Timestamp) -> Result<Histories<PathBuf>, Failure> {
+    let listing = existing(std::fs::read_dir(&config.dir));
+    let listing = listing.map_err(|error| Failure::io(format_args!("list {}", config.dir.display()), error))?;
+    let files =
+        listing.into_iter().flatten().flatten().filter(|file| file.file_type().is_ok_and(|kind| kind.is_file()));
+    let stem = format!("{}-{}", config.prefix, config.cluster);
+    let snapshots = files.filter_map(|file| saved(&stem, file.path()));
+    Ok(Histories::new(snapshots, vec![own.clone()], now))
 }
 
-/// The snapshots of all clusters with the name, newest first. Those with a time in the future come last.
-fn entries(config: &Config) -> Result<Vec<Stored>, Failure> {
-    let start = format!("{}-{}-", config.prefix, config.cluster);
-    let names: Vec<String> = match std::fs::read_dir(&config.dir) {
-        Ok(listing) => listing.flatten().filter_map(|entry| entry.file_name().into_string().ok()).collect(),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => Vec::new(),
-        Err(error) => return Err(Failure::io(format_args!("list {}", config.dir.display()), error)),
-    };
-    let ids: BTreeSet<&str> = names.iter().filter_map(|name| cluster_id(name.strip_prefix(&start)?)).collect();
-    let mut found = Vec::new();
-    for id in ids {
-        let series = Series::new(&config.prefix, &format!("{}-{id}", config.cluster));
-        let entries = disk::entries(&config.dir, &series)?;
-        found.extend(entries.into_iter().map(|entry| Stored { cluster_id: id.to_owned(), entry }));
-    }
-    let now = clock::now();
-    found.sort_by(|a, b| (a.entry.is_ahead(now), &b.entry).cmp(&(b.entry.is_ahead(now), &a.entry)));
-    Ok(found)
-}
-
-/// The ID in the rest of a name.
-fn cluster_id(rest: &str) -> Option<&str> {
-    let (id, _) = rest.split_once('-')?;
-    let is_digit = |letter: u8| letter.is_ascii_digit() || (b'a'..=b'f').contains(&letter);
-    (id.len() == 8 && id.bytes().all(is_digit)).then_some(id)
+/// The file, if it is a scheduled backup that is not packed.
+fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
+    let name = path.file_name()?.to_str()?;
+    let (found, lineage, entry) = Lineage::split(name)?;
+    let is_backup =
+        found == stem && name.starts_with(&format!("{stem}-{}-", lineage.id()?)) && path.extension()? == "db";
+    is_backup.then_some(Saved { lineage, entry, item: path })
 }
 
 /// An undamaged snapshot.
@@ -90,7 +74,7 @@ pub(crate) struct Whole {
     pub(crate) taken_at: Timestamp,
     pub(crate) snapshot: Snapshot,
     /// The first digits of its cluster's ID.
-    cluster_id: String,
+    pub(crate) cluster_id: String,
 }
 
 /// The result of looking for the newest undamaged snapshot.
@@ -101,42 +85,40 @@ pub(crate) struct Found {
     pub(crate) damaged: Vec<String>,
     /// Those with a time in the future.
     ahead: Vec<String>,
-    /// The newest ones of other clusters with the name, unverified.
+    /// The newest ones of other cluster IDs with the name, unverified.
     others: Vec<Other>,
 }
 
-/// Looks for the newest undamaged snapshot.
+/// Looks for the newest undamaged snapshot in the history of the last backup.
 ///
 /// # Errors
 ///
 /// When the directory cannot be read.
 pub(crate) fn find(config: &Config) -> Result<Found, Failure> {
     let (mut found, now) = (Found::default(), clock::now());
-    let entries = entries(config)?;
-    let path = |stored: &Stored| config.dir.join(&stored.entry.name);
-    for stored in &entries {
-        match verify(&path(stored)) {
+    let last = status::backup_status(config).and_then(|status| status.last);
+    let own = last.map(|last| Lineage::of_path(&last.path)).unwrap_or_default();
+    let histories = histories(config, &own, now)?;
+    let id = own.id().or_else(|| histories.likeliest()).unwrap_or_default();
+    for saved in histories.line(id) {
+        match verify(&saved.item) {
             Ok(snapshot) => {
-                let (taken_at, cluster_id) = (stored.entry.taken, stored.cluster_id.clone());
-                found.newest = Some(Whole { path: path(stored), taken_at, snapshot, cluster_id });
+                let (taken_at, cluster_id) = (saved.entry.taken, saved.id().to_owned());
+                found.newest = Some(Whole { path: saved.item.clone(), taken_at, snapshot, cluster_id });
                 break;
             }
             Err(failure) => found.damaged.push(failure.msg),
         }
     }
-    let ahead = entries.iter().filter(|stored| stored.entry.is_ahead(now));
-    found.ahead = ahead.map(|stored| path(stored).to_string_lossy().into_owned()).collect();
-    let mut seen = vec![found.newest.as_ref().map_or("", |newest| newest.cluster_id.as_str())];
-    for stored in &entries {
-        if !seen.contains(&stored.cluster_id.as_str()) {
-            seen.push(&stored.cluster_id);
-            found.others.push(Other {
-                cluster_id: stored.cluster_id.clone(),
-                path: path(stored).to_string_lossy().into_owned(),
-                taken_at: stored.entry.taken.to_string(),
-            });
-        }
-    }
+    let ahead = histories.line(id).filter(|saved| saved.entry.is_ahead(now));
+    found.ahead = ahead.map(|saved| saved.item.to_string_lossy().into_owned()).collect();
+    let lineage = histories.lineage(id);
+    let others = histories.newest().into_iter().filter(|saved| !lineage.has(saved.id()));
+    found.others.extend(others.map(|saved| Other {
+        cluster_id: saved.id().to_owned(),
+        path: saved.item.to_string_lossy().into_owned(),
+        taken_at: saved.entry.taken.to_string(),
+    }));
     Ok(found)
 }
 
@@ -182,7 +164,7 @@ pub(crate) fn newest(config: &Config) -> Result<String, Failure> {
 
 #[cfg(test)]
 mod tests {
-    use super::cluster_id;
+    use super::saved;
     use test_case::test_case;
 
     #[test_case("0a1b2c3d-20260102T030405Z-7.db", Some("0a1b2c3d"))]
@@ -191,6 +173,7 @@ mod tests {
     #[test_case("0a1b2c3d4-20260102T030405Z-7.db", None; "longer")]
     #[test_case("20260102T030405Z-7.db", None; "without")]
     fn reads_ids(rest: &str, wanted: Option<&str>) {
-        assert_eq!(cluster_id(rest), wanted);
+        let found = saved("etcd-main", format!("/b/etcd-main-{rest}").into());
+        assert_eq!(found.as_ref().map(etcd_history::Saved::id), wanted);
     }
 }

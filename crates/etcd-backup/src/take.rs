@@ -3,12 +3,14 @@
 use crate::cluster::Mine;
 use crate::config::Config;
 use crate::taken::{DAMAGED, Taken};
-use crate::{destinations, stored};
+use crate::{destinations, keys, stored};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_cluster::hex;
+use etcd_cluster::{block_on, hex};
 use etcd_facts::backup::Backup;
 use etcd_host::snapshot::Snapshot;
+use etcd_snapshots::origin;
+use etcd_snapshots::series::Series;
 use jiff::Timestamp;
 use secrecy::ExposeSecret;
 use serde_json::{Value, json};
@@ -26,11 +28,16 @@ const SAME: &[&str] = &["endpoints", "ca_cert", "client_cert", "client_key", "lo
 pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instant) -> Result<Backup, Failure> {
     let connection = config.connection()?;
     let series = config.series(mine.cluster_id);
+    let mut warnings = mine.warnings.clone();
+    let label = label(config, mine).unwrap_or_else(|failure| {
+        warnings.push(format!("the name of the snapshot does not say whether the cluster was restored: {failure}"));
+        config.label(mine.cluster_id)
+    });
     let mut options = json!({
         "login_password": connection.login_password.as_ref().map(ExposeSecret::expose_secret),
         "timeout": connection.timeout,
         "dial_timeout": connection.dial_timeout,
-        "cluster_name": config.label(mine.cluster_id),
+        "cluster_name": label,
         "from": "first",
     });
     for name in SAME {
@@ -50,7 +57,6 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         sha256: &found.sha256,
         until,
     };
-    let mut warnings = mine.warnings.clone();
     warnings.append(&mut outcome.warnings);
     // Not earlier: if the new one is damaged, the old ones are needed.
     stored::rotate(&config.dir, &taken, &mut warnings);
@@ -71,6 +77,14 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         copies,
         warnings,
     })
+}
+
+/// The cluster's part of the name, with the IDs that it was restored from.
+fn label(config: &Config, mine: &Mine) -> Result<String, Failure> {
+    let lineage =
+        block_on(async { origin::record(&keys::connect(config, keys::LOOK).await?, mine.claim.is_some()).await })?;
+    let label = format!("{}-{}", config.cluster, lineage.label());
+    Ok(if Series::is_word(&label) { label } else { config.label(mine.cluster_id) })
 }
 
 /// Verifies the snapshot on the disk, and deletes a damaged one.

@@ -1,7 +1,7 @@
 //! A snapshot that was taken.
 
 use ansible_protocol::clock;
-use etcd_snapshots::series::{Retention, Series};
+use etcd_snapshots::series::{Entry, Retention, Series};
 use std::path::Path;
 use std::time::Instant;
 
@@ -29,7 +29,22 @@ impl Taken<'_> {
 
     /// Those of these files to delete, once this one is among them. Where nothing is packed, packed files are the user's.
     pub(crate) fn expired<'a>(&self, names: impl Iterator<Item = &'a str>) -> Vec<String> {
-        let entry = |name| if self.is_packed() { self.series.packed_entry(name) } else { self.series.entry(name) };
-        self.retention.expired(&names.filter_map(entry).collect::<Vec<_>>(), self.name, clock::now())
+        self.retention.expired(&self.entries(names), self.name, clock::now())
+    }
+
+    /// A warning if any of these files has the cluster's ID, and a revision that it has not reached.
+    pub(crate) fn beyond<'a>(&self, names: impl Iterator<Item = &'a str>) -> Option<String> {
+        let entries = self.entries(names);
+        let highest = Retention::beyond(&entries, self.name).max_by_key(|entry| entry.revision)?;
+        Some(format!(
+            "{} has this cluster's ID and a higher revision, so another cluster has or had the same ID: move its snapshots \
+             elsewhere, because they expire once this one passes their revisions",
+            highest.name
+        ))
+    }
+
+    fn entries<'a>(&self, names: impl Iterator<Item = &'a str>) -> Vec<Entry> {
+        let entry = if self.is_packed() { Series::packed_entry } else { Series::entry };
+        names.filter_map(|name| entry(self.series, name)).collect()
     }
 }

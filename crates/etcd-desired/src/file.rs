@@ -1,6 +1,6 @@
 //! The location of a snapshot, from the user's `HOST:/FILE`, path on this machine, address in a bucket, or time.
 
-use etcd_advice::{Refusal, refusal};
+use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::backup::Form;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
@@ -19,6 +19,9 @@ pub(crate) struct Named {
     hosts: Vec<String>,
     /// The directory at which relative paths start.
     directory: PathBuf,
+    /// The words of `-e` that belong to no variable. Ansible splits `-e etcd_snapshot="DATE TIME"` at the space.
+    #[serde(default)]
+    stray: String,
 }
 
 /// The location of a snapshot.
@@ -34,17 +37,34 @@ pub(crate) struct Location {
 
 /// A time in UTC unless it has an offset. A date stands for its end.
 fn time(text: &str) -> Option<Timestamp> {
-    let civil = || {
-        if text.contains(':') {
-            text.parse::<DateTime>().ok()
-        } else {
-            Some(text.parse::<Date>().ok()?.at(23, 59, 59, 0))
-        }
+    if let Ok(time) = text.parse() {
+        return Some(time);
+    }
+    // jiff accepts more than a type holds: it would drop the time of a date, and the zone in brackets of a time.
+    let civil = match text {
+        _ if text.contains('[') => return None,
+        _ if text.contains(['T', 't', ' ']) => text.parse::<DateTime>().ok()?,
+        _ => text.parse::<Date>().ok()?.at(23, 59, 59, 0),
     };
-    text.parse().ok().or_else(|| TimeZone::UTC.to_timestamp(civil()?).ok())
+    TimeZone::UTC.to_timestamp(civil).ok()
+}
+
+/// Whether it begins like a date, and does not look like a file.
+fn resembles_time(text: &str) -> bool {
+    let is_dated = text.chars().take_while(|letter| letter.is_ascii_digit() || *letter == '-').count() >= 8;
+    is_dated && !text.contains(":/") && !text.contains(".db") && Form::of(text).is_plain()
 }
 
 impl Named {
+    /// Refuses the first word of a time.
+    fn split(&self) -> Refusal {
+        let Self { named, stray, .. } = self;
+        let whole = [format!("{named}T{}", stray.replace(' ', "")), format!("{named}{stray}")];
+        let whole = whole.into_iter().find(|whole| time(whole).is_some());
+        refusal!(SnapshotLocation, "", option = Command::again().set("etcd_snapshot", whole.as_deref().unwrap_or("2026-01-02T09:00+01:00"));
+            "Ansible splits -e at spaces, so etcd_snapshot is only {named}, and {stray} belongs to no variable: write the time as one word, as in {option}")
+    }
+
     /// The location of the file.
     ///
     /// # Errors
@@ -58,8 +78,16 @@ impl Named {
         }
         let form = Form::of(named);
         let until = if named == "latest" { Some(String::new()) } else { time(named).map(|time| time.to_string()) };
-        if let Some(until) = until.filter(|_| !self.directory.join(named).exists()) {
-            return Ok(Location { host: String::new(), path: until.into(), form: Form::Time });
+        let is_file = self.directory.join(named).exists();
+        match until {
+            _ if is_file => {}
+            Some(until) if !until.is_empty() && !self.stray.is_empty() => return Err(self.split()),
+            Some(until) => return Ok(Location { host: String::new(), path: until.into(), form: Form::Time }),
+            None if resembles_time(named) => {
+                return Err(refusal!(SnapshotLocation, "";
+                    "{named} in etcd_snapshot is neither a file nor a time: write a time as 2026-01-02T09:00 for UTC, or as 2026-01-02T09:00+01:00"));
+            }
+            None => {}
         }
         if named.starts_with("s3://") {
             return Ok(Location { host: String::new(), path: named.into(), form });
@@ -89,7 +117,7 @@ mod tests {
 
     fn location(named: &str) -> Result<Location, Refusal> {
         let hosts = ["10.0.0.1", "fe80::1", "etcd-1"].map(str::to_owned).to_vec();
-        Named { named: named.to_owned(), hosts, directory: "/home/me".into() }.location()
+        Named { named: named.to_owned(), hosts, directory: "/home/me".into(), stray: String::new() }.location()
     }
 
     #[test_case("snap.db", "", "/home/me/snap.db"; "relative path")]
@@ -107,8 +135,22 @@ mod tests {
     #[test_case("etcd-1:a.db", "use etcd-1:/a.db"; "a relative path on a host")]
     #[test_case("etcd-1:/a/.quorum-restore-0123.db", "rename it first"; "the copy of a restore")]
     #[test_case(".quorum-restore-0123.db", "rename it first"; "the copy of a restore on this machine")]
+    #[test_case("2026-01-02T09:00[Europe/Berlin]", "neither a file nor a time"; "a zone in brackets")]
+    #[test_case("2026-01-02 09:00 CET", "neither a file nor a time"; "the name of a zone")]
+    #[test_case("2026-01-02+01:00", "neither a file nor a time"; "a day with an offset")]
+    #[test_case("202601020900", "neither a file nor a time"; "only digits")]
+    #[test_case("2026-02-30", "neither a file nor a time"; "no such day")]
     fn invalid_locations(named: &str, part: &str) {
         let problem = location(named).unwrap_err().message;
+        assert!(problem.contains(part), "{problem}");
+    }
+
+    #[test_case("2026-01-02", "09:00", "etcd_snapshot=2026-01-02T09:00"; "the time")]
+    #[test_case("2026-01-02T09:00", "-05:00", "etcd_snapshot=2026-01-02T09:00-05:00"; "the offset")]
+    #[test_case("2026-01-02T09:00", "PM", "PM belongs to no variable"; "another word")]
+    fn a_time_that_ansible_has_split_is_refused(named: &str, stray: &str, part: &str) {
+        let named = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into(), stray: stray.into() };
+        let problem = named.location().unwrap_err().message;
         assert!(problem.contains(part), "{problem}");
     }
 
@@ -116,10 +158,19 @@ mod tests {
     #[test_case("2026-01-02 03:04", "2026-01-02T03:04:00Z", Form::Time; "a time")]
     #[test_case("2026-01-02T03:04:00+01:00", "2026-01-02T02:04:00Z", Form::Time; "with an offset")]
     #[test_case("2026-01-02", "2026-01-02T23:59:59Z", Form::Time; "a day")]
+    #[test_case("20260102", "2026-01-02T23:59:59Z", Form::Time; "a day without dashes")]
+    #[test_case("20260102T0900", "2026-01-02T09:00:00Z", Form::Time; "without colons")]
+    #[test_case("20260102T090001Z", "2026-01-02T09:00:01Z", Form::Time; "as in names")]
+    #[test_case("2026-01-02T09", "2026-01-02T09:00:00Z", Form::Time; "an hour")]
+    #[test_case("2026-01-02 0900", "2026-01-02T09:00:00Z", Form::Time; "a space and no colon")]
+    #[test_case("20260102T0900+0100", "2026-01-02T08:00:00Z", Form::Time; "an offset without colons")]
+    #[test_case("2026-01-02.db", "/none/2026-01-02.db", Form::Plain; "a file with a date")]
     #[test_case("s3://b/x.db", "s3://b/x.db", Form::Packed; "an object")]
     #[test_case("x.db.gz", "/none/x.db.gz", Form::Packed; "gzip")]
     fn other_ways_to_name_a_snapshot(named: &str, path: &str, form: Form) {
-        let found = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into() }.location().unwrap();
+        let found = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into(), stray: String::new() }
+            .location()
+            .unwrap();
         assert_eq!(found, Location { host: String::new(), path: path.into(), form });
     }
 }

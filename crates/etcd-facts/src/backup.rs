@@ -5,6 +5,9 @@
 
 use serde::{Deserialize, Serialize};
 
+/// The file beside the status files that says when a copy from each destination last passed a drill on the host.
+pub const DRILLED_COPIES: &str = "drilled-copies.json";
+
 /// The result of the last run on a host, as stored in its status file.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
 pub struct Status<T> {
@@ -51,6 +54,18 @@ pub struct Index {
     pub snapshots: Vec<Indexed>,
     /// Why places could not be listed.
     pub problems: Vec<String>,
+    /// The destinations that were tried.
+    #[serde(default)]
+    pub destinations: Vec<String>,
+    /// The cluster ID in the host's data directory.
+    #[serde(default)]
+    pub cluster_id: Option<String>,
+    /// The cluster ID that the host's last restore has created, and the earlier ones.
+    #[serde(default)]
+    pub restored: Vec<String>,
+    /// The path of the cluster's last backup, as far as the host knows.
+    #[serde(default)]
+    pub last: Option<String>,
 }
 
 /// One of them.
@@ -66,6 +81,12 @@ pub struct Indexed {
     pub size: u64,
     /// The first eight digits of the cluster ID.
     pub cluster_id: String,
+    /// Those of the IDs that the cluster was restored from, the nearest first.
+    #[serde(default)]
+    pub restored_from: Vec<String>,
+    /// The destination that has it. None for a member's own snapshot.
+    #[serde(default)]
+    pub destination: Option<String>,
 }
 
 /// How a snapshot is named in `etcd_snapshot`.
@@ -162,14 +183,14 @@ pub struct Drill {
 /// The snapshots on a host, of all clusters that have the name of the host's cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Listing {
-    /// The newest undamaged snapshot. It is one of [`Self::ahead`] only if there is no other.
+    /// The newest undamaged snapshot in the history of [`Self::last`], or without that in any.
     #[serde(deserialize_with = "Option::deserialize")]
     pub newest: Option<Snapshot>,
     /// The problems of newer, damaged snapshots.
     pub damaged: Vec<String>,
     /// The paths of snapshots with a time in the future in their names, because the clock was ahead when they were saved.
     pub ahead: Vec<String>,
-    /// The newest snapshot of each other cluster with the same name. These are not verified.
+    /// The newest snapshot of each other cluster ID with the same name. These are not verified.
     pub others: Vec<Other>,
     /// The last backup of the cluster that this host knows of, taken on any host.
     #[serde(deserialize_with = "Option::deserialize")]

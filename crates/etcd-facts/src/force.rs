@@ -65,7 +65,7 @@ forces! {
         "another snapshot or other hosts after an [interrupted restore](../guides/restore.md#after-an-interruption)",
         "the first restore is abandoned";
     OtherCluster = "other_cluster",
-        "restoring a snapshot of another cluster",
+        "restoring a snapshot of another cluster, or putting keys back from one",
         "its keys, users and passwords replace yours";
     Unhashed = "unhashed",
         "restoring a copy of a member's `member/snap/db`",

@@ -123,6 +123,9 @@ pub struct Backups {
     /// Why the last trial failed.
     #[serde(deserialize_with = "Option::deserialize")]
     pub drill_error: Option<String>,
+    /// When the host last restored a copy from each destination on trial.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub drilled_copies: BTreeMap<String, String>,
     /// The destinations of copies.
     pub destinations: Vec<crate::backup::Copied>,
 }

@@ -31,6 +31,9 @@ pub struct Snapshot {
     pub alarms: Vec<String>,
     /// Whether the file ends with the SHA-256 of its database. A copy of a member's database does not.
     pub sealed: bool,
+    /// The cluster IDs that backups have recorded in its keys, the latest first, with eight digits each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub history: Vec<String>,
 }
 
 /// A member of the saved cluster.

@@ -1,13 +1,19 @@
-//! Plans `state=catalogue`: all snapshots of clusters in all places, and the newest one up to a time.
+//! Plans `state=catalogue`: all snapshots of clusters in all places, and the one that `latest` or a time stands for.
+
+/// Chooses a snapshot, or refuses to.
+mod choosing;
+/// The copies that a drill restores.
+mod drills;
 
 use crate::answers::Answers;
 use crate::status::size;
 use ansible_protocol::{Failure, Outcome, clock};
-use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
+use etcd_advice::{Command, Findings, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Index, Indexed};
+use etcd_history::series::Entry;
+use etcd_history::{Histories, Lineage, Saved};
 use serde::{Deserialize, Serialize};
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The request, with the facts.
@@ -20,20 +26,47 @@ pub struct Request {
     stored: Answers<Index>,
     /// The snapshot that the user asks for, as `etcd_inventory` returned it. Without it, there is only a table.
     file: Option<Location>,
+    purpose: Purpose,
+    /// `etcd_snapshot_cluster_id`.
+    cluster_id: String,
+    /// Whether the run has a private key.
+    decrypts: bool,
+}
+
+/// What the snapshot is for.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+enum Purpose {
+    /// It is fetched, or keys are taken from it.
+    Read,
+    Restore,
+    Drill,
 }
 
 /// A snapshot.
-#[derive(Debug, Deserialize, Serialize)]
+#[derive(Debug, Deserialize, Serialize, PartialEq, Eq)]
 struct Location {
     /// Empty for the controller and for buckets.
     host: String,
     path: String,
     #[serde(default)]
     form: Form,
+    /// Whether the host has to get it from an SSH destination first.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    remote: bool,
+}
+
+impl Location {
+    fn of(found: &Found<'_>) -> Self {
+        let (host, indexed) = found.item;
+        let remote = is_remote(indexed);
+        let form = if remote { Form::Packed } else { Form::of(&indexed.place) };
+        Self { host: host.to_owned(), path: indexed.place.clone(), form, remote }
+    }
 }
 
 /// A snapshot with the host that has found it.
-type Found<'a> = (&'a str, &'a Indexed);
+type Found<'a> = Saved<(&'a str, &'a Indexed)>;
 
 pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {
     let mut outcome = Outcome::new(false);
@@ -46,18 +79,22 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
     for cluster in request.clusters.values() {
         let catalogue = Catalogue::of(cluster, request);
         match &request.file {
-            None => table.extend(catalogue.table()),
+            None => {
+                table.extend(catalogue.table());
+                findings
+                    .warnings
+                    .extend(catalogue.histories.newest().into_iter().filter_map(|one| catalogue.clock(one)));
+            }
             Some(file) if file.form != Form::Time => {}
-            Some(file) => match catalogue.choose(&file.path) {
+            Some(file) => match catalogue.choose(request, &file.path) {
                 Ok(chosen) => {
-                    table.push(format!(
-                        "the snapshot is {}, taken at {} at revision {}",
-                        address(chosen),
-                        chosen.1.taken_at,
-                        chosen.1.revision
-                    ));
-                    let (host, path) = (chosen.0.to_owned(), chosen.1.place.clone());
-                    outcome = outcome.with("chosen", Location { host, form: Form::of(&path), path });
+                    table.extend(chosen.lines());
+                    findings.warnings.extend(catalogue.doubts(&chosen));
+                    let history = catalogue.histories.lineage(chosen.snapshot.id());
+                    outcome = outcome.with("chosen", Location::of(chosen.snapshot)).with("history", history.ids());
+                    if request.purpose == Purpose::Drill {
+                        outcome = outcome.with_fields(catalogue.drills(&chosen, request.decrypts, findings));
+                    }
                 }
                 Err(refusal) => findings.problems.push(refusal),
             },
@@ -69,8 +106,9 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
 }
 
 /// As it is named in `etcd_snapshot`.
-fn address((host, snapshot): Found<'_>) -> String {
-    if snapshot.place.starts_with('/') { format!("{host}:{}", snapshot.place) } else { snapshot.place.clone() }
+fn address(found: &Found<'_>) -> String {
+    let (host, Indexed { place, .. }) = found.item;
+    if place.starts_with('/') { format!("{host}:{place}") } else { place.clone() }
 }
 
 /// Whether only the members' own ssh reaches it.
@@ -78,90 +116,110 @@ fn is_remote(snapshot: &Indexed) -> bool {
     !snapshot.place.starts_with('/') && !snapshot.place.starts_with("s3://")
 }
 
+fn found<'a>((host, indexed): (&'a str, &'a Indexed)) -> Option<Found<'a>> {
+    let lineage = Lineage::of(std::iter::once(&indexed.cluster_id).chain(&indexed.restored_from));
+    let entry =
+        Entry { taken: clock::read(&indexed.taken_at)?, revision: indexed.revision, name: indexed.place.clone() };
+    Some(Saved { lineage, entry, item: (host, indexed) })
+}
+
 struct Catalogue<'a> {
     name: &'a str,
-    /// Newest first. Of the copies of one, the first is the easiest to get.
-    snapshots: Vec<Found<'a>>,
+    /// Of the copies of a snapshot, the first is the easiest to get.
+    histories: Histories<(&'a str, &'a Indexed)>,
+    /// The answers of hosts and buckets.
+    indexes: Vec<&'a Index>,
     unlisted: BTreeSet<String>,
     unlisted_buckets: Vec<String>,
 }
 
 impl<'a> Catalogue<'a> {
     fn of(cluster: &'a Cluster, request: &'a Request) -> Self {
-        let mut catalogue = Self {
-            name: &cluster.name,
-            snapshots: Vec::new(),
-            unlisted: BTreeSet::new(),
-            unlisted_buckets: Vec::new(),
-        };
+        let (mut snapshots, mut indexes) = (Vec::new(), Vec::new());
+        let (mut unlisted, mut unlisted_buckets) = (BTreeSet::new(), Vec::new());
         for host in &cluster.hosts {
             if let Some(index) = request.indexed.found.get(host) {
-                catalogue.snapshots.extend(index.snapshots.iter().map(|snapshot| (host.as_str(), snapshot)));
-                catalogue.unlisted.extend(index.problems.iter().map(|problem| format!("{host} {problem}")));
+                snapshots.extend(index.snapshots.iter().map(|snapshot| (host.as_str(), snapshot)));
+                unlisted.extend(index.problems.iter().map(|problem| format!("{host} {problem}")));
+                indexes.push(index);
             } else if request.indexed.asked(host) {
-                catalogue.unlisted.insert(format!(
-                    "the snapshots on {host} are unknown, because it {}",
-                    request.indexed.why_unknown(host)
-                ));
+                let cause = request.indexed.why_unknown(host);
+                unlisted.insert(format!("the snapshots on {host} are unknown, because it {cause}"));
             }
             if let Some(index) = request.stored.found.get(host) {
-                catalogue.snapshots.extend(index.snapshots.iter().map(|snapshot| ("", snapshot)));
-                catalogue.unlisted_buckets.extend(index.problems.iter().cloned());
+                snapshots.extend(index.snapshots.iter().map(|snapshot| ("", snapshot)));
+                unlisted_buckets.extend(index.problems.iter().cloned());
+                indexes.push(index);
             }
         }
-        catalogue.snapshots.sort_by_key(|(_, one)| {
-            (Reverse((&one.taken_at, one.revision)), is_remote(one), !Form::of(&one.place).is_plain(), &one.place)
+        snapshots.sort_by_key(|(_, one)| {
+            (is_remote(one), !Form::of(&one.place).is_plain(), one.destination.is_some(), &one.place)
         });
         // All members see the same files on a mount, and on another host.
-        catalogue.snapshots.dedup_by_key(|(_, one)| &one.place);
-        catalogue
+        snapshots.dedup_by_key(|(_, one)| &one.place);
+        let known = indexes.iter().flat_map(|index| {
+            [Lineage::of(&index.restored), Lineage::of_path(index.last.as_deref().unwrap_or_default())]
+        });
+        let histories = Histories::new(snapshots.into_iter().filter_map(found), known.collect(), clock::now());
+        Self { name: &cluster.name, histories, indexes, unlisted, unlisted_buckets }
+    }
+
+    /// The cluster ID on the hosts: that of their data, or without any that of their last backup. During a restore, or if a host has
+    /// missed one, it is the restored one. None if they belong to different clusters.
+    fn own(&self) -> Option<String> {
+        let mut held = Lineage::of(self.indexes.iter().filter_map(|index| index.cluster_id.as_ref()));
+        if held.id().is_none() {
+            let last = self.indexes.iter().filter_map(|index| index.last.as_deref()).map(Lineage::of_path);
+            held = Lineage::of(last.filter_map(|last| last.id().map(str::to_owned)));
+        }
+        let mut lineages = held.ids().iter().map(|id| self.histories.lineage(id));
+        lineages.find(|lineage| held.ids().iter().all(|id| lineage.has(id)))?.id().map(str::to_owned)
     }
 
     fn table(&self) -> Vec<String> {
-        let row = |time: &str, revision: &str, size: &str, id: &str, place: &str| {
-            format!("{time:<20}  {revision:>12}  {size:>9}  {id:<10}  {place}")
-        };
-        let rows = self.snapshots.iter().rev().map(|found @ (_, one)| {
-            row(
-                &one.taken_at,
-                &one.revision.to_string(),
-                &size(one.size.try_into().unwrap_or(i64::MAX)),
-                &one.cluster_id,
-                &address(*found),
-            )
-        });
-        if self.snapshots.is_empty() {
+        let ids: Vec<&str> = self.histories.newest().into_iter().map(Saved::id).collect();
+        if ids.is_empty() {
             return vec![format!("no snapshot of cluster {} was found", self.name)];
         }
-        [format!("cluster {}", self.name), row("TIME", "REVISION", "SIZE", "CLUSTER ID", "PLACE")]
-            .into_iter()
-            .chain(rows)
-            .collect()
+        let own = self.own().map(|id| format!(", with the ID {} on its hosts", self.described(&id)));
+        let heading = format!("cluster {}{}", self.name, own.unwrap_or_default());
+        let mut table = vec![heading, row(["TIME", "REVISION", "SIZE", "CLUSTER ID", "PLACE"])];
+        for found in ids.iter().flat_map(|id| self.histories.of(id).iter().rev()) {
+            let (_, one) = found.item;
+            let size = size(one.size.try_into().unwrap_or(i64::MAX));
+            table.push(row([&one.taken_at, &one.revision.to_string(), &size, &one.cluster_id, &address(found)]));
+        }
+        table
     }
 
-    /// The newest one up to this time, or without one up to now.
-    fn choose(&self, until: &str) -> Result<Found<'a>, Refusal> {
-        let (name, list) = (self.name, Playbook::Backup.run().limit(self.name).tag("etcd_list"));
-        if !self.unlisted_buckets.is_empty() {
-            return Err(
-                refusal!(NoBackup, name, list = list; "the newest snapshot of cluster {name} is unknown ({}): correct that, or set etcd_snapshot to one of those that this shows: {list}", self.unlisted_buckets.join("; ")),
-            );
-        }
-        // A time more than a day ahead comes from a wrong clock.
-        let last =
-            clock::read(until).unwrap_or_else(clock::now).as_second() + if until.is_empty() { 86_400 } else { 0 };
-        let is_early = |(_, one): &&Found<'_>| clock::read(&one.taken_at).is_some_and(|time| time.as_second() <= last);
-        match (self.snapshots.iter().find(is_early), self.snapshots.last()) {
-            (Some((_, one)), _) if is_remote(one) => Err(
-                refusal!(NoBackup, name; "the snapshot of cluster {name} is only at {}: copy it to this machine, and set etcd_snapshot to that file", one.place),
-            ),
-            (Some(found), _) => Ok(*found),
-            (None, Some((_, oldest))) => Err(
-                refusal!(NoBackup, name, list = list; "the oldest snapshot of cluster {name} was taken at {}: choose a later time; this shows all: {list}", oldest.taken_at),
-            ),
-            (None, None) => Err(
-                refusal!(NoBackup, name; "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file"),
-            ),
+    /// `0123abcd (restored from 4567cdef)`.
+    fn described(&self, id: &str) -> String {
+        match self.histories.lineage(id).earlier() {
+            [] => id.to_owned(),
+            [source, ..] => format!("{id} (restored from {source})"),
         }
     }
+
+    /// Names a clock that disagrees with the revision of this snapshot.
+    fn clock(&self, found: &Found<'a>) -> Option<String> {
+        let other = self.histories.contradiction(found)?;
+        let (place, Entry { taken, revision, .. }) = (address(found), &found.entry);
+        Some(if other.entry == found.entry {
+            format!(
+                "{place} is named {taken}, which is in the future: check the clocks of the members and of this machine"
+            )
+        } else {
+            format!(
+                "{place} has revision {revision} at {taken}, but {} has {} at {}: a clock was wrong, or two clusters have had the ID {}; revisions give the order",
+                address(other),
+                other.entry.revision,
+                other.entry.taken,
+                found.id()
+            )
+        })
+    }
+}
+
+fn row([time, revision, size, id, place]: [&str; 5]) -> String {
+    format!("{time:<20}  {revision:>12}  {size:>9}  {id:<10}  {place}")
 }

@@ -1,9 +1,11 @@
 //! Chooses the newest snapshot of each cluster among all its hosts, and collects its problems.
 
-use ansible_protocol::listed;
+use ansible_protocol::{clock, listed};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
-use etcd_facts::backup::{Listing, Snapshot};
+use etcd_facts::backup::{Backup, Listing, Snapshot};
+use etcd_history::series::Entry;
+use etcd_history::{Histories, Lineage, Saved};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -103,6 +105,16 @@ pub(crate) fn choose(
     plan
 }
 
+fn lineage(cluster_id: &str, path: &str) -> Lineage {
+    Lineage::of([cluster_id]).then(&Lineage::of_path(path))
+}
+
+/// Whether the last backup is newer than a snapshot of its history.
+fn is_later(last: &Backup, snapshot: &Snapshot) -> bool {
+    Lineage::of([&last.cluster_id]).id() != Some(&snapshot.cluster_id)
+        || (last.revision, &last.taken_at) > (snapshot.revision, &snapshot.taken_at)
+}
+
 /// The backups on the hosts of one cluster.
 struct Backups<'a> {
     /// Hosts that listed their snapshots.
@@ -124,14 +136,24 @@ impl<'a> Backups<'a> {
         backups
     }
 
-    /// The newest undamaged snapshot, and its host. Snapshots that were saved while the clock was ahead count as the oldest.
+    /// The last backup that any host knows of. Only the clock can order those of different cluster IDs.
+    fn last(&self) -> Option<&'a Backup> {
+        let all = self.listings.iter().filter_map(|(_, listing)| listing.last.as_ref());
+        let latest = all.clone().max_by_key(|last| &last.taken_at)?;
+        all.filter(|last| last.cluster_id == latest.cluster_id).max_by_key(|last| (last.revision, &last.taken_at))
+    }
+
+    /// The newest undamaged snapshot in the history of the last backup, and its host.
     fn newest(&self) -> Option<(&'a str, &'a Snapshot)> {
-        let whole =
-            self.listings.iter().filter_map(|(host, listing)| Some((*host, *listing, listing.newest.as_ref()?)));
-        let newest = whole.max_by_key(|(_, listing, snapshot)| {
-            (!listing.ahead.contains(&snapshot.path), &snapshot.taken_at, snapshot.revision)
+        let whole = self.listings.iter().filter_map(|(host, listing)| {
+            let snapshot = listing.newest.as_ref()?;
+            let entry =
+                Entry { taken: clock::read(&snapshot.taken_at)?, revision: snapshot.revision, name: String::new() };
+            Some(Saved { lineage: lineage(&snapshot.cluster_id, &snapshot.path), entry, item: (*host, snapshot) })
         });
-        newest.map(|(host, _, snapshot)| (host, snapshot))
+        let own = self.last().map(|last| lineage(&last.cluster_id, &last.path)).unwrap_or_default();
+        let histories = Histories::new(whole, vec![own.clone()], clock::now());
+        histories.line(own.id().or_else(|| histories.likeliest())?).next().map(|saved| saved.item)
     }
 
     fn damaged(&self) -> BTreeMap<String, String> {
@@ -144,9 +166,7 @@ impl<'a> Backups<'a> {
     /// Reasons why there may be a newer snapshot, or the newest one may be the wrong one.
     fn doubts(&self, newest: Option<&Snapshot>) -> Vec<String> {
         let mut doubts = Vec::new();
-        let last =
-            self.listings.iter().filter_map(|(_, listing)| listing.last.as_ref()).max_by_key(|last| &last.taken_at);
-        if let Some(last) = last.filter(|last| newest.is_none_or(|newest| last.taken_at > newest.taken_at)) {
+        if let Some(last) = self.last().filter(|last| newest.is_none_or(|newest| is_later(last, newest))) {
             let copies = if last.copies.is_empty() {
                 String::new()
             } else {
@@ -164,7 +184,7 @@ impl<'a> Backups<'a> {
                     format!("{path} on {host} was saved while the clock was ahead, so its age is unknown")
                 }));
         }
-        doubts.extend(self.others(newest.map_or("", |newest| &newest.cluster_id)));
+        doubts.extend(self.others(&newest.map(|newest| lineage(&newest.cluster_id, &newest.path)).unwrap_or_default()));
         let mut failed: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
         for (host, cause) in &self.failed {
             failed.entry(cause).or_default().push(host);
@@ -176,12 +196,12 @@ impl<'a> Backups<'a> {
     }
 
     /// Reports the newest snapshot of each other cluster with the same name, such as one that was lost and created again.
-    fn others(&self, own: &str) -> Vec<String> {
+    fn others(&self, own: &Lineage) -> Vec<String> {
         let mut others: BTreeMap<&str, (&str, &str, &str)> = BTreeMap::new();
         for (host, listing) in &self.listings {
             let newest = listing.newest.iter().map(|found| (&*found.cluster_id, &*found.taken_at, &*found.path));
             let further = listing.others.iter().map(|found| (&*found.cluster_id, &*found.taken_at, &*found.path));
-            for (id, taken_at, path) in newest.chain(further).filter(|(id, ..)| *id != own) {
+            for (id, taken_at, path) in newest.chain(further).filter(|(id, ..)| !own.has(id)) {
                 let other = others.entry(id).or_default();
                 *other = (*other).max((taken_at, path, host));
             }

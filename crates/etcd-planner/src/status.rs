@@ -75,9 +75,30 @@ pub(crate) fn of(asked: &Input, findings: &mut Findings) -> BTreeMap<String, Sta
             planner.seen.values().filter_map(|seen| time(seen.backups.as_ref()?).clone()).max()
         };
         let (backup, drill) = (newest(|backups| &backups.taken_at), newest(|backups| &backups.drilled_at));
-        (name.clone(), Status { serves, backup, drill, members: planner.member_rows(), findings: needs })
+        (
+            name.clone(),
+            Status {
+                serves,
+                backup,
+                drill,
+                drilled_copies: drilled_copies(&planner.seen),
+                members: planner.member_rows(),
+                findings: needs,
+            },
+        )
     };
     asked.clusters.iter().map(status).collect()
+}
+
+/// When a copy from each destination last passed a drill, on any host.
+fn drilled_copies(observed: &BTreeMap<&str, Observed>) -> BTreeMap<String, Option<String>> {
+    let all: Vec<&Backups> = observed.values().filter_map(|observed| observed.backups.as_ref()).collect();
+    let mut drilled = BTreeMap::new();
+    for copied in all.iter().flat_map(|backups| &backups.destinations) {
+        let times = all.iter().filter_map(|backups| backups.drilled_copies.get(&copied.destination));
+        drilled.insert(copied.destination.clone(), times.max().cloned());
+    }
+    drilled
 }
 
 /// Whether etcd runs with the member's data, in its unit or not.

@@ -67,7 +67,14 @@ mod tests {
         let findings = vec![Finding { urgency: Urgency::Warning, message: "see </ul> & /var/log".to_owned() }];
         BTreeMap::from([(
             "<a>".to_owned(),
-            Status { serves: Some(true), backup: None, drill: None, members, findings },
+            Status {
+                serves: Some(true),
+                backup: None,
+                drill: None,
+                drilled_copies: BTreeMap::new(),
+                members,
+                findings,
+            },
         )])
     }
 

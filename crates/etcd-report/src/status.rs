@@ -13,6 +13,9 @@ pub struct Status {
     pub backup: Option<String>,
     /// When the last restore drill ran.
     pub drill: Option<String>,
+    /// When a copy from each destination last passed one.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub drilled_copies: BTreeMap<String, Option<String>>,
     /// The rows of the table.
     pub members: Vec<MemberStatus>,
     /// What it needs, the most urgent first.
@@ -100,7 +103,13 @@ impl Status {
     /// When its data was last saved, and when that was last proved to be of use.
     pub(crate) fn safety(&self) -> String {
         let time = |time: &Option<String>| time.clone().unwrap_or_else(|| "never".to_owned());
-        format!("last backup: {}, last restore drill: {}", time(&self.backup), time(&self.drill))
+        let copies = self.drilled_copies.iter().map(|(destination, at)| format!(", from {destination}: {}", time(at)));
+        format!(
+            "last backup: {}, last restore drill: {}{}",
+            time(&self.backup),
+            time(&self.drill),
+            String::from_iter(copies)
+        )
     }
 }
 

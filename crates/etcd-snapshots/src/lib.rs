@@ -12,6 +12,8 @@ pub mod disk;
 mod keys;
 /// The options.
 mod options;
+/// Where the data of a cluster or a snapshot came from.
+pub mod origin;
 /// The options, checked.
 mod params;
 /// A snapshot file under a temporary name.
@@ -22,11 +24,10 @@ pub mod put_back;
 mod restore;
 /// The state `saved`.
 mod save;
-/// File names, and which snapshots have expired.
-pub mod series;
 /// The member to save from, with a connection.
 mod source;
 
+pub use etcd_history::series;
 pub use params::Params;
 
 use crate::params::State;
@@ -65,12 +66,12 @@ fn verify(params: &Params) -> Result<Outcome, Failure> {
     let path = params.file();
     let found = snapshot::verify(path, params.without_hash)?;
     let mut outcome = Outcome::new(false);
-    describe(path, &found, &mut outcome);
+    describe(path, &found, origin::saved(path)?.ids(), &mut outcome);
     Ok(outcome)
 }
 
 /// A file that was found whole, in the result.
-fn describe(path: &Path, found: &Snapshot, outcome: &mut Outcome) {
+fn describe(path: &Path, found: &Snapshot, history: &[String], outcome: &mut Outcome) {
     let contents = &found.contents;
     let member = |member: &SavedMember| etcd_facts::SavedMember {
         id: hex(member.id),
@@ -90,6 +91,7 @@ fn describe(path: &Path, found: &Snapshot, outcome: &mut Outcome) {
         members: contents.members.iter().map(member).collect(),
         alarms: contents.alarms.iter().cloned().collect(),
         sealed: found.sealed,
+        history: history.to_vec(),
     };
     outcome.values.insert("snapshot".into(), json!(snapshot));
     if !found.sealed {

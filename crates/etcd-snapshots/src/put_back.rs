@@ -31,6 +31,7 @@ pub struct Params {
     delete: bool,
     show_values: bool,
     without_hash: bool,
+    same_history: bool,
 }
 
 /// What becomes of a key that differs.
@@ -99,6 +100,13 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     }
     if params.revision.is_some_and(|revision| revision < 1) {
         return Err(Failure::invalid_option("revision must be 1 or more"));
+    }
+    if let Some(path) = params.path.as_ref().filter(|_| params.same_history) {
+        crate::origin::refuse_foreign(
+            &params.connection,
+            path,
+            params.origin.as_deref().unwrap_or(&path.to_string_lossy()),
+        )?;
     }
     let saved = params.path.as_ref().map(|path| keys::read(path, &params.prefix, params.without_hash)).transpose()?;
     block_on(Box::pin(put_back(&params, saved, context.check_mode)))

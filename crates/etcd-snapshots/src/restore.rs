@@ -48,7 +48,7 @@ pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Fai
     let seen = Seen::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
     let mut outcome = Outcome::new(false);
-    crate::describe(path, &snapshot, &mut outcome);
+    crate::describe(path, &snapshot, &[], &mut outcome);
     let mut restored = Restored {
         data_dir: wanted.data_dir.clone(),
         wal_dir: wanted.wal_dir.clone(),

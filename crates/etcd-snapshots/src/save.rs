@@ -103,7 +103,10 @@ impl Target {
         let mut entries = self.entries()?;
         let new = self.series.as_ref().and_then(|series| series.entry(name));
         entries.extend(new.filter(|new| !entries.contains(new)));
-        Ok(wanted.retention.expired(&entries, name, clock::now()))
+        Ok(match wanted.place {
+            Place::Dir { cluster_name: None, .. } => wanted.retention.expired(&entries, name, clock::now()),
+            _ => wanted.retention.expired_by_time(&entries, name, clock::now()),
+        })
     }
 
     fn failure(&self, what: &str, error: &io::Error) -> Failure {

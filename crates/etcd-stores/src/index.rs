@@ -3,9 +3,11 @@
 use crate::{Client, Credentials, destinations, ssh};
 use ansible_protocol::Failure;
 use etcd_facts::backup::{Index, Indexed};
+use etcd_history::Lineage;
+use etcd_host::datadir::{self, DataDir};
 use etcd_host::files::existing;
 use etcd_host::programs::quoted;
-use etcd_snapshots::series::Series;
+use etcd_snapshots::origin;
 use etcd_variables::Place;
 use serde::Deserialize;
 use serde_json::Value;
@@ -21,6 +23,9 @@ pub struct Request {
     copy_to: Vec<Value>,
     credentials: Vec<Credentials>,
     timeout: u64,
+    data_dir: Option<PathBuf>,
+    wal_dir: Option<PathBuf>,
+    status_file: Option<PathBuf>,
 }
 
 /// The names and sizes of files.
@@ -30,11 +35,25 @@ impl Request {
     pub(crate) fn on_host(&self) -> Result<Index, Failure> {
         let own = self.dirs.iter().map(|path| Place::Directory { path: path.clone(), anywhere: true });
         let places = own.chain(destinations(&self.copy_to)?.into_iter().map(|destination| destination.place));
-        Ok(self.index(places, |place| match place {
+        let index = self.index(places, |place| match place {
             Place::Directory { path, .. } => Some(in_directory(path)),
             Place::Host { host, path } => Some(over_ssh(host, path, self.until())),
             Place::Bucket(_) => None,
-        }))
+        });
+        let restored = origin::last_restore().ids().to_vec();
+        Ok(Index { cluster_id: self.cluster_id(), restored, last: self.last_backup(), ..index })
+    }
+
+    fn cluster_id(&self) -> Option<String> {
+        match datadir::observe(self.data_dir.as_ref()?, self.wal_dir.as_deref()) {
+            DataDir::Member(identity) => Some(format!("{:016x}", identity.cluster_id)),
+            DataDir::Absent | DataDir::Unreadable { .. } => None,
+        }
+    }
+
+    fn last_backup(&self) -> Option<String> {
+        let status: Value = serde_json::from_slice(&std::fs::read(self.status_file.as_ref()?).ok()?).ok()?;
+        status["last"]["path"].as_str().map(str::to_owned)
     }
 
     pub(crate) fn in_buckets(&self) -> Result<Index, Failure> {
@@ -55,13 +74,17 @@ impl Request {
         let mut index = Index::default();
         for place in places {
             let parent = place.to_string();
+            let is_own = matches!(&place, Place::Directory { path, .. } if self.dirs.contains(path));
+            let (destination, listed) = ((!is_own).then(|| parent.clone()), index.snapshots.len());
             match list(&place) {
                 Some(Ok(files)) => index
                     .snapshots
                     .extend(files.iter().filter_map(|(name, size)| indexed(&self.cluster, &parent, name, *size))),
                 Some(Err(failure)) => index.problems.push(failure.msg),
-                None => {}
+                None => continue,
             }
+            index.snapshots[listed..].iter_mut().for_each(|copy| copy.destination.clone_from(&destination));
+            index.destinations.extend(destination);
         }
         index
     }
@@ -69,23 +92,22 @@ impl Request {
 
 /// Scheduled backups have the first half of the cluster's ID. Those before an upgrade, a takeover, a stop or a removal have all of it.
 fn indexed(cluster: &str, parent: &str, name: &str, size: u64) -> Option<Indexed> {
-    let (id, entry) = [("etcd-", 8), ("upgrade-", 16), ("takeover-", 16), ("stop-", 16), ("", 16)]
-        .into_iter()
-        .find_map(|(kind, digits)| {
-            let prefix = format!("{kind}{cluster}");
-            let id = name.strip_prefix(&prefix)?.strip_prefix('-')?.split('-').next()?;
-            // The whole ID has no leading zeros.
-            let is_id = id.bytes().all(|digit| digit.is_ascii_hexdigit())
-                && (digits - 7..=digits).contains(&id.len())
-                && id.len() >= 8;
-            Some((format!("{id:0>digits$}"), Series::new(&prefix, id).packed_entry(name).filter(|_| is_id)?))
-        })?;
+    let (stem, lineage, entry) = Lineage::split(name)?;
+    let kind = stem.strip_suffix(cluster)?;
+    // Otherwise, the last snapshot of a removed cluster etcd-pg would count as a backup of pg.
+    let digits = name[stem.len() + 1..].find('-')?;
+    let kinds: &[&str] = if digits == 8 { &["etcd-"] } else { &["upgrade-", "takeover-", "stop-", ""] };
+    if !kinds.contains(&kind) {
+        return None;
+    }
     Some(Indexed {
         place: format!("{}/{name}", parent.trim_end_matches('/')),
         taken_at: entry.taken.to_string(),
         revision: entry.revision,
         size,
-        cluster_id: id[..8].to_owned(),
+        cluster_id: lineage.id()?.to_owned(),
+        restored_from: lineage.earlier().to_vec(),
+        destination: None,
     })
 }
 
@@ -113,6 +135,7 @@ mod tests {
     use test_case::test_case;
 
     #[test_case("etcd-pg-0123abcd-20260102T030405Z-7.db.zst.age", true; "a packed backup")]
+    #[test_case("etcd-pg-0123abcd-from-0000000a-20260102T030405Z-7.db", true; "after a restore")]
     #[test_case("upgrade-pg-123456789abcdef-20260102T030405Z-7.db", true; "before an upgrade")]
     #[test_case("etcd-pg-meta-0123abcd-20260102T030405Z-7.db", false; "a cluster with a longer name")]
     #[test_case("etcd-old-pg-0123abcd-20260102T030405Z-7.db", false; "a cluster whose name ends alike")]

@@ -8,6 +8,8 @@ mod credentials;
 mod index;
 /// Compresses and encrypts.
 mod pack;
+/// Gets copies back from other hosts.
+mod retrieve;
 /// Scripts on other hosts.
 pub mod ssh;
 /// The reverse of packing.
@@ -37,6 +39,8 @@ pub enum Params {
         /// The file.
         src: PathBuf,
     },
+    /// A file from an SSH destination.
+    Retrieved(retrieve::Request),
     /// A snapshot as etcdutl reads it.
     Unpacked(unpack::Request),
 }
@@ -54,6 +58,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             let found = digest(&src).map_err(|error| Failure::io(format_args!("read {}", src.display()), error))?;
             Ok(Outcome::new(false).with("size", found.size).with("sha256", found.sha256))
         }
+        Params::Retrieved(request) => request.run(context),
         Params::Unpacked(request) => request.run(context),
     }
 }

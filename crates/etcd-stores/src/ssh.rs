@@ -10,11 +10,22 @@ use std::time::Instant;
 ///
 /// Kind `io`, with what ssh or the script has said.
 pub fn call(until: Instant, host: &str, script: &str, input: Stdio) -> Result<String, Failure> {
+    call_into(until, host, script, input, Stdio::piped())
+}
+
+/// The same, with the output going elsewhere.
+pub(crate) fn call_into(
+    until: Instant,
+    host: &str,
+    script: &str,
+    input: Stdio,
+    output: Stdio,
+) -> Result<String, Failure> {
     let left = until.saturating_duration_since(Instant::now()).as_secs().max(1);
     let seconds = left.to_string();
     let mut command = Command::new("timeout");
     command.args([&seconds, "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"]);
-    let output = command.args(["--", host, script]).stdin(input).output();
+    let output = command.args(["--", host, script]).stdin(input).stdout(output).output();
     let output = output.map_err(|error| Failure::io("run ssh", error))?;
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());

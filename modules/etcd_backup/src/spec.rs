@@ -21,7 +21,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         )
         .choices(&["taken", "drilled", "listed"])
         .required(),
-        Opt::new("path", Kind::Path, &["With O(state=drilled), a snapshot on the host instead of the newest one. That drill runs without the service, and leaves its status."]),
+        Opt::new("path", Kind::Path, &["With O(state=drilled), a snapshot on the host instead of the newest one. That drill runs without the service, and leaves its status. If O(origin) is in a destination of copies, the time is recorded for that."]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
         Opt::new("config", Kind::Path, &["The configuration of the services."]).default(Default::Str("/etc/etcd/backup.json")),
     ],
@@ -47,9 +47,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("drill", "dict", "The last good drill on the host: C(path), C(taken_at), C(revision), C(total_keys), C(users), C(roles), C(root_password_fits), C(seconds). Null before the first one.")
             .when("O(state=drilled), and not in check mode"),
         Ret::new("snapshots", "dict", "What there is on the host.").when("O(state=listed)").contains(&[
-            Ret::new("newest", "dict", "The newest snapshot that is whole: C(path), C(size), C(sha256), C(revision), C(taken_at), C(cluster_id). Null where there is none."),
+            Ret::new("newest", "dict", "The newest snapshot that is whole, in the history of the last backup: C(path), C(size), C(sha256), C(revision), C(taken_at), C(cluster_id). Null where there is none."),
             Ret::new("damaged", "list", "What is wrong with those that are newer."),
-            Ret::new("ahead", "list", "Files that were saved while the clock was ahead. They count only where there is no other."),
+            Ret::new("ahead", "list", "Files that were saved while the clock was ahead."),
             Ret::new("others", "list", "The newest snapshot of each other cluster with the same name, unverified.").contains(&[
                 Ret::new("path", "str", "The file."),
                 Ret::new("taken_at", "str", "When it was taken, in UTC."),

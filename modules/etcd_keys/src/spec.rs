@@ -14,6 +14,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("prefix", Kind::Str, &["The start of the keys."]).required(),
         Opt::new("path", Kind::Path, &["The snapshot on the host to take them from."]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
+        Opt::new("same_history", Kind::Bool, &["Whether O(path) is refused unless it is a snapshot of this cluster, or of one that it was restored from."])
+            .default(Default::Bool(false)),
         Opt::new(
             "revision",
             Kind::Int,

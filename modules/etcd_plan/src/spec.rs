@@ -32,6 +32,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("round", Kind::Int, &["The C(number) of RV(next_round), in the round that it has asked for. With O(state=start)."]).default(Default::Int(0)),
         Opt::new("indexed", Kind::Dict, &["What M(quorum.etcd.etcd_storage) has listed on each host. With O(state=catalogue)."]).default(Default::EmptyDict),
         Opt::new("stored", Kind::Dict, &["What it has listed in buckets, for one host of each cluster. With O(state=catalogue)."]).default(Default::EmptyDict),
+        Opt::new("purpose", Kind::Str, &["What the snapshot is for. A V(restore) may be meant to replace a cluster that was recreated empty; a V(drill) includes each destination. With O(state=catalogue)."])
+            .choices(&["read", "restore", "drill"])
+            .default(Default::Str("read")),
+        Opt::new("cluster_id", Kind::Str, &["C(etcd_snapshot_cluster_id). With O(state=catalogue)."]).default(Default::Str("")),
+        Opt::new("decrypts", Kind::Bool, &["Whether the run has a private key for encrypted copies. With O(state=catalogue)."]).default(Default::Bool(false)),
+        Opt::new("history", Kind::List(&Kind::Str), &["RV(history), if the snapshot was chosen. With O(state=restore)."]).default(Default::Strs(&[])),
         Opt::new("key_prefix", Kind::Str, &["C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it."]).default(Default::Str("")),
         Opt::new("revision", Kind::Int, &["The same for C(etcd_restore_revision)."]),
         Opt::new("replaces", Kind::Bool, &["Whether keys may be overwritten or deleted. With O(state=keys)."]).default(Default::Bool(false)),
@@ -150,6 +156,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("next_round", "dict", "With O(state=start), while a cluster moves to TLS or its CA is rotated: the C(number) of the round that follows the steps, and the C(plain_peers) to read the inventory with. Otherwise null."),
         Ret::new("unmanaged", "list", "With O(state=backup) and O(state=maintain), the hosts whose members another installer has set up."),
         Ret::new("chosen", "dict", "With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot."),
+        Ret::new("history", "list", "With RV(chosen), its cluster ID and those that it was restored from."),
+        Ret::new("drills", "list", "With RV(chosen) and O(purpose=drill), that snapshot and the newest copy in each destination, in the same format."),
+        Ret::new("unproved", "list", "With RV(drills), a message for each destination that has no copy."),
         Ret::new("tokens", "dict", "With O(state=takeover), the C(initial-cluster-token) for each host that is taken over."),
         Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it prints. Empty if there is nothing to do.").when("O(state=start), O(state=restart), O(state=remove), O(state=restore), O(state=restore_ready), O(state=recover), O(state=upgrade) or O(state=maintain)"),
         Ret::new("summary", "list", "The lines at the end of the run. Empty in check mode, and without changes.").when("O(state=remove)"),

@@ -83,6 +83,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
                     ]),
                 Ret::new("sealed", "bool", "Whether the file ends with the SHA-256 of its database.")
                     .when("state=verified and state=restored"),
+                Ret::new("history", "list", "The first eight digits of the cluster IDs that scheduled backups have recorded in its keys, the latest first.")
+                    .when("state=verified, and there are any"),
                 Ret::new("cluster_id", "str", "The cluster's ID.").when("state=saved"),
                 Ret::new("member", "str", "The name of the member that it was saved from.").when("state=saved"),
                 Ret::new("member_id", "str", "That member's ID.").when("state=saved"),

@@ -18,12 +18,16 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             "V(listed): returns the snapshots in O(dirs), and in the directories and on the hosts of O(copy_to).",
             "V(buckets_listed): the same for the buckets of O(copy_to).",
             "V(hashed): returns the size and the SHA-256 of the file O(src).",
+            "V(retrieved): copies O(src), which is C([USER@]HOST:/FILE), through ssh to O(dest), which it replaces, and returns the same.",
             "V(unpacked): downloads O(src), decrypts it with age, decompresses it with zstd or gzip, each as far as it needs that, and verifies it. Only then it becomes O(dest).",
         ])
-        .choices(&["listed", "buckets_listed", "hashed", "unpacked"])
+        .choices(&["listed", "buckets_listed", "hashed", "retrieved", "unpacked"])
         .required(),
         Opt::new("cluster", Kind::Str, &["The name of the cluster whose snapshots to list."]).default(Default::Str("etcd")),
         Opt::new("dirs", Kind::List(&Kind::Path), &["Directories with snapshots."]).default(Default::Strs(&[])),
+        Opt::new("data_dir", Kind::Path, &["With O(state=listed), the data directory whose cluster ID to return."]),
+        Opt::new("wal_dir", Kind::Path, &["The directory of its write-ahead log, if it is not in O(data_dir)."]),
+        Opt::new("status_file", Kind::Path, &["With O(state=listed), the status of the host's scheduled backups."]).default(Default::Str("/var/lib/etcd-backup/status.json")),
         Opt::new("copy_to", Kind::List(&Kind::Raw), &["The destinations, as in C(etcd_backup_copy_to)."]).default(Default::Strs(&[])),
         Opt::new("credentials", Kind::List(&Kind::Dict), &["The keys for their stores, as in C(etcd_backup_credentials)."]).default(Default::Strs(&[])).suboptions(CREDENTIALS),
         Opt::new("src", Kind::Str, &["A file, or C(s3://BUCKET/KEY) in a bucket of O(copy_to)."]),
@@ -35,7 +39,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("timeout", Kind::Int, &["Seconds for the listing of each place, or until a download begins."]).default(Default::Int(120)),
     ],
     fragments: &[],
-    rules: &[Rule::RequiredIf("state", "hashed", &["src"]), Rule::RequiredIf("state", "unpacked", &["src", "dest"])],
+    rules: &[Rule::RequiredIf("state", "hashed", &["src"]), Rule::RequiredIf("state", "retrieved", &["src", "dest"]), Rule::RequiredIf("state", "unpacked", &["src", "dest"])],
     check_mode: Support::Full,
     diff_mode: Support::None,
     notes: &["In check mode, O(state=unpacked) reads nothing, and predicts a change."],
@@ -47,7 +51,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   register: listed
 ",
     returns: &[
-        Ret::new("etcd", "dict", "The C(snapshots), each with C(place), C(taken_at), C(revision), C(size) and C(cluster_id), and the C(problems) of places that could not be listed.").when("O(state=listed) or O(state=buckets_listed)"),
+        Ret::new("etcd", "dict", "The C(snapshots), each with C(place), C(taken_at), C(revision), C(size), C(cluster_id), the IDs that this was C(restored_from), and its C(destination); all C(destinations), and the C(problems) of places that could not be listed. On a host also the C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the path of the C(last) backup.").when("O(state=listed) or O(state=buckets_listed)"),
         Ret::new("size", "int", "The size of O(src), in bytes.").when("O(state=hashed)"),
         Ret::new("sha256", "str", "Its SHA-256.").when("O(state=hashed)"),
         Ret::new("snapshot", "dict", "The C(path), C(size), C(sha256), C(revision) and C(total_keys) of O(dest).").when("O(state=unpacked), and not in check mode"),

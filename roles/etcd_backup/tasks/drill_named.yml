@@ -1,30 +1,25 @@
 ---
-- name: Run a drill with the snapshot
-  block:
-    - name: Bring the snapshot to a member
-      ansible.builtin.import_role:
-        name: quorum.etcd.etcd_common
-        tasks_from: lend_snapshot.yml
-        rolespec_validate: false
-        public: false
+- name: Choose the snapshot, and a copy from each destination
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: choose_snapshot.yml
+    rolespec_validate: false
+    public: false
+  vars:
+    _etcd_snapshot_purpose: drill
 
-    - name: Restore it on a scratch server
-      quorum.etcd.etcd_backup:
-        state: drilled
-        path: "{{ _etcd_borrowed.path }}"
-        origin: "{{ _etcd_obtained.origin }}"
-      register: _etcd_backup_drilled
-      when: inventory_hostname == _etcd_borrowed.host
+- name: Run a drill with each
+  ansible.builtin.include_tasks:
+    file: drill_file.yml
+    apply:
+      tags: [always]
+  loop: "{{ _etcd_catalogue.drills | default([_etcd_inventory.file]) }}"
+  loop_control:
+    loop_var: _etcd_chosen
+    label: "{{ _etcd_chosen.path }}"
 
-    - name: Report how long it took
-      ansible.builtin.debug:
-        msg: "{{ _etcd_backup_drilled.message }}"
-      when: _etcd_backup_drilled is not skipped
-  always:
-    - name: Remove the copy of the snapshot
-      quorum.etcd.etcd_send:
-        dest: "{{ _etcd_lent }}"
-        state: absent
-      check_mode: false
-      changed_when: false
-      when: inventory_hostname == _etcd_borrowed.host | default('')
+- name: Report destinations without a copy
+  ansible.builtin.fail:
+    msg: "{{ _etcd_catalogue.unproved | join('; ') }}"
+  run_once: true
+  when: _etcd_catalogue.unproved | default([]) | length > 0

@@ -4,6 +4,8 @@
   quorum.etcd.etcd_storage:
     state: listed
     cluster: "{{ _etcd_parsed_cluster }}"
+    data_dir: "{{ _etcd_parsed_data }}"
+    wal_dir: "{{ _etcd_member.wal_dir }}"
     dirs: "{{ [_etcd_parsed_backup_dir, _etcd_parsed_rm_snapshot_dir] | select | unique }}"
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
   ignore_unreachable: true
@@ -28,6 +30,9 @@
     state: catalogue
     clusters: "{{ _etcd_inventory.clusters }}"
     file: "{{ _etcd_inventory.file if _etcd_chooses else omit }}"
+    purpose: "{{ _etcd_snapshot_purpose | default('read') }}"
+    cluster_id: "{{ _etcd_parsed_snapshot_cluster_id }}"
+    decrypts: "{{ etcd_backup_identity | default('') is truthy }}"
     read: {indexed: _etcd_indexed, stored: _etcd_stored}
   delegate_to: localhost
   connection: local

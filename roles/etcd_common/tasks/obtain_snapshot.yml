@@ -1,15 +1,9 @@
 ---
 # Makes a plain file of `etcd_snapshot`, also in check mode. `_etcd_obtained` then has its `host`, which is empty for this machine, its
 # `path`, and its `origin`. `_etcd_usable_on` has the hosts on which a plain file may stay.
-- name: Choose the snapshot
-  ansible.builtin.include_tasks:
-    file: list_snapshots.yml
-    apply:
-      tags: [always]
-  vars:
-    _etcd_chooses: true
-  # The plan also refuses several clusters.
-  when: _etcd_inventory.file.form | default('') == 'time' or _etcd_inventory.clusters | length > 1
+- name: Choose the snapshot, unless the caller has
+  ansible.builtin.import_tasks: choose_snapshot.yml
+  when: _etcd_chosen is not defined
 
 - name: Bring it to this machine
   when: not _etcd_stays
@@ -18,15 +12,18 @@
   block:
     - name: Read the size of the snapshot
       quorum.etcd.etcd_storage:
-        state: hashed
+        state: "{{ 'retrieved' if _etcd_source.remote is defined else 'hashed' }}"
         src: "{{ _etcd_source.path }}"
+        dest: "{{ _etcd_lent }}"
+        timeout: "{{ _etcd_parsed_backup_timeout }}"
       delegate_to: "{{ _etcd_source.host or inventory_hostname }}"
       when: _etcd_source.host != ''
+      changed_when: false
       register: _etcd_hashed  # noqa: var-naming[no-role-prefix]
 
     - name: Fetch the snapshot from its host
       quorum.etcd.etcd_fetch:
-        src: "{{ _etcd_source.path }}"
+        src: "{{ _etcd_lent if _etcd_source.remote is defined else _etcd_source.path }}"
         dest: "{{ lookup('quorum.etcd.etcd_scratch') }}/fetched"
         size: "{{ _etcd_hashed.size }}"
         sha256: "{{ _etcd_hashed.sha256 }}"

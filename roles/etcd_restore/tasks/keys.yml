@@ -35,6 +35,8 @@
         prefix: "{{ _etcd_parsed_restore_prefix }}"
         path: "{{ _etcd_borrowed.path if _etcd_restore_reads else omit }}"
         origin: "{{ _etcd_obtained.origin if _etcd_restore_reads else omit }}"
+        # `latest` and times are chosen by their history.
+        same_history: "{{ _etcd_inventory.file.form | default('') != 'time' and 'other_cluster' not in _etcd_member.forced }}"
         revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
         overwrite: "{{ _etcd_parsed_restore_overwrite }}"
         delete: "{{ _etcd_parsed_restore_delete }}"

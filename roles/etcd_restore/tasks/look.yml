@@ -34,6 +34,7 @@
     rollback: "{{ _etcd_restore_rollback }}"
     snapshot: "{{ _etcd_restore_named }}"
     file: "{{ _etcd_restore_file }}"
+    history: "{{ _etcd_catalogue.history | default([]) if _etcd_restore_is_obtained and _etcd_inventory.file.form == 'time' else [] }}"
     verified: "{{ _etcd_restore_verified }}"
     bump: "{{ _etcd_parsed_restore_bump }}"
     recovers: "{{ _etcd_recovers | default(false) }}"

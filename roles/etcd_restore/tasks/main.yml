@@ -28,6 +28,7 @@
     apply:
       tags: [always]
   vars:
+    _etcd_snapshot_purpose: restore
     _etcd_usable_on: "{{ groups.all + [''] }}"
   when: _etcd_restore_is_obtained and not _etcd_restore_keys
   tags: [always, etcd_safeguard]

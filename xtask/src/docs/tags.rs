@@ -111,7 +111,7 @@ const BACKUP: &[Tag] = &[
     ),
     (
         &["etcd_drill"],
-        "only if named: restores the newest snapshot of each cluster to a scratch server on the host that has it; or `etcd_snapshot`",
+        "only if named: restores the newest snapshot of each cluster to a scratch server on the host that has it; or `etcd_snapshot`, and with `latest` or a time also a copy from each destination",
     ),
 ];
 

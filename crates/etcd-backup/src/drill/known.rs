@@ -4,9 +4,11 @@ use crate::config::Config;
 use crate::reports::Reports;
 use crate::status::{self, labels, seconds};
 use ansible_protocol::{Failure, clock};
-use etcd_facts::backup::{Drill, Status};
+use etcd_facts::backup::{DRILLED_COPIES, Drill, Status};
 use etcd_host::exposition::exposition;
+use etcd_host::files::write_atomic;
 use jiff::Timestamp;
+use std::collections::BTreeMap;
 
 /// The status of the last drill; none if there was no drill, or its file is not valid.
 #[must_use]
@@ -28,6 +30,25 @@ pub(super) fn write(
     let status = status::after(reports, begun, said, last);
     status::put_status(&reports.drill, &status)?;
     status::put_metrics(&reports.drill, &metrics(&status))
+}
+
+/// Records a successful drill, if its snapshot came from a destination.
+///
+/// # Errors
+///
+/// Kind `io`, with the file.
+pub(super) fn write_copy(config: &Config, drilled: &Drill) -> Result<(), Failure> {
+    // A copy on a mount is named with the host that has read it.
+    let mounted = drilled.path.split_once(":/").map(|(_, path)| format!("/{path}")).unwrap_or_default();
+    let places = || config.copy_to.iter().map(|destination| &destination.place);
+    let place = places().find(|place| place.has(&drilled.path)).or_else(|| places().find(|place| place.has(&mounted)));
+    let (Some(place), Some(status)) = (place, &config.reports.drill.status) else { return Ok(()) };
+    let path = status.with_file_name(DRILLED_COPIES);
+    let mut times: BTreeMap<String, String> =
+        serde_json::from_slice(&std::fs::read(&path).unwrap_or_default()).unwrap_or_default();
+    times.insert(place.to_string(), drilled.finished_at.clone());
+    let written = write_atomic(&path, format!("{:#}\n", crate::to_value(&times)).as_bytes(), None, 0o644);
+    written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
 }
 
 /// Reports a drill that could not start as a failed one.

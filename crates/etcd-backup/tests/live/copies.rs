@@ -75,6 +75,15 @@ fn copies_go_to_another_host() {
     let log = fs::read_to_string(site.disks.path().join("ssh.log")).unwrap();
     assert!(log.contains("BatchMode=yes") && log.contains("backup@nas"), "{log}");
     let before = snapshots(&there);
+    // Three names from a clock that was ahead displace no newer copy.
+    let start = before[0].file_name().unwrap().to_str().unwrap().rsplitn(3, '-').last().unwrap().to_owned();
+    for hours in 7..10 {
+        let time = ansible_protocol::clock::now() + jiff::SignedDuration::from_hours(hours);
+        fs::copy(&before[0], there.join(format!("{start}-{}-1.db", ansible_protocol::clock::compact(time)))).unwrap();
+    }
+    run(&site, &other_host(&site, "")).ok();
+    assert_eq!((snapshots(&there).len(), &snapshots(&there)[0]), (2, &before[1]));
+    let before = snapshots(&there);
     fs::write(there.join("other.txt"), "").unwrap();
 
     // What arrives is not what was sent.

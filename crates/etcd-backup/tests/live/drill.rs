@@ -154,6 +154,7 @@ fn the_served_data_is_compared_too() {
     let twin = Site::start(Version::V3_6, 1, Options::tls());
     twin.write();
     twin.cluster.etcdctl(&["put", "/quorum.etcd/backup/claim", "value"]);
+    twin.cluster.etcdctl(&["put", "/quorum.etcd/backup/history", "value"]);
     twin.cluster.etcdctl(&["snapshot", "save", other.to_str().unwrap()]);
     let fake = site.disk(0).join("etcd-fake");
     let (etcd, tool) = (Version::V3_6.executable("etcd"), Version::V3_6.executable("etcdutl"));

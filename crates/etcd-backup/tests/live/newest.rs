@@ -80,9 +80,33 @@ fn snapshots_of_another_cluster_with_the_name_are_kept() {
     let listing = old.newest();
     let newest = listing.newest.unwrap();
     let real = real.to_str().unwrap();
-    assert_ne!(newest.path, real);
-    assert_eq!(listing.others[0].path, real);
+    assert_eq!(newest.path, real, "the other cluster's is later");
+    assert_eq!(listing.others.len(), 1);
     assert_ne!(listing.others[0].cluster_id, newest.cluster_id);
+}
+
+/// A restored cluster has the keys of the saved one, and another ID. So has this one.
+#[test]
+fn names_say_which_clusters_the_data_came_from() {
+    let site = Site::start(Version::V3_6, 1, Options::tls());
+    site.configure(0, &json!({ "window": 1, "keep": 1 }));
+    let first = site.take();
+    let id = site.newest().newest.unwrap().cluster_id;
+    let verified = json!({ "state": "verified", "path": first }).as_object().cloned().unwrap();
+    assert_eq!(etcd_snapshots::with_options(verified).unwrap().values["snapshot"]["history"], json!([id]));
+    let earlier = first.with_file_name("etcd-main-0000000b-20200102T030405Z-1.db");
+    fs::copy(&first, &earlier).unwrap();
+    let history = json!({ "cluster_id": "0000000b", "restored_from": ["0000000a"] });
+    site.cluster.etcdctl(&["put", "/quorum.etcd/backup/history", &history.to_string()]);
+    for _ in 0..2 {
+        let taken = site.take();
+        assert!(taken.to_str().unwrap().contains(&format!("/etcd-main-{id}-from-0000000b.0000000a-")), "{taken:?}");
+        assert!(earlier.exists() && site.counts() == [2], "only the own ID expires");
+        fs::rename(&taken, site.disk(0).join("moved")).unwrap();
+        let listing = site.newest();
+        assert_eq!((listing.newest.unwrap().path.as_str(), listing.others.len()), (earlier.to_str().unwrap(), 0));
+        fs::rename(site.disk(0).join("moved"), &taken).unwrap();
+    }
 }
 
 /// After a restore there is the record of the cluster's backup that was: it is none of the new cluster.

@@ -170,7 +170,11 @@ fn runs(pid: u32, binary: &Path) -> bool {
 fn backups(directory: &Path, config: &Path) -> Option<Backups> {
     let read = |name: &str| serde_json::from_slice(&std::fs::read(directory.join(name)).ok()?).ok();
     let last = |status: &Status<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
-    let Some(backup) = read("status.json") else { return config.exists().then(Backups::default) };
+    let drilled_copies = std::fs::read(directory.join(etcd_facts::backup::DRILLED_COPIES)).unwrap_or_default();
+    let drilled_copies = serde_json::from_slice(&drilled_copies).unwrap_or_default();
+    let Some(backup) = read("status.json") else {
+        return config.exists().then(|| Backups { drilled_copies, ..Backups::default() });
+    };
     let backup: Status<Value> = backup;
     let drill: Option<Status<Value>> = read("drill.json");
     Some(Backups {
@@ -179,6 +183,7 @@ fn backups(directory: &Path, config: &Path) -> Option<Backups> {
         destinations: backup.destinations,
         drilled_at: drill.as_ref().and_then(|drill| last(drill, "finished_at")),
         drill_error: drill.and_then(|drill| drill.error),
+        drilled_copies,
     })
 }
 

@@ -1,11 +1,12 @@
 //! Checks whether the hosts, the cluster and the snapshot are ready for a restore. There is one function for each kind of risk.
 
-use super::{ClusterRestore, Snapshot};
+use super::{ClusterRestore, Note, Snapshot};
 use crate::observed::in_use;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
 use etcd_facts::{DataState, Force, SavedMember};
+use etcd_history::Lineage;
 
 /// Refuses a restore without hosts that have no facts.
 pub(crate) fn without(hosts: &[&str]) -> Option<Refusal> {
@@ -135,11 +136,40 @@ impl ClusterRestore<'_> {
         })
     }
 
+    /// What is known of the cluster that the snapshot was taken from.
+    pub(super) fn lineage(&self, snapshot: &Snapshot) -> Lineage {
+        self.request.history.then(&Lineage::of_path(&snapshot.path)).then(&Lineage::of(&snapshot.history))
+    }
+
+    /// The cluster IDs that the hosts have, and those that they were restored from.
+    fn own_history(&self) -> Lineage {
+        let held = Lineage::of(self.seen.values().filter_map(|observed| observed.data.cluster_id.as_ref()));
+        let restored =
+            self.notes.values().map(Note::lineage).filter(|lineage| lineage.id().is_some_and(|id| held.has(id)));
+        restored.fold(held.clone(), |all, lineage| all.then(&lineage))
+    }
+
+    /// Warns of a snapshot of another history that is not refused, such as that of a lost cluster at the same addresses.
+    pub(super) fn unrelated(&self, snapshot: &Snapshot) -> Option<String> {
+        let (saved, own) = (self.lineage(snapshot), self.own_history());
+        let (id, own_id) = (saved.id()?, own.id()?);
+        (!saved.meets(&own)).then(|| {
+            format!(
+                "snapshot {} has the cluster ID {id}, and no restore that the hosts have recorded leads from it to their ID {own_id}",
+                snapshot.path
+            )
+        })
+    }
+
     /// Refuses a snapshot of another cluster, because it would replace data, users and passwords.
     pub(super) fn foreign(&self, snapshot: &Snapshot) -> Option<Refusal> {
         let live = self.live();
         let has_data = live.is_some() || self.seen.values().any(|seen| seen.data.state != DataState::Absent);
         if snapshot.members.is_empty() || !has_data || self.cluster.is_forced(Force::OtherCluster) {
+            return None;
+        }
+        let saved = self.lineage(snapshot);
+        if self.request.history.id().is_some() || saved.meets(&self.own_history()) {
             return None;
         }
         let listed = || live.into_iter().flat_map(|live| &live.members);

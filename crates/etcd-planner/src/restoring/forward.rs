@@ -40,7 +40,10 @@ impl ClusterRestore<'_> {
         findings.problems.extend(self.cluster.members.iter().filter_map(unconfigured));
         if !matches!(continuation, Continuation::Continue(_)) {
             findings.problems.extend(self.unknown_members());
-            findings.problems.extend(self.foreign(snapshot));
+            match self.foreign(snapshot) {
+                Some(refusal) => findings.problems.push(refusal),
+                None => findings.warnings.extend(self.unrelated(snapshot)),
+            }
         }
         let begun = match continuation {
             Continuation::New => None,
@@ -75,6 +78,7 @@ impl ClusterRestore<'_> {
             snapshot: snapshot.path.clone(),
             sha256: snapshot.sha256.clone(),
             unhashed: !snapshot.sealed,
+            restored_from: self.lineage(snapshot).ids().to_vec(),
             bump,
             revision: Some(revision),
             ..self.kept(host, begun).unwrap_or_else(|| fresh(host))
@@ -179,6 +183,7 @@ impl ClusterRestore<'_> {
             snapshot: snapshot.path.clone(),
             sha256: snapshot.sha256.clone(),
             unhashed: !snapshot.sealed,
+            restored_from: Vec::new(),
             time: time.to_owned(),
             former: data.state,
             former_member_id: data.member_id,

@@ -3,6 +3,7 @@
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Force};
+use etcd_history::Lineage;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -22,6 +23,9 @@ pub(crate) struct Note {
     pub(super) sha256: String,
     #[serde(default)]
     pub(super) unhashed: bool,
+    /// The cluster ID of the snapshot and the earlier ones, as far as they are known.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) restored_from: Vec<String>,
     /// The start time, in the format that is used in the names of renamed data. A restore that replaces an interrupted
     /// one keeps the time of that, and its record of the previous data.
     pub(super) time: String,
@@ -59,6 +63,12 @@ pub(crate) enum Phase {
 }
 
 impl Note {
+    /// The ID of the restored cluster, and the earlier ones.
+    pub(super) fn lineage(&self) -> Lineage {
+        Lineage::of(std::iter::once(&self.cluster_id).chain(&self.restored_from))
+            .then(&Lineage::of_path(&self.snapshot))
+    }
+
     /// Whether etcd must not start, because not all hosts are done.
     pub(super) fn fenced(&self) -> bool {
         matches!(self.phase, Phase::Restoring | Phase::Returning)

@@ -5,6 +5,7 @@ use crate::answers::Answers;
 use ansible_protocol::clock;
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Force};
+use etcd_history::Lineage;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -30,6 +31,7 @@ struct Options {
     bump: Value,
     snapshot: String,
     verified: Verified,
+    history: Vec<String>,
     file: Option<Location>,
     fetch_dir: PathBuf,
     key_prefix: String,
@@ -83,6 +85,8 @@ pub(super) struct Request {
     /// Whether variables of `-t etcd_keys` are set.
     pub(super) means_keys: bool,
     pub(super) snapshot: Option<Snapshot>,
+    /// Its lineage, if it was chosen by its history.
+    pub(super) history: Lineage,
     /// Why the snapshot could not be verified.
     pub(super) unverified: Option<Refusal>,
     pub(super) file: Location,
@@ -97,6 +101,7 @@ impl From<Options> for Input {
         let unverified = verified.why_not(&file.host);
         let request = Request {
             means_keys: !options.key_prefix.is_empty() || options.revision.is_some(),
+            history: Lineage::of(options.history),
             hosts,
             rollback,
             recovers,

@@ -29,6 +29,21 @@ fn put_back(cluster: &Cluster, source: &Value, more: &Value) -> Value {
     call("etcd_keys", &arguments(cluster, None, &options)).unwrap()
 }
 
+#[test]
+fn keys_of_another_history_are_refused() {
+    let [own, other] = [Version::V3_6; 2].map(|version| Cluster::start(version, 1, Options::default()));
+    let history = json!({ "cluster_id": "0000000f" }).to_string();
+    other.etcdctl(&["put", "/app/a", "1"]);
+    other.etcdctl(&["put", "/quorum.etcd/backup/history", &history]);
+    let source = json!({ "path": save(&other, "other.db"), "same_history": true });
+    let refused = put_back(&own, &source, &json!({}));
+    assert_eq!(refused["refusals"][0]["code"], "foreign_snapshot", "{refused}");
+    assert_eq!(own.etcdctl(&["get", "/app/a"]), "");
+    // As after a restore from that cluster.
+    own.etcdctl(&["put", "/quorum.etcd/backup/history", &history]);
+    assert_eq!(put_back(&own, &source, &json!({}))["differences"]["created"], json!(["/app/a"]));
+}
+
 #[test_case(Version::V3_4, true; "from a snapshot of 3.4")]
 #[test_case(Version::V3_7, true; "from a snapshot of 3.7")]
 #[test_case(Version::V3_5, false; "from a revision")]

@@ -4,11 +4,14 @@
 # What `etcd_inventory` needs to locate `etcd_snapshot`.
 _etcd_snapshot_names:  # noqa: var-naming[no-role-prefix]
   named: "{{ _etcd_parsed_snapshot | expanduser }}"
+  # Where Ansible leaves the words of `-e` that belong to no variable.
+  stray: "{{ _raw_params | default('') | string }}"
   hosts: "{{ groups.all }}"
   directory: "{{ lookup('ansible.builtin.env', 'PWD') }}"
 # That snapshot, or the one that was chosen for its time, and its name for the user.
-_etcd_source: "{{ _etcd_catalogue.chosen | default(_etcd_inventory.file) }}"  # noqa: var-naming[no-role-prefix]
-_etcd_origin: "{{ (_etcd_source.host ~ ':' if _etcd_source.host else '') ~ _etcd_source.path }}"  # noqa: var-naming[no-role-prefix]
+_etcd_source: "{{ _etcd_chosen | default(_etcd_catalogue.chosen) | default(_etcd_inventory.file) }}"  # noqa: var-naming[no-role-prefix]
+_etcd_origin: >-  # noqa: var-naming[no-role-prefix]
+  {{ (_etcd_source.host ~ ':' if _etcd_source.host and _etcd_source.remote is not defined else '') ~ _etcd_source.path }}
 # Whether obtain_snapshot.yml leaves it where it is. The caller names the hosts on which it can use a plain file.
 _etcd_stays: "{{ _etcd_source.form | default('plain') == 'plain' and _etcd_source.host in _etcd_usable_on }}"  # noqa: var-naming[no-role-prefix]
 # Where lend_snapshot.yml puts it on a member.

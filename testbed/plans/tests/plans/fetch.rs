@@ -89,6 +89,17 @@ fn the_newest_snapshot_is_fetched() {
 }
 
 #[test]
+fn a_later_snapshot_of_another_cluster_is_not_fetched() {
+    let own = Listing { last: Some(last("2026-01-02T03:00:00Z")), ..with(snapshot("2026-01-02T03:00:00Z", 9)) };
+    let foreign =
+        Snapshot { cluster_id: "ff000000".into(), path: "/b/f.db".into(), ..snapshot("2026-01-02T04:00:00Z", 50) };
+    let outcome =
+        fetch(&clusters(&[]), &json!({ HOSTS[0]: registered(&own), HOSTS[1]: registered(&with(foreign)) })).unwrap();
+    assert_eq!(outcome.values["fetch"]["snapshots"][HOSTS[0]]["path"], own.newest.unwrap().path);
+    assert!(outcome.warnings[0].contains("another cluster with this name (ff000000)"), "{:?}", outcome.warnings);
+}
+
+#[test]
 fn problems_with_snapshots_are_warnings() {
     let time = "2026-01-02T03:00:00Z";
     let other = Other { cluster_id: "ff000000".into(), path: "/b/lost.db".into(), taken_at: time.into() };
@@ -174,9 +185,13 @@ fn is_ahead((taken_at, ..): &File) -> bool {
     taken_at.starts_with("2099")
 }
 
+fn position(file: &File) -> (i64, bool, String) {
+    (file.1, !is_ahead(file), file.0.clone())
+}
+
 /// As the program lists them.
 fn listing(mut files: Vec<File>) -> Listing {
-    files.sort_by(|a, b| (is_ahead(a), &b.0, b.1).cmp(&(is_ahead(b), &a.0, a.1)));
+    files.sort_by_key(|file| std::cmp::Reverse(position(file)));
     let path = |(taken_at, revision, _): &File| snapshot(taken_at, *revision).path;
     let whole = files.iter().position(|(.., whole)| *whole);
     Listing {
@@ -201,8 +216,7 @@ proptest! {
         let chosen = outcome.values["fetch"]["snapshots"].as_object().unwrap();
         prop_assert_eq!(chosen.len(), 1);
         let (host, chosen) = chosen.iter().next().unwrap();
-        let counts: Vec<&File> = whole.iter().copied().filter(|file| !is_ahead(file)).collect();
-        let newest = if counts.is_empty() { whole } else { counts }.into_iter().max().unwrap();
+        let newest = whole.into_iter().max_by_key(|file| position(file)).unwrap();
         prop_assert_eq!(chosen["path"].as_str().unwrap(), snapshot(&newest.0, newest.1).path);
         let index = HOSTS.iter().position(|name| name == host).unwrap();
         prop_assert!(hosts[index].contains(newest));

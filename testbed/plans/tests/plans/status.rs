@@ -146,6 +146,19 @@ fn a_wrong_clock_is_named() {
 }
 
 #[test]
+fn the_last_drill_of_each_destination_is_reported() {
+    let (mut arguments, time) = (healthy().arguments(&[]), "2026-01-02T02:04:05Z");
+    let destinations = ["s3://b", "/mnt/nas"].map(|place| json!({ "destination": place, "taken_at": time }));
+    arguments["observed"][healthy().host(0)]["backups"] = json!({ "destinations": destinations });
+    arguments["observed"][healthy().host(1)]["backups"] = json!({ "drilled_copies": { "s3://b": time } });
+    let report = crate::run(arguments).unwrap().values["report"].to_string();
+    assert!(
+        report.contains("restore drill: never, from /mnt/nas: never, from s3://b: 2026-01-02T02:04:05Z"),
+        "{report}"
+    );
+}
+
+#[test]
 fn failed_and_old_backups_are_named() {
     let backups = |taken_at: &str, error: Option<&str>| {
         with_fact(

@@ -17,6 +17,8 @@ mod consumers;
 mod founding;
 /// TLS and authentication that a cluster gets, or would lose.
 mod hardening;
+/// Snapshots of several clusters with one name.
+mod histories;
 /// Host names, and members without numbers.
 mod host_names;
 /// Other instances, and other problems of hosts.

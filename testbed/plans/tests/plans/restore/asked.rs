@@ -127,6 +127,9 @@ fn a_snapshot_of_another_cluster_is_refused() {
         })
     };
     (0..3).fold(scene.clone(), bare).plan().unwrap();
+    // One that was chosen by its history may be from other addresses, and the hosts record that history.
+    let chosen = scene.clone().ask("history", json!(["0000000b", "0000000a"])).plan().unwrap();
+    assert_eq!(chosen["notes"][HOSTS[0]]["restored_from"], json!(["0000000b", "0000000a"]));
     // A member is recognized by its ID or by its address.
     for (id, url) in [(member_id(2, "etcd"), "https://10.9.9.9:2380"), ("abc".into(), "https://10.0.0.2:2380")] {
         scene.request["snapshot"]["members"] = json!([{ "id": id, "name": "", "peer_urls": [url] }]);

@@ -132,7 +132,7 @@ impl Scene {
         json!({ "state": "restore", "clusters": self.clusters(), "observed": self.observed(), "hosts": request["hosts"],
                 "time": request["time"], "bump": request["bump"], "rollback": request["rollback"] == true,
                 "recovers": request["recovers"] == true, "snapshot": request["snapshot"]["path"], "verified": verified,
-                "file": file, "fetch_dir": "/home/me/.ansible/tmp" })
+                "history": request["history"], "file": file, "fetch_dir": "/home/me/.ansible/tmp" })
     }
 
     pub(crate) fn plan(&self) -> Result<Value, Failure> {

@@ -1,0 +1,13 @@
+---
+minor_changes:
+  - "``etcd_snapshot_cluster_id`` chooses among the snapshots of several clusters with one name."
+  - role etcd_backup - ``-t etcd_drill`` with ``latest`` or a time also restores a copy from each destination. The status says when that last
+    passed.
+  - role etcd_backup - snapshots of a restored cluster have the earlier cluster IDs in their names, as in
+    ``etcd-CLUSTER-ID-from-ID-TIME-REVISION.db``. Backups write the key ``/quorum.etcd/backup/history``.
+bugfixes:
+  - "``latest`` and times no longer choose a snapshot of another site, or of a cluster that was recreated empty. If several fit, the run lists
+    them."
+  - role etcd_restore - ``-t etcd_keys`` refuses a snapshot of another cluster, unless ``etcd_force`` has ``other_cluster``.
+  - Retention, drills and fetches order snapshots by revision, so that a wrong clock no longer displaces the newest ones.
+  - "``etcd_snapshot`` no longer takes a time without colons, or one that Ansible has split at a space, for the end of that day."

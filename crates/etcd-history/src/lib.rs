@@ -1,0 +1,17 @@
+//! The histories of snapshots. Everything that chooses, orders or deletes snapshots decides here.
+//!
+//! A history is a cluster ID, and the IDs that restores made of it. Within an ID, revisions give the order; clocks only name moments
+//! for people. File names have all that is needed, so nobody has to read or decrypt a snapshot. Nothing here reads or connects.
+
+/// Which snapshot `latest` or a time stands for.
+mod choice;
+/// Cluster IDs, and which ones they were restored from.
+mod lineage;
+/// Which snapshots have expired.
+mod retention;
+/// File names.
+pub mod series;
+
+pub use choice::{Choice, Histories, Query, Saved, Undecided};
+pub use lineage::Lineage;
+pub use retention::Retention;

@@ -1,0 +1,160 @@
+//! Chooses the snapshot that `latest` or a time stands for, and words why there is none.
+
+use super::{Catalogue, Found, Purpose, Request, address, is_remote};
+use ansible_protocol::clock;
+use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
+use etcd_facts::backup::Indexed;
+use etcd_history::series::Entry;
+use etcd_history::{Lineage, Query, Undecided};
+
+/// The variable that chooses among histories.
+const VARIABLE: &str = "etcd_snapshot_cluster_id";
+
+/// The chosen snapshot.
+pub(super) struct Chosen<'a> {
+    pub(super) snapshot: &'a Found<'a>,
+    /// The cluster ID that it was chosen for, and the earlier ones.
+    pub(super) lineage: Lineage,
+    /// The time that was asked for; empty for `latest`.
+    until: &'a str,
+}
+
+impl Chosen<'_> {
+    /// What the run says about it.
+    pub(super) fn lines(&self) -> [String; 2] {
+        let Entry { taken, revision, .. } = &self.snapshot.entry;
+        let until = if self.until.is_empty() { String::new() } else { format!(" up to {}", self.until) };
+        [
+            format!("the snapshot is {}, taken at {taken} at revision {revision}", address(self.snapshot)),
+            format!("it is the newest one{until} in the history of the cluster ID {}", self.id()),
+        ]
+    }
+
+    pub(super) fn id(&self) -> &str {
+        self.lineage.id().unwrap_or_default()
+    }
+
+    /// Whether a snapshot was taken in time.
+    pub(super) fn admits(&self, found: &Found<'_>) -> bool {
+        Query { until: clock::read(self.until), ..Query::default() }.admits(found)
+    }
+}
+
+fn choice(id: &str) -> Command {
+    Command::again().set(VARIABLE, id)
+}
+
+impl<'a> Catalogue<'a> {
+    /// The newest one up to this time, or without one of all.
+    pub(super) fn choose(&'a self, request: &Request, until: &'a str) -> Result<Chosen<'a>, Refusal> {
+        let (name, list) = (self.name, Playbook::Backup.run().limit(self.name).tag("etcd_list"));
+        if !self.unlisted_buckets.is_empty() {
+            return Err(refusal!(NoBackup, name, list = list;
+                "the newest snapshot of cluster {name} is unknown ({}): correct that, or set etcd_snapshot to one of those that this shows: {list}",
+                self.unlisted_buckets.join("; ")));
+        }
+        let (own, given) = (self.own(), request.cluster_id.trim());
+        let named = Lineage::of([given]);
+        // What is no ID has no snapshots, and the refusal lists the IDs that have.
+        let named = named.id().or(Some(given).filter(|given| !given.is_empty()));
+        let replaces = request.purpose == Purpose::Restore;
+        let query = Query { own: own.as_deref(), named, until: clock::read(until), replaces };
+        let choice = self.histories.choose(query).map_err(|undecided| self.refusal(undecided, query, list))?;
+        let snapshot = choice.snapshot;
+        self.check_reached(snapshot)?;
+        if is_remote(snapshot.item.1) && request.purpose != Purpose::Drill {
+            return Err(refusal!(NoBackup, name;
+                "the snapshot of cluster {name} is only at {}: copy it to this machine, and set etcd_snapshot to that file",
+                address(snapshot)));
+        }
+        Ok(Chosen { snapshot, lineage: choice.lineage, until })
+    }
+
+    fn refusal(&self, undecided: Undecided<'_, (&'a str, &'a Indexed)>, query: Query<'_>, list: Command) -> Refusal {
+        let name = self.name;
+        match undecided {
+            Undecided::Nothing => refusal!(NoBackup, name;
+                "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file"),
+            Undecided::TooEarly(oldest) => refusal!(NoBackup, name, list = list;
+                "the oldest snapshot in the history of cluster {name} was taken at {}: choose a later time; this shows all: {list}",
+                oldest.entry.taken),
+            Undecided::Foreign(newest) => {
+                let cause = match query.named {
+                    Some(id) => format!("no snapshot of cluster {name} has the ID {id} of {VARIABLE}"),
+                    None => format!(
+                        "cluster {name} has the ID {}, and its history has no snapshot; those with its name are from another site, or from a cluster that was lost",
+                        query.own.unwrap_or_default()
+                    ),
+                };
+                self.offer(Refusal::new(Code::ForeignSnapshot, name, cause), &newest)
+            }
+            Undecided::Several(newest) => {
+                let cause = format!(
+                    "the snapshots of {} clusters with the name {name} fit, and only you know which one is meant",
+                    newest.len()
+                );
+                self.offer(Refusal::new(Code::SeveralHistories, name, cause), &newest)
+            }
+        }
+    }
+
+    /// Adds the option that chooses each of these cluster IDs.
+    fn offer(&self, refusal: Refusal, newest: &[&Found<'a>]) -> Refusal {
+        let own = self.own();
+        newest.iter().fold(refusal, |refusal, found| {
+            let Entry { taken, revision, .. } = &found.entry;
+            let is_own = if own.as_deref() == Some(found.id()) { ", which the hosts have" } else { "" };
+            let (id, place) = (self.described(found.id()), address(found));
+            refusal.or(
+                &format!("for {id}{is_own}, last saved at {taken} at revision {revision} in {place}:"),
+                choice(found.id()),
+            )
+        })
+    }
+
+    /// Refuses a revision that the cluster has not reached by its own backups. Clusters with the same peer URLs and the same token have
+    /// the same ID, and only this tells their snapshots apart.
+    fn check_reached(&self, found: &Found<'a>) -> Result<(), Refusal> {
+        let last = self.indexes.iter().filter_map(|index| Lineage::split(index.last.as_ref()?.rsplit('/').next()?));
+        let last = last.filter(|(_, lineage, _)| lineage.id() == Some(found.id())).map(|(.., entry)| entry);
+        let Some(last) = last.max_by_key(|last| last.revision) else { return Ok(()) };
+        // A backup whose copies have failed is not recorded as the last one, and neither is a snapshot before an upgrade.
+        let all = self.histories.of(found.id());
+        let later = all.iter().find(|one| one.item.1.destination.is_none() && one.entry.taken >= last.taken);
+        let reached = later.map_or(last.revision, |later| later.entry.revision.max(last.revision));
+        if found.entry.revision <= reached {
+            return Ok(());
+        }
+        let (name, place) = (self.name, address(found));
+        let refusal = refusal!(SeveralHistories, name;
+            "{place} has revision {}, but the backups that the hosts of cluster {name} know have only reached {reached}: another cluster has or had the same ID {}, or the member that took it is gone",
+            found.entry.revision, found.id());
+        let own = all
+            .iter()
+            .find(|one| one.entry.revision <= reached)
+            .map(|own| ("for the newest one up to that revision:", own));
+        Err([("to use it anyway:", found)].into_iter().chain(own).fold(refusal, |refusal, (purpose, one)| {
+            if is_remote(one.item.1) {
+                refusal.or(
+                    &format!("{purpose} copy {} to this machine, and use", address(one)),
+                    Command::again().set("etcd_snapshot", "FILE"),
+                )
+            } else {
+                refusal.or(purpose, Command::again().set("etcd_snapshot", address(one)))
+            }
+        }))
+    }
+
+    /// What may make it the wrong one: a clock that disagrees, and the cluster IDs that were left out.
+    pub(super) fn doubts(&self, chosen: &Chosen<'a>) -> Vec<String> {
+        let mut others = self.histories.tips();
+        others.retain(|tip| !chosen.lineage.has(tip.id()));
+        let others = others.into_iter().map(|tip| {
+            format!(
+                "the snapshots of another cluster with the name {} were left out: {}, last saved at {} at revision {}; to use those: {}",
+                self.name, self.described(tip.id()), tip.entry.taken, tip.entry.revision, choice(tip.id())
+            )
+        });
+        self.clock(chosen.snapshot).into_iter().chain(others).collect()
+    }
+}

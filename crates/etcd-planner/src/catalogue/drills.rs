@@ -1,0 +1,45 @@
+//! The copies that a drill restores. A member's own snapshot proves nothing about a destination, or about the private key.
+
+use super::choosing::Chosen;
+use super::{Catalogue, Location, address};
+use etcd_advice::{Findings, Playbook};
+use serde::Serialize;
+use std::collections::BTreeSet;
+
+/// The plan of a drill.
+#[derive(Debug, Serialize)]
+pub(super) struct Drills {
+    /// The chosen snapshot, and the newest copy in each destination.
+    drills: Vec<Location>,
+    /// The destinations without a copy. The run fails after the others.
+    unproved: Vec<String>,
+}
+
+impl Catalogue<'_> {
+    pub(super) fn drills(&self, chosen: &Chosen<'_>, decrypts: bool, findings: &mut Findings) -> Drills {
+        let mut plan = Drills { drills: vec![Location::of(chosen.snapshot)], unproved: Vec::new() };
+        let destinations: BTreeSet<&String> = self.indexes.iter().flat_map(|index| &index.destinations).collect();
+        for destination in destinations {
+            let mut copies =
+                self.histories.line(chosen.id()).filter(|copy| copy.item.1.destination.as_ref() == Some(destination));
+            let has_any = copies.clone().next().is_some();
+            match copies.find(|copy| chosen.admits(copy)) {
+                Some(copy) if plan.drills.contains(&Location::of(copy)) => {}
+                Some(copy) if copy.item.1.place.ends_with(".age") && !decrypts => findings.warnings.push(format!(
+                    "the drill does not prove {destination}, because {} is encrypted: set etcd_backup_identity to the file with the private key",
+                    address(copy)
+                )),
+                Some(copy) => plan.drills.push(Location::of(copy)),
+                None if has_any => findings.warnings.push(format!(
+                    "the drill does not prove {destination}, because all copies there are later than etcd_snapshot"
+                )),
+                None => plan.unproved.push(format!(
+                    "no copy of a snapshot of cluster {} was found in {destination}: take a backup with {}",
+                    self.name,
+                    Playbook::Backup.run().limit(self.name)
+                )),
+            }
+        }
+        plan
+    }
+}

@@ -1,0 +1,129 @@
+//! Where the data of a cluster or a snapshot came from.
+//!
+//! A restore gives a cluster a new ID, and a snapshot has none. So each backup first makes sure that the cluster has its ID in a key.
+//! A cluster that finds another one there was restored from that, by whatever tool.
+
+use ansible_protocol::Failure;
+use etcd_advice::{Findings, refusal};
+use etcd_client::{Client, GetOptions, ResponseHeader};
+use etcd_cluster::claim::BACKUPS;
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::{block_on, hex};
+use etcd_facts::Force;
+use etcd_history::Lineage;
+use etcd_host::snapshot::{self, Damage};
+use serde::Deserialize;
+use std::fs::File;
+use std::path::Path;
+
+/// The key with the lineage, below [`BACKUPS`].
+const HISTORY: &str = "history";
+/// The record of the last backup, which earlier releases wrote too.
+const LAST: &str = "last";
+/// Where role `etcd_restore` records the last restore of a host.
+const RESTORE_RECORD: &str = "/var/lib/etcd-restore/restore.json";
+
+/// What those keys and that record say about lineages.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+struct Record {
+    cluster_id: String,
+    restored_from: Vec<String>,
+    /// The path of the restored snapshot. Records of earlier releases have only that.
+    snapshot: String,
+}
+
+fn recorded(json: &[u8]) -> Lineage {
+    let record: Record = serde_json::from_slice(json).unwrap_or_default();
+    Lineage::of(std::iter::once(record.cluster_id).chain(record.restored_from))
+        .then(&Lineage::of_path(&record.snapshot))
+}
+
+/// The lineage of the cluster that this host's last restore has created. Empty without a readable record.
+#[must_use]
+pub fn last_restore() -> Lineage {
+    recorded(&std::fs::read(RESTORE_RECORD).unwrap_or_default())
+}
+
+/// The lineage in the keys of a snapshot. Empty if its cluster has never had a backup.
+pub(crate) fn saved(path: &Path) -> Result<Lineage, Failure> {
+    let keys = File::open(path).map_err(Damage::from).and_then(|file| snapshot::read_keys(&file, BACKUPS.as_bytes()));
+    let keys = keys.map_err(|damage| Failure::io(format_args!("read {}", path.display()), damage))?;
+    let [history, last] = [HISTORY, LAST].map(|name| keys.get(format!("{BACKUPS}{name}").as_bytes()));
+    let [history, last] =
+        [history, last].map(|stored| stored.map(|stored| recorded(&stored.value)).unwrap_or_default());
+    Ok(history.then(&last))
+}
+
+/// The lineage of a running cluster, and the one in its key.
+async fn live(client: &MemberClient) -> Result<(Lineage, Lineage), Failure> {
+    let below = async |mut etcd: Client| etcd.get(BACKUPS, Some(GetOptions::new().with_prefix())).await;
+    let found = client.call("read the history of the cluster", below).await?;
+    let [history, last] = [HISTORY, LAST].map(|name| {
+        let key = found.kvs().iter().find(|found| found.key() == format!("{BACKUPS}{name}").as_bytes());
+        key.map(|key| recorded(key.value())).unwrap_or_default()
+    });
+    let own = Lineage::of([format!("{:016x}", found.header().map_or(0, ResponseHeader::cluster_id))]);
+    let restored = Some(last_restore()).filter(|restored| restored.id() == own.id()).unwrap_or_default();
+    Ok((own.then(&restored).then(&history).then(&last), history))
+}
+
+/// Returns the lineage of a running cluster. If it `accepts_writes`, its next snapshots contain that too.
+///
+/// # Errors
+///
+/// When the cluster does not answer.
+pub async fn record(client: &MemberClient, accepts_writes: bool) -> Result<Lineage, Failure> {
+    let (lineage, written) = live(client).await?;
+    if accepts_writes && lineage != written {
+        let value = serde_json::json!({ "cluster_id": lineage.id(), "restored_from": lineage.earlier() }).to_string();
+        let put = async |mut etcd: Client| etcd.put(format!("{BACKUPS}{HISTORY}"), value.clone(), None).await;
+        client.call("record the history of the cluster", put).await?;
+    }
+    Ok(lineage)
+}
+
+/// Refuses a snapshot of another history than that of the running cluster. `origin` is the name that the user knows it by.
+///
+/// # Errors
+///
+/// The refusal, and those of reading the file and the cluster.
+pub fn refuse_foreign(connection: &Connection, path: &Path, origin: &str) -> Result<(), Failure> {
+    // The caller verifies the file, and has the better message for a damaged one.
+    let Ok(snapshot) = snapshot::verify(path, true) else { return Ok(()) };
+    let saved = Lineage::of_path(origin).then(&saved(path)?);
+    let (own, members) = block_on(async {
+        let client = Session::new(connection)?.connect_any().await?;
+        let members = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
+        Ok((live(&client).await?.0, members))
+    })?;
+    let is_member = snapshot.contents.members.iter().any(|then| {
+        // Two sites may have the same addresses, so those count only if nothing else is known.
+        members.members().iter().any(|now| {
+            now.id() == then.id
+                || (saved.id().is_none() && now.peer_urls().iter().any(|url| then.peer_urls.contains(url)))
+        })
+    });
+    let mut findings = Findings::default();
+    if !is_member && !saved.meets(&own) {
+        let names: Vec<String> =
+            snapshot.contents.members.iter().map(|then| format!("{} ({})", then.name, hex(then.id))).collect();
+        findings.problems.push(refusal!(ForeignSnapshot, "", force = Force::OtherCluster;
+            "snapshot {origin} belongs to another cluster: its members were {}, and no known restore leads from it to the cluster ID {}; use a snapshot of the right cluster; to take its keys anyway: {force}",
+            names.join(", "), own.id().unwrap_or_default()));
+    }
+    findings.report()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::recorded;
+
+    #[test]
+    fn the_record_of_an_earlier_release_has_the_source_in_a_name() {
+        let record = br#"{"cluster_id": "123456789abcdef", "snapshot": "h:/b/etcd-pg-0000000a-20260102T030405Z-7.db"}"#;
+        assert_eq!(recorded(record).ids(), ["01234567", "0000000a"]);
+        assert_eq!(recorded(b"no JSON").id(), None);
+    }
+}

@@ -1,0 +1,30 @@
+---
+- name: Run a drill with the snapshot
+  block:
+    - name: Bring the snapshot to a member
+      ansible.builtin.import_role:
+        name: quorum.etcd.etcd_common
+        tasks_from: lend_snapshot.yml
+        rolespec_validate: false
+        public: false
+
+    - name: Restore it on a scratch server
+      quorum.etcd.etcd_backup:
+        state: drilled
+        path: "{{ _etcd_borrowed.path }}"
+        origin: "{{ _etcd_obtained.origin }}"
+      register: _etcd_backup_drilled
+      when: inventory_hostname == _etcd_borrowed.host
+
+    - name: Report how long it took
+      ansible.builtin.debug:
+        msg: "{{ _etcd_backup_drilled.message }}"
+      when: _etcd_backup_drilled is not skipped
+  always:
+    - name: Remove the copy of the snapshot
+      quorum.etcd.etcd_send:
+        dest: "{{ _etcd_lent }}"
+        state: absent
+      check_mode: false
+      changed_when: false
+      when: inventory_hostname in [_etcd_borrowed.host | default(''), _etcd_chosen.host]

@@ -1,0 +1,125 @@
+//! Snapshots of several clusters with one name, from their real file names to the choice.
+
+use crate::FIRST;
+use crate::run::{Run, call, merged};
+use crate::verdict::{Verdict, says};
+use ansible_protocol::{Failure, Outcome};
+use etcd_advice::Code;
+use etcd_plan::EtcdPlan;
+use etcd_storage::EtcdStorage;
+use serde_json::{Value, json};
+use std::fs;
+
+const OWN: &str = "0000000a";
+const OTHER: &str = "0000000f";
+
+/// A host with a directory for its backups, and a destination that other sites may share.
+struct Site {
+    run: Run,
+    /// What the host knows of its cluster.
+    known: Value,
+}
+
+impl Site {
+    fn new(cluster_id: Option<&str>) -> Self {
+        Self { run: Run::on("healthy"), known: json!({ "cluster_id": cluster_id }) }
+    }
+
+    /// Creates a file with the name of a snapshot from that hour of 2 January 2020, and returns its path.
+    fn save(&self, directory: &str, label: &str, hour: u8, revision: u32) -> String {
+        let suffix = if directory == "encrypted" { ".zst.age" } else { "" };
+        let path =
+            self.run.path(directory).join(format!("etcd-etcd-{label}-20200102T{hour:02}0000Z-{revision}.db{suffix}"));
+        fs::create_dir_all(self.run.path(directory)).unwrap();
+        fs::write(&path, "").unwrap();
+        path.display().to_string()
+    }
+
+    fn plan(&self, named: &str, options: Value) -> Result<Outcome, Failure> {
+        let copy_to = ["shared", "encrypted"].map(|name| json!({ "path": self.run.path(name), "anywhere": true }));
+        let listing = json!({ "state": "listed", "dirs": [self.run.path("own")], "copy_to": copy_to, "status_file": self.run.path("status.json") });
+        let index = merged(call::<EtcdStorage>(listing).accepted()["etcd"].take(), &self.known);
+        let inventory = self.run.with_snapshot(named).inventory()?.values;
+        let request = json!({ "state": "catalogue", "clusters": inventory["clusters"], "file": inventory["file"], "indexed": { FIRST: { "etcd": index } } });
+        call::<EtcdPlan>(merged(request, &options))
+    }
+
+    fn restore(&self) -> Result<Outcome, Failure> {
+        self.plan("latest", json!({ "purpose": "restore" }))
+    }
+}
+
+#[test]
+fn another_sites_snapshots_are_not_taken() {
+    let site = Site::new(Some(OWN));
+    site.save("shared", OTHER, 9, 900);
+    site.plan("latest", json!({}))
+        .refused(&[Code::ForeignSnapshot], &["has the ID 0000000a", "-e etcd_snapshot_cluster_id=0000000f"]);
+    let own = site.save("shared", OWN, 8, 5);
+    let keys = site.plan("latest", json!({})).accepted();
+    assert_eq!(keys["chosen"]["path"], own);
+    says(&keys["warnings"], &["were left out: 0000000f"]);
+    let lost = Site { known: json!({}), ..site };
+    lost.restore()
+        .refused(&[Code::SeveralHistories], &["cluster_id=0000000a", "cluster_id=0000000f", "at revision 900"]);
+    lost.plan("latest", json!({ "cluster_id": "none" })).refused(&[Code::ForeignSnapshot], &["has the ID none"]);
+    assert_eq!(lost.plan("latest", json!({ "cluster_id": "a12345678" })).accepted()["chosen"]["path"], own);
+}
+
+#[test]
+fn a_recreated_cluster_does_not_hide_the_lost_one() {
+    let site = Site::new(Some(OWN));
+    let lost = site.save("shared", OTHER, 1, 900);
+    site.save("shared", OWN, 2, 3);
+    site.restore().refused(
+        &[Code::SeveralHistories],
+        &["0000000a, which the hosts have", "-e etcd_snapshot_cluster_id=0000000f"],
+    );
+    let chosen = site.plan("latest", json!({ "purpose": "restore", "cluster_id": OTHER })).accepted();
+    assert_eq!((&chosen["chosen"]["path"], &chosen["history"]), (&json!(lost), &json!([OTHER])));
+    // The restored cluster needs no variable, neither before its first backup nor after it.
+    let site = Site { known: json!({ "cluster_id": "0000000b", "restored": ["0000000b", OTHER] }), ..site };
+    assert_eq!(site.restore().accepted()["chosen"]["path"], lost);
+    let site = Site { known: json!({ "cluster_id": "0000000b" }), ..site };
+    let next = site.save("shared", "0000000b-from-0000000f", 4, 1_000_000_903);
+    assert_eq!(site.restore().accepted()["chosen"]["path"], next);
+    assert_eq!(site.plan("2020-01-02T03:00", json!({})).accepted()["chosen"]["path"], lost);
+}
+
+#[test]
+fn revisions_give_the_order_and_the_clock_is_named() {
+    let site = Site::new(Some(OWN));
+    let (ahead, real) = (site.save("shared", OWN, 9, 3), site.save("shared", OWN, 1, 11));
+    let plan = site.plan("2020-01-02", json!({})).accepted();
+    assert_eq!(plan["chosen"]["path"], real);
+    says(&plan["warnings"], &[&ahead, "a clock was wrong"]);
+    says(&plan["table"], &[&real, "up to 2020-01-02T23:59:59Z"]);
+}
+
+#[test]
+fn revisions_that_went_back_are_refused() {
+    let site = Site::new(Some(OWN));
+    let (earlier, own) = (site.save("own", OWN, 1, 900), site.save("own", OWN, 2, 3));
+    fs::write(site.run.path("status.json"), json!({ "last": { "path": own } }).to_string()).unwrap();
+    let [first, second] = [&earlier, &own].map(|path| format!("-e etcd_snapshot={FIRST}:{path}"));
+    site.restore().refused(&[Code::SeveralHistories], &["have only reached 3", &first, &second]);
+    // A backup whose copies have failed is not the last one.
+    fs::remove_file(earlier).unwrap();
+    let uncopied = site.save("own", OWN, 3, 5);
+    assert_eq!(site.restore().accepted()["chosen"]["path"], uncopied);
+}
+
+#[test]
+fn a_drill_includes_each_destination() {
+    let site = Site::new(Some(OWN));
+    let (own, encrypted) = (site.save("own", OWN, 2, 7), site.save("encrypted", OWN, 1, 5));
+    site.save("shared", OTHER, 3, 9);
+    let plan = site.plan("latest", json!({ "purpose": "drill" })).accepted();
+    assert_eq!(plan["drills"], json!([plan["chosen"]]));
+    says(&plan["warnings"], &["set etcd_backup_identity"]);
+    says(&plan["unproved"], &["no copy of a snapshot", "/shared"]);
+    let shared = site.save("shared", OWN, 2, 7);
+    let plan = site.plan("latest", json!({ "purpose": "drill", "decrypts": true })).accepted();
+    let paths: Vec<&Value> = plan["drills"].as_array().unwrap().iter().map(|drill| &drill["path"]).collect();
+    assert_eq!((json!(paths), &plan["unproved"]), (json!([own, encrypted, shared]), &json!([])));
+}
