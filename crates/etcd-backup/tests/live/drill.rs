@@ -300,3 +300,18 @@ fn a_snapshot_from_before_a_downgrade_fails_only_until_there_is_a_later_one() {
     fs::write(site.disk(0).join("status.json"), status.to_string()).unwrap();
     assert!(site.run(0, &["--drill"]).ok().ends_with("another member has a later backup: nothing to restore"));
 }
+
+#[test]
+fn a_drill_of_a_copy_is_recorded_for_its_destination() {
+    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let nas = site.disks.path().join("nas").display().to_string();
+    site.configure_drill(&json!({ "copy_to": [{ "path": nas, "anywhere": true }] }));
+    site.run(0, &[]).ok();
+    let config = etcd_backup_program::Config::read(&site.disk(0).join("backup.json")).unwrap();
+    let (path, record) = (&site.snapshots(0)[0], site.disk(0).join("drilled-copies.json"));
+    etcd_backup_program::drill_file(&config, path, &format!("10.0.0.1:{}", path.display())).unwrap();
+    assert!(!record.exists(), "a member's own snapshot proves no destination");
+    let (_, drill) = etcd_backup_program::drill_file(&config, path, &format!("10.0.0.1:{nas}/a.db")).unwrap();
+    let recorded: serde_json::Value = serde_json::from_slice(&std::fs::read(record).unwrap()).unwrap();
+    assert_eq!(recorded, json!({ nas: drill.finished_at }));
+}
