@@ -54,8 +54,8 @@ cases:
           -extfile <(printf 'subjectAltName=IP:192.0.2.1\nextendedKeyUsage=serverAuth,clientAuth\n') 2>/dev/null
       on etcd-1 sh -c 'cat >/etc/etcd/server.crt' <wrong.crt
     args: [-t, etcd_cert, --diff]
-    # With this certificate, the member does not answer.
-    leaves: [etcd-1 (file /etc/etcd/server.crt|member|cluster|revision|authentication)]
+    # With this certificate, the member does not answer. No run has requested it, so its key is replaced too.
+    leaves: [etcd-1 (file /etc/etcd/server.(crt|key)|member|cluster|revision|authentication)]
     alters: [etcd-1 file /etc/etcd/server.crt]
     says: ["-subject_alt_names: 192.0.2.1", "+subject_alt_names: {{ addresses[0] }}"]
 

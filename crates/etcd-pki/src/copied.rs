@@ -4,6 +4,7 @@ use crate::certificate::Certificate;
 use crate::chain::anchor;
 use crate::decide::{Observed, Wanted};
 use crate::disk::{self, Files};
+use crate::linked::{self, Originals};
 use crate::pem;
 use crate::present::{self, Write};
 use crate::provided::Provided;
@@ -25,6 +26,8 @@ pub(crate) struct Texts {
     pub(crate) key: Option<String>,
     /// What to call them in messages.
     pub(crate) origin: String,
+    /// The files to link to, if the member can read them.
+    pub(crate) originals: Option<Originals>,
 }
 
 /// Checks the files, then writes those that differ.
@@ -57,7 +60,12 @@ pub(crate) fn run(
         let (before, after) = (list(observed.trusted.present()), list(Some(&provided.authorities)));
         writes.push(write(&host.authority, pem::certificates_only(&texts.authorities), host.mode, before, after));
     }
-    if observed.public.present() != leaf.map(|leaf| &leaf.public) {
+    let obstacle = texts.originals.as_ref().and_then(|originals| originals.obstacle(host));
+    let links = texts.originals.as_ref().filter(|_| obstacle.is_none());
+    let mut pairs = texts.originals.iter().flat_map(|originals| originals.pairs(host));
+    // Links that the member can no longer follow become copies.
+    let unlinks = obstacle.is_some() && pairs.any(|(own, original)| linked::links_to(own, original));
+    if links.is_none() && (unlinks || observed.public.present() != leaf.map(|leaf| &leaf.public)) {
         let missing =
             || Failure::invalid_option(format!("{} does not belong to the certificate: set key", host.key.display()));
         let key = texts.key.clone().or_else(|| context.check_mode.then(String::new)).ok_or_else(missing)?;
@@ -69,7 +77,7 @@ pub(crate) fn run(
             "a new private key\n".into(),
         ));
     }
-    if observed.chain.present() != Some(&provided.chain) {
+    if links.is_none() && (unlinks || observed.chain.present() != Some(&provided.chain)) {
         let after = leaf.map(Certificate::summary).unwrap_or_default();
         writes.push(write(
             &host.certificate,
@@ -83,9 +91,20 @@ pub(crate) fn run(
         present::replace(&writes, host)?;
     }
     let mut outcome = Outcome { diff: writes.into_iter().map(|write| write.diff).collect(), ..Outcome::default() };
+    if let Some(originals) = links {
+        outcome.diff.extend(originals.link(host, context.check_mode)?);
+    }
     outcome.diff.extend(host.repair(context.check_mode)?);
     outcome.changed = !outcome.diff.is_empty();
-    if let Some(leaf) = leaf.filter(|leaf| leaf.remaining_days(now) < wanted.renew_before_days) {
+    if let Some(obstacle) = obstacle.filter(|_| host.owner.is_some() && leaf.is_some_and(linked::is_short_lived)) {
+        outcome.warn(format!(
+            "the member has a copy of {}, because {obstacle}: correct that, or run {} after each renewal",
+            texts.origin,
+            Playbook::Etcd.run().tag("etcd_cert")
+        ));
+    }
+    let leaf_to_renew = leaf.filter(|leaf| links.is_none() || is_overdue(leaf, now));
+    if let Some(leaf) = leaf_to_renew.filter(|leaf| leaf.remaining_days(now) < wanted.renew_before_days) {
         outcome.warn(format!(
             "{} expires at {}: replace your file, and run {}",
             texts.origin,
@@ -98,6 +117,11 @@ pub(crate) fn run(
         .with("ca_changed", ca_changed)
         .with("needed", needed)
         .with("certificate", leaf.map(|leaf| leaf.facts(now))))
+}
+
+/// Whether a program that renews the certificate in place would have done so: it is in the last fifth of its validity.
+fn is_overdue(leaf: &Certificate, now: Timestamp) -> bool {
+    leaf.not_after.duration_since(now) * 5 < leaf.not_after.duration_since(leaf.not_before)
 }
 
 /// Refuses files with which this member and those that still have the present ones would reject each other.

@@ -3,7 +3,7 @@
 use crate::certificate::Certificate;
 use crate::decide::{Found, Observed};
 use crate::key::Key;
-use crate::pem;
+use crate::{linked, pem};
 use ansible_protocol::{Diff, Failure};
 use etcd_advice::Playbook;
 use etcd_host::files;
@@ -83,7 +83,8 @@ impl Files {
             let Ok(found) = std::fs::metadata(path) else { continue };
             let has = ((found.uid(), found.gid()), found.mode() & 0o7777);
             let wanted = (self.owner.unwrap_or(has.0), mode);
-            if has == wanted {
+            // A file that the member reads through a link belongs to somebody else.
+            if has == wanted || path.is_symlink() && self.owner.is_none_or(|owner| linked::can_read(owner, path)) {
                 continue;
             }
             if !check_mode {

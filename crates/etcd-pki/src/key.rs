@@ -35,6 +35,12 @@ impl Key {
         Self::from_pkcs8(pkcs8)
     }
 
+    /// Reads a key only if it has the type and the exact text that [`Self::generate`] and [`Self::to_pem`] give it.
+    pub(crate) fn from_generated(text: &str) -> Option<Self> {
+        let key = Self::from_pem(text).ok()?;
+        (key.0.algorithm() == &rcgen::PKCS_ECDSA_P256_SHA256 && key.to_pem() == text).then_some(key)
+    }
+
     fn from_pkcs8(pkcs8: Vec<u8>) -> Result<Self, String> {
         // The library's own message is always the same.
         KeyPair::try_from(pkcs8).map(Self).map_err(|_| format!("the private key is damaged or not supported; {ADVICE}"))

@@ -26,10 +26,14 @@ mod issue;
 mod key;
 /// What a CA's certificate allows it to issue.
 mod limits;
+/// Links to files that are renewed in place.
+pub mod linked;
 /// Subject alternative names.
 mod names;
 /// The options.
 mod options;
+/// Whether a key was generated on its host.
+mod origin;
 /// The options, converted to what each state needs.
 mod params;
 /// The name that only the members of a cluster have.

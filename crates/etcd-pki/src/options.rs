@@ -99,6 +99,8 @@ const OPTIONS: &[Opt] = &[
         &["Renew a certificate that expires in fewer days than this. Must be less than O(validity_days)."],
     )
     .default(Default::Int(90)),
+    Opt::new("link", Kind::Bool, &["Make O(cert_file) and O(key_file) links to O(certificate_src) and O(key_src) if O(owner) can read those, so that etcd follows their renewals."])
+        .default(Default::Bool(false)),
     Opt::new("new_key", Kind::Bool, &["Create a new key, and therefore a new certificate, in each run."])
         .default(Default::Bool(false)),
     Opt::new(

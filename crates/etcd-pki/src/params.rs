@@ -5,6 +5,7 @@ use crate::copied::Texts;
 use crate::decide::Wanted;
 use crate::disk::Files;
 use crate::issue::Subject;
+use crate::linked::Originals;
 use crate::names::Name;
 use crate::{authority, ca, chain, names, peer, provided};
 use ansible_protocol::{Context, ErrorKind, Failure};
@@ -89,6 +90,7 @@ pub struct Params {
     certificate_src: Option<PathBuf>,
     key_src: Option<PathBuf>,
     ca_src: Option<PathBuf>,
+    link: bool,
 }
 
 /// The CAs that a host trusts, to be trusted in addition to the new one in this directory.
@@ -177,7 +179,11 @@ impl Params {
                 .map_err(|problem| Failure::new(ErrorKind::Tls, problem)),
         };
         let missing = |options: &str| Failure::invalid_option(format!("state copied needs {options}"));
+        let originals = self.certificate_src.clone().zip(self.key_src.clone());
+        let originals =
+            originals.filter(|(certificate, key)| self.link && certificate.is_absolute() && key.is_absolute());
         Ok(Texts {
+            originals: originals.map(|(certificate, key)| Originals { certificate, key }),
             certificate: text(self.certificate(), self.certificate_src.as_ref())?
                 .ok_or_else(|| missing("certificate or certificate_src"))?,
             authorities: text(self.ca_certificate(), self.ca_src.as_ref())?

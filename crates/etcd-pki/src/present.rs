@@ -198,7 +198,7 @@ fn nothing_given(reasons: &[crate::decide::Reason], host: &Files) -> Failure {
 
 /// Writes and syncs all files under temporary names before it renames the first one. etcd reads key and certificate at
 /// each handshake, and finds them mismatched for microseconds only. The key is renamed first: if the run is interrupted
-/// then, the next one issues a certificate for it.
+/// then, the next one issues a certificate for it, because it is still the pending key too.
 pub(crate) fn replace(writes: &[Write], host: &Files) -> Result<(), Failure> {
     if writes.is_empty() {
         return Ok(());

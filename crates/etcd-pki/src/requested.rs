@@ -6,7 +6,7 @@ use crate::decide::{Decision, Found, Observed, Wanted, decide, expires_with_ca};
 use crate::disk::{self, Files};
 use crate::issue::{self, Subject};
 use crate::key::Key;
-use crate::pem;
+use crate::{origin, pem};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
 use etcd_advice::Playbook;
 use etcd_facts::Force;
@@ -36,7 +36,7 @@ pub(crate) fn run(
     if decision.reasons.is_empty() {
         outcome.diff.extend(remove_pending_key(host, context)?);
     } else {
-        let chosen = choose_key(wanted, host)?;
+        let chosen = choose_key(wanted, subject, host, &observed);
         new_key = !matches!(chosen, Chosen::InUse(_));
         let key = match chosen {
             Chosen::InUse(key) | Chosen::Pending(key) => Some(key),
@@ -123,17 +123,16 @@ enum Chosen {
     ToCreate,
 }
 
-/// Chooses the key in use if it is usable and may be kept, otherwise an existing new one, otherwise one to create.
-fn choose_key(wanted: &Wanted, host: &Files) -> Result<Chosen, Failure> {
-    if !wanted.new_key
-        && let Found::Present(key) = host.read_key()
-    {
-        return Ok(Chosen::InUse(key));
+/// Chooses the key in use if it was generated here and may be kept, otherwise an existing new one, otherwise one to create.
+fn choose_key(wanted: &Wanted, subject: &Subject, host: &Files, observed: &Observed) -> Chosen {
+    let leaf = observed.chain.present().and_then(|chain| chain.first()).filter(|_| !wanted.new_key);
+    if let Some(key) = leaf.and_then(|leaf| origin::own_key(host, leaf, subject)) {
+        return Chosen::InUse(key);
     }
-    Ok(match host.read_pending_key() {
+    match host.read_pending_key() {
         Found::Present(key) => Chosen::Pending(key),
         Found::Absent | Found::Unreadable(_) => Chosen::ToCreate,
-    })
+    }
 }
 
 /// Creates a key. If a concurrent run has just created one, uses that.

@@ -3,7 +3,8 @@
 use crate::scene::{Scene, call, mode};
 use ansible_protocol::{Failure, Outcome};
 use serde_json::{Value, json};
-use std::fs;
+use std::fs::{self, Permissions};
+use std::os::unix::fs::PermissionsExt;
 
 /// A host with a certificate, whose files stand for the user's.
 fn issued() -> Scene {
@@ -26,6 +27,36 @@ fn files_are_copied_once() {
     }
     assert_eq!(mode(&host.file("server.key")) & 0o007, 0);
     assert!(!copy(&host, &own, &own, &own).unwrap().changed);
+}
+
+#[test]
+fn linked_files_are_followed_and_never_changed() {
+    let (mut host, mut own) = (Scene::new(), issued());
+    fs::set_permissions(own.file("server.key"), Permissions::from_mode(0o600)).unwrap();
+    // The copies of an earlier release become links.
+    copy(&host, &own, &own, &own).unwrap();
+    host.set("link", json!(true));
+    assert!(copy(&host, &own, &own, &own).unwrap().changed);
+    assert_eq!(mode(&own.file("server.key")), 0o600);
+    own.set("new_key", json!(true));
+    own.converge();
+    for name in ["server.crt", "server.key"] {
+        assert_eq!(fs::read(host.file(name)).unwrap(), fs::read(own.file(name)).unwrap(), "{name}");
+    }
+    assert!(!copy(&host, &own, &own, &own).unwrap().changed);
+    // An issued certificate replaces the links, with a key of its own.
+    let before = own.snapshot();
+    host.set("replace_foreign", json!(true));
+    assert_eq!(host.converge().0.values["new_key"], true);
+    assert!(!host.file("server.key").is_symlink() && !host.file("server.crt").is_symlink());
+    assert_eq!(own.snapshot(), before);
+}
+
+#[test]
+fn the_key_of_a_cloned_host_gets_no_certificate() {
+    let mut host = issued();
+    host.common_name = "etcd-2".into();
+    assert_eq!(host.converge().0.values["new_key"], true);
 }
 
 #[test]

@@ -120,22 +120,50 @@ fn the_certificate_of_a_client_is_not_valid_for_servers() {
     assert!(purposes.contains("\nSSL client : Yes") && purposes.contains("\nSSL server : No"), "{purposes}");
 }
 
+/// Other members and applications may have such a key too.
 #[test]
-fn existing_host_keys_of_other_types_are_reused() {
+fn keys_of_other_programs_get_no_certificate() {
+    for command in
+        ["genrsa -out server.key 2048", "genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out server.key"]
+    {
+        let scene = Scene::new();
+        scene.authority().unwrap();
+        openssl(&scene.file(""), command);
+        scene.openssl(
+            "req -x509 -key etcd/server.key -CA pki/ca/ca.crt -CAkey pki/ca/ca.key -subj /CN=etcd-1 -out etcd/server.crt",
+        );
+        let key = std::fs::read(scene.file("server.key")).unwrap();
+        assert_eq!(scene.converge().0.values["new_key"], true, "{command}");
+        assert_ne!(std::fs::read(scene.file("server.key")).unwrap(), key, "{command}");
+        scene.openssl("verify -x509_strict -CAfile etcd/ca.crt etcd/server.crt");
+        assert!(!scene.converge().1, "{command}");
+    }
+}
+
+#[test]
+fn requests_for_keys_of_other_types_are_signed() {
     for (command, usage) in [
         ("genrsa -traditional -out server.key 2048", "Digital Signature, Key Encipherment"),
         ("ecparam -name prime256v1 -genkey -out server.key", "Digital Signature"),
         ("ecparam -name secp384r1 -genkey -out server.key", "Digital Signature"),
         ("genpkey -algorithm ED25519 -out server.key", "Digital Signature"),
     ] {
-        let scene = Scene::new();
+        let mut scene = Scene::new();
+        scene.names = vec!["etcd-1".into()];
+        scene.authority().unwrap();
         openssl(&scene.file(""), command);
-        let key = std::fs::read(scene.file("server.key")).unwrap();
-        scene.converge();
-        assert_eq!(std::fs::read(scene.file("server.key")).unwrap(), key, "{command}");
+        let digest = if command.contains("384") { "sha384" } else { "sha256" };
+        let csr = scene.openssl(&format!(
+            "req -new -{digest} -key etcd/server.key -subj /CN=etcd-1 -addext subjectAltName=DNS:etcd-1"
+        ));
+        let signed = scene.signed(&json!(String::from_utf8(csr.stdout).unwrap())).unwrap();
+        scene.present(&signed.values["certificate"]).unwrap();
         let text = String::from_utf8(scene.openssl("x509 -in etcd/server.crt -noout -text").stdout).unwrap();
         assert!(text.contains(&format!("{usage}\n")), "{command}: {text}");
         scene.openssl("verify -x509_strict -CAfile etcd/ca.crt etcd/server.crt");
         assert!(!scene.converge().1, "{command}");
+        // The CA has signed it, but it was not generated here.
+        scene.names.push("localhost".into());
+        assert_eq!(scene.converge().0.values["new_key"], true, "{command}");
     }
 }
