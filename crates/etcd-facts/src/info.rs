@@ -21,6 +21,9 @@ pub struct Facts {
     /// The path of the etcd executable.
     #[serde(deserialize_with = "Option::deserialize")]
     pub binary: Option<PathBuf>,
+    /// Whether that is an etcd 3.5 without the etcdutl that checks its data before an upgrade.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lacks_etcdutl: bool,
     /// The etcd that the member's unit starts instead. `None` if it starts `binary`, or there is no unit or no data.
     #[serde(deserialize_with = "Option::deserialize")]
     pub unit_etcd: Option<UnitEtcd>,

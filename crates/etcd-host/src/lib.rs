@@ -6,6 +6,8 @@ pub mod beside;
 pub mod daemons;
 /// The identity and the log of a data directory.
 pub mod datadir;
+/// The etcdutl that belongs to an etcd.
+pub mod etcdutl;
 /// Metrics in the format of Prometheus.
 pub mod exposition;
 /// The facts of a host.

@@ -11,6 +11,8 @@ mod keys;
 mod order;
 /// The steps to the requested version, and their conditions.
 mod route;
+/// The etcdutl for members that lack it.
+mod tools;
 
 use crate::answers::Answers;
 use crate::force_new_cluster;
@@ -61,6 +63,8 @@ struct Previous {
 enum Action {
     /// Unpack the release. Nothing stops before all hosts have it, and each cluster is saved.
     Install,
+    /// Unpack a release of the present series too, for its etcdutl.
+    InstallTools,
     Snapshot,
     /// For members that must not run with different versions: stop all, save their databases if there is no snapshot, check their
     /// data, and start all with the new release.
@@ -129,6 +133,9 @@ pub(crate) struct HostPlan {
     to: Option<String>,
     /// Whether its data has to be checked for content of the v2 store, once its member is stopped.
     checks_v2_store: bool,
+    /// The release whose etcdutl does that, if the host has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tools: Option<String>,
     /// How keys of its configuration change, one message for each.
     translated: Vec<String>,
 }

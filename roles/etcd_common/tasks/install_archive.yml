@@ -4,6 +4,7 @@
     archive: "{{ _etcd_archive_copy }}"
     version: "{{ _etcd_release_version | default(omit, true) }}"
     binary: "{{ _etcd_parsed_binary }}"
+    state: "{{ _etcd_release_state }}"
   check_mode: true
   changed_when: false
   register: _etcd_release  # noqa: var-naming[no-role-prefix]
@@ -23,9 +24,7 @@
       changed_when: false
 
     - name: Unpack the archive
-      quorum.etcd.etcd_release:
-        <<: *release
-        state: "{{ _etcd_release_state }}"
+      quorum.etcd.etcd_release: *release
   always:
     - name: Remove the copy of the archive
       quorum.etcd.etcd_send:

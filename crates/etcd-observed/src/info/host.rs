@@ -99,6 +99,9 @@ impl Host {
             unit_etcd: executable::of_unit(params, &self.unit, self.binary.as_deref(), said.running.as_deref())
                 .filter(|_| matches!(self.data, DataDir::Member(_))),
             architecture: release::ARCHITECTURE.to_owned(),
+            lacks_etcdutl: self.binary.as_deref().zip(version).is_some_and(|(etcd, version)| {
+                version.series() == (3, 5) && etcd_host::etcdutl::of(etcd, version, &Releases::of_members()).is_none()
+            }),
             binary: self.binary,
             unit: self.unit.into(),
             pending: self.pending,

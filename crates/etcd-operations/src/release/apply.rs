@@ -32,6 +32,11 @@ fn carry_out(step: &Step, params: &Params, stage: &Path) -> io::Result<()> {
         Step::CreateUser(user) => user::create(user),
         Step::Unpack(version) => {
             let target = directory.join(known(*version)?.to_string());
+            // A member may run this etcd, which therefore stays.
+            if target.join("etcd").is_file() {
+                rename(stage.join(NEW).join("etcdutl"), target.join("etcdutl"))?;
+                return sync_dir(&target);
+            }
             // An incomplete release.
             if target.symlink_metadata().is_ok() {
                 rename(&target, stage.join(FORMER))?;

@@ -60,7 +60,8 @@ pub(crate) fn plan(params: &Params, observed: &Observed, unpacked: Option<&Relea
 impl Plan {
     /// Selects an unpacked release, or else that of the archive.
     fn unpack(&mut self, params: &Params, observed: &Observed, unpacked: Option<&Release>) -> Result<(), Failure> {
-        let existing = existing(params, observed, unpacked);
+        let existing =
+            existing(params, observed, unpacked).filter(|version| !completes(params, observed, *version, unpacked));
         if let Some((version, executables)) = existing.and_then(|version| observed.releases.get_key_value(&version)) {
             (self.version, self.executables) = (Some(*version), executables.clone());
             return Ok(());
@@ -102,6 +103,13 @@ fn existing(params: &Params, observed: &Observed, unpacked: Option<&Release>) ->
         (None, None, named) => named == Some(*version),
     };
     observed.current.filter(fits).or_else(|| observed.releases.keys().copied().rev().find(fits))
+}
+
+/// Whether the archive adds etcdutl to a release that an upgrade has copied from an installation without it.
+fn completes(params: &Params, observed: &Observed, version: Version, unpacked: Option<&Release>) -> bool {
+    let offered = unpacked.map_or_else(|| expected(Some(version)), |release| release.executables.clone());
+    let lacks = observed.releases.get(&version).is_some_and(|has| !has.contains(&"etcdutl"));
+    params.state == State::Staged && params.archive.is_some() && lacks && offered.contains(&"etcdutl")
 }
 
 /// The executables of a release that is not unpacked yet.

@@ -34,6 +34,17 @@ fn host(versions: &[Version]) -> Observed {
     }
 }
 
+#[test]
+fn a_staged_release_gets_the_etcdutl_that_it_lacks() {
+    let (version, mut observed) = (VERSIONS[1], host(&VERSIONS[1..2]));
+    let params = params(json!({ "state": "staged", "version": version.to_string() }));
+    assert!(plan(&params, &observed, None).unwrap().steps.is_empty());
+    observed.releases.insert(version, vec!["etcd", "etcdctl"]);
+    assert_eq!(plan(&params, &observed, Some(&release(version))).unwrap().steps, [Step::Unpack(Some(version))]);
+    let without = Release { version, executables: vec!["etcd"] };
+    assert!(plan(&params, &observed, Some(&without)).unwrap().steps.is_empty());
+}
+
 /// The host after the steps.
 fn after(before: &Observed, steps: &[Step]) -> Observed {
     let mut host = before.clone();

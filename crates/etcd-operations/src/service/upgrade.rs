@@ -26,10 +26,9 @@ use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
 use etcd_facts::Restart;
-use etcd_host::files::parent;
-use etcd_host::programs;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
 use etcd_host::systemd::{self, Unit, systemctl};
+use etcd_host::{etcdutl, programs};
 use files::{Configuration, UnitFile};
 use nix::fcntl::Flock;
 use serde_json::Value;
@@ -144,12 +143,9 @@ impl Found {
         Ok(())
     }
 
-    /// The program next to the installed etcd, which may be that of a package.
+    /// The program for the installed etcd, which may be that of a package.
     fn etcdutl(&self, releases: &Releases) -> Option<PathBuf> {
-        match releases.current().filter(|current| self.installed == Some(*current)) {
-            Some(current) => Some(releases.program(current, "etcdutl")),
-            None => Some(parent(&self.file.etcd.canonicalize().ok()?).join("etcdutl")),
-        }
+        etcdutl::of(&self.file.etcd, self.installed?, releases)
     }
 
     fn outcome(&self, to: Version) -> Outcome {
@@ -275,6 +271,11 @@ impl<'a, C: Control> Upgrade<'a, C> {
             found.serves.or_else(|| releases.previous()).filter(|from| *from != to && releases.has(*from))
         } else if releases.has(to) {
             let (followed, etcd) = (params.followed()?, &found.file.etcd);
+            // A refusal leaves no link behind.
+            if params.check_v2_store {
+                v2store::has_tool(params, found.etcdutl(&releases).as_deref(), to)?;
+                v2store::refuse_server(params, to)?;
+            }
             let from = releases.adopt(etcd);
             let from = from.map_err(|error| {
                 let what = format!("keep {} in {directory}, to go back to it", etcd.display());
@@ -335,7 +336,7 @@ impl<'a, C: Control> Upgrade<'a, C> {
             self.control.stop().await?;
             if let Some(from) = self.from.filter(|_| self.params.check_v2_store) {
                 let [etcd, etcdctl, etcdutl] = PROGRAMS.map(|name| self.releases.program(from, name));
-                let old = v2store::Programs { etcd, etcdctl, etcdutl };
+                let old = v2store::Programs { etcd, etcdctl, etcdutl: self.etcdutl().unwrap_or(etcdutl) };
                 v2store::clear(self.params, &old, self.to, view, warnings).await?;
             }
             self.switch(self.to)?;
@@ -378,7 +379,7 @@ impl<'a, C: Control> Upgrade<'a, C> {
 
     /// The program of the old release that checks the data.
     fn etcdutl(&self) -> Option<PathBuf> {
-        self.from.map(|from| self.releases.program(from, "etcdutl"))
+        self.from.and_then(|from| etcdutl::of(&self.releases.program(from, "etcd"), from, &self.releases))
     }
 }
 

@@ -75,7 +75,7 @@ impl ClusterUpgrade<'_> {
             let to = route.after(candidate.version);
             let keys = candidate.version.map(|from| self.keys(host, from, to)).unwrap_or_default();
             findings.problems.extend(keys.problems);
-            let plan = HostPlan {
+            let mut plan = HostPlan {
                 upgrades: true,
                 ends_downgrade: ends && candidate.version == Some(to),
                 installs: candidate.version != Some(to),
@@ -87,8 +87,17 @@ impl ClusterUpgrade<'_> {
                     || route.has(Gate::NoV2Content),
                     |from| Step { from, to }.gates().contains(&Gate::NoV2Content),
                 ),
+                tools: None,
                 translated: keys.translated,
             };
+            match if plan.checks_v2_store { self.tools(candidate) } else { Ok(None) } {
+                Ok(release) => plan.tools = release.map(|release| release.to_string()),
+                Err(problem) => findings.problems.push(problem),
+            }
+            if let Some(release) = &plan.tools {
+                let step = upgrade.steps.add(Action::InstallTools, host);
+                step.changes(format!("unpack etcd {release}"), "it has no etcdutl to check its data with");
+            }
             if plan.installs {
                 upgrade
                     .steps

@@ -23,6 +23,23 @@ fn a_healthy_cluster_is_upgraded_one_member_at_a_time() {
 }
 
 #[test]
+fn a_missing_etcdutl_comes_from_an_archive_of_the_present_series() {
+    let run = to("3.6").edit(|host, facts| {
+        *facts = serde_json::from_str(&facts.to_string().replace("3.5.16", "3.5.34")).unwrap();
+        facts["lacks_etcdutl"] = json!(host == THIRD);
+    });
+    let plan = run.upgrade().accepted();
+    let mut steps = plan["steps"].as_array().unwrap().iter();
+    assert_eq!(steps.find(|step| step["name"] == "install_tools").unwrap()["hosts"], json!([THIRD]));
+    assert!(steps.any(|step| step["name"] == "snapshot"));
+    assert_eq!((&plan["hosts"][THIRD]["tools"], &plan["hosts"][FIRST]["tools"]), (&json!("3.5.35"), &json!(null)));
+    let one = run.set(json!({ "etcd_archive": run.path("etcd-v3.6.16.tar.gz") }));
+    one.upgrade().refused(&[Code::ArchiveNeeded], &["192.0.2.13 has no etcdutl", "write {version}"]);
+    fs::remove_file(run.path("etcd-v3.5.35.tar.gz")).unwrap();
+    run.upgrade().refused(&[Code::ArchiveNeeded], &["before it leaves etcd 3.5.34", "put it next to"]);
+}
+
+#[test]
 fn several_steps_need_etcd_upgrade_path() {
     let run = to("3.6");
     run.upgrade().refused(

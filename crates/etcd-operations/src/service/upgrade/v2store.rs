@@ -26,9 +26,9 @@ pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> 
         return Ok(());
     }
     let msg = format!(
-        "cannot check whether {} has data of the v2 store, with which etcd {to} does not start: its etcd has no etcdutl; install the newest 3.5 first, with {upgrade}",
+        "cannot check whether {} has data of the v2 store, with which etcd {to} does not start: its etcd has no etcdutl; {upgrade} takes it from a release archive of etcd 3.5, which must have it",
         params.host,
-        upgrade = Playbook::Upgrade.run().set("etcd_version", "3.5")
+        upgrade = Playbook::Upgrade
     );
     Err(Failure::new(ErrorKind::Conflict, msg))
 }

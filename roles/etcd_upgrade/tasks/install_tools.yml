@@ -1,0 +1,10 @@
+---
+- name: Unpack a release of the present series, for its etcdutl
+  ansible.builtin.include_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: install_archive.yml
+    rolespec_validate: false
+  vars:
+    _etcd_release_version: "{{ _etcd_upgrade_this.tools }}"
+    _etcd_release_state: staged
+  when: inventory_hostname in _etcd_upgrade_step.hosts
