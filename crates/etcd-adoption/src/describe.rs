@@ -1,10 +1,10 @@
 //! Writes the inventory for the instances that the hosts have reported, and says what it does not describe.
 
-use crate::variables;
+use crate::{shared, variables};
 use ansible_protocol::{Context, Diff, Failure, Object, Outcome, listed};
 use etcd_advice::{Command, Findings, Playbook, refusal};
 use etcd_config::file::to_yaml;
-use etcd_facts::{Force, Instance};
+use etcd_facts::{Force, Installer, Instance};
 use etcd_host::files;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -23,9 +23,12 @@ pub struct Request {
 #[derive(Debug, Deserialize)]
 struct Inspected {
     etcd: Option<Vec<Instance>>,
+    installer: Option<Installer>,
     #[serde(default)]
     msg: String,
 }
+
+const EXTRA: &str = "etcd_config_extra";
 
 /// The members of a cluster, by host.
 type Members<'a> = BTreeMap<&'a str, &'a Instance>;
@@ -35,14 +38,27 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
     let clusters = clusters(request, &mut remarks);
     let mut findings = Findings::default();
     if clusters.is_empty() {
-        findings.problems.push(refusal!(NothingToAdopt, ""; "no running member was found ({}): start etcd, or name its hosts with -i", remarks.join("; ")));
+        let is_k3s = request.observed.values().any(|host| matches!(host.installer, Some(Installer::K3s { .. })));
+        let next =
+            if is_k3s { "use k3s etcd-snapshot for its backups" } else { "start etcd, or name its hosts with -i" };
+        findings.problems.push(
+            refusal!(NothingToAdopt, ""; "no member was found that can be described ({}): {next}", remarks.join("; ")),
+        );
     }
     let mut lines = Vec::new();
     let mut groups = Object::new();
+    let mut refused = Vec::new();
     for (name, members) in &clusters {
-        groups.insert(name.clone(), group(name, members, request, &mut lines));
+        let hosts = hosts(name, members, request, &mut lines);
+        refused.extend(etcd_desired::try_cluster(name, &hosts));
+        groups.insert(name.clone(), group(hosts, &mut lines));
     }
     lines.extend(remarks);
+    let refused: Vec<String> = refused
+        .iter()
+        .map(|problem| format!("the playbooks refuse this inventory until it is corrected: {problem}"))
+        .collect();
+    lines.extend(refused.iter().cloned());
     let inventory = if clusters.len() == 1 {
         groups
     } else {
@@ -79,6 +95,9 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
         if context.check_mode { "would be" } else { "is" },
         path.display()
     ));
+    if !refused.is_empty() {
+        return Ok(Outcome { warnings: refused, ..outcome }.with("inventory", text).with("report", lines));
+    }
     lines.push(format!("see how the members are: {}", with(Playbook::Status)));
     lines.push(format!("set up backups: {}", with(Playbook::Backup)));
     let all = || clusters.iter().flat_map(|(_, members)| members.values());
@@ -109,7 +128,14 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
         });
         match instances.split_first() {
             None if inspected.etcd.is_some() => {
-                remarks.push(format!("{host} is left out, because no member runs there"));
+                let cause = match &inspected.installer {
+                    Some(Installer::K3s { .. }) => {
+                        "its etcd is a part of k3s, whose settings cannot be read".to_owned()
+                    }
+                    Some(installer) => format!("{installer} is down"),
+                    None => "no member runs there".to_owned(),
+                };
+                remarks.push(format!("{host} is left out, because {cause}"));
             }
             None => {
                 remarks.push(format!("{host} is left out, because it cannot be inspected: {}", inspected.msg.trim()));
@@ -134,9 +160,9 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
         .collect()
 }
 
-/// The group of a cluster. Variables that all its hosts have in common stand once.
-fn group(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<String>) -> Value {
-    let mut hosts: BTreeMap<&str, Object> = BTreeMap::new();
+/// The variables of each host of a cluster.
+fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<String>) -> BTreeMap<String, Object> {
+    let mut hosts = BTreeMap::new();
     let mut remarks: BTreeMap<String, Vec<&str>> = BTreeMap::new();
     // A learner, or a member without a quorum, cannot say.
     let authentication = members.values().find_map(|instance| instance.authentication.known());
@@ -146,21 +172,18 @@ fn group(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
         all.insert("etcd_cluster".into(), name.into());
         all.extend(described);
         all.extend(authentication.map(|is_on| ("etcd_authentication".to_owned(), json!(is_on))));
-        hosts.insert(host, all);
+        hosts.insert((*host).to_owned(), all);
         let obstacles = instance.obstacles().into_iter().map(|why| format!("cannot be taken over, because {why}"));
         let unknown = instance.authentication.unknown().filter(|_| authentication.is_none());
         let unknown = unknown.map(|why| {
             format!("set etcd_authentication yourself, because the member does not say whether it is on ({why})")
         });
-        for remark in lost.into_iter().map(|what| format!("not carried over: {what}")).chain(obstacles).chain(unknown) {
+        let ignored = instance.ignored.iter().map(|name| format!("{name} is left out, because this etcd ignores it"));
+        let lost = lost.into_iter().map(|what| format!("not carried over: {what}"));
+        for remark in lost.chain(ignored).chain(obstacles).chain(unknown) {
             remarks.entry(remark).or_default().push(host);
         }
     }
-    let mut common = hosts.values().next().cloned().unwrap_or_default();
-    // These are different on each host that is added.
-    let is_own = |name: &str| matches!(name, "etcd_name" | "etcd_address" | "etcd_peer_address" | "ansible_host");
-    common.retain(|name, value| !is_own(name) && hosts.values().all(|own| own.get(name) == Some(value)));
-    hosts.values_mut().for_each(|own| own.retain(|name, _| !common.contains_key(name)));
     let member = |(host, instance): (&&str, &&Instance)| {
         format!("{} ({}) on {host}", instance.text("name").unwrap_or("default"), instance.member_id)
     };
@@ -180,5 +203,22 @@ fn group(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
             .then(|| "it has authentication: add etcd_root_password to the inventory".to_owned()),
     );
     lines.extend(remarks.into_iter().map(|(remark, hosts)| format!("{}: {remark}", listed(&hosts))));
+    hosts
+}
+
+/// The group of these hosts. Variables that all have in common stand once.
+fn group(mut hosts: BTreeMap<String, Object>, lines: &mut Vec<String>) -> Value {
+    let mut common = hosts.values().next().cloned().unwrap_or_default();
+    // These are different on each host that is added.
+    let is_own = |name: &str| matches!(name, "etcd_name" | "etcd_address" | "etcd_peer_address" | "ansible_host");
+    common.retain(|name, value| !is_own(name) && hosts.values().all(|own| own.get(name) == Some(value)));
+    let extras: Option<Vec<&Object>> = hosts.values().map(|own| own.get(EXTRA)?.as_object()).collect();
+    let settings = shared::settings(&extras.unwrap_or_default());
+    common.shift_remove(EXTRA);
+    common.extend((!settings.is_empty()).then(|| (EXTRA.to_owned(), settings.into())));
+    hosts.values_mut().for_each(|own| own.retain(|name, value| common.get(name) != Some(value)));
+    if common.contains_key(EXTRA) && hosts.values().any(|own| own.contains_key(EXTRA)) {
+        lines.push(format!("a host's own {EXTRA} replaces that of its group, which is for hosts that you add"));
+    }
     json!({ "hosts": hosts, "vars": common })
 }

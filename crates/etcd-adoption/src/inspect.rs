@@ -5,14 +5,15 @@ use etcd_cluster::block_on;
 use etcd_cluster::client::AuthState;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::ClusterView;
+use etcd_config::version::Version;
 use etcd_config::{file, flags};
-use etcd_facts::{Fact, Holds, Instance, Listed};
-use etcd_host::facts::{self, Running};
+use etcd_facts::{Fact, Holds, Installer, Instance, Listed};
+use etcd_host::facts::{self, Running, installer};
 use etcd_host::{programs, systemd, unit_file};
+use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
-
-const MANIFEST: &str = "/etc/kubernetes/manifests/etcd.yaml";
+use std::process::Command;
 
 pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
     if std::fs::metadata("/proc/self").is_ok_and(|own| own.uid() != 0) {
@@ -24,24 +25,30 @@ pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
 
 /// `None` for a process that has no data of a member yet.
 fn instance(running: Running) -> Result<Option<Instance>, Failure> {
-    let Running { process, environment, directory, config, members } = running;
+    let Running { process, mut environment, directory, config, members } = running;
     let Holds::Member { member_id, cluster_id } = process.holds else { return Ok(None) };
-    let given = match config {
-        None => flags::of_command(process.command.get(1..).unwrap_or_default(), &environment),
-        Some(text) => {
-            text.and_then(|text| file::parse(&text).map_err(|error| error.to_string())).map_err(|problem| {
-                Failure::io(format!("read the configuration file of process {}", process.pid), problem)
-            })?
-        }
-    };
     let executable = PathBuf::from(format!("/proc/{}/exe", process.pid));
     let version = programs::etcd_version(&executable);
+    let (given, ignored) = match config {
+        None => {
+            let ignored = remove_ignored(&executable, version, &mut environment);
+            (flags::of_command(process.command.get(1..).unwrap_or_default(), &environment), ignored)
+        }
+        Some(text) => {
+            let mut given =
+                text.and_then(|text| file::parse(&text).map_err(|error| error.to_string())).map_err(|problem| {
+                    Failure::io(format!("read the configuration file of process {}", process.pid), problem)
+                })?;
+            let ignored = version.map(|version| flags::remove_ignored(version, &mut given));
+            (given, ignored.unwrap_or_default())
+        }
+    };
     let (mut config, untranslated) = flags::split(version, &given);
     make_absolute(&mut config, &directory);
     let unit = process.unit.as_deref().map(systemd::show).transpose()?;
     let text = unit.as_ref().and_then(|unit| std::fs::read_to_string(&unit.fragment_path).ok());
     let mut instance = Instance {
-        static_pod: process.unit.is_none() && Path::new(MANIFEST).exists(),
+        static_pod: process.unit.is_none() && matches!(installer::kubernetes(), Some(Installer::StaticPod { .. })),
         managed: text.is_some_and(|text| text.starts_with(unit_file::HEADER)),
         drop_ins: unit.as_ref().map(unit_file::own_drop_ins).unwrap_or_default(),
         binary: binary(&executable).filter(|_| process.unit.is_some()),
@@ -52,12 +59,48 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
         cluster_id,
         config,
         untranslated,
+        ignored,
+        unfollowed: Vec::new(),
         members,
         learner: false,
         authentication: Fact::Unknown(String::new()),
     };
+    instance.unfollowed = unfollowed(&instance);
     instance.authentication = block_on(Box::pin(ask(&mut instance))).map_err(|failure| failure.msg).into();
     Ok(Some(instance))
+}
+
+/// Removes the `ETCD_` variables for which this etcd has no flag, and returns their names. It ignores them.
+fn remove_ignored(etcd: &Path, version: Option<Version>, environment: &mut BTreeMap<String, String>) -> Vec<String> {
+    // etcd 3.4 does not start on arm64 without this one, which it reads although it is no flag.
+    let is_needed =
+        |name: &str| name == "ETCD_UNSUPPORTED_ARCH" && version.is_none_or(|version| version.series() < (3, 5));
+    let names = environment.keys().filter(|name| !is_needed(name));
+    let ignored: Vec<String> =
+        names.filter(|name| flags::of_variable(name).is_some_and(|flag| lacks_flag(etcd, &flag))).cloned().collect();
+    environment.retain(|name, _| !ignored.contains(name));
+    ignored
+}
+
+/// Asks etcd itself, because its help lists only some flags. With `--version`, it exits after it has parsed them.
+fn lacks_flag(etcd: &Path, flag: &str) -> bool {
+    let output = Command::new(etcd).args(["--version", &format!("--{flag}")]).env_clear().output();
+    output.is_ok_and(|output| String::from_utf8_lossy(&output.stderr).contains("flag provided but not defined"))
+}
+
+/// The certificates whose renewals a member would miss after a takeover.
+fn unfollowed(instance: &Instance) -> Vec<PathBuf> {
+    let mut found = Vec::new();
+    for section in flags::SECTIONS.iter().filter(|_| !instance.managed && !instance.static_pod) {
+        let [certificate, key] = ["cert-file", "key-file"].map(|key| instance.text(&format!("{section}/{key}")));
+        if let Some((certificate, key)) = certificate.zip(key)
+            && etcd_pki::linked::misses_renewals(Path::new(certificate), Path::new(key))
+        {
+            found.push(PathBuf::from(certificate));
+        }
+    }
+    found.dedup();
+    found
 }
 
 /// Paths may start at the working directory of the process.

@@ -4,10 +4,13 @@
 mod describe;
 /// The instances on a host.
 mod inspect;
+/// The settings that hosts which are added get.
+mod shared;
 /// The variables that describe a member.
 mod variables;
 
 use ansible_protocol::{Context, Failure, Outcome};
+use etcd_host::facts::installer;
 use serde::Deserialize;
 
 /// The parameters, with a variant for each `state`.
@@ -27,7 +30,9 @@ pub enum Params {
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params {
-        Params::Inspected {} => Ok(Outcome::new(false).with("etcd", inspect::instances()?)),
+        Params::Inspected {} => {
+            Ok(Outcome::new(false).with("etcd", inspect::instances()?).with("installer", installer::kubernetes()))
+        }
         Params::Described(request) => describe::run(&request, context),
     }
 }

@@ -3,7 +3,7 @@
 use ansible_protocol::Object;
 use etcd_cluster::membership::address::{join, parts};
 use etcd_config::flags::{self, SECTIONS};
-use etcd_facts::Instance;
+use etcd_facts::{Instance, Opening};
 use serde_json::{Value, json};
 use std::net::IpAddr;
 
@@ -59,6 +59,7 @@ pub(crate) fn of(instance: &Instance) -> (Object, Vec<String>) {
     variables["etcd_authentication"] = json!(instance.authentication.known());
     let mut lost: Vec<String> = instance.untranslated.iter().map(|key| format!("the setting {key}")).collect();
     lost.extend(instance.drop_ins.iter().map(|path| format!("the drop-in {}", path.display())));
+    lost.extend(instance.lost_renewals());
     lost.extend(addresses(instance, &mut variables, &mut extra));
     if variables["etcd_tls"] == true {
         certificates(instance, &mut variables, &mut extra);
@@ -90,7 +91,9 @@ fn addresses(instance: &Instance, variables: &mut Value, extra: &mut Object) -> 
     }
     let listens = |key: &str| extra.get(key).and_then(Value::as_str).unwrap_or_default().to_owned();
     let (for_clients, for_peers) = (listens("listen-client-urls"), listens("listen-peer-urls"));
-    let plain = client.tls && for_clients.contains("http://");
+    // It makes each new member serve http at its address. A listener on loopback or on a second network does not call for that.
+    let listeners: Vec<&str> = for_clients.split(',').collect();
+    let plain = client.tls && Opening::of_listeners(&listeners).contains(&Opening::PlainClients);
     variables["etcd_address"] = json!(client.host);
     variables["etcd_peer_address"] = json!((peer.host != client.host).then_some(&peer.host));
     variables["etcd_port"] = json!(client.port);

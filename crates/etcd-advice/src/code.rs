@@ -94,7 +94,7 @@ codes! {
             "its clients would be locked out; `etcd_tls: false` keeps it, and `etcd_plain_clients: true` [moves it to TLS](../guides/hardening.md)";
         MigrationIncomplete: Conflict, "a move to TLS without all hosts, all steps, or while members do not serve",
             "members would lose each other";
-        Weakens: Conflict, "`etcd_tls: false`, `etcd_authentication: false` or `etcd_plain_clients: true` for a cluster that is better protected",
+        Weakens: Conflict, "`etcd_tls: false`, `etcd_authentication: false` or `etcd_plain_clients: true` for a cluster that is better protected; a new member that would be more open than the others",
             "a variable in the wrong group must not open a cluster";
         ClientsLockedOut: Conflict, "enabling authentication while the cluster has clients for which the inventory has no user",
             "they would fail at once; `-e etcd_force=in_use` overrides it";

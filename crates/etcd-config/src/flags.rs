@@ -1,7 +1,7 @@
 //! The settings of a running etcd as keys of its configuration file, and what two configurations really differ in.
 
 use crate::catalogue::{self, Kind, SECURITY, Severity, find, normalise};
-use crate::version::Version;
+use crate::version::{KNOWN, Version};
 use ansible_protocol::Object;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -30,12 +30,28 @@ fn is_boolean(key: &str) -> bool {
     find(key).is_some_and(|key| key.kind == Kind::Bool)
 }
 
+/// The flag that a variable stands for, if it begins with `ETCD_`.
+#[must_use]
+pub fn of_variable(name: &str) -> Option<String> {
+    Some(name.strip_prefix("ETCD_")?.to_lowercase().replace('_', "-"))
+}
+
+/// Removes the keys of a configuration file that this release ignores, and returns their names.
+pub fn remove_ignored(version: Version, config: &mut Object) -> Vec<String> {
+    // Go also fills fields that have no key, such as `PeerTLSInfo`. None of their names has a hyphen or an underscore.
+    let ignored = config.keys().filter(|name| match find(name) {
+        Some(key) => !key.known_by(Some(version)),
+        None => name.contains(['-', '_']) && version.series() <= KNOWN.newest,
+    });
+    let ignored: Vec<String> = ignored.cloned().collect();
+    config.retain(|name, _| !ignored.contains(name));
+    ignored
+}
+
 /// The configuration that flags and `ETCD_` variables amount to. `arguments` are without the name of the program.
 #[must_use]
 pub fn of_command(arguments: &[String], environment: &BTreeMap<String, String>) -> Object {
-    let variables = environment.iter().filter_map(|(name, value)| {
-        Some((name.strip_prefix("ETCD_")?.to_lowercase().replace('_', "-"), value.clone()))
-    });
+    let variables = environment.iter().filter_map(|(name, value)| Some((of_variable(name)?, value.clone())));
     let mut flags: BTreeMap<String, String> = variables.collect();
     let mut words = arguments.iter().peekable();
     // Like Go, stop at the first word that is no flag.
@@ -87,6 +103,8 @@ pub fn split(version: Option<Version>, config: &Object) -> (Object, Vec<String>)
             None => drop(kept.shift_remove(key)),
         }
     }
+    // A member that has data no longer reads these.
+    others.retain(|key| !find(key).is_some_and(|key| key.bootstrap_only));
     (kept, others)
 }
 
@@ -176,6 +194,14 @@ mod tests {
             read(&["--client-crl-file", "/crl.pem", "--force-new-cluster", "--log-format=console", "--name=one"], &[]);
         assert_eq!(config, json!({ "name": "one", "enable-grpc-gateway": true }));
         assert_eq!(others, ["log-format", "client-crl-file", "force-new-cluster"]);
+    }
+
+    #[test]
+    fn keys_that_a_release_ignores_are_removed_from_its_file() {
+        let given = json!({ "name": "a", "proxy": "off", "max_wals": 3, "ClientTLSInfo": { "CRLFile": "/crl" } });
+        let ignored = |version| remove_ignored(version, &mut given.as_object().cloned().unwrap());
+        assert_eq!(ignored(Version::new(3, 5, 16)), ["max_wals"]);
+        assert_eq!(ignored(Version::new(3, 6, 5)), ["proxy", "max_wals"]);
     }
 
     #[test]

@@ -204,6 +204,12 @@ impl Host<'_> {
         urls.as_str().is_some_and(|urls| !urls.is_empty()) || urls.as_array().is_some_and(|urls| !urls.is_empty())
     }
 
+    /// The same if no other listener serves its metrics to other hosts either.
+    pub(crate) fn hides_metrics(&self, member: &Member) -> bool {
+        let urls = self.configuration["config"]["listen-client-http-urls"].as_str().unwrap_or_default();
+        self.lacks_gateway() && member.metrics_url == member.client_url && !urls.contains(&member.client_url)
+    }
+
     /// Whether etcd logs users in by the common name of their certificate.
     pub(crate) fn reads_common_names(&self) -> bool {
         self.configuration["config"]["client-transport-security"]["client-cert-auth"] == true
@@ -227,8 +233,9 @@ pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<
         let members: Vec<Member> =
             hosts.iter().filter_map(|host| member::read(params, &name, hosts, host, findings)).collect();
         let token = hosts.iter().find_map(|host| member::token(params.hosts.get(host)?));
-        let cluster =
+        let mut cluster =
             Cluster { ungrouped: !params.groups.contains_key(&name), ..cluster(name.clone(), token, members) };
+        configuration::add_openings(&params.hosts, &mut cluster);
         findings.problems.extend(group::duplicates(&cluster));
         // Hosts with a problem have no member, and would not be counted.
         if cluster.members.len() == hosts.len() {

@@ -37,6 +37,8 @@ mod secrets;
 mod steps;
 /// Scrape targets for Prometheus.
 mod targets;
+/// The checks of an inventory that is about to be written.
+mod trial;
 /// Variables that could not be rendered.
 mod unreadable;
 /// Checks of a host's variables.
@@ -54,6 +56,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 pub use steps::{TAGS, select};
+pub use trial::try_cluster;
 use unreadable::Unreadable;
 
 /// The options.

@@ -72,6 +72,14 @@ pub(crate) fn of(
         if port.is_none() {
             invalid(format!("etcd_node_exporter_port of cluster {name} is no port: set one up to 65535, or 0"));
         }
+        let hidden = cluster
+            .members
+            .iter()
+            .filter(|member| hosts.get(member.host.as_str()).is_some_and(|host| host.hides_metrics(member)));
+        let hidden: Vec<&str> = hidden.map(|member| member.host.as_str()).collect();
+        if !hidden.is_empty() {
+            problems.push(refusal!(InvalidConfig, name; "no other host can read the metrics of {}, because with listen-client-http-urls the client port serves only gRPC: add the member's address to listen-metrics-urls, in etcd_config_extra and with the installer that runs it (RKE2: etcd-expose-metrics)", listed(&hidden)));
+        }
         findings.refuse_if(sets_up, problems);
         let in_run = || cluster.members.iter().filter(|member| inventory.play_hosts.contains(&member.host));
         let monitored = Monitored {

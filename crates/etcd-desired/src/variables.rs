@@ -5,7 +5,7 @@ use ansible_protocol::{Object, listed};
 use etcd_advice::{Code, Refusal, refusal};
 use etcd_config::catalogue::{self, Severity};
 use etcd_config::version::Version;
-use etcd_facts::Force;
+use etcd_facts::{Force, Opening};
 use etcd_variables::{Read, default_of, named, text, text_or_default, words};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -107,7 +107,9 @@ fn schemes(variables: &Object) -> Vec<Problem> {
     let problem = |key: &str| {
         let urls = urls(variables, key)?;
         let has = |scheme: &str| urls.iter().any(|url| url.starts_with(scheme));
-        let serves_both = key == "listen-client-urls" && security.plain_clients && has(wanted);
+        // http on loopback, or on a second network, needs no etcd_plain_clients, which would open the member's own address.
+        let is_apart = security.tls && !Opening::of_listeners(&urls).contains(&Opening::PlainClients);
+        let serves_both = key == "listen-client-urls" && (security.plain_clients || is_apart) && has(wanted);
         let wrong = urls.iter().find(|url| url.starts_with(other)).filter(|_| !serves_both)?;
         Some((
             "etcd_config_extra",
@@ -147,7 +149,7 @@ fn config(variables: &Object) -> Vec<Problem> {
     let extra = catalogue::normalise(extra);
     let own = OWN_KEYS.iter().filter(|(key, _)| extra.contains_key(*key));
     let own = own.map(|(key, variable)| format!("{key} is derived from {variable}, and cannot be set here"));
-    let version = text(variables, "etcd_version").and_then(|version| version.parse::<Version>().ok());
+    let version = text(variables, "etcd_version").and_then(|version| Version::requested(&version).ok());
     let written = version.map(|version| catalogue::translate(version, &extra).0);
     let wrong = catalogue::check(version, written.as_ref().unwrap_or(&extra));
     let wrong = wrong.into_iter().filter(|problem| problem.severity == Severity::Refusal);
@@ -189,6 +191,14 @@ mod tests {
     fn further_keys_are_accepted() {
         let extra = json!({"wal-dir": "/wal", "listen-metrics-urls": "http://0.0.0.0:2381"});
         assert_eq!(invalid([(&"a".to_owned(), &of("etcd_config_extra", extra))]), []);
+    }
+
+    #[test_case("3.5", 0; "a series has the keys of its newest release")]
+    #[test_case("3.5.7", 1; "an older release lacks them")]
+    fn keys_are_checked_for_the_requested_version(version: &str, count: usize) {
+        let mut variables = of("etcd_config_extra", json!({"tls-min-version": "TLS1.2"}));
+        variables.insert("etcd_version".into(), json!(version));
+        assert_eq!(contradictions(&variables).count(), count);
     }
 
     #[test]

@@ -97,7 +97,7 @@ forces! {
     RootPassword = "root_password",
         "a recovery while no member accepts `etcd_root_password`",
         "it becomes root's password, and clients with the old one fail";
-    Weaken = "weaken", "`etcd_plain_clients` for members that so far serve only TLS", "clients need no certificate, and keys and passwords can be read on the network";
+    Weaken = "weaken", "`etcd_plain_clients` for members that so far serve only TLS; a new member that is more open than the others", "clients may need no certificate, and keys and passwords may be readable on the network";
     Settings = "settings", "a [takeover](../guides/adoption.md#take-it-over) that changes or drops settings of etcd", "members behave differently than before";
 }
 

@@ -1,7 +1,8 @@
 //! The facts of a host that are checked before anything is written on it. `etcd_info` returns them.
 
-use crate::Fact;
+use crate::{Fact, Installer, Opening};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
@@ -16,6 +17,9 @@ pub struct Host {
     pub addresses: Fact<Vec<IpAddr>>,
     /// All processes that run as etcd members, however they were started.
     pub processes: Fact<Vec<EtcdProcess>>,
+    /// What another installer has left, unless the host has this collection's unit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub installer: Option<Installer>,
     /// The drop-ins of the member's unit, loaded or not.
     pub drop_ins: Fact<Vec<DropIn>>,
     /// The instance that the configuration file describes. `Known(None)` if there is no file.
@@ -55,6 +59,22 @@ impl Host {
         };
         let mut processes = self.processes.known()?.iter();
         processes.find(|process| process.place == Place::Here && process.holds != Holds::Absent && !is_ours(process))
+    }
+
+    /// The trace of another installer whose member has no process of its own, because it is down or a part of k3s.
+    #[must_use]
+    pub fn dormant(&self) -> Option<&Installer> {
+        let installer = self.installer.as_ref()?;
+        let is_pod = matches!(installer, Installer::StaticPod { .. });
+        let mut processes = self.processes.known().into_iter().flatten();
+        let runs = processes.any(|process| process.place != Place::Elsewhere || is_pod && process.unit.is_none());
+        (!runs).then_some(installer)
+    }
+
+    /// Whether another installer has set up the member, running or not.
+    #[must_use]
+    pub fn has_other_installer(&self) -> bool {
+        self.unmanaged().is_some() || self.dormant().is_some()
     }
 }
 
@@ -161,6 +181,9 @@ pub struct Settings {
     /// The name that its configuration file requires in the certificates of peers.
     #[serde(deserialize_with = "Option::deserialize")]
     pub peer_name: Option<String>,
+    /// Whom its configuration file lets in. `None` if it has no such file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub openings: Option<BTreeSet<Opening>>,
 }
 
 impl Settings {

@@ -15,7 +15,7 @@ pub struct Instance {
     pub managed: bool,
     /// The drop-ins of that unit.
     pub drop_ins: Vec<PathBuf>,
-    /// Whether it is a static pod of kubeadm.
+    /// Whether it is a static pod.
     pub static_pod: bool,
     /// Its executable, unless that is the one that the roles would choose.
     #[serde(deserialize_with = "Option::deserialize")]
@@ -33,6 +33,12 @@ pub struct Instance {
     pub config: Map<String, Value>,
     /// Its settings that such a file cannot have.
     pub untranslated: Vec<String>,
+    /// The settings that it was given, and that its etcd ignores.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ignored: Vec<String>,
+    /// Its short-lived certificates whose files the user etcd cannot read, so that a takeover would copy them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unfollowed: Vec<PathBuf>,
     /// The members of its cluster.
     pub members: Vec<Listed>,
     /// Whether it is a learner.
@@ -66,6 +72,16 @@ impl Instance {
         )
     }
 
+    /// The renewals that a takeover would end, each with the way to keep it.
+    pub fn lost_renewals(&self) -> impl Iterator<Item = String> {
+        self.unfollowed.iter().map(|path| {
+            format!(
+                "the renewal of {} in place (to keep it, let the user etcd read that file and its key)",
+                path.display()
+            )
+        })
+    }
+
     /// Why it cannot be taken over, whatever the inventory says.
     #[must_use]
     pub fn obstacles(&self) -> Vec<String> {
@@ -76,7 +92,10 @@ impl Instance {
             .iter()
             .any(|section| self.text(&format!("{section}-transport-security/trusted-ca-file")).is_some());
         let obstacles = [
-            (self.static_pod, "it is a static pod, which the kubelet would start again, and kubeadm would rewrite"),
+            (
+                self.static_pod,
+                "it is a static pod, which the kubelet would start again, and its installer would rewrite",
+            ),
             (
                 !self.static_pod && self.unit.is_none(),
                 "it is not the main process of a systemd unit, so nothing could start it again after a failure",

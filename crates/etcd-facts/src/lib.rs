@@ -15,6 +15,8 @@ mod force;
 mod host;
 /// The facts that `etcd_info` returns.
 mod info;
+/// The traces of other installers.
+mod installer;
 /// A running etcd of any origin.
 mod instance;
 /// The clusters that `etcd_inventory` returns.
@@ -25,6 +27,8 @@ mod logins;
 mod lookup;
 /// A cluster to watch.
 mod monitoring;
+/// Whom a configuration lets in.
+mod opening;
 /// How fast members and clusters are.
 pub mod perf;
 /// What `etcd_preflight` measures.
@@ -48,11 +52,13 @@ pub use info::{
     Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log, Note, Unit,
     UnitEtcd,
 };
+pub use installer::Installer;
 pub use instance::Instance;
 pub use inventory::{Cluster, Member, Steps, Trust};
 pub use logins::Logins;
 pub use lookup::Lookup;
 pub use monitoring::Monitored;
+pub use opening::Opening;
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};

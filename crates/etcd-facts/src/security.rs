@@ -1,6 +1,8 @@
 //! How a member is protected: TLS, the source of its certificate, and authentication.
 
+use crate::Opening;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 
 /// Where the certificate of a member comes from (`etcd_cert_method`).
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
@@ -51,6 +53,9 @@ pub struct Security {
     pub peer_files: bool,
     /// What its host connects with.
     pub files: ClientFiles,
+    /// Whom its configuration lets in.
+    #[serde(default)]
+    pub openings: BTreeSet<Opening>,
 }
 
 impl Default for Security {
@@ -62,6 +67,7 @@ impl Default for Security {
             method: CertMethod::Ca,
             peer_files: false,
             files: ClientFiles::default(),
+            openings: BTreeSet::new(),
         }
     }
 }

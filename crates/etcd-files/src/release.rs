@@ -17,7 +17,7 @@ pub(crate) fn determine(
     warnings: &mut Vec<String>,
 ) -> Result<Option<Version>, Failure> {
     let version = match given.map(str::trim).filter(|text| !text.is_empty()) {
-        Some(text) => Some(text.parse().map_err(|error| Failure::invalid_option(format!("version {error}")))?),
+        Some(text) => Some(Version::requested(text).map_err(|error| Failure::invalid_option(format!("version {error}")))?),
         None => ask(binary).unwrap_or_else(|error| {
             if context.verbosity > 0 {
                 warnings.push(format!(

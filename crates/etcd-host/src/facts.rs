@@ -7,6 +7,8 @@
 pub mod addresses;
 /// The drop-ins of the unit.
 mod drop_ins;
+/// The traces of other installers.
+pub mod installer;
 /// The owners of the member's files.
 mod owners;
 /// Running etcd processes.
@@ -72,6 +74,7 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
         machine: machine(),
         addresses: addresses::observe().into(),
         processes: processes::observe(wanted, unit).into(),
+        installer: installer::observe(Path::new("/"), wanted.data_dir),
         drop_ins: drop_ins::observe(&unit.name, &unit.drop_in_paths).into(),
         configured: configured(wanted.config_file),
         owners: owners::observe([inside].into_iter().chain(apart.map(Path::to_path_buf))).into(),

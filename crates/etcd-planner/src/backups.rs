@@ -35,7 +35,11 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
             );
             continue;
         }
-        let is_bare = |seen: &Observed| !(seen.is_set_up() || seen.serving && seen.unmanaged().is_some());
+        // The host of a foreign member that is down gets its timers like the others, while one of them serves.
+        let serves = seen.values().any(|seen| seen.serving && seen.unmanaged().is_some());
+        let is_down = |seen: &Observed| serves && seen.host.dormant().is_some();
+        let is_bare =
+            |seen: &Observed| !(seen.is_set_up() || seen.serving && seen.unmanaged().is_some() || is_down(seen));
         let bare: BTreeMap<&str, Observed> =
             new().filter(|(_, seen)| is_bare(seen)).map(|(host, seen)| (*host, seen.clone())).collect();
         let foreign = hosts::problems(cluster, &bare, Purpose::Repair);

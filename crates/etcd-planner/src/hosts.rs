@@ -94,6 +94,9 @@ pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Optio
 
 /// Refuses to change members that another installer has set up.
 pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    if let Some(dormant) = foreign::dormant(&cluster.name, &checks(cluster, seen).collect::<Vec<_>>()) {
+        return Some(dormant);
+    }
     let hosts: Vec<&str> =
         checks(cluster, seen).filter(HostCheck::is_unmanaged).map(|check| check.member.host.as_str()).collect();
     let name = &cluster.name;
@@ -104,7 +107,7 @@ pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>)
 
 /// The hosts of such members, which have none of the collection's files.
 pub(crate) fn unmanaged(observed: &Answers) -> Vec<&str> {
-    observed.found.iter().filter(|(_, seen)| seen.unmanaged().is_some()).map(|(host, _)| host.as_str()).collect()
+    observed.found.iter().filter(|(_, seen)| seen.host.has_other_installer()).map(|(host, _)| host.as_str()).collect()
 }
 
 /// Warnings that every run repeats. The others are members outside of the run.

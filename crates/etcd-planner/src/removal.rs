@@ -199,6 +199,10 @@ fn plan(request: &Request, findings: &mut Findings) -> Removal {
             continue;
         }
         findings.problems.extend(hosts::problems(cluster, &planner.seen, Purpose::Remove));
+        // Further advice would be to start such a member with a run.
+        if planner.seen.values().any(|seen| seen.host.dormant().is_some()) {
+            continue;
+        }
         findings.warnings.extend(hosts::left_drop_ins(cluster, &planner.seen));
         if planner.going().count() == cluster.members.len() {
             planner.end(&mut removal, findings);

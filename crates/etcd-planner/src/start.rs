@@ -183,6 +183,7 @@ pub(crate) fn plan(
             plan.ask.extend(planner.ask(scope));
         } else if !(starts && planner.other_round().is_some()) {
             let locks_out = planner.locks_out(scope).or_else(|| planner.keeps_authentication());
+            let locks_out = locks_out.or_else(|| planner.joins_more_open());
             plan.refuses |= locks_out.is_some();
             findings.problems.extend(locks_out);
             let misidentified = planner.misidentified(starts);

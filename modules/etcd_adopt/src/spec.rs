@@ -47,7 +47,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new(
             "etcd",
             "list",
-            "With O(state=inspected), the instances: each with its C(unit), C(version), C(data_dir), C(member_id), C(cluster_id), C(members), C(authentication), its settings as C(config), and those that a configuration file cannot have as C(untranslated).",
+            "With O(state=inspected), the instances: each with its C(unit), C(version), C(data_dir), C(member_id), C(cluster_id), C(members), C(authentication), its settings as C(config), and those that a configuration file cannot have as C(untranslated). If there are any, C(ignored) has the settings that its etcd ignores, and C(unfollowed) the short-lived certificates that the user etcd cannot read.",
+        ),
+        Ret::new(
+            "installer",
+            "dict",
+            "With O(state=inspected), the C(kind) and the C(path) of a static pod of etcd, or of the data of k3s; otherwise null.",
         ),
         Ret::new("inventory", "str", "With O(state=described), the content of O(dest)."),
         Ret::new(

@@ -2,11 +2,13 @@
 
 use super::security::PEER_FILES;
 use ansible_protocol::Object;
-use etcd_facts::{CertMethod, Cluster, Force, Member, Steps};
+use etcd_config::catalogue::normalise;
+use etcd_facts::{CertMethod, Cluster, Force, Member, Opening, Steps};
 use etcd_pki::ca::Authority;
 use etcd_variables::{flag, text, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 
 /// The password of root, with which timers and etcdctl log in.
@@ -105,6 +107,17 @@ fn config(variables: &Object, cluster: &Cluster, member: &Member) -> Value {
     }
     overlay(&mut config, &of("etcd_config_extra"));
     config
+}
+
+/// Notes whom the configuration of each member lets in.
+pub(super) fn add_openings(hosts: &BTreeMap<String, Object>, cluster: &mut Cluster) {
+    let configs =
+        cluster.members.iter().map(|member| config(hosts.get(&member.host).unwrap_or(&Object::new()), cluster, member));
+    let configs: Vec<Value> = configs.collect();
+    for (member, config) in cluster.members.iter_mut().zip(configs) {
+        member.security.openings =
+            config.as_object().map(|config| Opening::all_of(&normalise(config))).unwrap_or_default();
+    }
 }
 
 /// Sets further keys, also within sections.

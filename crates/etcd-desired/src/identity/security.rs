@@ -29,6 +29,8 @@ pub(crate) fn read(variables: &Object) -> Security {
             client_cert: shown(certificate),
             client_key: shown(key),
         }),
+        // They follow from the whole configuration.
+        openings: Default::default(),
     }
 }
 
@@ -93,6 +95,7 @@ pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<Value>, 
         if is_remote(variables) {
             options["certificate_src"] = json!(sources.certificate);
             options["ca_src"] = json!(sources.ca);
+            options["link"] = json!(true);
         } else {
             let host = &member.host;
             let (certificate, ca) = provided::public_parts(&sources, &names).map_err(

@@ -170,7 +170,7 @@ impl Process {
     }
 }
 
-fn is_named(name: &str) -> bool {
+pub(super) fn is_named(name: &str) -> bool {
     name == "etcd"
         || name
             .strip_prefix("etcd-")

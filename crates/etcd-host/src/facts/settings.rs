@@ -27,7 +27,8 @@ pub(crate) fn of_config(config: &Object) -> Settings {
         Value::Null => None,
         other => Some(other.to_string()),
     });
-    Settings { peer_name: etcd_config::peers::required(config).map(ToOwned::to_owned), ..settings }
+    let openings = Some(etcd_facts::Opening::all_of(config));
+    Settings { peer_name: etcd_config::peers::required(config).map(ToOwned::to_owned), openings, ..settings }
 }
 
 /// The settings of a command line. Flags take precedence over `ETCD_` variables.
@@ -52,6 +53,7 @@ fn of(get: impl Fn(&str) -> Option<String>) -> Settings {
         advertise_client_urls: urls("advertise-client-urls", CLIENTS),
         advertise_peer_urls: urls("initial-advertise-peer-urls", PEERS),
         peer_name: None,
+        openings: None,
         name,
     }
 }

@@ -2,9 +2,10 @@
 
 use super::{HostCheck, Purpose, UNIT};
 use crate::observed::Observed;
+use ansible_protocol::listed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Force, Holds, Member, Place, Settings};
+use etcd_facts::{Configured, DataState, EtcdProcess, Fact, Force, Holds, Installer, Member, Place, Settings};
 use std::path::Path;
 
 /// The maximum length of a command line in messages.
@@ -21,6 +22,25 @@ pub(crate) fn replaced(member: &Member, seen: &Observed) -> Vec<String> {
         .filter(|process| is_without_keys(process) && !check.is_neighbour(process))
         .filter_map(|process| process.unit.clone());
     units.collect()
+}
+
+/// The message about members of another installer that have no process. `None` if there are none.
+pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
+    let installer = checks.iter().find_map(|check| check.facts.dormant())?;
+    let same = checks.iter().filter(|check| check.facts.dormant() == Some(installer));
+    let hosts: Vec<&str> = same.map(|check| check.member.host.as_str()).collect();
+    let (subject, hosts, start) = (hosts.join(","), listed(&hosts), installer.starting());
+    Some(match installer {
+        Installer::K3s { .. } => {
+            refusal!(NotTakenOver, subject; "another installer has set up {installer}, on {hosts}, and no run serves that: use k3s etcd-snapshot for its backups, and other hosts for cluster {name}")
+        }
+        Installer::StaticPod { .. } => {
+            refusal!(NotTakenOver, subject; "another installer has set up {installer} on {hosts}, which is down, and no run starts or changes such a member: {start}; if Kubernetes is no longer to run etcd there, move that file out of its directory")
+        }
+        Installer::Unit { .. } => {
+            refusal!(NotTakenOver, subject, takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up {installer} on {hosts}, which is down: start it ({start}); all but status, diagnosis, backups and defragmentation then needs a takeover: {takeover}")
+        }
+    })
 }
 
 impl HostCheck<'_> {
@@ -70,11 +90,10 @@ impl HostCheck<'_> {
             || settings.advertise_peer_urls.iter().any(|url| address::same_url(url, &member.peer_url))
     }
 
-    /// Whether the inventory's member runs, and another installer has set it up.
+    /// Whether another installer has set up the inventory's member, running or not.
     pub(super) fn is_unmanaged(&self) -> bool {
-        self.seen
-            .unmanaged()
-            .is_some_and(|process| process.settings.known().is_some_and(|settings| self.is_same(settings)))
+        let settings = self.seen.unmanaged().and_then(|process| process.settings.known());
+        settings.is_some_and(|settings| self.is_same(settings)) || self.facts.dormant().is_some()
     }
 
     /// Whether a process belongs to a second cluster with its own unit, data and ports, beside one that exists.

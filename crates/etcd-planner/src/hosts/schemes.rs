@@ -4,7 +4,7 @@ use super::HostCheck;
 use super::foreign::shown;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, EtcdProcess, Force, Place};
+use etcd_facts::{Cluster, DataState, EtcdProcess, Force, Opening, Place};
 
 /// Refuses clusters without TLS, whose clients would be locked out.
 pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refusal> {
@@ -21,7 +21,7 @@ pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refus
         process.map(|process| format!(", {}", shown(process))).unwrap_or_default()
     );
     let converge = Playbook::Etcd.run().limit(name);
-    Some(if plain.iter().any(|check| check.seen.unmanaged().is_some()) {
+    Some(if plain.iter().any(|check| check.facts.has_other_installer()) {
         refusal!(PlainHttp, name, adopt = Playbook::Adopt.run().limit(name); "{found}: have an inventory written that describes them, with which they can be backed up, taken over, and then moved to TLS: {adopt}")
     } else if first.member.security.plain_clients {
         refusal!(PlainHttp, name, converge = converge; "{found}: finish their move to TLS first: {converge}")
@@ -47,18 +47,15 @@ pub(super) fn weakened(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Re
         );
     }
     let closed = hosts(|check| {
-        let serves_only_tls =
-            check.seen.configured().is_some_and(|settings| settings.listen_client_urls.iter().all(|url| !is_http(url)));
-        check.member.security.plain_clients && serves_only_tls && !check.member.is_forced(Force::Weaken)
+        let security = &check.member.security;
+        let opens = security.plain_clients && security.openings.contains(&Opening::PlainClients);
+        let has_tls = check.listeners().iter().any(|url| url.starts_with("https://"));
+        opens && has_tls && !check.member.is_forced(Force::Weaken)
     });
-    // One member that serves http shows that the cluster is open already.
-    let is_open = checks
-        .iter()
-        .filter_map(|check| check.seen.configured())
-        .flat_map(|settings| &settings.listen_client_urls)
-        .any(|url| is_http(url));
+    // One member that serves http at its address shows that the cluster is open already. One on loopback does not.
+    let is_open = checks.iter().any(|check| Opening::of_listeners(check.listeners()).contains(&Opening::PlainClients));
     (!closed.is_empty() && !is_open).then(|| {
-        refusal!(Weakens, name, converge = Playbook::Etcd.run().limit(name).force(Force::Weaken); "etcd_plain_clients is true, but the members of cluster {name} on {} serve only TLS: remove it from the inventory; to let in clients without TLS and without a certificate: {converge}", listed(&closed))
+        refusal!(Weakens, name, converge = Playbook::Etcd.run().limit(name).force(Force::Weaken); "etcd_plain_clients is true, but the members of cluster {name} on {} serve only TLS at their addresses: remove it from the inventory; to let in clients without TLS and without a certificate: {converge}", listed(&closed))
     })
 }
 
@@ -76,9 +73,14 @@ impl HostCheck<'_> {
         self.plain().is_some() || listed && self.seen.last_peer_urls().iter().any(|url| is_http(url))
     }
 
+    /// The URLs for clients in its configuration file.
+    fn listeners(&self) -> &[String] {
+        self.seen.configured().map(|settings| settings.listen_client_urls.as_slice()).unwrap_or_default()
+    }
+
     fn has_tls(&self) -> bool {
         let clients = self.seen.configured().into_iter().flat_map(|settings| &settings.advertise_client_urls);
-        self.seen.unmanaged().is_none()
+        !self.facts.has_other_installer()
             && clients.chain(self.seen.last_peer_urls()).any(|url| url.starts_with("https://"))
     }
 

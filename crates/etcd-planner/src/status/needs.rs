@@ -33,6 +33,7 @@ impl ClusterStatus<'_> {
         let mut of_hosts = hosts::problems(self.cluster, &self.seen, Purpose::Repair);
         let unmanaged = hosts::not_taken_over(self.cluster, &self.seen);
         of_hosts.retain(|problem| !self.outage().contains(problem) && Some(problem) != unmanaged.as_ref());
+        let unmanaged = unmanaged.filter(|problem| !self.outage().contains(problem));
         add(Urgency::Note, unmanaged.into_iter().map(String::from).collect());
         add(Urgency::Warning, self.rotating().into_iter().collect());
         add(Urgency::Warning, Refusal::messages(&of_hosts));
@@ -107,6 +108,9 @@ impl ClusterStatus<'_> {
         if let Some(moved) = Moved::of(self.cluster, &self.seen).all() {
             return Some(moved);
         }
+        if self.seen.values().any(|seen| seen.host.dormant().is_some()) {
+            return hosts::not_taken_over(self.cluster, &self.seen);
+        }
         let all =
             |is: fn(&Observed) -> bool| self.seen.len() == self.cluster.members.len() && self.seen.values().all(is);
         if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
@@ -161,7 +165,7 @@ impl ClusterStatus<'_> {
 
     /// The hosts whose files the runs write.
     fn managed(&self) -> impl Iterator<Item = (&&str, &Observed)> {
-        self.seen.iter().filter(|(_, seen)| seen.unmanaged().is_none())
+        self.seen.iter().filter(|(_, seen)| !seen.host.has_other_installer())
     }
 
     /// Certificates of members that expire soon, although the inventory does not renew them yet.
@@ -365,7 +369,9 @@ impl ClusterStatus<'_> {
             (false, _) => {
                 // A member that was stopped because of its data must not start with that again.
                 let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
-                let next = if starts {
+                let next = if let Some(installer) = seen.host.dormant() {
+                    installer.starting()
+                } else if starts {
                     format!("start it with {converge}", converge = Playbook::Etcd)
                 } else {
                     format!("{recover} repairs it", recover = Playbook::Recover)
@@ -431,7 +437,7 @@ impl ClusterStatus<'_> {
             || "upgrade it to a newer series".to_owned(),
             |floor| upgrade.set("etcd_version", floor).to_string(),
         );
-        let next = if seen.unmanaged().is_some() {
+        let next = if seen.host.has_other_installer() {
             "upgrade it with its installer, or take it over first".to_owned()
         } else {
             next

@@ -98,6 +98,7 @@ fn settings(instance: &Instance, desired: &Desired) -> Option<String> {
     };
     let mut keys = file::changed_keys(&effective(&instance.config), &effective(&desired.configuration.config));
     keys.extend(instance.untranslated.iter().cloned());
+    keys.extend(instance.lost_renewals());
     keys.extend(instance.drop_ins.iter().map(|path| path.display().to_string()));
     (!keys.is_empty()).then(|| format!("the takeover would change or drop {}", keys.join(", ")))
 }

@@ -1,6 +1,6 @@
 //! Clusters that others have installed: the inventory that describes them, and their takeover.
 
-use crate::run::{Run, call};
+use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
 use ansible_protocol::{Failure, Outcome};
@@ -45,7 +45,10 @@ fn described(instances: &Value) -> Run {
     let text = describe(&run, instances).accepted()["inventory"].take();
     let group = etcd_config::file::parse(text.as_str().unwrap()).unwrap()["etcd"].take();
     run.hosts = group["hosts"].as_object().cloned().unwrap();
-    run.set(group["vars"].clone())
+    for own in run.hosts.values_mut() {
+        *own = merged(group["vars"].clone(), own);
+    }
+    run
 }
 
 #[test]
@@ -61,6 +64,88 @@ fn the_written_inventory_is_accepted_for_a_takeover() {
         json!([["snapshot", [SECOND]], ["take_over", [SECOND]], ["take_over", [THIRD]], ["take_over", [FIRST]]])
     );
     assert_eq!(plan["tokens"][FIRST], "theirs");
+}
+
+/// Gives an instance TLS, with http on loopback and settings that protect it.
+fn protect(instance: &mut Value) {
+    *instance = serde_json::from_str(&instance.to_string().replace("http://192", "https://192")).unwrap();
+    let tls = json!({ "cert-file": "/pki/crt", "key-file": "/pki/key", "trusted-ca-file": "/pki/ca", "client-cert-auth": true });
+    let more = json!({ "client-transport-security": tls, "peer-transport-security": tls, "tls-min-version": "TLS1.3" });
+    instance["config"] = merged(instance["config"].take(), &more);
+}
+
+#[test]
+fn a_host_that_is_added_to_the_written_inventory_is_protected_like_the_others() {
+    let outcome = describe(&foreign(), &instances(protect)).accepted();
+    says(&outcome["report"], &["take them over: "]);
+    let group = etcd_config::file::parse(outcome["inventory"].as_str().unwrap()).unwrap()["etcd"].take();
+    let run = described(&instances(protect)).set_on("192.0.2.14", group["vars"].clone());
+    let inventory = run.inventory().accepted();
+    let config = |host: &str| &inventory["hosts"][host]["configuration"]["config"];
+    assert_eq!(config(FIRST)["listen-client-urls"], "http://127.0.0.1:2379,https://192.0.2.11:2379");
+    let new = config("192.0.2.14");
+    assert_eq!(new["listen-client-urls"], "https://192.0.2.14:2379,https://127.0.0.1:2379");
+    assert_eq!(new["client-transport-security"]["client-cert-auth"], true);
+    assert_eq!(new["tls-min-version"], "TLS1.3");
+}
+
+#[test]
+fn an_inventory_that_the_playbooks_would_refuse_is_reported() {
+    let mut instances = instances(|_| ());
+    instances[FIRST]["etcd"][0]["config"]["election-timeout"] = json!(2000);
+    let outcome = describe(&foreign(), &instances).accepted();
+    says(&outcome["warnings"], &["the playbooks refuse this inventory", "etcd_election_timeout is 2000 and 5000"]);
+    assert!(!outcome["report"].to_string().contains("take them over"));
+}
+
+#[test_case(json!({ "kind": "static_pod", "path": "/etc/kubernetes/manifests/etcd.yaml" }), "start the kubelet"; "a manifest")]
+#[test_case(json!({ "kind": "unit", "name": "kv.service" }), "systemctl start kv.service"; "a unit")]
+#[test_case(json!({ "kind": "k3s", "path": "/var/lib/rancher" }), "k3s etcd-snapshot"; "k3s")]
+fn members_of_another_installer_are_left_alone_while_they_are_down(installer: Value, next: &str) {
+    let run = Run::on("stopped").edit(|_, facts| facts["host"]["installer"] = installer.clone());
+    for refusal in [run.converge(), run.remove(), run.recover()] {
+        refusal.refused(&[Code::NotTakenOver], &[next]);
+    }
+    let status = run.status().accepted().to_string();
+    assert!(status.contains(next) && !status.contains("start it with ./etcd.yml"), "{status}");
+}
+
+#[test]
+fn jobs_do_not_depend_on_whether_a_foreign_member_runs() {
+    let run = described(&instances(|_| ())).edit(|host, facts| {
+        if host == FIRST {
+            facts["serving"] = json!(false);
+            facts["host"]["processes"]["known"] = json!([]);
+            facts["host"]["installer"] = json!({ "kind": "static_pod", "path": "/etcd.yaml" });
+        }
+    });
+    assert_eq!(run.backup().accepted()["unmanaged"], json!(HOSTS));
+}
+
+#[test]
+fn k3s_is_named() {
+    let observed = json!({ FIRST: { "etcd": [], "installer": { "kind": "k3s", "path": "/var/lib/rancher" } } });
+    let message = describe(&foreign(), &observed).refused(&[Code::NothingToAdopt], &["a part of k3s"]);
+    assert!(!message.contains("start etcd"), "{message}");
+}
+
+#[test]
+fn a_port_that_serves_only_grpc_is_not_scraped() {
+    let run = Run::on("healthy").with(json!({ "role": "etcd_monitor" }));
+    let listening = |metrics: &str| {
+        let extra = json!({ "listen-client-http-urls": "https://127.0.0.1:2382", "listen-metrics-urls": metrics });
+        run.set(json!({ "etcd_config_extra": extra })).inventory()
+    };
+    listening("http://127.0.0.1:2381").refused(&[Code::InvalidConfig], &["serves only gRPC", "listen-metrics-urls"]);
+    listening("http://0.0.0.0:2381").accepted();
+}
+
+#[test]
+fn a_takeover_ends_no_renewals_unasked() {
+    let instances = instances(|instance| instance["unfollowed"] = json!(["/pki/crt"]));
+    let run = described(&instances);
+    run.take_over(&instances).refused(&[Code::TakeoverDiffers], &["renewal of /pki/crt", "let the user etcd read"]);
+    run.force("settings").take_over(&instances).accepted();
 }
 
 #[test]

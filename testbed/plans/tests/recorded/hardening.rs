@@ -3,9 +3,10 @@
 use crate::run::Run;
 use crate::steps::of;
 use crate::verdict::{Verdict, says};
-use crate::{FIRST, HOSTS};
+use crate::{FIRST, HOSTS, SECOND, THIRD};
 use etcd_advice::Code;
 use serde_json::{Value, json};
+use test_case::test_case;
 
 /// A healthy cluster, with http in place of https.
 pub(crate) fn plain() -> Run {
@@ -37,6 +38,46 @@ fn no_variable_weakens_a_cluster() {
     let logins = json!({ "known": { "enabled": true, "accepted": true, "has_root": true, "empty_password": [] } });
     let open = run.set(json!({ "etcd_authentication": false })).edit(|_, facts| facts["logins"] = logins.clone());
     open.converge().refused(&[Code::Weakens], &["etcdctl auth disable"]);
+}
+
+fn joining() -> Run {
+    Run::on("new_host").limit(&[THIRD]).set(json!({ "etcd_init": "existing" }))
+}
+
+#[test_case(json!({ "client-transport-security": { "client-cert-auth": true } }), json!({}), "lack client-cert-auth"; "clients")]
+#[test_case(json!({}), json!({ "peer-transport-security": { "client-cert-auth": false } }), "client-cert-auth for peers"; "peers")]
+#[test_case(json!({}), json!({ "client-transport-security": { "trusted-ca-file": null } }), "without a certificate"; "no CA")]
+#[test_case(json!({ "tls-min-version": "TLS1.3" }), json!({}), "accept TLS 1.2"; "TLS versions")]
+#[test_case(json!({ "listen-metrics-urls": "http://127.0.0.1:2381" }), json!({ "listen-metrics-urls": "http://0.0.0.0:2381" }), "its metrics"; "metrics")]
+fn a_new_member_is_no_more_open_than_the_others(others: Value, own: Value, effect: &str) {
+    let run = joining().set(json!({ "etcd_config_extra": others }));
+    run.converge().accepted();
+    let run = run.set_on(THIRD, json!({ "etcd_config_extra": own }));
+    run.converge().refused(&[Code::Weakens], &["192.0.2.13 would", effect, "-e etcd_force=weaken"]);
+    run.force("weaken").converge().accepted();
+}
+
+/// Adoption used to write `etcd_plain_clients` for such members.
+#[test]
+fn http_on_loopback_opens_no_new_member() {
+    let run = [FIRST, SECOND].into_iter().fold(joining(), |run, host| {
+        let urls = format!("http://127.0.0.1:2379,https://{host}:2379");
+        run.set_on(host, json!({ "etcd_config_extra": { "listen-client-urls": urls } }))
+    });
+    run.set(json!({ "etcd_plain_clients": true }))
+        .converge()
+        .refused(&[Code::Weakens], &["serve clients with http at its address", "remove etcd_plain_clients"]);
+    run.converge().accepted();
+}
+
+#[test]
+fn members_outside_of_the_run_count_as_they_are_configured() {
+    let run = joining().edit(|_, facts| {
+        if let Some(configured) = facts["host"]["configured"].get_mut("known").filter(|known| known.is_object()) {
+            configured["openings"] = json!([]);
+        }
+    });
+    run.converge().refused(&[Code::Weakens], &["accept TLS 1.2"]);
 }
 
 #[test]

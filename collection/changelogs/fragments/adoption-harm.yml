@@ -1,0 +1,13 @@
+---
+security_fixes:
+  - "A member that would be more open than the others no longer joins without ``etcd_force=weaken``. Adoption wrote ``etcd_plain_clients`` for
+    members with http on loopback, and a member that was added then served all keys to the network: check such members, and remove the variable."
+  - "Only keys that were generated on their host get certificates. A key of another installer, which applications may share, is replaced with
+    its next certificate. If runs have already issued one for it, delete ``/etc/etcd/server.key`` and run ``-t etcd_cert``."
+bugfixes:
+  - "Another installer is recognized by its manifest or unit while its member is down. Runs no longer start such a member with their own unit."
+  - "A series in ``etcd_version`` has the keys of its newest release, such as ``tls-min-version`` in 3.5."
+  - "etcd_adopt - checks the inventory that it writes, leaves out settings that the running etcd ignores, and names k3s."
+  - "etcd_upgrade - a missing ``etcdutl`` comes from a release archive, before any member stops."
+  - "With ``etcd_cert_remote_src``, a member follows certificates that are renewed in place. ``etcd_cert`` has the option ``link`` for that."
+  - "etcd_monitor - members whose metrics no other host can read are refused."

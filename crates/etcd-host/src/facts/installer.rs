@@ -1,0 +1,191 @@
+//! Finds what another installer would start a member with: a manifest, or a unit. These are there while the member is down too.
+
+use crate::unit_file;
+use etcd_facts::Installer;
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+
+/// Where the kubelets of kubeadm and RKE2 find their static pods.
+const MANIFESTS: [&str; 2] = ["etc/kubernetes/manifests", "var/lib/rancher/rke2/agent/pod-manifests"];
+const K3S_DATA: &str = "var/lib/rancher/k3s/server/db/etcd";
+/// The directories of units. A file in one hides those with its name in the later ones.
+const UNITS: [&str; 5] = [
+    "etc/systemd/system",
+    "run/systemd/system",
+    "usr/local/lib/systemd/system",
+    "usr/lib/systemd/system",
+    "lib/systemd/system",
+];
+/// Larger files are no scripts or settings.
+const LARGEST: u64 = 256 << 10;
+
+/// The trace of a Kubernetes that runs etcd itself, wherever its data is.
+#[must_use]
+pub fn kubernetes() -> Option<Installer> {
+    of_kubernetes(Path::new("/"))
+}
+
+/// The trace of another installer, unless the host has the collection's unit. A unit counts only if it names this data directory.
+pub(super) fn observe(root: &Path, data_dir: &Path) -> Option<Installer> {
+    let own = UNITS.iter().map(|directory| root.join(directory).join(unit_file::NAME)).find(|path| path.exists());
+    if own.is_some_and(|path| Service::read(root, &path).is_ours()) {
+        return None;
+    }
+    of_kubernetes(root).or_else(|| of_units(root, data_dir))
+}
+
+fn of_kubernetes(root: &Path) -> Option<Installer> {
+    let mut manifests = MANIFESTS.iter().flat_map(|directory| entries(&root.join(directory)));
+    let pod = manifests.find(|path| is_manifest(path)).map(|path| Installer::StaticPod { path });
+    let data = root.join(K3S_DATA);
+    pod.or_else(|| data.join("member").is_dir().then_some(Installer::K3s { path: data }))
+}
+
+/// Whether the file has a pod of etcd. A kubelet reads all files, whatever they end with, except those that begin with a dot.
+fn is_manifest(path: &Path) -> bool {
+    let text = text(path);
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let runs_etcd = text.contains("--data-dir") && words(&text).any(is_etcd);
+    !name.starts_with('.') && (name == "etcd.yaml" || runs_etcd)
+}
+
+fn of_units(root: &Path, data_dir: &Path) -> Option<Installer> {
+    if !data_dir.join("member").is_dir() {
+        return None;
+    }
+    let mut units: BTreeMap<OsString, PathBuf> = BTreeMap::new();
+    for path in UNITS.iter().flat_map(|directory| entries(&root.join(directory))) {
+        if let Some(name) = path.file_name().filter(|_| path.extension().is_some_and(|end| end == "service")) {
+            units.entry(name.to_owned()).or_insert(path);
+        }
+    }
+    let path = units.into_values().find(|path| Service::read(root, path).starts(data_dir))?;
+    // It may be an alias.
+    let name = path.canonicalize().ok()?.file_name()?.to_string_lossy().into_owned();
+    Some(Installer::Unit { name })
+}
+
+/// The text of a unit with its drop-ins.
+struct Service(String);
+
+impl Service {
+    fn read(root: &Path, path: &Path) -> Self {
+        let drop_ins = format!("{}.d", path.file_name().unwrap_or_default().to_string_lossy());
+        let drop_ins = UNITS.iter().rev().flat_map(|directory| entries(&root.join(directory).join(&drop_ins)));
+        let parts: Vec<String> = std::iter::once(path.to_owned()).chain(drop_ins).map(|part| text(&part)).collect();
+        Self(parts.join("\n").replace("\\\n", " "))
+    }
+
+    fn values<'a>(&'a self, key: &'a str) -> impl DoubleEndedIterator<Item = &'a str> {
+        self.0.lines().filter_map(move |line| line.trim().strip_prefix(key)?.trim_start().strip_prefix('='))
+    }
+
+    fn command(&self) -> &str {
+        self.values("ExecStart").next_back().unwrap_or_default()
+    }
+
+    /// Whether the collection has written it, or Pigsty, whose unit reads the same file.
+    fn is_ours(&self) -> bool {
+        self.0.starts_with(unit_file::HEADER) || config_file(&self.0) == Some("/etc/etcd/etcd.conf")
+    }
+
+    /// Whether it runs etcd with this data. The path may be in the unit, in a script that it runs, or in their settings.
+    fn starts(&self, data_dir: &Path) -> bool {
+        if self.values("Type").any(|kind| kind.trim() == "oneshot") {
+            return false;
+        }
+        let scripts = words(self.command()).filter(|word| word.starts_with('/')).map(|word| text(Path::new(word)));
+        let scripts = scripts.filter(|text| text.starts_with("#!")).collect::<Vec<_>>().join("\n");
+        if !words(self.command()).chain(words(&scripts)).any(is_etcd) {
+            return false;
+        }
+        let mut settings = vec![self.0.clone(), scripts];
+        settings
+            .extend(self.values("EnvironmentFile").map(|path| text(Path::new(path.trim().trim_start_matches('-')))));
+        let mut settings = settings.join("\n");
+        if let Some(path) = config_file(&settings).map(PathBuf::from) {
+            settings = format!("{settings}\n{}", text(&path));
+        }
+        let working = Path::new(self.values("WorkingDirectory").next_back().unwrap_or("/").trim());
+        let data_dir = resolved(data_dir);
+        if words(&settings).any(|word| matches!(word.trim_start_matches('-'), "data-dir" | "ETCD_DATA_DIR")) {
+            words(&settings).any(|word| resolved(&working.join(word)) == data_dir)
+        } else {
+            // etcd's default is NAME.etcd in the working directory.
+            data_dir.extension().is_some_and(|end| end == "etcd") && data_dir.parent() == Some(&resolved(working))
+        }
+    }
+}
+
+/// The words of a unit, a script, variables or YAML, without comments.
+fn words(text: &str) -> impl Iterator<Item = &str> {
+    let lines = text.lines().filter(|line| !line.trim_start().starts_with(['#', ';']));
+    let words = lines.flat_map(|line| line.split(|letter: char| letter.is_whitespace() || "=:,'\"[]".contains(letter)));
+    words.filter(|word| !word.is_empty())
+}
+
+fn config_file(text: &str) -> Option<&str> {
+    words(text).skip_while(|word| !matches!(word.trim_start_matches('-'), "config-file" | "ETCD_CONFIG_FILE")).nth(1)
+}
+
+/// Whether the word can be the executable or the image of etcd.
+fn is_etcd(word: &str) -> bool {
+    word.rsplit('/').next().is_some_and(super::processes::is_named)
+}
+
+fn resolved(path: &Path) -> PathBuf {
+    path.canonicalize().unwrap_or_else(|_| path.to_owned())
+}
+
+fn entries(directory: &Path) -> Vec<PathBuf> {
+    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
+    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
+    paths.sort();
+    paths
+}
+
+/// Empty unless it is a small file with text.
+fn text(path: &Path) -> String {
+    let is_small = std::fs::metadata(path).is_ok_and(|found| found.is_file() && found.len() <= LARGEST);
+    is_small.then(|| std::fs::read_to_string(path).ok()).flatten().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    const UNIT: &str = "etc/systemd/system/etcd.service";
+    const PACKAGE: &str = "usr/lib/systemd/system/etcd.service";
+    const POD: &str = "etc/kubernetes/manifests/etcd.yaml";
+    const FLAGS: &str = "ExecStart=/usr/bin/etcd \\\n --data-dir=\"@/one.etcd\"";
+
+    /// `@` stands for the root of a host with these files, and with data in `one.etcd`.
+    #[test_case(&[(UNIT, FLAGS)], Some("the unit etcd.service"); "flags")]
+    #[test_case(&[("etc/systemd/system/kv.service", "EnvironmentFile=-@/env\nExecStart=/bin/bash -c 'A=1 /opt/etcd'"), ("env", "ETCD_DATA_DIR=@/one.etcd/")], Some("the unit kv.service"); "variables")]
+    #[test_case(&[(UNIT, "ExecStart=/opt/etcd --config-file @/yaml"), ("yaml", "data-dir: '@/one.etcd'")], Some("the unit"); "a file")]
+    #[test_case(&[(UNIT, "ExecStart=@/start"), ("start", "#!/bin/sh\ndocker run example/etcd:v3 --data-dir @/one.etcd")], Some("the unit"); "a script")]
+    #[test_case(&[(UNIT, "WorkingDirectory=@\nExecStart=/opt/etcd --name one")], Some("the unit"); "the default directory")]
+    #[test_case(&[(PACKAGE, "ExecStart=/usr/bin/etcd"), ("etc/systemd/system/etcd.service.d/a.conf", "Environment=ETCD_DATA_DIR=@/one.etcd")], Some("the unit"); "a drop-in")]
+    #[test_case(&[(POD, "kind: Pod")], Some("the static pod"); "kubeadm")]
+    #[test_case(&[("etc/kubernetes/manifests/kv.bak", "command: [etcd, --data-dir=/a]")], Some("the static pod"); "a renamed manifest")]
+    #[test_case(&[("var/lib/rancher/k3s/server/db/etcd/member/x", "")], Some("the etcd inside k3s"); "k3s")]
+    #[test_case(&[("etc/kubernetes/manifests/api.yaml", "command: [kube-apiserver, --etcd-servers=x]")], None; "a client of etcd")]
+    #[test_case(&[(PACKAGE, "Environment=ETCD_DATA_DIR=/other\n# ETCD_DATA_DIR=@/one.etcd\nExecStart=/usr/bin/etcd")], None; "a package with other data")]
+    #[test_case(&[("etc/systemd/system/save.service", "ExecStart=/bin/tar cf /backup/etcd @/one.etcd")], None; "a backup")]
+    #[test_case(&[(UNIT, "ExecStart=/usr/bin/etcd --config-file /etc/etcd/etcd.conf"), (PACKAGE, FLAGS)], None; "Pigsty")]
+    #[test_case(&[(UNIT, unit_file::HEADER), ("etc/systemd/system/old.service", FLAGS)], None; "after a takeover")]
+    fn an_installer_is_recognized_by_its_files(files: &[(&str, &str)], expected: Option<&str>) {
+        let root = tempfile::tempdir().unwrap();
+        let root = root.path();
+        std::fs::create_dir_all(root.join("one.etcd/member")).unwrap();
+        for (path, content) in files {
+            std::fs::create_dir_all(root.join(path).parent().unwrap()).unwrap();
+            std::fs::write(root.join(path), content.replace('@', root.to_str().unwrap())).unwrap();
+        }
+        let found = observe(root, &root.join("one.etcd")).map(|installer| installer.to_string());
+        assert_eq!(found.is_some(), expected.is_some(), "{found:?}");
+        assert!(found.as_deref().unwrap_or_default().starts_with(expected.unwrap_or_default()), "{found:?}");
+    }
+}
