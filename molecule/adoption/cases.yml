@@ -18,8 +18,10 @@ tools: |
 before: the members have not been taken over
 takeover: [-t, etcd_takeover]
 dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
+series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
 
-steps: "{{ guest + (pod if layout == 'kubeadm' else owner + (hardening if is_plain else [])) }}"
+steps: >-
+  {{ guest + (pod if layout == 'kubeadm' else owner + (v2 if layout == 'githubixx' else []) + later + (hardening if is_plain else [])) }}
 
 guest:
   - name: The inventory of the hosts alone is refused, with the way to adopt them
@@ -72,6 +74,12 @@ pod:
     recap: 0
     says: [it is a static pod]
 
+  - name: Nor while it is down
+    prepare: all sh -c 'systemctl stop kubelet; useradd --system etcd'
+    fails: true
+    recap: 0
+    says: [the static pod /etc/kubernetes/manifests/etcd.yaml, start the kubelet]
+
 owner:
   - name: A member that does not come back gets its old unit and files again
     prepare: |
@@ -108,12 +116,17 @@ owner:
     recap: 0
     unaudited: the last audit holds
 
+v2:
+  - name: The v2 API ends, which the next series does not have
+    prepare: sed -i /enable-v2/d {{ bed_dir }}/inventory.yml
+
+later:
   - name: The cluster is upgraded
     prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
     set:
       etcd_install_method: archive
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
-      etcd_version: '3.6'
+      etcd_version: "{{ series }}"
     playbook: etcd-upgrade.yml
     args: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
     writer: [client]
@@ -123,7 +136,7 @@ owner:
   - name: It grows, with a certificate of its own CA
     prepare: |
       cd {{ bed_dir }}
-      own="etcd_name: etcd-4, etcd_version: '$(ls releases | sed -n 's/^etcd-v\(3.6.[0-9]*\)-.*/\1/p')'"
+      own="etcd_name: etcd-4, etcd_version: '$(ls releases | sed -n 's/^etcd-v\({{ series }}.[0-9]*\)-.*/\1/p')'"
       {% if not is_plain %}
       mkdir -p files/pki/ca
       cp foreign/ca.crt foreign/ca.key files/pki/ca
