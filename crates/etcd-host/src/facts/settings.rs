@@ -28,7 +28,8 @@ pub(crate) fn of_config(config: &Object) -> Settings {
         other => Some(other.to_string()),
     });
     let enables_v2 = config.get("enable-v2") == Some(&Value::Bool(true));
-    Settings { peer_name: etcd_config::peers::required(config).map(ToOwned::to_owned), enables_v2, ..settings }
+    let openings = Some(etcd_facts::Opening::all_of(config));
+    Settings { peer_name: etcd_config::peers::required(config).map(ToOwned::to_owned), enables_v2, openings, ..settings }
 }
 
 /// The settings of a command line. Flags take precedence over `ETCD_` variables.
@@ -54,6 +55,7 @@ fn of(get: impl Fn(&str) -> Option<String>) -> Settings {
         advertise_peer_urls: urls("initial-advertise-peer-urls", PEERS),
         peer_name: None,
         enables_v2: false,
+        openings: None,
         name,
     }
 }
