@@ -64,6 +64,19 @@ steps:
     leaves: []
     says: ["CRITICAL: cluster etcd does not exist yet: create it with ./etcd.yml"]
 
+  - name: A directory that etcd cannot enter, and a profile of others
+    prepare: |
+      on etcd-1 sh -c 'umask 027; mkdir /data'
+      on etcd-2 sh -c 'echo export ETCDCTL_API=3 >/etc/profile.d/etcdctl.sh'
+      on etcd-3 install -d -m 750 -g etcd /data
+    restore: all rm -rf /data /etc/profile.d/etcdctl.sh
+    fails: true
+    leaves: []
+    says:
+      - "2 problems: user etcd cannot enter /data on {{ addresses[0] }}"
+      - chmod a+x /data
+      - "{{ addresses[1] }} has /etc/profile.d/etcdctl.sh, and quorum.etcd has not written it"
+
   - name: A certificate authority whose key is encrypted, without the vault's password
     # As companies have them: its subject repeats attributes, and it may certify only the hosts' network and loopback.
     prepare: |

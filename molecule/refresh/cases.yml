@@ -24,7 +24,7 @@ cases:
     recap: 3
 
   - name: etcd_env writes only the environment
-    prepare: for host in etcd-1 etcd-2 etcd-3; do on $host sh -c 'echo other >/etc/profile.d/etcdctl.sh'; done
+    prepare: for host in etcd-1 etcd-2 etcd-3; do on $host sh -c 'echo other >>/etc/profile.d/etcdctl.sh'; done
     args: [-t, etcd_env, -e, etcd_heartbeat_interval=160]
     leaves: [file /etc/profile.d/etcdctl.sh]
     alters: [etcd-1 file /etc/profile.d/etcdctl.sh, etcd-2 file /etc/profile.d/etcdctl.sh, etcd-3 file /etc/profile.d/etcdctl.sh]

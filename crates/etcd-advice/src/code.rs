@@ -90,6 +90,10 @@ codes! {
             "it may be an etcd with another data directory";
         ForeignInstance: Conflict, "another etcd instance on the host of a new cluster, on the ports of a member, or configured under `etcd.service`",
             "its unit, configuration and certificate would be overwritten; the message names its data and its keys; `-e etcd_force=foreign` stops and disables an instance without keys";
+        ForeignFile: Conflict, "a unit, file or link [that the collection has not written](files.md#files-of-others), where a run would replace or hide it",
+            "it may be your own job or setting; `-e etcd_force=overwrite` replaces it, and keeps a copy";
+        DirectoryChanged: Conflict, "another `etcd_data` or `wal-dir` for a member that has data",
+            "no run moves data; the message has the commands that [do](../guides/members.md#move-the-data)";
         PlainHttp: Conflict, "a cluster whose members use http, while the inventory asks for TLS",
             "its clients would be locked out; `etcd_tls: false` keeps it, and `etcd_plain_clients: true` [moves it to TLS](../guides/hardening.md)";
         MigrationIncomplete: Conflict, "a move to TLS without all hosts, all steps, or while members do not serve",
@@ -126,6 +130,10 @@ codes! {
             "what is there is not the member's data, which is not lost; after a restore, the old data would return with the disk, and hide what was written since";
         WalOnMountPoint: Conflict, "`wal-dir` that is itself a mount point, for a member that does not exist yet",
             "etcd cannot create its log there";
+        ClosedDirectory: Conflict, "a directory that the user `etcd` cannot enter, on the way to its data, its log or its executable",
+            "the member would not start, or not start again";
+        ExposedProgram: Conflict, "installing a release or a timer below a directory that another user than root can change",
+            "that user could replace a program that root runs";
         NotRoot: Conflict, "a run that is not root on the hosts",
             "it cannot see enough to decide";
         NoSystemd: Conflict, "a host without a working systemd",

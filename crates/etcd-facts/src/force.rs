@@ -76,6 +76,9 @@ forces! {
     Foreign = "foreign",
         "stopping and disabling another etcd instance that has no keys",
         "its unit, configuration and certificate may be overwritten";
+    Overwrite = "overwrite",
+        "replacing [units, files and links of others](files.md#files-of-others); a copy of each is kept",
+        "what they did is no longer done";
     Release = "release",
         "a release that is known to fail, or that an application cannot use; never one that could lose data",
         "the upgrade or the application may fail";

@@ -1,6 +1,6 @@
 //! The facts of a host that are checked before anything is written on it. `etcd_info` returns them.
 
-use crate::Fact;
+use crate::{Fact, Paths};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
@@ -31,6 +31,9 @@ pub struct Host {
     /// The mount point of the WAL directory, if it is outside of the data directory.
     #[serde(deserialize_with = "Option::deserialize")]
     pub wal_mount: Option<Fact<PathBuf>>,
+    /// What is wrong with the paths that runs write to, and that etcd and root use.
+    #[serde(default, skip_serializing_if = "Paths::is_empty")]
+    pub paths: Paths,
 }
 
 /// The identity of a machine. Cloned machines share `id`, and containers share `boot` with their host. Two hosts are

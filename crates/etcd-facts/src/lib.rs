@@ -25,6 +25,8 @@ mod logins;
 mod lookup;
 /// A cluster to watch.
 mod monitoring;
+/// The paths that runs write to.
+mod paths;
 /// How fast members and clusters are.
 pub mod perf;
 /// What `etcd_preflight` measures.
@@ -53,6 +55,7 @@ pub use inventory::{Cluster, Member, Steps, Trust};
 pub use logins::Logins;
 pub use lookup::Lookup;
 pub use monitoring::Monitored;
+pub use paths::{ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};

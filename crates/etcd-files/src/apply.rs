@@ -6,8 +6,8 @@
 use crate::params::Attributes;
 use crate::steps::Step;
 use ansible_protocol::Failure;
-use ansible_protocol::clock;
 use etcd_host::files::{self, Staged, parent};
+use etcd_host::mark::keep;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{DirBuilder, File, Permissions};
 use std::io;
@@ -155,19 +155,4 @@ fn set_attributes(file: &File, wanted: Attributes) -> io::Result<()> {
     fchown(file, Some(wanted.uid), Some(wanted.gid))?;
     file.set_permissions(Permissions::from_mode(wanted.mode))?;
     file.sync_all()
-}
-
-/// Keeps a copy of the file as a hard link, which needs no space. The rename that follows does not affect it.
-fn keep(path: &Path) -> io::Result<PathBuf> {
-    let now = clock::now().to_string();
-    for count in 0..100 {
-        let number = if count == 0 { String::new() } else { format!(".{count}") };
-        let mut name = path.as_os_str().to_owned();
-        name.push(format!(".{now}{number}~"));
-        match std::fs::hard_link(path, &name) {
-            Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
-            result => return result.map(|()| name.into()),
-        }
-    }
-    Err(io::Error::new(io::ErrorKind::AlreadyExists, "too many backups in the same second"))
 }

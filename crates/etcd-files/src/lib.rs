@@ -17,6 +17,8 @@ mod contradictions;
 mod desired;
 /// The files and directories on the host.
 mod disk;
+/// Protects the files of others.
+mod foreign;
 /// Compares `initial-cluster` with the member's own name and URLs.
 mod members;
 /// Merges keys into the existing configuration.
@@ -52,10 +54,12 @@ mod url;
 /// Values in a configuration.
 mod values;
 
+pub use foreign::Policy;
 pub use params::Params;
 
 use crate::desired::Desired;
 use crate::disk::Disk;
+use crate::foreign::Foreign;
 use crate::params::{Findings, Wanted};
 use crate::report::Report;
 use crate::steps::Step;
@@ -69,7 +73,10 @@ pub use options::TABLE;
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let Comparison { desired, wanted, disk, steps, mut warnings } = compare(&params, context)?;
+    let Comparison { desired, wanted, disk, steps, foreign, mut warnings } = compare(&params, context)?;
+    if params.foreign_files != Policy::Replace && !params.units.is_empty() {
+        foreign::refuse_exposed(&wanted)?;
+    }
     if let Some((desired, file)) = desired.as_ref().zip(wanted.config.as_ref()) {
         let changed = report::restart_keys_of(&disk, desired, file);
         match trial::run(&desired.config, &changed, &params.etcd_binary) {
@@ -77,7 +84,8 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             Err(failure) => return Err(Failure { warnings, ..failure }),
         }
     }
-    let timers = units::plan(&params.units, &wanted.files, &steps, units::show)?;
+    let own_units: Vec<String> = params.units.iter().filter(|unit| !foreign.has_unit(unit)).cloned().collect();
+    let timers = units::plan(&own_units, &wanted.files, &steps, units::show)?;
     let backups = if context.check_mode {
         Default::default()
     } else {
@@ -91,6 +99,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         outcome = outcome.with("actions", timers.descriptions());
     }
     outcome.warnings = warnings;
+    outcome.warnings.extend(foreign.warnings(&backups));
     if !context.check_mode {
         timers.after(systemctl).map_err(|failure| failure.with("changed", true))?;
     }
@@ -119,7 +128,7 @@ pub fn changes(mut params: Params) -> Option<Preview> {
         etcd_config::peers::keep(config, &etcd_config::file::parse(&present).unwrap_or_default());
     }
     let context = Context { check_mode: true, ..Context::default() };
-    let Comparison { desired, wanted, disk, steps, warnings } = compare(&params, &context).ok()?;
+    let Comparison { desired, wanted, disk, steps, warnings, .. } = compare(&params, &context).ok()?;
     let keys = desired.as_ref().zip(wanted.config.as_ref()).map(|(desired, file)| {
         let changed = report::changed_keys_of(&disk, desired, file);
         (file.path.as_path(), changed.join(", "))
@@ -138,6 +147,7 @@ struct Comparison {
     wanted: Wanted,
     disk: Disk,
     steps: Vec<Step>,
+    foreign: Foreign,
     warnings: Vec<String>,
 }
 
@@ -157,15 +167,18 @@ fn compare(params: &Params, context: &Context) -> Result<Comparison, Failure> {
     };
     let text = desired.as_ref().map(|desired| desired.text.clone());
     let mut wanted = params.wanted(text, context.check_mode, &mut findings);
+    let foreign = Foreign::sort_out(&mut wanted, params.foreign_files);
+    foreign.refuse()?;
     sandbox::fill(&mut wanted.files, desired.as_ref().map(|desired| &desired.config), &params.etcd_binary);
     findings.problems.extend(units::unreadable(&params.schedules));
-    let disk = Disk::observe(&wanted);
+    let mut disk = Disk::observe(&wanted);
+    foreign.unlink(&mut disk);
     let plan = plan::plan(&wanted, &disk);
     findings.host.extend(plan.problems);
     let missing = if context.check_mode { &mut findings.warnings } else { &mut findings.host };
     missing.extend(plan.missing);
     findings.warnings.extend(plan.kept);
-    Ok(Comparison { desired, wanted, disk, steps: plan.steps, warnings: findings.into_warnings()? })
+    Ok(Comparison { desired, wanted, disk, steps: plan.steps, foreign, warnings: findings.into_warnings()? })
 }
 
 impl Findings {

@@ -8,6 +8,16 @@ const MODE: &[&str] = &["The permissions, as a quoted octal number such as V('06
 
 const STATES: &[&str] = &["present", "absent"];
 
+const FOREIGN_FILES: Opt = Opt::new(
+    "foreign_files",
+    Kind::Str,
+    &[
+        "What happens to a file, link or unit without the mark of this collection. With V(refuse), the task fails before it writes anything. With V(keep), it stays, with a warning. With V(backup), it is replaced, and kept as C(NAME.TIME~). With V(replace), it is treated like any other.",
+        "Only V(replace) removes one, and V(backup) the unit and configuration of a member.",
+    ],
+)
+.choices(&["replace", "refuse", "keep", "backup"]);
+
 const OPTIONS: &[Opt] = &[
     Opt::new(
         "directories",
@@ -131,6 +141,7 @@ const OPTIONS: &[Opt] = &[
     .default(Default::Bool(false)),
     Opt::new("backup", Kind::Bool, &["Keep a copy of files that are changed or removed as C(NAME.TIME~), except of private keys."])
         .default(Default::Bool(false)),
+    FOREIGN_FILES.default(Default::Str("replace")),
     Opt::new(
         "restarts_follow",
         Kind::Bool,

@@ -1,12 +1,13 @@
 //! The module's options, and their conversion to the desired state.
 
 use crate::content::Content;
+use crate::foreign::Policy;
 use crate::{templates, update};
 use ansible_protocol::Object;
 use etcd_advice::Playbook;
 use etcd_config::file;
-use etcd_host::files::{read_mode, resolve_owner};
-use etcd_host::programs;
+use etcd_host::files::{not_yet, read_mode, resolve_owner};
+use etcd_host::{mark, programs};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use serde_json::Value;
@@ -46,6 +47,7 @@ pub struct Params {
     root_password: Option<SecretString>,
     pub(crate) translate: bool,
     pub(crate) backup: bool,
+    pub(crate) foreign_files: Policy,
     pub(crate) restarts_follow: bool,
 }
 
@@ -82,6 +84,14 @@ pub(crate) struct File {
     group: String,
     mode: Value,
     sensitive: bool,
+}
+
+impl File {
+    /// Whether it exists. Settings that others have put where a job has its own do not count for an update.
+    fn exists(&self) -> bool {
+        let updates_job = self.update.is_some() && mark::part(&self.path).is_some();
+        if updates_job { mark::is_ours(&self.path) } else { self.path.exists() }
+    }
 }
 
 /// The desired files and directories.
@@ -177,7 +187,7 @@ impl Params {
                 read.path(&item.path).map(|path| WantedDirectory { path, attributes, recurse: item.recurse });
             wanted.directories.extend(directory);
         }
-        for item in self.files.iter().filter(|item| item.create || item.path.exists()) {
+        for item in self.files.iter().filter(|item| item.create || item.exists()) {
             let present = (item.state == State::Present).then(|| {
                 let attributes = read.attributes(&item.path, &item.owner, &item.group, &item.mode);
                 Present { content: read.content(item, self), attributes }
@@ -285,7 +295,7 @@ impl Reader<'_> {
             0
         });
         let (uid, gid) = resolve_owner(owner, group).unwrap_or_else(|error| {
-            // In check mode, an earlier task may only have predicted the installation of the package.
+            let error = if self.check_mode { not_yet(owner, group) } else { error };
             let list = if self.check_mode { &mut self.findings.warnings } else { &mut self.findings.host };
             // Several files often have the same missing user.
             if !list.contains(&error) {

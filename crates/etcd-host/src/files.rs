@@ -187,6 +187,14 @@ pub fn resolve_owner(user: &str, group: &str) -> Result<(u32, u32), String> {
     Ok((resolve("user", "passwd", user)?, resolve("group", "group", group)?))
 }
 
+/// The warning of check mode if [`resolve_owner`] fails, because an earlier task may only have predicted the installation.
+#[must_use]
+pub fn not_yet(user: &str, group: &str) -> String {
+    let missing =
+        if resolve("user", "passwd", user).is_err() { format!("user {user}") } else { format!("group {group}") };
+    format!("this host has no {missing} yet, and check mode assumes that an earlier task creates it")
+}
+
 fn resolve(kind: &str, database: &str, name: &str) -> Result<u32, String> {
     if let Ok(id) = name.parse() {
         return Ok(id);

@@ -1,5 +1,7 @@
 //! A host and its member: files, data directories, snapshots, mounts, processes and systemd.
 
+/// Who can pass or change the directories on the way to a path.
+pub mod access;
 /// Scratch etcd servers.
 pub mod beside;
 /// Other programs that run as services.
@@ -12,6 +14,8 @@ pub mod exposition;
 pub mod facts;
 /// Atomic writes, owners and modes.
 pub mod files;
+/// The mark on the files of the collection.
+pub mod mark;
 /// Mount points.
 pub mod mounts;
 /// The record of a host's member.

@@ -4,7 +4,7 @@
 //! So a single rename switches the release that members start with.
 
 use crate::files::{existing, parent, sync_dir, write_atomic};
-use crate::programs;
+use crate::{mark, programs};
 use etcd_config::upgrade;
 use etcd_config::version::{KNOWN, Version};
 use nix::errno::Errno;
@@ -144,7 +144,7 @@ impl Releases {
     }
 
     /// Links the executables that this release has, through the link to the current one. Files of the same names are
-    /// replaced.
+    /// replaced, and kept under another name unless the current release has them.
     ///
     /// # Errors
     ///
@@ -154,6 +154,9 @@ impl Releases {
         for name in PROGRAMS.into_iter().filter(|name| self.program(release, name).is_file()) {
             let (target, path) = (self.directory.join(CURRENT).join(name), self.bin_dir.join(name));
             if std::fs::read_link(&path).ok().as_ref() != Some(&target) {
+                if path.is_symlink() || std::fs::read(&path).is_ok_and(|old| std::fs::read(&target).ok() != Some(old)) {
+                    mark::keep(&path)?;
+                }
                 link(&target, &path)?;
             }
         }

@@ -1,10 +1,12 @@
 //! Queries systemd with systemctl, which also works on hosts without a D-Bus daemon.
 
+use crate::files::{existing, sync_dir};
 use crate::programs::command;
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use std::collections::HashMap;
-use std::path::PathBuf;
+use std::io;
+use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 /// The state of a unit.
@@ -102,6 +104,8 @@ impl From<Unit> for etcd_facts::Unit {
 }
 
 const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,MainPID,User,Result,InvocationID,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic";
+/// The directory of the host's own units.
+const UNITS: &str = "/etc/systemd/system";
 /// A second in microseconds.
 const SECOND: u64 = 1_000_000;
 
@@ -161,7 +165,7 @@ fn booted_at() -> Option<u64> {
     now.checked_sub(hundredths * (SECOND / 100))
 }
 
-/// Runs systemctl, and returns its output.
+/// Runs systemctl, and returns its output. What it enables or disables is on the disk afterwards.
 ///
 /// # Errors
 ///
@@ -173,12 +177,27 @@ pub fn systemctl(arguments: &[&str]) -> Result<String, Failure> {
         .output()
         .map_err(|error| Failure::io("run systemctl, which manages the member", error))?;
     if output.status.success() {
+        if matches!(arguments.first(), Some(&("enable" | "disable"))) {
+            sync_links(Path::new(UNITS)).map_err(|error| Failure::io(format_args!("sync {UNITS}"), error))?;
+        }
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
     let said = String::from_utf8_lossy(&output.stderr);
     let said = said.trim().replace('\n', " ");
     let words: Vec<&str> = arguments.iter().filter(|word| !word.starts_with("--")).copied().collect();
     Err(Failure::new(ErrorKind::Io, format!("systemctl {} failed: {said}", words.join(" "))))
+}
+
+/// Syncs the directories with the links that enable units, which systemctl does not do.
+fn sync_links(units: &Path) -> io::Result<()> {
+    for entry in std::fs::read_dir(units)? {
+        let path = entry?.path();
+        if path.extension().is_some_and(|extension| extension == "wants" || extension == "requires") {
+            // systemctl deletes one that has become empty.
+            existing(sync_dir(&path))?;
+        }
+    }
+    sync_dir(units)
 }
 
 /// Checks whether systemd accepts a time for `OnCalendar` of a timer. Without `systemd-analyze`, every time is accepted.

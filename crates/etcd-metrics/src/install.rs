@@ -4,6 +4,8 @@ use crate::settings::Settings;
 use crate::{memory, node_exporter};
 use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
 use etcd_advice::{Findings, Refusal, refusal};
+use etcd_files::Policy;
+use etcd_host::mark;
 use etcd_host::systemd::{self, systemctl};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -33,6 +35,8 @@ pub struct Wanted {
     metrics_dir: Option<PathBuf>,
     node_exporter: Option<String>,
     root_password: String,
+    #[serde(default)]
+    foreign_files: Policy,
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -64,7 +68,9 @@ fn install(wanted: &Wanted, previous: Option<&Settings>, context: &Context) -> R
     );
     let directories = [Path::new("/etc/etcd"), &settings.status_dir, &settings.metrics_dir];
     let directories = directories.map(|path| json!({ "path": path, "preserve": true }));
-    let outcome = etcd_files::write(json!({ "directories": directories, "files": files, "units": [TIMER] }), context)?;
+    let options =
+        json!({ "directories": directories, "files": files, "units": [TIMER], "foreign_files": wanted.foreign_files });
+    let outcome = etcd_files::write(options, context)?;
     if !context.check_mode {
         export(&settings, wanted.node_exporter.as_deref())
             .map_err(|failure| failure.with("changed", outcome.changed))?;
@@ -127,13 +133,14 @@ fn export(settings: &Settings, node_exporter: Option<&str>) -> Result<(), Failur
 /// The settings go last, because only they know where the metrics are.
 fn remove(previous: Option<&Settings>, context: &Context) -> Result<Outcome, Failure> {
     if !context.check_mode {
-        for unit in [TIMER, SERVICE].into_iter().filter(|unit| unit_file(unit).exists()) {
+        for unit in [TIMER, SERVICE].into_iter().filter(|unit| mark::is_ours(&unit_file(unit))) {
             systemctl(&["stop", unit])?;
         }
     }
     let paths = [Path::new(STATUS).join(memory::FILE), unit_file(TIMER), unit_file(SERVICE), SETTINGS.into()];
     let files: Vec<Value> = previous.map(Settings::file).into_iter().chain(paths).map(absent).collect();
-    let outcome = etcd_files::write(json!({ "files": files, "units": [TIMER] }), context)?;
+    let outcome =
+        etcd_files::write(json!({ "files": files, "units": [TIMER], "foreign_files": Policy::Keep }), context)?;
     Ok(Outcome { values: Object::new(), ..outcome })
 }
 

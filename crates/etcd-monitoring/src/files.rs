@@ -54,7 +54,10 @@ pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome, Failu
         );
         files.push(own(&Path::new(PROVIDERS).join("quorum-etcd.yaml"), json!({ "content": content })));
     }
-    etcd_files::write(json!({ "directories": directories, "files": files }), context)
+    etcd_files::write(
+        json!({ "directories": directories, "files": files, "foreign_files": params.foreign_files }),
+        context,
+    )
 }
 
 /// The targets of members that have left these clusters. Removals delete only those on monitoring hosts.

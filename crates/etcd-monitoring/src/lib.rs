@@ -43,6 +43,9 @@ pub struct Params {
     dir: Option<PathBuf>,
     /// Whether to set up what is missing. Otherwise only existing jobs follow their cluster.
     create: bool,
+    /// What happens to targets and rules that others have written.
+    #[serde(default)]
+    foreign_files: etcd_files::Policy,
     /// In seconds.
     timeout: u64,
 }

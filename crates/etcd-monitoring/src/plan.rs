@@ -10,7 +10,9 @@ use ansible_protocol::{Context, Diff, Failure, Object, Outcome};
 use etcd_advice::{Findings, Refusal, refusal};
 use etcd_alerts::Scope;
 use etcd_facts::Monitored;
+use etcd_files::Policy;
 use etcd_host::files::{existing, write_atomic};
+use etcd_host::mark;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, getegid, geteuid};
 use serde_json::{Value, json};
@@ -63,6 +65,8 @@ impl<'a> Plan<'a> {
                 (rules.file(name), format!("# Managed by quorum.etcd: the next run overwrites changes.\n{text}"));
             self.expected.add_rules(&text);
             if std::fs::read_to_string(&path).ok().as_ref() != Some(&text) {
+                let foreign = mark::foreign(&path).filter(|_| params.foreign_files != Policy::Backup);
+                mark::refusal(&self.server.name, &Vec::from_iter(&foreign)).map_or(Ok(()), Err)?;
                 validate::rules(self.server, &text)?;
                 self.rules.push((path, text));
             }
@@ -206,6 +210,9 @@ impl<'a> Plan<'a> {
             .zip(self.config.as_ref())
             .map(|(path, text)| self.stage(path, text))
             .transpose()?;
+        for (path, _) in self.rules.iter().filter(|(path, _)| mark::foreign(path).is_some()) {
+            mark::keep(path).map_err(|error| unwritten(path, error))?;
+        }
         self.rules.iter().try_for_each(|(path, text)| write(path, text))?;
         if let Some((staged, path)) = staged {
             std::fs::rename(staged, &path).map_err(|error| unwritten(&path, error))?;

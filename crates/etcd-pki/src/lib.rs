@@ -51,7 +51,7 @@ mod signed;
 /// A certificate for a temporary etcd.
 pub mod throwaway;
 
-pub use params::Params;
+pub use params::{NO_OWNER, Params};
 
 use ansible_protocol::clock;
 use ansible_protocol::{Context, Failure, Object, Outcome};

@@ -8,7 +8,7 @@ use crate::issue::Subject;
 use crate::names::Name;
 use crate::{authority, ca, chain, names, peer, provided};
 use ansible_protocol::{Context, ErrorKind, Failure};
-use etcd_host::files::{read_mode, resolve_owner};
+use etcd_host::files::{not_yet, read_mode, resolve_owner};
 use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
@@ -22,7 +22,7 @@ const MOST_DAYS: i64 = 36_525;
 const LONGEST_NAME: usize = 64;
 
 /// The start of a warning in check mode.
-pub(crate) const NO_OWNER: &str = "cannot check the owner of the certificate files";
+pub const NO_OWNER: &str = "cannot check the owner of the certificate files";
 
 /// The option `state`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -277,7 +277,7 @@ impl Params {
     pub(crate) fn files(&self, context: &Context) -> Result<(Files, Option<String>), Failure> {
         let (owner, warning) = match resolve_owner(&self.owner, &self.group) {
             Ok(owner) => (Some(owner), None),
-            Err(problem) if context.check_mode => (None, Some(format!("{NO_OWNER}: {problem}"))),
+            Err(_) if context.check_mode => (None, Some(format!("{NO_OWNER}: {}", not_yet(&self.owner, &self.group)))),
             Err(problem) => return Err(Failure::io("set the owner of the certificate files", problem)),
         };
         let files = Files {

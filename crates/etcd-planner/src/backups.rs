@@ -5,7 +5,7 @@ use crate::hosts::{self, Purpose};
 use crate::observed::{Observed, read, runs};
 use ansible_protocol::listed;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::Cluster;
+use etcd_facts::{Cluster, Part};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -24,6 +24,9 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
     for cluster in request.clusters.values() {
         let name = &cluster.name;
         let seen = read(cluster, &request.observed, findings);
+        let is_guest = seen.values().any(|seen| seen.unmanaged().is_some());
+        let parts = [Part::Backup, Part::Program].into_iter().chain(is_guest.then_some(Part::Password));
+        findings.problems.extend(hosts::paths::all_unwritable(cluster, &seen, &Vec::from_iter(parts)));
         let new = || seen.iter().filter(|(_, seen)| seen.backups.is_none());
         if new().next().is_none() {
             continue;

@@ -7,8 +7,12 @@ mod drop_ins;
 mod executable;
 /// Other instances of etcd.
 mod foreign;
+/// Files of others, and the directories on the way.
+pub(crate) mod paths;
 /// Addresses and directories of a member.
 mod places;
+/// Members whose directories the inventory has changed.
+mod relocated;
 /// Members with another scheme than the inventory.
 mod schemes;
 
@@ -19,7 +23,7 @@ use crate::answers::Answers;
 use crate::observed::Observed;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Host, Machine, Member};
+use etcd_facts::{Cluster, Host, Machine, Member, Part};
 use std::collections::BTreeMap;
 
 /// The unit of a member.
@@ -66,11 +70,22 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
         if check.is_unmanaged() {
             continue;
         }
-        problems.extend(check.foreign(purpose));
+        if let Some(problem) = check.relocated() {
+            // All other facts are those of the wrong directory.
+            problems.push(problem);
+            continue;
+        }
+        let instances = check.foreign(purpose);
+        if purpose == Purpose::Remove && instances.is_empty() && !check.uses_http() {
+            problems.extend(paths::unwritable(check.member, check.seen, &[Part::Unit]));
+        }
+        problems.extend(instances);
         if purpose == Purpose::Upgrade {
             problems.extend(check.shared_executable());
+            problems.extend(paths::unwritable(check.member, check.seen, &[Part::Release]));
         }
         if purpose != Purpose::Remove {
+            problems.extend(paths::closed(&check.member.host, check.seen));
             problems.extend(check.changed_by_drop_ins());
         }
         if purpose == Purpose::Repair {
@@ -114,7 +129,8 @@ pub(crate) fn warnings(
     others: &BTreeMap<&str, Observed>,
 ) -> Vec<String> {
     let unsaved = not_saved(cluster, seen.iter().chain(others));
-    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(unsaved).collect()
+    let exposed = seen.iter().filter_map(|(host, seen)| paths::exposed(host, seen));
+    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(exposed).chain(unsaved).collect()
 }
 
 /// Hosts without scheduled backups in a cluster that has them elsewhere, such as the host of a new member.

@@ -154,6 +154,9 @@ fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
             findings.problems.push(unmanaged);
             continue;
         }
+        if whole.is_some() {
+            findings.problems.extend(crate::hosts::paths::all_closed(&planner.seen));
+        }
         match whole {
             Some(Operation::Start) => planner.start(&mut maintenance, findings),
             Some(_) => planner.stop(&request.hosts, &mut maintenance, findings),

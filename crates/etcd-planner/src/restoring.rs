@@ -137,6 +137,7 @@ pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
     let seen = read(cluster, &observed, findings);
     findings.problems.extend(hosts::one_machine(&observed));
     findings.problems.extend(hosts::problems(cluster, &seen, Purpose::Repair));
+    findings.problems.extend(hosts::paths::all_unwritable(cluster, &seen, &[etcd_facts::Part::Restore]));
     let mut notes = BTreeMap::new();
     for (host, seen) in &seen {
         match note::read(seen.restore.as_ref()) {

@@ -21,6 +21,8 @@ mod migration;
 mod names;
 /// Passwords that may not be set or written.
 mod passwords;
+/// Files of others.
+mod paths;
 /// The name that members require of each other.
 mod peers;
 /// The result of the module.
@@ -45,7 +47,7 @@ use crate::restoring::under_way;
 use crate::room;
 use crate::steps::StepList;
 pub(crate) use action::Action;
-use etcd_advice::{Findings, Refusal, refusal};
+use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Force, Member, Rotation, Steps};
 pub(crate) use result::run;
 use serde::Serialize;
@@ -163,6 +165,16 @@ pub(crate) fn plan(
         let planner = ClusterStart::new(cluster, observed, outside, scope.unique, findings);
         let purpose = if starts { Purpose::Converge } else { Purpose::Configure };
         findings.problems.extend(hosts::problems(cluster, &planner.seen, purpose));
+        let mut of_hosts = findings.problems.iter().skip(before);
+        if of_hosts.any(|problem| problem.code == Code::DirectoryChanged) {
+            // The members would seem to have lost their data.
+            plan.refuses = true;
+            continue;
+        }
+        // The files of another instance or installer are part of the refusal about that.
+        if !findings.problems.iter().skip(before).any(is_instance) {
+            findings.problems.extend(planner.unwritable(scope));
+        }
         plan.refuses |= findings.problems.len() > before;
         if starts && planner.instances().next().is_some() {
             if planner.cleans() { &mut replaced } else { &mut kept }.push(cluster.name.as_str());
@@ -240,6 +252,10 @@ pub(crate) fn plan(
         plan.summary = planners.iter().flat_map(|planner| planner.summary(scope, &plan.steps)).collect();
     }
     plan
+}
+
+fn is_instance(problem: &Refusal) -> bool {
+    matches!(problem.code, Code::ForeignInstance | Code::NotTakenOver | Code::PlainHttp)
 }
 
 /// The next round. With `regroups`, it is this one again, with other members that keep http.

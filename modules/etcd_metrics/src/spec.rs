@@ -16,6 +16,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("member", Kind::Dict, &["The settings of the member, as M(quorum.etcd.etcd_inventory) returns them in C(monitoring.members)."]),
         Opt::new("metrics_dir", Kind::Path, &["The directory of the textfile collector. By default that of the running node_exporter."]),
         Opt::new("node_exporter", Kind::Str, &["The address and port at which node_exporter has to serve the metrics. Without it, that is not checked."]),
+        Opt::new("foreign_files", Kind::Str, &["With V(refuse), the task fails instead of replacing a file or unit without the mark of this collection. With V(backup), that is replaced, and kept as C(NAME.TIME~)."])
+            .choices(&["refuse", "backup"])
+            .default(Default::Str("refuse")),
         Opt::new("root_password", Kind::Str, &["The password of etcd's user root. It is written only beside a member that another installer has set up."]).no_log(),
     ],
     fragments: &[],

@@ -31,6 +31,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             &["With V(false), only existing jobs are updated: their certificates, TLS, and O(targets_dir)."],
         )
         .default(Default::Bool(true)),
+        Opt::new("foreign_files", Kind::Str, &["With V(refuse), the task fails instead of replacing a file or unit without the mark of this collection. With V(backup), that is replaced, and kept as C(NAME.TIME~)."])
+            .choices(&["refuse", "backup"])
+            .default(Default::Str("refuse")),
         Opt::new("timeout", Kind::Int, &["Seconds to wait for the targets, in addition to one scrape interval."])
             .default(Default::Int(60)),
     ],

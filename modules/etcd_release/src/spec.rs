@@ -26,9 +26,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("packages", Kind::List(&Kind::Str), &["The packages to install instead of an archive. With C(apt-get) and C(zypper), a version can follow the name, as in V(etcd-server=3.5.16*). V([etcd-server, etcd-client]) stands for V(etcd) with C(dnf), and for V(etcd), V(etcdctl) and V(etcdutl) with C(zypper). Packages with an etcd before 3.4 are refused."]),
         Opt::new("version", Kind::Str, &["The requested version, such as V(3.6.14), or its series, such as V(3.6). The task fails for an archive or packages of another version. By default, that of the archive or the packages."]),
         Opt::new("sha256", Kind::Str, &["The SHA-256 of O(archive), in hexadecimal. The task fails for another one."]),
-        Opt::new("directory", Kind::Path, &["The directory of all releases. Each has a subdirectory with its version, and the link C(current) points to the current one."])
+        Opt::new("directory", Kind::Path, &["The directory of all releases. Each has a subdirectory with its version, and the link C(current) points to the current one. The task fails if another user than root can change it, a directory above it, or O(bin_dir)."])
             .default(Default::Str("/opt/etcd")),
-        Opt::new("bin_dir", Kind::Path, &["The directory with links to the executables of the current release. They replace files of the same names."])
+        Opt::new("bin_dir", Kind::Path, &["The directory with links to the executables of the current release. They replace files of the same names, which are kept as C(NAME.TIME~)."])
             .default(Default::Str("/usr/local/bin")),
         Opt::new("binary", Kind::Str, &["The etcd executable that members use. A name is looked up in the usual directories. The task fails if that is not the installed release."])
             .default(Default::Str("etcd")),

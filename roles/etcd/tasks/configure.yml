@@ -7,6 +7,7 @@
       _etcd_this.restriction.config if _etcd_restricts else {}, recursive=true) }}
     group: "{{ _etcd_member.configuration.group }}"
     files: "{{ _etcd_member.configuration.files | rejectattr('path', 'in', _etcd_this.keeps) | list + _etcd_deleted }}"
+    foreign_files: "{{ _etcd_this.foreign_files }}"
     root_password: "{{ _etcd_parsed_root_password }}"
     etcd_binary: "{{ _etcd_member.configuration.etcd_binary }}"
     translate: "{{ _etcd_member.configuration.translate }}"

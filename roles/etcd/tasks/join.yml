@@ -31,6 +31,7 @@
         directories: "{{ _etcd_this.schedules.directories }}"
         files: "{{ _etcd_this.schedules.files + ([_etcd_credentials_file] if 'etcd-backup.timer' in _etcd_this.schedules.units else []) }}"
         units: "{{ _etcd_this.schedules.units }}"
+        foreign_files: "{{ _etcd_foreign_files }}"
       when: _etcd_this.schedules is truthy
 
     - name: Promote the member once it is in sync

@@ -4,6 +4,7 @@
     directories:
       - {path: "{{ _etcd_parsed_targets_dir }}", mode: '0755', preserve: true}
     files: "{{ _etcd_inventory.targets }}"
+    foreign_files: "{{ 'backup' if 'overwrite' in _etcd_member.forced else 'keep' }}"
   # A loop on one host, because with run_once an unreachable host would end the run for all.
   loop: "{{ groups.infra if inventory_hostname == ansible_play_batch[0] else [] }}"
   delegate_to: "{{ item }}"

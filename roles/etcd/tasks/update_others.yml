@@ -6,6 +6,7 @@
     merge: true
     group: etcd
     files: "{{ _etcd_inventory.hosts[item.host].dependents }}"
+    foreign_files: keep
   vars:
     _etcd_peers: "{{ _etcd_inventory.clusters[item.cluster] }}"
   # A loop on one host, because with run_once an unreachable host would end the run for all.

@@ -4,6 +4,7 @@
     directories: "{{ _etcd_backup_directories }}"
     files: "{{ _etcd_backup_files + ([_etcd_password_file] if inventory_hostname in _etcd_backup_checked.unmanaged else []) }}"
     root_password: "{{ _etcd_parsed_root_password if inventory_hostname in _etcd_backup_checked.unmanaged else omit }}"
+    foreign_files: "{{ _etcd_foreign_files }}"
     units: [etcd-backup.timer, etcd-drill.timer]
     schedules:
       etcd_backup_schedule: "{{ _etcd_parsed_backup_schedule }}"

@@ -4,7 +4,7 @@
 # The directory for metrics must exist already.
 _etcd_backup_directories:
   - {path: /etc/etcd, preserve: true}
-  - {path: /var/lib/etcd-backup}
+  - {path: /var/lib/etcd-backup, preserve: true}
   - {path: "{{ _etcd_parsed_backup_dir }}", mode: '0700'}
 
 _etcd_backup_config:

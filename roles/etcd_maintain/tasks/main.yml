@@ -36,15 +36,27 @@
       ansible.builtin.import_tasks: plan.yml
       tags: &maintains [etcd_defrag, etcd_compact, etcd_disarm, etcd_move_leader, etcd_stop, etcd_start]
 
-    # Before anything else changes, because a schedule that is not valid is refused. The next run writes it to hosts that cannot be reached.
-    - name: Schedule defragmentation
-      quorum.etcd.etcd_conf:
+    # Before anything else changes, because a schedule that is not valid is refused, and so are units of others.
+    - name: Check that all hosts can get the schedule
+      quorum.etcd.etcd_conf: &schedule
         directories: "{{ [{'path': '/etc/etcd', 'preserve': true}] if _etcd_maintain_is_guest else [] }}"
         files: "{{ _etcd_maintain_program + _etcd_maintain_files + _etcd_maintain_metrics + ([_etcd_password_file] if _etcd_maintain_is_guest else []) }}"
         root_password: "{{ _etcd_parsed_root_password if _etcd_maintain_is_guest else omit }}"
+        foreign_files: "{{ _etcd_foreign_files }}"
         units: [etcd-defrag.timer]
         schedules:
           etcd_defrag_schedule: "{{ _etcd_parsed_defrag_schedule }}"
+      check_mode: true
+      diff: false
+      changed_when: false
+      when: _etcd_parsed_defrag_schedule is truthy and not ansible_check_mode
+      any_errors_fatal: true
+      ignore_unreachable: true
+      tags: [etcd_maintain_conf]
+
+    # The next run writes it to hosts that cannot be reached.
+    - name: Schedule defragmentation
+      quorum.etcd.etcd_conf: *schedule
       ignore_unreachable: true
       tags: [etcd_maintain_conf]
 

@@ -18,7 +18,9 @@
       node_exporter: "{{ _etcd_monitor_own.node_exporter | default(omit, true) }}"
       metrics_dir: "{{ _etcd_parsed_backup_metrics_dir }}"
       root_password: "{{ _etcd_parsed_root_password }}"
+      foreign_files: "{{ _etcd_foreign_files }}"
     quorum.etcd.etcd_monitor:
+      foreign_files: "{{ _etcd_foreign_files }}"
       clusters: "{{ _etcd_inventory.monitoring.clusters }}"
       targets: "{{ _etcd_inventory.targets }}"
       targets_dir: "{{ _etcd_parsed_targets_dir }}"

@@ -11,6 +11,7 @@
       quorum.etcd.etcd_conf:
         config_state: absent
         files: "{{ _etcd_remove_files }}"
+        foreign_files: "{{ _etcd_foreign_files }}"
         units: [etcd-backup.timer, etcd-drill.timer, etcd-defrag.timer]
         directories:
           - {path: /etc/etcd, state: absent}

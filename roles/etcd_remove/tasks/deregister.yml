@@ -3,6 +3,7 @@
 - name: Remove the members' scrape targets
   quorum.etcd.etcd_conf:
     files: "{{ _etcd_remove_plan.targets }}"
+    foreign_files: keep
   loop: "{{ _etcd_remove_this.monitors }}"
   delegate_to: "{{ item }}"
   # A monitoring host may be down for a while, and the removal does not wait for it.

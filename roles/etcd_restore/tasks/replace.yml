@@ -4,6 +4,7 @@
   quorum.etcd.etcd_conf:
     directories: "{{ _etcd_restore_directories }}"
     files: "{{ _etcd_restore_this.files.stop }}"
+    foreign_files: "{{ _etcd_foreign_files }}"
   when: "'record' in _etcd_restore_steps"
 
 - name: Stop all members

@@ -3,6 +3,7 @@
   quorum.etcd.etcd_conf:
     directories: "{{ _etcd_restore_directories }}"
     files: "{{ _etcd_restore_this.files.start }}"
+    foreign_files: "{{ _etcd_foreign_files }}"
 
 # A member that reports a wrong password does serve.
 - name: Start the members and wait until they serve

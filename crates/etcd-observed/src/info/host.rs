@@ -14,7 +14,7 @@ use etcd_host::files::read_parsed;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Files, Started};
 use etcd_host::systemd::{self, Unit};
-use etcd_host::{mounts, programs};
+use etcd_host::{mark, mounts, programs};
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -59,6 +59,7 @@ pub(crate) fn observe(params: &Params) -> Host {
         wal_dir: params.wal_dir.as_deref(),
         config_file: &params.config_file,
         runtime_dir: &params.runtime_dir,
+        binary: binary.as_deref(),
     };
     let facts = etcd_host::facts::observe(&wanted, &unit);
     let (data, own) = (params.data(), Own::observe(params));
@@ -170,7 +171,7 @@ fn runs(pid: u32, binary: &Path) -> bool {
 fn backups(directory: &Path, config: &Path) -> Option<Backups> {
     let read = |name: &str| serde_json::from_slice(&std::fs::read(directory.join(name)).ok()?).ok();
     let last = |status: &Status<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
-    let Some(backup) = read("status.json") else { return config.exists().then(Backups::default) };
+    let Some(backup) = read("status.json") else { return mark::is_ours(config).then(Backups::default) };
     let backup: Status<Value> = backup;
     let drill: Option<Status<Value>> = read("drill.json");
     Some(Backups {

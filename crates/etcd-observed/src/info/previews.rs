@@ -55,7 +55,8 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
         let all = facts.certificate_request.get_or_insert(CertificateRequest { needed: false, error: None });
         all.needed |= request.needed;
         all.error = all.error.take().or(request.error);
-        warnings.extend(more);
+        // The run creates the user etcd before it writes the files.
+        warnings.extend(more.into_iter().filter(|warning| !warning.starts_with(etcd_pki::NO_OWNER)));
     }
     warnings
 }

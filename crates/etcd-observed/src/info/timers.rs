@@ -1,6 +1,7 @@
 //! The jobs that are scheduled on the host, and the state of their units.
 
 use etcd_facts::{Job, Timer};
+use etcd_host::mark;
 use etcd_host::systemd::{self, Unit};
 use std::path::Path;
 
@@ -17,12 +18,15 @@ const JOBS: [(Job, &str, &str, bool); 4] = [
     (Job::Metrics, "etcd-metrics", "metrics.json", true),
 ];
 
-/// The jobs that have a timer, or had one. Their settings are beside the member's configuration file.
+/// The jobs that have a timer of ours, or had one. Their settings are beside the member's configuration file.
 pub(crate) fn observe(config_file: &Path) -> Vec<Timer> {
     let mut timers = Vec::new();
     for (job, name, settings, implies_timer) in JOBS {
         let (timer, settings) = (format!("{name}.timer"), config_file.with_file_name(settings));
-        if !(Path::new(UNITS).join(&timer).exists() || implies_timer && settings.exists()) {
+        let file = Path::new(UNITS).join(&timer);
+        // A mask has no mark, but the service beside it has.
+        let is_masked = file.is_symlink() && mark::is_ours(&file.with_extension("service"));
+        if !(mark::is_ours(&file) || is_masked || implies_timer && mark::is_ours(&settings)) {
             continue;
         }
         let missing = [Path::new(PROGRAM), &settings].into_iter().filter(|path| !path.exists());

@@ -1,11 +1,13 @@
 //! Applies the steps of a plan.
 
+use crate::release::observe::Entry;
 use crate::release::params::Params;
 use crate::release::steps::Step;
 use crate::release::user;
 use ansible_protocol::Failure;
 use etcd_config::version::Version;
 use etcd_host::files::{parent, sync_dir};
+use etcd_host::mark;
 use etcd_host::release::{CURRENT, create, link};
 use etcd_host::storage::in_order;
 use std::fs::rename;
@@ -41,8 +43,11 @@ fn carry_out(step: &Step, params: &Params, stage: &Path) -> io::Result<()> {
         }
         // A relative link is valid wherever the directory is mounted.
         Step::Switch { to, .. } => link(Path::new(&known(*to)?.to_string()), &directory.join(CURRENT)),
-        Step::Link { path, to, .. } => {
+        Step::Link { path, to, former } => {
             create(parent(path))?;
+            if *former != Entry::Missing {
+                mark::keep(path)?;
+            }
             link(to, path)
         }
         Step::Remove(version) => {

@@ -3,8 +3,9 @@
 use crate::release::params::{Asked, Params, State};
 use crate::release::{archive, user};
 use etcd_config::version::Version;
-use etcd_host::programs;
+use etcd_facts::Obstruction;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
+use etcd_host::{access, programs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -29,6 +30,8 @@ pub(crate) struct Observed {
     pub(crate) named: Option<Version>,
     /// What needs the release to remove.
     pub(crate) users: Vec<String>,
+    /// What another user than root can change of the releases, and of the directories on the way.
+    pub(crate) exposed: Vec<Obstruction>,
 }
 
 /// An entry of a directory.
@@ -72,6 +75,7 @@ pub(crate) fn observe(params: &Params) -> Observed {
         current,
         links: PROGRAMS.into_iter().map(|name| (name, Entry::at(&params.bin_dir.join(name)))).collect(),
         used: programs::used(&params.binary, &params.bin_dir),
+        exposed: access::exposed_releases(&Releases { directory: directory.clone(), bin_dir: params.bin_dir.clone() }),
         has_user: user::exists(&params.user),
         named: params.archive.as_deref().filter(|_| params.version.is_none()).and_then(archive::named_version),
         users: removed.and_then(Asked::version).map(|version| users(params, version)).unwrap_or_default(),

@@ -6,6 +6,7 @@ use crate::release::params::{Asked, Params, State};
 use crate::release::steps::Step;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_config::version::Version;
+use etcd_host::access;
 use etcd_host::release::{CURRENT, PROGRAMS};
 
 /// The first release with etcdutl.
@@ -44,6 +45,9 @@ pub(crate) fn plan(params: &Params, observed: &Observed, unpacked: Option<&Relea
     }
     if params.state == State::Absent {
         return remove(params, observed);
+    }
+    if let Some(exposed) = access::exposed_refusal("this host", &Vec::from_iter(&observed.exposed)) {
+        return Err(refusal(format!("nothing was installed: {exposed}")).with("refusals", [exposed]));
     }
     let mut plan = Plan::default();
     if params.state == State::Present && !observed.has_user {

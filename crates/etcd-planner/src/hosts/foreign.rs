@@ -190,7 +190,7 @@ fn endpoint(settings: &Settings) -> Option<&str> {
     urls.iter().find(|url| url.starts_with("http://")).or(urls.first()).map(String::as_str)
 }
 
-fn is_in_unit(process: &EtcdProcess) -> bool {
+pub(super) fn is_in_unit(process: &EtcdProcess) -> bool {
     process.unit.as_deref() == Some(UNIT)
 }
 

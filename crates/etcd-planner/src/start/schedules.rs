@@ -5,7 +5,8 @@
 use super::ClusterStart;
 use crate::observed::Observed;
 use ansible_protocol::Object;
-use etcd_facts::Member;
+use etcd_facts::{Member, Part};
+use etcd_host::mark;
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
@@ -17,6 +18,9 @@ pub(crate) struct Schedules {
     files: Vec<Value>,
     /// The timers.
     pub(super) units: Vec<String>,
+    /// What the files belong to.
+    #[serde(skip)]
+    pub(super) parts: Vec<Part>,
 }
 
 impl ClusterStart<'_> {
@@ -35,6 +39,7 @@ impl ClusterStart<'_> {
                 schedules.add_directories(&settings);
             }
             schedules.files.push(file);
+            schedules.parts.extend(mark::part(path));
             let name = path.file_name().unwrap_or_default().to_string_lossy();
             schedules.units.extend(name.ends_with(".timer").then(|| name.into_owned()));
         }

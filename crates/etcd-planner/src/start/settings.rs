@@ -22,6 +22,8 @@ pub(crate) struct Settings {
     version: Option<String>,
     /// Paths that stay as they are: directories on a missing disk, and a password that the cluster does not have.
     keeps: Vec<String>,
+    /// What happens to files of others.
+    foreign_files: &'static str,
     /// The record of its former member.
     deletes: Vec<File>,
     /// Whether its member accepts only members on its peer port.
@@ -95,6 +97,7 @@ impl ClusterStart<'_> {
             token: self.token.clone(),
             version: installed.or_else(|| member.version.clone().filter(|_| scope.check_mode || !scope.steps.install)),
             keeps: directories.chain(passwords::is_kept(seen, scope).then(|| PASSWORD_FILE.to_owned())).collect(),
+            foreign_files: self.foreign_files(member, seen, scope),
             deletes: Vec::from_iter(forgets.then(|| File::absent(MEMBER_RECORD))),
             restriction: self.restriction(member, seen, scope),
             replaces: hosts::replaced(member, seen),

@@ -2,6 +2,8 @@
 
 #![expect(clippy::unwrap_used, reason = "test helpers")]
 
+/// Files that the collection has not written.
+mod foreign;
 /// Interrupted runs.
 mod killed;
 /// Merging keys into the existing configuration.

@@ -136,6 +136,24 @@ fn files_of_earlier_installations_are_replaced() {
     assert!(done["actions"].as_array().unwrap().contains(&json!(replaced)), "{done}");
     assert_eq!(fs::read_link(host.path("bin/etcdctl")).unwrap(), host.path("opt/etcd/current/etcdctl"));
     assert_eq!(host.version(), "3.6.14");
+    let mut copies: Vec<PathBuf> = fs::read_dir(host.path("bin")).unwrap().map(|entry| entry.unwrap().path()).collect();
+    copies.retain(|path| path.to_string_lossy().ends_with('~'));
+    copies.sort();
+    assert_eq!(fs::read_to_string(&copies[0]).unwrap(), "old");
+    assert_eq!(fs::read_link(&copies[1]).unwrap(), PathBuf::from("/nonexistent/etcdctl"));
+}
+
+#[test]
+fn nothing_is_unpacked_where_another_user_could_change_it() {
+    etcd_testbed::require_root();
+    let host = Host::new();
+    fs::create_dir_all(host.path("opt/etcd")).unwrap();
+    std::os::unix::fs::chown(host.path("opt/etcd"), Some(65534), None).unwrap();
+    let archive = host.path("etcd.tar.gz");
+    pack(&archive, "etcd-v3.6.14-linux-amd64", &script("3.6.14"));
+    let failure = host.run(&json!({ "archive": archive, "state": "staged" })).unwrap_err();
+    assert_eq!(failure.details["refusals"][0]["code"], "exposed_program");
+    assert_eq!(fs::read_dir(host.path("opt/etcd")).unwrap().count(), 0);
 }
 
 #[test]

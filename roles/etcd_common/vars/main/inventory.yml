@@ -11,5 +11,7 @@ _etcd_inventory: "{{ undef(hint=_etcd_not_inspected) }}"  # noqa: var-naming[no-
 _etcd_member: "{{ _etcd_inventory.hosts[inventory_hostname] }}"  # noqa: var-naming[no-role-prefix]
 _etcd_peers: "{{ _etcd_inventory.clusters[_etcd_parsed_cluster] }}"  # noqa: var-naming[no-role-prefix]
 _etcd_certificate: "{{ _etcd_member.certificate }}"  # noqa: var-naming[no-role-prefix]
+# What happens to files that the collection has not written.
+_etcd_foreign_files: "{{ 'backup' if 'overwrite' in _etcd_member.forced else 'refuse' }}"  # noqa: var-naming[no-role-prefix]
 # The cluster's first host in this run, or this batch of it.
 _etcd_first: "{{ _etcd_peers.hosts | select('in', ansible_play_batch) | first | default('') }}"  # noqa: var-naming[no-role-prefix]

@@ -31,6 +31,8 @@ mod members;
 mod moved;
 /// Inventories as people type them.
 mod notations;
+/// Files of others, and the directories on the way.
+mod paths;
 /// The calls that each playbook makes.
 mod playbooks;
 /// Reads recordings.

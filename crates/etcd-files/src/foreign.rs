@@ -1,0 +1,108 @@
+//! Protects the files and units of others, wherever a task would write or remove one.
+
+use crate::apply::Backups;
+use crate::disk::{Disk, Entry};
+use crate::params::{Attributes, Wanted, WantedFile};
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_facts::{ForeignFile, Found, Part};
+use etcd_host::{access, mark};
+use serde::{Deserialize, Serialize};
+
+/// What happens to a file without the collection's mark: the option `foreign_files`.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Policy {
+    /// It is treated like any other, because the task is the user's and names it.
+    Replace,
+    /// The task fails instead of replacing it.
+    #[default]
+    Refuse,
+    /// It stays, with a warning.
+    Keep,
+    /// It is replaced, and a copy is kept.
+    Backup,
+}
+
+/// The files of others among those of a task.
+#[derive(Debug, Default)]
+pub(crate) struct Foreign {
+    refused: Vec<ForeignFile>,
+    kept: Vec<ForeignFile>,
+    replaced: Vec<ForeignFile>,
+}
+
+impl Foreign {
+    /// Finds them, and takes those that stay out of the desired state.
+    pub(crate) fn sort_out(desired: &mut Wanted, policy: Policy) -> Self {
+        let mut foreign = Self::default();
+        desired.files.retain_mut(|file| foreign.admits(file, policy));
+        desired.config.take_if(|file| !foreign.admits(file, policy));
+        foreign
+    }
+
+    fn admits(&mut self, file: &mut WantedFile, policy: Policy) -> bool {
+        let Some(found) = mark::foreign(&file.path) else { return true };
+        // A removal has no reason to touch a job of others. It needs the member's files gone.
+        let is_needed = file.present.is_some() || matches!(mark::part(&file.path), Some(Part::Unit | Part::Config));
+        match policy {
+            Policy::Replace => return true,
+            Policy::Backup if is_needed => {
+                // It may have passwords.
+                (file.backup, file.sensitive) = (true, true);
+                self.replaced.push(found);
+                return true;
+            }
+            Policy::Refuse if file.present.is_some() => self.refused.push(found),
+            Policy::Backup | Policy::Refuse | Policy::Keep => self.kept.push(found),
+        }
+        false
+    }
+
+    /// Lets the plan replace links like files.
+    pub(crate) fn unlink(&self, disk: &mut Disk) {
+        for found in self.replaced.iter().filter(|found| found.path.is_symlink()) {
+            let attributes = Attributes { uid: 0, gid: 0, mode: 0o777 };
+            disk.entries.insert(found.path.clone(), Entry::File(attributes, found.to_string().into_bytes().into()));
+        }
+    }
+
+    /// Whether the unit is one of others, which is neither enabled, started, disabled nor stopped.
+    pub(crate) fn has_unit(&self, name: &str) -> bool {
+        self.kept.iter().any(|found| found.path.ends_with(name))
+    }
+
+    /// Fails if a file may not be replaced.
+    pub(crate) fn refuse(&self) -> Result<(), Failure> {
+        refused(mark::refusal("this host", &Vec::from_iter(&self.refused)))
+    }
+
+    /// Says what stays, and where the copies are.
+    pub(crate) fn warnings(&self, copies: &Backups) -> Vec<String> {
+        let kept = self.kept.iter().map(|found| match &found.found {
+            Found::Hidden(unit) => unit.display().to_string(),
+            _ => found.to_string(),
+        });
+        let kept = kept.map(|what| format!("{what} stays as it is, because quorum.etcd has not written it"));
+        let replaced = self.replaced.iter().filter_map(|found| {
+            Some(format!(
+                "quorum.etcd had not written {}: its copy is {}",
+                found.path.display(),
+                copies.get(&found.path)?.display()
+            ))
+        });
+        kept.chain(replaced).collect()
+    }
+}
+
+/// Refuses to install timers, which run the collection's executable as root, if another user could replace that.
+pub(crate) fn refuse_exposed(desired: &Wanted) -> Result<(), Failure> {
+    let programs =
+        desired.files.iter().filter(|file| file.present.is_some() && mark::part(&file.path) == Some(Part::Program));
+    let exposed: Vec<_> = programs.flat_map(|file| access::exposed(&file.path)).collect();
+    refused(access::exposed_refusal("this host", &Vec::from_iter(&exposed)))
+}
+
+fn refused(refusal: Option<etcd_advice::Refusal>) -> Result<(), Failure> {
+    let Some(refusal) = refusal else { return Ok(()) };
+    Err(Failure::new(ErrorKind::Conflict, format!("nothing was written: {refusal}")).with("refusals", [refusal]))
+}

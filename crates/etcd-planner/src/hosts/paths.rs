@@ -1,0 +1,65 @@
+//! Checks the paths of the parts that a run writes or starts: files of others, closed directories, and who can change root's programs.
+
+use crate::observed::Observed;
+use etcd_advice::Refusal;
+use etcd_facts::{Cluster, Force, ForeignFile, Found, Member, Obstruction, Part};
+use etcd_host::release::Releases;
+use etcd_host::{access, mark};
+use std::collections::BTreeMap;
+
+/// Refuses to write these parts on a host.
+pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -> Vec<Refusal> {
+    let (host, paths) = (&member.host, &observed.host.paths);
+    let foreign: Vec<&ForeignFile> =
+        of(&paths.foreign, parts).filter(|file| !is_asked(member, observed, file)).collect();
+    // Only root's timers run the collection's executable as root.
+    let has_timer = [Part::Backup, Part::Drill, Part::Defrag, Part::Metrics].iter().any(|job| parts.contains(job));
+    let release = Vec::from_iter(parts.contains(&Part::Release).then_some(Part::Release));
+    let for_root = [release.clone(), Vec::from_iter(has_timer.then_some(Part::Program))].concat();
+    let exposed: Vec<&Obstruction> = of(&paths.exposed, &for_root).collect();
+    let closed: Vec<&Obstruction> = of(&paths.closed, &release).collect();
+    // The remedy for an exposed directory opens it too.
+    let obstructed = access::exposed_refusal(host, &exposed).or_else(|| access::closed_refusal(host, &closed));
+    mark::refusal(host, &foreign).into_iter().chain(obstructed).collect()
+}
+
+/// The same for all hosts of a cluster.
+pub(crate) fn all_unwritable(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, parts: &[Part]) -> Vec<Refusal> {
+    let members = cluster.members.iter().filter_map(|member| Some((member, observed.get(member.host.as_str())?)));
+    members.flat_map(|(member, observed)| unwritable(member, observed, parts)).collect()
+}
+
+/// Whether the user has asked to replace the file. To ask for another release is to ask that for the executables that the member has now.
+fn is_asked(member: &Member, observed: &Observed, file: &ForeignFile) -> bool {
+    member.is_forced(Force::Overwrite) || file.found == Found::Program && uses_linked_path(observed)
+}
+
+/// Whether the member's etcd has the path of the link to the current release.
+fn uses_linked_path(observed: &Observed) -> bool {
+    let etcd = observed.unit_etcd.as_ref().map(|unit| &unit.binary).or(observed.binary.as_ref());
+    etcd == Some(&Releases::of_members().bin_dir.join("etcd"))
+}
+
+/// Refuses to start or stop a member whose user cannot reach its files.
+pub(crate) fn closed(host: &str, observed: &Observed) -> Option<Refusal> {
+    access::closed_refusal(host, &Vec::from_iter(of(&observed.host.paths.closed, &[Part::Unit])))
+}
+
+/// The same for all hosts of a cluster.
+pub(crate) fn all_closed(observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
+    observed.iter().filter_map(|(host, observed)| closed(host, observed)).collect()
+}
+
+/// The warning about a release that is installed already where another user can change it.
+pub(super) fn exposed(host: &str, observed: &Observed) -> Option<String> {
+    let paths = &observed.host.paths;
+    let is_linked =
+        uses_linked_path(observed) && of(&paths.foreign, &[Part::Release]).all(|file| !file.path.ends_with("etcd"));
+    access::exposed_refusal(host, &Vec::from_iter(of(&paths.exposed, &[Part::Release])))
+        .filter(|_| is_linked)
+        .map(String::from)
+}
+
+fn of<'a, T>(found: &'a [(Part, T)], parts: &[Part]) -> impl Iterator<Item = &'a T> {
+    found.iter().filter(|(part, _)| parts.contains(part)).map(|(_, found)| found)
+}

@@ -1,0 +1,69 @@
+//! Recognizes the inventory's own member if the inventory has another directory for its data or its log.
+
+use super::HostCheck;
+use super::foreign::is_in_unit;
+use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_facts::{DataState, Holds, Place, Settings};
+use etcd_host::programs::quoted;
+use std::path::{Path, PathBuf};
+
+impl HostCheck<'_> {
+    /// Refuses that, because no run moves data, and says how to move it.
+    pub(super) fn relocated(&self) -> Option<Refusal> {
+        let (host, member) = (&self.member.host, self.member);
+        let settings = self.own_settings()?;
+        let (old, new) = (settings.data_dir.as_path(), Path::new(&member.data_dir));
+        let old_log = log(old, settings.wal_dir.as_deref());
+        let new_log = log(new, member.wal_dir.as_deref().map(Path::new));
+        // The member's data is at the new place too: under another path, or as a copy made while it was stopped.
+        let has_arrived = self.seen.data.state == DataState::Member
+            && self.processes().all(|process| !is_in_unit(process) || process.place != Place::Elsewhere);
+        if has_arrived || (old == new && old_log == new_log) {
+            return None;
+        }
+        let mut moves = Vec::new();
+        let mut log_now = old_log.clone();
+        if old != new {
+            moves.push(format!("install -d {0} && mv -T {1} {0}/member", word(new), word(&old.join("member"))));
+            log_now = log(new, settings.wal_dir.as_deref());
+        }
+        if log_now != new_log {
+            moves.push(format!("install -d {0} && mv {1}/*.wal {0}", word(&new_log), word(&log_now)));
+        }
+        let (setting, old, new) = if old == new { ("wal-dir", &*old_log, &*new_log) } else { ("etcd_data", old, new) };
+        let occupied = setting == "etcd_data" && self.seen.data.state == DataState::Member;
+        let first = if occupied { format!("move the data in {} away, and ", new.display()) } else { String::new() };
+        let (old, new, moves) = (old.display(), new.display(), moves.join(" && "));
+        Some(refusal!(DirectoryChanged, host, converge = Playbook::Etcd.run().limit(host);
+            "{setting} of {host} has changed from {old} to {new}, and no run moves the data of member {}: set it back; or, for one \
+             member at a time and while the others serve, {first}run on its host: systemctl stop etcd && {moves}; then {converge}",
+            member.name))
+    }
+
+    /// The settings with which the member runs, or else is configured, if they lead to data.
+    fn own_settings(&self) -> Option<&Settings> {
+        let found = match self.processes().find(|process| is_in_unit(process)) {
+            Some(process) => {
+                let is_ours = process.config_file.as_deref() == Some(Path::new("/etc/etcd/etcd.conf"));
+                (is_ours && is_member(&process.holds)).then_some(process.settings.known()?)
+            }
+            None => {
+                let configured = self.facts.configured.known()?.as_ref()?;
+                is_member(&configured.holds).then_some(&configured.settings)
+            }
+        };
+        found.filter(|settings| settings.name == self.member.name && settings.data_dir.is_absolute())
+    }
+}
+
+fn is_member(holds: &Holds) -> bool {
+    matches!(holds, Holds::Member { .. })
+}
+
+fn log(data_dir: &Path, wal_dir: Option<&Path>) -> PathBuf {
+    wal_dir.map_or_else(|| data_dir.join("member/wal"), Path::to_owned)
+}
+
+fn word(path: &Path) -> String {
+    quoted(&path.to_string_lossy())
+}

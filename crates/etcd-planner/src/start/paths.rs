@@ -1,0 +1,38 @@
+//! The files that role `etcd` writes on each host, and whether it may.
+
+use super::{ClusterStart, Scope};
+use crate::hosts::paths;
+use crate::observed::Observed;
+use etcd_advice::Refusal;
+use etcd_facts::{Force, Member, Part};
+
+impl ClusterStart<'_> {
+    /// Refuses the hosts on which a step would replace something of others.
+    pub(super) fn unwritable(&self, scope: Scope<'_>) -> Vec<Refusal> {
+        let members = self.members_seen();
+        members.flat_map(|(member, seen)| paths::unwritable(member, seen, &self.parts(member, seen, scope))).collect()
+    }
+
+    fn parts(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Vec<Part> {
+        let steps = scope.steps;
+        let unpacks = steps.install && member.install_method == "archive" && self.installs(member, seen);
+        // That override permits it for the files of another instance.
+        let protects = !member.is_forced(Force::Foreign);
+        let parts = [
+            (Part::Unit, protects && (steps.conf || steps.launch)),
+            (Part::Config, protects && steps.conf),
+            (Part::Password, protects && steps.conf),
+            (Part::Program, protects && steps.conf),
+            (Part::Environment, protects && steps.env),
+            (Part::Release, unpacks),
+        ];
+        let jobs = self.schedules(member, seen).filter(|_| steps.member).map(|schedules| schedules.parts);
+        parts.into_iter().filter_map(|(part, due)| due.then_some(part)).chain(jobs.unwrap_or_default()).collect()
+    }
+
+    /// The option `foreign_files` for the member's own files. A package that the run installs may bring a configuration file.
+    pub(super) fn foreign_files(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> &'static str {
+        let is_asked = member.is_forced(Force::Overwrite) || member.is_forced(Force::Foreign);
+        if is_asked || scope.steps.install && self.installs(member, seen) { "backup" } else { "refuse" }
+    }
+}

@@ -1,0 +1,109 @@
+//! Files of others, closed and exposed directories, and directories that the inventory has changed.
+
+use crate::run::Run;
+use crate::verdict::{Verdict, says};
+use crate::{FIRST, SECOND};
+use etcd_advice::Code;
+use serde_json::{Value, json};
+
+/// The second host has these findings of one kind.
+fn with(run: &Run, kind: &str, found: &Value) -> Run {
+    run.edit(|host, facts| {
+        if host == SECOND {
+            facts["host"]["paths"] = json!({ "foreign": [], "closed": [], "exposed": [] });
+            facts["host"]["paths"][kind] = found.clone();
+        }
+    })
+}
+
+fn foreign(situation: &str, part: &str, path: &str, found: &str) -> Run {
+    with(&Run::on(situation), "foreign", &json!([[part, { "path": path, "found": found }]]))
+}
+
+fn obstructed(situation: &str, kind: &str, part: &str, path: &str) -> Run {
+    with(
+        &Run::on(situation),
+        kind,
+        &json!([[part, { "path": path, "uid": 105, "mode": 0o750, "to": format!("{path}/x") }]]),
+    )
+}
+
+fn from_archive(run: &Run) -> Run {
+    let archive = "https://example.com/etcd-v{version}.tar.gz";
+    run.set(json!({ "etcd_install_method": "archive", "etcd_archive": archive, "etcd_version": "3.6.17" }))
+}
+
+#[test]
+fn a_unit_of_others_stops_only_the_run_that_would_replace_it() {
+    let run = foreign("healthy", "backup", "/etc/systemd/system/etcd-backup.timer", "file");
+    run.backup().refused(
+        &[Code::ForeignFile],
+        &[
+            "192.0.2.12 has /etc/systemd/system/etcd-backup.timer, and quorum.etcd has not written it",
+            "-e etcd_force=overwrite",
+        ],
+    );
+    run.force("overwrite").backup().accepted();
+    run.converge().accepted();
+    run.force("in_use").remove().accepted();
+}
+
+#[test]
+fn the_files_of_a_member_are_checked_before_it_is_created_or_removed() {
+    let run = foreign("fresh", "environment", "/etc/profile.d/etcdctl.sh", "file");
+    run.converge().refused(&[Code::ForeignFile], &["/etc/profile.d/etcdctl.sh"]);
+    assert_eq!(run.force("overwrite").converge().accepted()["hosts"][SECOND]["foreign_files"], "backup");
+    let run = foreign("healthy", "unit", "/etc/systemd/system/etcd.service", "file");
+    run.force("in_use").remove().refused(&[Code::ForeignFile], &["/etc/systemd/system/etcd.service"]);
+}
+
+#[test]
+fn another_release_replaces_only_the_executables_of_the_member() {
+    let path = "/usr/local/bin/etcdctl";
+    let beside = |run: Run| run.edit(|_, facts| facts["binary"] = json!("/usr/local/bin/etcd"));
+    from_archive(&foreign("fresh", "release", path, "file")).converge().refused(&[Code::ForeignFile], &[path]);
+    from_archive(&foreign("healthy", "release", path, "program")).upgrade().refused(&[Code::ForeignFile], &[path]);
+    from_archive(&beside(foreign("healthy", "release", path, "file"))).upgrade().refused(&[Code::ForeignFile], &[path]);
+    from_archive(&beside(foreign("healthy", "release", path, "program"))).upgrade().accepted();
+}
+
+#[test]
+fn programs_of_root_are_not_installed_where_another_user_can_change_them() {
+    let run = obstructed("healthy", "exposed", "release", "/opt/etcd");
+    let remedy = "chown root:root /opt/etcd && chmod 755 /opt/etcd";
+    from_archive(&run)
+        .upgrade()
+        .refused(&[Code::ExposedProgram], &["/opt/etcd on 192.0.2.12 (owner 105, mode 0750)", remedy]);
+    run.backup().accepted();
+    let installed = run.edit(|_, facts| facts["binary"] = json!("/usr/local/bin/etcd"));
+    says(&installed.converge().accepted()["warnings"], &[remedy]);
+    let run = obstructed("healthy", "exposed", "program", "/usr/local/bin");
+    run.backup().refused(&[Code::ExposedProgram], &["/usr/local/bin on 192.0.2.12"]);
+}
+
+#[test]
+fn no_member_starts_or_stops_behind_a_closed_directory() {
+    let run = obstructed("healthy", "closed", "unit", "/data");
+    let fresh = obstructed("fresh", "closed", "unit", "/data");
+    for result in
+        [fresh.converge(), run.converge(), from_archive(&run).upgrade(), run.force("in_use").maintain("etcd_stop")]
+    {
+        result.refused(&[Code::ClosedDirectory], &["user etcd cannot enter /data on 192.0.2.12", "chmod a+x /data"]);
+    }
+}
+
+#[test]
+fn another_data_directory_is_a_changed_setting() {
+    let run = Run::on("healthy").set(json!({ "etcd_data": "/srv/etcd" })).limit(&[FIRST]).edit(|_, facts| {
+        facts["data"]["state"] = json!("absent");
+        facts["data"]["member_id"] = Value::Null;
+        facts["host"]["processes"]["known"][0]["place"] = json!("elsewhere");
+    });
+    let stopped = run.edit(|_, facts| facts["host"]["processes"]["known"] = json!([]));
+    for run in [run, stopped] {
+        run.converge().refused(&[Code::DirectoryChanged], &[
+            "etcd_data of 192.0.2.11 has changed from /data/etcd to /srv/etcd",
+            "systemctl stop etcd && install -d /srv/etcd && mv -T /data/etcd/member /srv/etcd/member; then ./etcd.yml -l 192.0.2.11",
+        ]);
+    }
+}
