@@ -35,6 +35,8 @@ plugin_routing:
       action_plugin: quorum.etcd.native
     etcd_diagnose:
       action_plugin: quorum.etcd.reading
+    etcd_firewall:
+      action_plugin: quorum.etcd.native
     etcd_info:
       action_plugin: quorum.etcd.reading
     etcd_inventory:

@@ -13,6 +13,7 @@ sections:
       - addresses
       - certificates
       - hardening
+      - hardened_hosts
       - backups
       - offsite
       - upgrades

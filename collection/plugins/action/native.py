@@ -188,9 +188,16 @@ class ActionModule(ActionBase):
 
     def script(self, stdin, end=RUN):
         """Runs COMMON and what follows it on the target."""
+        return self.pipe(self._script_line(end), stdin)
+
+    def script_from(self, path: str, end: str = RUN) -> object:
+        """The same, with a file of the target on standard input."""
+        return self._low_level_execute_command(f"{self._script_line(end)} <{shlex.quote(path)}")
+
+    def _script_line(self, end: str) -> str:
         digests = [f"{arch}={self.digest(arch)}" for arch in self.executables]
         line = shlex.join(["/bin/sh", "-c", (COMMON + end).strip().replace("\n", " "), "quorum.etcd", self.module, self.cache_dir, *digests])
-        return self.pipe(f"{self._compute_environment_string()} {line}".strip(), stdin)
+        return f"{self._compute_environment_string()} {line}".strip()
 
     def pipe(self, line, stdin):
         """Runs a command on the target, with that on its standard input."""

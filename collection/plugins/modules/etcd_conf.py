@@ -240,6 +240,20 @@ options:
       - Keep a copy of files that are changed or removed as C(NAME.TIME~), except of private keys.
     type: bool
     default: false
+  foreign_files:
+    description:
+      - >
+        What happens to a file, link or unit without the mark of this collection. With V(refuse), the task
+        fails before it writes anything. With V(keep), it stays, with a warning. With V(backup), it is
+        replaced, and kept as C(NAME.TIME~). With V(replace), it is treated like any other.
+      - Only V(replace) removes one, and V(backup) the unit and configuration of a member.
+    type: str
+    default: replace
+    choices:
+      - replace
+      - refuse
+      - keep
+      - backup
   restarts_follow:
     description:
       - >
@@ -551,6 +565,11 @@ def main():
             "backup": {
                 "type": "bool",
                 "default": False,
+            },
+            "foreign_files": {
+                "type": "str",
+                "default": "replace",
+                "choices": ["replace", "refuse", "keep", "backup"],
             },
             "restarts_follow": {
                 "type": "bool",

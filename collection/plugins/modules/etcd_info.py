@@ -302,7 +302,11 @@ etcd:
         that O(config_file) describes and what its data directory C(holds); C(members), the cluster's
         members by the data of this one, each with C(id), C(name) and C(peer_urls); C(owners), the C(count) and a
         C(sample) of the member's files that its user does not own; C(data_mount) and C(wal_mount), the mount
-        points that hold O(data_dir) and an O(wal_dir) outside of it.
+        points that hold O(data_dir) and an O(wal_dir) outside of it; C(paths), only if there are any, with
+        files of others where the roles write (C(foreign)), directories that the user etcd cannot enter
+        (C(closed)), and those above programs of root that another user can change (C(exposed)); with O(probe), an
+        active C(firewall) and the ports that may be C(open); C(untrusted), the programs that a running
+        fapolicyd denies.
       type: dict
       returned: success
     certificate:

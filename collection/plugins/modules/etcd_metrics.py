@@ -39,6 +39,16 @@ options:
         The address and port at which node_exporter has to serve the metrics. Without it, that is not
         checked.
     type: str
+  foreign_files:
+    description:
+      - >
+        With V(refuse), the task fails instead of replacing a file or unit without the mark of this
+        collection. With V(backup), that is replaced, and kept as C(NAME.TIME~).
+    type: str
+    default: refuse
+    choices:
+      - refuse
+      - backup
   root_password:
     description:
       - >
@@ -91,6 +101,11 @@ def main():
             },
             "node_exporter": {
                 "type": "str",
+            },
+            "foreign_files": {
+                "type": "str",
+                "default": "refuse",
+                "choices": ["refuse", "backup"],
             },
             "root_password": {
                 "type": "str",

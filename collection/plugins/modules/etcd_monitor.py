@@ -44,6 +44,16 @@ options:
       - "With V(false), only existing jobs are updated: their certificates, TLS, and O(targets_dir)."
     type: bool
     default: true
+  foreign_files:
+    description:
+      - >
+        With V(refuse), the task fails instead of replacing a file or unit without the mark of this
+        collection. With V(backup), that is replaced, and kept as C(NAME.TIME~).
+    type: str
+    default: refuse
+    choices:
+      - refuse
+      - backup
   timeout:
     description:
       - Seconds to wait for the targets, in addition to one scrape interval.
@@ -125,6 +135,11 @@ def main():
             "create": {
                 "type": "bool",
                 "default": True,
+            },
+            "foreign_files": {
+                "type": "str",
+                "default": "refuse",
+                "choices": ["refuse", "backup"],
             },
             "timeout": {
                 "type": "int",

@@ -496,6 +496,11 @@ other_members:
   type: list
   returned: O(state=start)
   elements: str
+firewalls:
+  description: "With O(state=start): the options of M(quorum.etcd.etcd_firewall), each with its C(host)."
+  type: list
+  returned: success
+  elements: str
 hosts:
   description: >
     The steps on each host, as booleans and with their data, such as files for

@@ -63,14 +63,15 @@ options:
     description:
       - >
         The directory of all releases. Each has a subdirectory with its version, and the link C(current)
-        points to the current one.
+        points to the current one. The task fails if another user than root can change it, a directory above
+        it, or O(bin_dir).
     type: path
     default: /opt/etcd
   bin_dir:
     description:
       - >
         The directory with links to the executables of the current release. They replace files of the same
-        names.
+        names, which are kept as C(NAME.TIME~).
     type: path
     default: /usr/local/bin
   binary:

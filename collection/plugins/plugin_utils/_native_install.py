@@ -9,6 +9,7 @@ import json
 import os
 import re
 import shlex
+from typing import Any
 
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _source_build
@@ -39,6 +40,10 @@ find "$c" -name ".new.*" -mmin +60 -exec rm -f {} + 2>/dev/null;
 others 3;
 now=$(stat -c "%d %i %s %z" "$f" 2>/dev/null); { [ -z "$now" ] || printf "%s\n" "$now" >"$seen"; } 2>/dev/null || rm -f "$seen";
 say ready
+"""
+# Follows COMMON.
+NOEXEC = r"""
+say noexec "$c, on the file system $(stat -c %m "$c" 2>/dev/null)"
 """
 ELSEWHERE = "set quorum_etcd_cache_dir to a directory that {user} can write and start programs from"
 REASONS = {
@@ -94,7 +99,7 @@ def run_nonetheless(action, done):
     if word:
         refuse(action, word, detail)
     if done["rc"] == 126:
-        refuse(action, "noexec", last_lines(action, done))
+        refuse(action, *answer(action.script_from(os.devnull, NOEXEC)))
     return done
 
 
@@ -137,7 +142,10 @@ def upload(action, arch):
 
 
 def run_from_files(action):
-    """The slow way: everything in the task's temporary directory, which is removed in any case."""
+    """The slow way: everything in the task's temporary directory, which is removed in any case.
+
+    The executable runs there, unless the user has named a cache directory, or the file system does not allow it.
+    """
     arch = (action._low_level_execute_command("uname -m", sudoable=False)["stdout"].split() or ["unknown"])[-1]
     arch = {"amd64": "x86_64", "arm64": "aarch64"}.get(arch, arch)
     if arch not in action.executables and action.sources:
@@ -154,9 +162,29 @@ def run_from_files(action):
         action._fixup_perms2([arguments], execute=False)
         action._fixup_perms2([tmp, executable])
         command = shlex.join([executable, action.module, arguments])
-        return action._low_level_execute_command(f"{action._compute_environment_string()} {command}".strip())
+        if not action.cache_dir:
+            done = action._low_level_execute_command(f"{action._compute_environment_string()} {command}".strip())
+            if done["rc"] != 126:
+                return done
+        return run_from_cache(action, executable, arguments)
     finally:
         action._remove_tmp_path(tmp, force=True)
+
+
+def run_from_cache(action: Any, executable: str, arguments: str) -> dict[str, Any]:
+    """Runs the scripts with files on the target as their standard input."""
+    done: dict[str, Any] = action.script_from(arguments)
+    if answer(done)[0] == "upload":
+        stored = answer(action.script_from(executable, PUT))
+        if stored[0] != "ready":
+            refuse(action, stored[0] or "write", stored[1])
+        done = action.script_from(arguments)
+    if done["rc"] == 126:
+        done = action.script_from(os.devnull, NOEXEC)
+    word, detail = answer(done)
+    if word:
+        refuse(action, word, detail)
+    return done
 
 
 def refuse(action, word, detail=""):

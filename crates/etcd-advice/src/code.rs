@@ -132,6 +132,10 @@ codes! {
             "etcd cannot create its log there";
         ClosedDirectory: Conflict, "a directory that the user `etcd` cannot enter, on the way to its data, its log or its executable",
             "the member would not start, or not start again";
+        PortClosed: Conflict, "a new member whose client port or peer port firewalld or ufw [closes](../guides/hardened_hosts.md#firewalls)",
+            "nobody could reach it; `etcd_firewall: true` opens the ports";
+        UntrustedProgram: Conflict, "a member whose programs [fapolicyd denies](../guides/hardened_hosts.md#fapolicyd)",
+            "it would not start, or not start again";
         ExposedProgram: Conflict, "installing a release or a timer below a directory that another user than root can change",
             "that user could replace a program that root runs";
         NotRoot: Conflict, "a run that is not root on the hosts",

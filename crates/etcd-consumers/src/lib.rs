@@ -123,6 +123,11 @@ impl Params {
         };
         let (certify, warnings) = match self.certificate {
             Some(options) => {
+                let files =
+                    consumer.certificate_files().zip(options.get("ca_certificate").and_then(|own| own.as_str()));
+                if let Some(problem) = files.and_then(|(files, own)| ownership::foreign_authority(&files, own)) {
+                    return Err(Failure::new(ErrorKind::Conflict, problem));
+                }
                 let found = etcd_pki::preview(options)?;
                 let needed = found.values["needed"].as_array().is_some_and(|needed| !needed.is_empty());
                 (found.changed || needed, found.warnings)

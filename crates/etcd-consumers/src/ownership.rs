@@ -40,6 +40,15 @@ pub(crate) fn is_shared(file: &Endpoints) -> bool {
     std::fs::read(&file.path).is_ok_and(|text| !is_ours(file, &String::from_utf8_lossy(&text)))
 }
 
+/// Why the certificate is not issued: the directory has the CA of others, and no certificate whose issuer `etcd_cert` could compare.
+pub(crate) fn foreign_authority([trusted, certificate, _]: &[PathBuf; 3], own: &str) -> Option<String> {
+    let text = std::fs::read_to_string(trusted).ok().filter(|text| !text.trim().is_empty() && !certificate.exists())?;
+    let is_own = !own.is_empty() && text.split_whitespace().all(|word| own.contains(word));
+    (!is_own).then(|| {
+        format!("{} is not the CA of this cluster, and would be replaced: move it away, or set another certificate.directory", trusted.display())
+    })
+}
+
 /// Why a file is not replaced, and what to do instead.
 pub(crate) fn refusal(file: &Endpoints) -> String {
     let instead = match file.format {
@@ -98,6 +107,16 @@ mod tests {
         }
         assert_eq!(run(&path, "template", "", "absent"), Ok(true));
         assert_eq!(directory.path().read_dir().unwrap().count(), 0);
+    }
+
+    #[test]
+    fn the_ca_of_others_is_not_replaced() {
+        let directory = tempfile::tempdir().unwrap();
+        let files = ["ca.crt", "client.crt", "client.key"].map(|name| directory.path().join(name));
+        assert_eq!(super::foreign_authority(&files, "ours"), None);
+        std::fs::write(&files[0], "theirs\n").unwrap();
+        assert!(super::foreign_authority(&files, "ours").unwrap().contains("ca.crt is not the CA of this cluster"));
+        assert_eq!(super::foreign_authority(&files, "ours\ntheirs\n"), None);
     }
 
     #[test]

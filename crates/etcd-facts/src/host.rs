@@ -1,6 +1,6 @@
 //! The facts of a host that are checked before anything is written on it. `etcd_info` returns them.
 
-use crate::{Fact, Paths};
+use crate::{Fact, Firewall, Paths, Untrusted};
 use serde::{Deserialize, Serialize};
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
@@ -34,6 +34,12 @@ pub struct Host {
     /// What is wrong with the paths that runs write to, and that etcd and root use.
     #[serde(default, skip_serializing_if = "Paths::is_empty")]
     pub paths: Paths,
+    /// Its firewalld or ufw, if one is active and the run asks about the member's ports.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub firewall: Option<Firewall>,
+    /// The programs that its fapolicyd denies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub untrusted: Option<Untrusted>,
 }
 
 /// The identity of a machine. Cloned machines share `id`, and containers share `boot` with their host. Two hosts are

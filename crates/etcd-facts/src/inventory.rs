@@ -154,6 +154,12 @@ pub struct Member {
     /// Whether `etcd_preflight` asks to check the host before it becomes a member.
     #[serde(default)]
     pub preflight: bool,
+    /// Whether `etcd_firewall` asks to open its ports.
+    #[serde(default)]
+    pub opens_firewall: bool,
+    /// Whether `etcd_sandbox` is false.
+    #[serde(default)]
+    pub unconfined: bool,
     /// The additional names and addresses in its certificate.
     pub cert_names: Vec<String>,
     /// The name that it requires in the certificates of its peers. `None` if the inventory has its own settings for those.

@@ -11,6 +11,8 @@ mod cluster;
 mod fact;
 /// The overrides of refusals.
 mod force;
+/// What a hardened host forbids.
+mod hardening;
 /// The facts of a host.
 mod host;
 /// The facts that `etcd_info` returns.
@@ -45,6 +47,7 @@ mod timer;
 pub use cluster::{Alarm, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage};
 pub use fact::Fact;
 pub use force::Force;
+pub use hardening::{Firewall, FirewallKind, Untrusted};
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
 pub use info::{
     Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log, Note, Unit,

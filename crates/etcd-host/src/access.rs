@@ -84,7 +84,10 @@ fn further_groups() -> Vec<u32> {
 #[must_use]
 pub fn exposed(to: &Path) -> Vec<Obstruction> {
     let end = to.canonicalize().ok();
-    way(to).filter(|(path, metadata)| is_exposed(path, metadata, end.as_ref() == Some(path))).map(|found| obstruction(found, to)).collect()
+    way(to)
+        .filter(|(path, metadata)| is_exposed(path, metadata, end.as_ref() == Some(path)))
+        .map(|found| obstruction(found, to))
+        .collect()
 }
 
 fn is_exposed(path: &Path, metadata: &Metadata, is_end: bool) -> bool {

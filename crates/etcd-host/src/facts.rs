@@ -17,8 +17,8 @@ pub(crate) mod settings;
 use crate::datadir::{self, DataDir};
 use crate::snapshot::{self, SavedMember};
 use crate::systemd::Unit;
-use crate::{access, files, mounts};
-use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Listed, Machine};
+use crate::{files, mounts};
+use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Listed, Machine, Paths};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -59,11 +59,9 @@ pub struct Wanted<'a> {
     pub config_file: &'a Path,
     /// The directory in which the unit keeps copies of the files that the process was started with.
     pub runtime_dir: &'a Path,
-    /// The executable, if it is installed.
-    pub binary: Option<&'a Path>,
 }
 
-/// Observes the host. Runs other programs only if it finds an etcd process that does not belong to `unit`.
+/// Observes the host, except for its paths, firewall and fapolicyd. Runs other programs only if it finds an etcd process that does not belong to `unit`.
 #[must_use]
 pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
     let inside = wanted.data_dir.join("member");
@@ -79,7 +77,9 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
         owners: owners::observe([inside].into_iter().chain(apart.map(Path::to_path_buf))).into(),
         data_mount: mounts::holding(wanted.data_dir).into(),
         wal_mount: apart.map(|wal| mounts::holding(wal).into()),
-        paths: access::observe(wanted.data_dir, wanted.wal_dir, wanted.binary),
+        paths: Paths::default(),
+        firewall: None,
+        untrusted: None,
     }
 }
 

@@ -12,8 +12,12 @@ pub mod datadir;
 pub mod exposition;
 /// The facts of a host.
 pub mod facts;
+/// The programs that fapolicyd denies.
+pub mod fapolicyd;
 /// Atomic writes, owners and modes.
 pub mod files;
+/// firewalld and ufw.
+pub mod firewall;
 /// The mark on the files of the collection.
 pub mod mark;
 /// Mount points.

@@ -85,7 +85,7 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
             problems.extend(paths::unwritable(check.member, check.seen, &[Part::Release]));
         }
         if purpose != Purpose::Remove {
-            problems.extend(paths::closed(&check.member.host, check.seen));
+            problems.extend(paths::unstartable(check.member, check.seen));
             problems.extend(check.changed_by_drop_ins());
         }
         if purpose == Purpose::Repair {

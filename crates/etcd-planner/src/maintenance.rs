@@ -155,7 +155,7 @@ fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
             continue;
         }
         if whole.is_some() {
-            findings.problems.extend(crate::hosts::paths::all_closed(&planner.seen));
+            findings.problems.extend(crate::hosts::paths::all_unstartable(cluster, &planner.seen));
         }
         match whole {
             Some(Operation::Start) => planner.start(&mut maintenance, findings),

@@ -13,6 +13,8 @@ mod certificates;
 mod cleaning;
 /// Hosts that hold data.
 mod data;
+/// Ports that a firewall closes.
+mod firewall;
 /// Hosts without data.
 mod fresh;
 /// The move from http to TLS.
@@ -93,6 +95,8 @@ pub(crate) struct Plan {
     pub(crate) ask: Vec<String>,
     /// Members outside of the run, whose configuration files must list the new members.
     pub(crate) other_members: Vec<OtherMember>,
+    /// The rules for firewalls.
+    pub(crate) firewalls: Vec<firewall::Opening>,
     /// For each cluster, the host that queries it.
     pub(crate) delegates: BTreeMap<String, String>,
     /// For each cluster, a host whose member serves. It may be outside of the run.
@@ -175,6 +179,8 @@ pub(crate) fn plan(
         if !findings.problems.iter().skip(before).any(is_instance) {
             findings.problems.extend(planner.unwritable(scope));
         }
+        planner.check_firewalls(scope, findings);
+        plan.firewalls.extend(planner.openings(scope));
         plan.refuses |= findings.problems.len() > before;
         if starts && planner.instances().next().is_some() {
             if planner.cleans() { &mut replaced } else { &mut kept }.push(cluster.name.as_str());

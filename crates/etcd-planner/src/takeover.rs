@@ -160,9 +160,9 @@ fn unfit(status: &ClusterStatus<'_>, live: &Live) -> Vec<Refusal> {
     let mut problems = hosts::problems(status.cluster, &status.seen, Purpose::Repair);
     // The takeover moves the drop-ins of the old unit away.
     problems.retain(|problem| !matches!(problem.code, Code::NotTakenOver | Code::DropIn));
-    // The old unit may run as root.
-    problems.retain(|problem| problem.code != Code::ClosedDirectory);
-    problems.extend(hosts::paths::all_closed(&status.seen));
+    // Also for members of other installers, which may run as root so far.
+    problems.retain(|problem| !matches!(problem.code, Code::ClosedDirectory | Code::UntrustedProgram));
+    problems.extend(hosts::paths::all_unstartable(status.cluster, &status.seen));
     problems.extend(status.alarms());
     let down = live.members.iter().filter(|listed| !listed.healthy);
     problems.extend(down.map(|listed| refusal!(TakeoverImpossible, name; "{} of cluster {name} does not serve: bring it back first", listed.label())));

@@ -17,6 +17,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_consumer::EtcdConsumer>(),
     Entry::of::<etcd_data::EtcdData>(),
     Entry::of::<etcd_diagnose::EtcdDiagnose>(),
+    Entry::of::<etcd_firewall::EtcdFirewall>(),
     Entry::of::<etcd_info::EtcdInfo>(),
     Entry::of::<deprecated::Inventory>(),
     Entry::of::<etcd_keys::EtcdKeys>(),

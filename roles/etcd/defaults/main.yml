@@ -24,6 +24,7 @@ etcd_packages:
   - etcd-client
 etcd_archive: ""
 etcd_binary: etcd
+etcd_firewall: false
 etcd_sandbox: true
 etcd_cert_method: ca
 etcd_cert_remote_src: false

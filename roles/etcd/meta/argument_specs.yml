@@ -216,6 +216,13 @@ argument_specs:
             executable with another one is refused.
         type: str
         default: etcd
+      etcd_firewall:
+        description:
+          - >
+            Whether runs open the client port, and the peer port for the other members, in an active firewalld
+            or ufw. They remove no rule.
+        type: bool
+        default: false
       etcd_sandbox:
         description:
           - >

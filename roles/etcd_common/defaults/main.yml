@@ -24,6 +24,7 @@ etcd_packages:  # noqa: var-naming[no-role-prefix]
   - etcd-client
 etcd_archive: ""  # noqa: var-naming[no-role-prefix]
 etcd_binary: etcd  # noqa: var-naming[no-role-prefix]
+etcd_firewall: false  # noqa: var-naming[no-role-prefix]
 etcd_sandbox: true  # noqa: var-naming[no-role-prefix]
 etcd_cert_method: ca  # noqa: var-naming[no-role-prefix]
 etcd_cert_remote_src: false  # noqa: var-naming[no-role-prefix]

@@ -140,6 +140,8 @@ pub(super) fn read(
         preflight: params
             .of_play("etcd_preflight")
             .map_or_else(|| text_or_default(variables, "etcd_preflight") != "skip", |value| value != "skip"),
+        opens_firewall: flag(variables, "etcd_firewall") == Some(true),
+        unconfined: flag(variables, "etcd_sandbox") == Some(false),
         cert_names: names.allowed(authority),
         peer_name: peer_name.filter(|_| !authority::has_own_peers(variables) && !security.peer_files),
         security,

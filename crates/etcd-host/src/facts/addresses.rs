@@ -11,14 +11,23 @@ use std::net::IpAddr;
 ///
 /// Fails with the error of the kernel.
 pub fn observe() -> io::Result<Vec<IpAddr>> {
-    let ip = |address: SockaddrStorage| {
-        let v4 = address.as_sockaddr_in().map(|address| IpAddr::V4(address.ip()));
-        v4.or_else(|| address.as_sockaddr_in6().map(|address| IpAddr::V6(address.ip())))
-    };
     let mut found: Vec<IpAddr> = getifaddrs()?.filter_map(|interface| interface.address.and_then(ip)).collect();
     found.sort();
     found.dedup();
     Ok(found)
+}
+
+/// The name of the interface with this address.
+#[must_use]
+pub fn interface(address: IpAddr) -> Option<String> {
+    let found = getifaddrs().ok()?.find(|interface| interface.address.and_then(ip) == Some(address))?;
+    // A further address may have a label, as in eth0:1.
+    found.interface_name.split(':').next().map(str::to_owned)
+}
+
+fn ip(address: SockaddrStorage) -> Option<IpAddr> {
+    let v4 = address.as_sockaddr_in().map(|address| IpAddr::V4(address.ip()));
+    v4.or_else(|| address.as_sockaddr_in6().map(|address| IpAddr::V6(address.ip())))
 }
 
 #[cfg(test)]

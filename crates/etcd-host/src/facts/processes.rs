@@ -33,7 +33,7 @@ pub(super) fn observe(wanted: &Wanted<'_>, unit: &Unit) -> io::Result<Vec<EtcdPr
 /// The same without a member to compare them with.
 pub(super) fn running() -> io::Result<Vec<Running>> {
     let nowhere = Path::new("");
-    let none = Wanted { data_dir: nowhere, wal_dir: None, config_file: nowhere, runtime_dir: nowhere, binary: None };
+    let none = Wanted { data_dir: nowhere, wal_dir: None, config_file: nowhere, runtime_dir: nowhere };
     let describe = |found: EtcdProcess| {
         let process = Process { pid: found.pid };
         let read = |file: &PathBuf| {

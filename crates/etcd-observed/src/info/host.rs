@@ -14,7 +14,7 @@ use etcd_host::files::read_parsed;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Files, Started};
 use etcd_host::systemd::{self, Unit};
-use etcd_host::{mark, mounts, programs};
+use etcd_host::{access, fapolicyd, firewall, mark, mounts, programs};
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -59,9 +59,15 @@ pub(crate) fn observe(params: &Params) -> Host {
         wal_dir: params.wal_dir.as_deref(),
         config_file: &params.config_file,
         runtime_dir: &params.runtime_dir,
-        binary: binary.as_deref(),
     };
-    let facts = etcd_host::facts::observe(&wanted, &unit);
+    // It takes long, and the timer for metrics asks each minute.
+    let firewall = if params.probe.is_empty() { None } else { firewall::observe() };
+    let facts = etcd_facts::Host {
+        firewall,
+        paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
+        untrusted: fapolicyd::observe(binary.as_deref()),
+        ..etcd_host::facts::observe(&wanted, &unit)
+    };
     let (data, own) = (params.data(), Own::observe(params));
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
     let client_urls = Started::read(&files).client_urls;

@@ -1,11 +1,13 @@
 //! Checks the paths of the parts that a run writes or starts: files of others, closed directories, and who can change root's programs.
 
 use crate::observed::Observed;
-use etcd_advice::Refusal;
+use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Force, ForeignFile, Found, Member, Obstruction, Part};
+use etcd_host::programs::quoted;
 use etcd_host::release::Releases;
 use etcd_host::{access, mark};
 use std::collections::BTreeMap;
+use std::path::Path;
 
 /// Refuses to write these parts on a host.
 pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -> Vec<Refusal> {
@@ -20,7 +22,7 @@ pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -
     let closed: Vec<&Obstruction> = of(&paths.closed, &release).collect();
     // The remedy for an exposed directory opens it too.
     let obstructed = access::exposed_refusal(host, &exposed).or_else(|| access::closed_refusal(host, &closed));
-    mark::refusal(host, &foreign).into_iter().chain(obstructed).collect()
+    mark::refusal(host, &foreign).into_iter().chain(obstructed).chain(untrusted(member, observed, &release)).collect()
 }
 
 /// The same for all hosts of a cluster.
@@ -40,14 +42,34 @@ fn uses_linked_path(observed: &Observed) -> bool {
     etcd == Some(&Releases::of_members().bin_dir.join("etcd"))
 }
 
-/// Refuses to start or stop a member whose user cannot reach its files.
-pub(crate) fn closed(host: &str, observed: &Observed) -> Option<Refusal> {
-    access::closed_refusal(host, &Vec::from_iter(of(&observed.host.paths.closed, &[Part::Unit])))
+/// Refuses to start or stop a member whose user cannot reach its files, or may not execute its programs.
+pub(super) fn unstartable(member: &Member, observed: &Observed) -> Vec<Refusal> {
+    let closed = access::closed_refusal(&member.host, &Vec::from_iter(of(&observed.host.paths.closed, &[Part::Unit])));
+    closed.into_iter().chain(untrusted(member, observed, &[Part::Unit])).collect()
 }
 
-/// The same for all hosts of a cluster.
-pub(crate) fn all_closed(observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
-    observed.iter().filter_map(|(host, observed)| closed(host, observed)).collect()
+/// Refuses the hosts of a cluster on which the collection's unit could not start.
+pub(crate) fn all_unstartable(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
+    let members = cluster.members.iter().filter_map(|member| Some((member, observed.get(member.host.as_str())?)));
+    members.flat_map(|(member, observed)| unstartable(member, observed)).collect()
+}
+
+/// Refuses to start a member whose programs of these parts fapolicyd denies.
+fn untrusted(member: &Member, observed: &Observed, parts: &[Part]) -> Option<Refusal> {
+    let found = observed.host.untrusted.as_ref().filter(|found| found.in_sandbox || member.unconfined)?;
+    let paths: Vec<String> = of(&found.paths, parts).map(|path| path.display().to_string()).collect();
+    let rules = paths.iter().map(|path| match path {
+        _ if Path::new(path).starts_with(Releases::of_members().directory) => "dir=/opt/etcd/".to_owned(),
+        path => format!("path={path}"),
+    });
+    let rules: Vec<String> = rules.map(|object| quoted(&format!("allow perm=execute all : {object}"))).collect();
+    let host = &member.host;
+    (!paths.is_empty()).then(|| {
+        refusal!(UntrustedProgram, host;
+            "fapolicyd on {host} would not let the user etcd execute {}, so the member could not start: allow it there: \
+             printf '%s\\n' {} >>/etc/fapolicyd/rules.d/80-quorum-etcd.rules && systemctl restart fapolicyd",
+            paths.join(" and "), rules.join(" "))
+    })
 }
 
 /// The warning about a release that is installed already where another user can change it.

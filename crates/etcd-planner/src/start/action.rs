@@ -19,6 +19,8 @@ pub(crate) enum Action {
     InspectOthers,
     /// Plan with the results, and carry that plan out.
     PlanAgain,
+    /// Open the ports of members in their hosts' firewalls.
+    OpenFirewall,
     /// Rename the data of a member that was removed from its cluster.
     RenameStaleData,
     /// Wait until applications know an endpoint that remains.

@@ -50,6 +50,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         next_round: plan.next_round,
         other_members: &plan.other_members,
         neighbours: &plan.other_members,
+        firewalls: &plan.firewalls,
         delegates: &plan.serving_hosts,
         speakers: plan.delegates,
         voices: &plan.serving_hosts,
@@ -66,6 +67,7 @@ struct Started<'a> {
     ask: Vec<String>,
     next_round: Option<super::Round>,
     other_members: &'a [super::OtherMember],
+    firewalls: &'a [super::firewall::Opening],
     delegates: &'a BTreeMap<String, String>,
     // The roles do not read the others, which earlier releases returned.
     acts: bool,

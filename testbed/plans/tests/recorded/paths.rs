@@ -1,4 +1,4 @@
-//! Files of others, closed and exposed directories, and directories that the inventory has changed.
+//! Files of others, directories on the way or changed in the inventory, and what hardened hosts forbid.
 
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
@@ -106,4 +106,31 @@ fn another_data_directory_is_a_changed_setting() {
             "systemctl stop etcd && install -d /srv/etcd && mv -T /data/etcd/member /srv/etcd/member; then ./etcd.yml -l 192.0.2.11",
         ]);
     }
+}
+
+#[test]
+fn a_closed_port_is_named_or_opened() {
+    let firewall = json!({ "kind": "ufw", "open": [[22, 22], [2380, 2380]] });
+    let [fresh, healthy] =
+        ["fresh", "healthy"].map(|name| Run::on(name).edit(|_, facts| facts["host"]["firewall"] = firewall.clone()));
+    let parts = ["ufw on 192.0.2.12 closes port 2379 for clients:", "-e etcd_firewall=true", "ufw allow 2379/tcp"];
+    fresh.converge().refused(&[Code::PortClosed], &parts);
+    says(&healthy.converge().accepted()["warnings"], &parts);
+    let plan = fresh.set(json!({ "etcd_firewall": true })).converge().accepted();
+    let peers = ["192.0.2.11", "192.0.2.13"];
+    assert_eq!(
+        plan["firewalls"][1],
+        json!({ "host": SECOND, "address": SECOND, "client_port": 2379, "peer_port": 2380, "peers": peers })
+    );
+    assert!(plan["steps"].as_array().unwrap().iter().any(|step| step["name"] == "open_firewall"), "{plan}");
+}
+
+#[test]
+fn no_member_restarts_if_fapolicyd_would_stop_it() {
+    let untrusted = json!({ "paths": [["unit", "/usr/local/bin/quorum-etcd"]], "in_sandbox": false });
+    let run = Run::on("healthy").edit(|_, facts| facts["host"]["untrusted"] = untrusted.clone());
+    run.converge().accepted();
+    run.set(json!({ "etcd_sandbox": false }))
+        .converge()
+        .refused(&[Code::UntrustedProgram], &["'allow perm=execute all : path=/usr/local/bin/quorum-etcd' >>"]);
 }

@@ -530,7 +530,26 @@ def test_home_that_may_not_start_programs(target, mounted):
     mounted(target.home, "noexec,mode=700")
     message = target.refused()
     assert "noexec" in message and "quorum_etcd_cache_dir" in message
-    assert target.trips == 3
+    assert f"{target.cache}, on the file system {target.home})" in message
+    assert target.trips == 4
+
+
+def test_files_in_a_home_that_may_not_start_programs(target: Target, mounted, tmp_path: pathlib.Path) -> None:
+    """As with requiretty."""
+    mounted(target.home, "noexec,mode=700")
+    with_a_terminal(target)
+    message = target.refused()
+    assert f"on the file system {target.home})" in message and "quorum_etcd_cache_dir" in message
+    target.vars["quorum_etcd_cache_dir"] = str(tmp_path)
+    result = target.run()
+    assert result["by"].startswith(f"{tmp_path}/quorum.etcd.") and result["args"]["endpoints"] == ["https://10.0.0.1:2379"]
+    assert not list((target.home / "tmp").rglob("*"))
+
+
+def test_a_temporary_directory_that_may_not_start_programs(target: Target, mounted) -> None:
+    mounted(target.home / "tmp", "noexec,mode=700")
+    with_a_terminal(target)
+    assert target.run()["by"] == str(target.cached)
 
 
 def test_broken_upload_is_not_kept_and_not_repeated(target):

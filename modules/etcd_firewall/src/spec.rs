@@ -1,0 +1,30 @@
+//! The option table and documentation.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
+
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_firewall",
+    summary: "Opens the ports of a member in firewalld or ufw",
+    description: &[
+        "Adds the rules that are missing, at once and permanently. It removes no rule, and does not reload or enable the firewall.",
+        "On a host where neither firewall is active, it changes nothing.",
+    ],
+    options: &[
+        Opt::new("address", Kind::Str, &["The member's IP address. With firewalld, the rules go to the zone of its interface, or else to the default zone."]).required(),
+        Opt::new("client_port", Kind::Int, &["The port to open for all sources."]).default(Default::Int(2379)),
+        Opt::new("peer_port", Kind::Int, &["The port to open for O(peers)."]).default(Default::Int(2380)),
+        Opt::new("peers", Kind::List(&Kind::Str), &["The IP addresses of the other members."]).default(Default::Strs(&[])),
+    ],
+    fragments: &[],
+    rules: &[],
+    check_mode: Support::Full,
+    diff_mode: Support::Full,
+    notes: &[],
+    examples: r"
+- name: Let clients and two other members in
+  quorum.etcd.etcd_firewall:
+    address: 10.10.10.10
+    peers: [10.10.10.11, 10.10.10.12]
+",
+    returns: &[Ret::new("actions", "list", "The commands that have added rules.")],
+};
