@@ -30,7 +30,7 @@ fn obstructed(situation: &str, kind: &str, part: &str, path: &str) -> Run {
 
 fn from_archive(run: &Run) -> Run {
     let archive = "https://example.com/etcd-v{version}.tar.gz";
-    run.set(json!({ "etcd_install_method": "archive", "etcd_archive": archive, "etcd_version": "3.6.17" }))
+    run.set(json!({ "etcd_install_method": "archive", "etcd_archive": archive, "etcd_version": "3.5.36" }))
 }
 
 #[test]
