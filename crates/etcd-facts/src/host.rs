@@ -1,6 +1,6 @@
 //! The facts of a host that are checked before anything is written on it. `etcd_info` returns them.
 
-use crate::{Fact, Installer, Opening};
+use crate::{Fact, Firewall, Installer, Opening, Paths, Untrusted};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -35,6 +35,15 @@ pub struct Host {
     /// The mount point of the WAL directory, if it is outside of the data directory.
     #[serde(deserialize_with = "Option::deserialize")]
     pub wal_mount: Option<Fact<PathBuf>>,
+    /// What is wrong with the paths that runs write to, and that etcd and root use.
+    #[serde(default, skip_serializing_if = "Paths::is_empty")]
+    pub paths: Paths,
+    /// Its firewalld or ufw, if one is active and the run asks about the member's ports.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub firewall: Option<Firewall>,
+    /// The programs that its fapolicyd denies.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub untrusted: Option<Untrusted>,
 }
 
 /// The identity of a machine. Cloned machines share `id`, and containers share `boot` with their host. Two hosts are

@@ -11,6 +11,8 @@ mod cluster;
 mod fact;
 /// The overrides of refusals.
 mod force;
+/// What a hardened host forbids.
+mod hardening;
 /// The facts of a host.
 mod host;
 /// The facts that `etcd_info` returns.
@@ -29,6 +31,8 @@ mod lookup;
 mod monitoring;
 /// Whom a configuration lets in.
 mod opening;
+/// The paths that runs write to.
+mod paths;
 /// How fast members and clusters are.
 pub mod perf;
 /// What `etcd_preflight` measures.
@@ -49,6 +53,7 @@ pub use cluster::{
 };
 pub use fact::Fact;
 pub use force::Force;
+pub use hardening::{Firewall, FirewallKind, Untrusted};
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
 pub use info::{
     Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log, Note, Unit,
@@ -61,6 +66,7 @@ pub use logins::Logins;
 pub use lookup::Lookup;
 pub use monitoring::Monitored;
 pub use opening::Opening;
+pub use paths::{ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};

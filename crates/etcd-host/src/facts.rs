@@ -20,7 +20,7 @@ use crate::datadir::{self, DataDir};
 use crate::snapshot::{self, SavedMember};
 use crate::systemd::Unit;
 use crate::{files, mounts};
-use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Listed, Machine};
+use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Listed, Machine, Paths};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -63,7 +63,7 @@ pub struct Wanted<'a> {
     pub runtime_dir: &'a Path,
 }
 
-/// Observes the host. Runs other programs only if it finds an etcd process that does not belong to `unit`.
+/// Observes the host, except for its paths, firewall and fapolicyd. Runs other programs only if it finds an etcd process that does not belong to `unit`.
 #[must_use]
 pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
     let inside = wanted.data_dir.join("member");
@@ -80,6 +80,9 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
         owners: owners::observe([inside].into_iter().chain(apart.map(Path::to_path_buf))).into(),
         data_mount: mounts::holding(wanted.data_dir).into(),
         wal_mount: apart.map(|wal| mounts::holding(wal).into()),
+        paths: Paths::default(),
+        firewall: None,
+        untrusted: None,
     }
 }
 

@@ -1,5 +1,7 @@
 //! A host and its member: files, data directories, snapshots, mounts, processes and systemd.
 
+/// Who can pass or change the directories on the way to a path.
+pub mod access;
 /// Scratch etcd servers.
 pub mod beside;
 /// Other programs that run as services.
@@ -12,8 +14,14 @@ pub mod etcdutl;
 pub mod exposition;
 /// The facts of a host.
 pub mod facts;
+/// The programs that fapolicyd denies.
+pub mod fapolicyd;
 /// Atomic writes, owners and modes.
 pub mod files;
+/// firewalld and ufw.
+pub mod firewall;
+/// The mark on the files of the collection.
+pub mod mark;
 /// Mount points.
 pub mod mounts;
 /// The record of a host's member.

@@ -49,6 +49,9 @@ pub struct Params {
     create: bool,
     /// Whether the members export their status.
     status: bool,
+    /// What happens to targets and rules that others have written.
+    #[serde(default)]
+    foreign_files: etcd_files::Policy,
     /// In seconds.
     timeout: u64,
 }

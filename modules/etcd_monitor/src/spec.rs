@@ -37,6 +37,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             &["Whether the members export their status with M(quorum.etcd.etcd_metrics). Then the servers must have it too."],
         )
         .default(Default::Bool(false)),
+        Opt::new("foreign_files", Kind::Str, &["With V(refuse), the task fails instead of replacing a file or unit without the mark of this collection. With V(backup), that is replaced, and kept as C(NAME.TIME~)."])
+            .choices(&["refuse", "backup"])
+            .default(Default::Str("refuse")),
         Opt::new("timeout", Kind::Int, &["Seconds to wait for the targets, in addition to two scrape intervals."])
             .default(Default::Int(60)),
     ],
