@@ -4,5 +4,7 @@
 pub mod address;
 /// GET requests.
 mod client;
+/// Verification of the certificates of servers.
+pub mod trust;
 
 pub use client::{Client, Response};
