@@ -1,24 +1,27 @@
 //! A client for one member, which logs in when that is required. The calls themselves are those of etcd-client.
 
+/// Connecting to a member.
+mod connecting;
 /// Separate listeners for HTTP.
 mod listeners;
+/// The addresses at which this host listens.
+mod local;
 /// Requests over HTTP.
 mod pages;
+/// TCP and TLS.
+mod transport;
 
 pub use crate::channel::AuthStatus;
 
 use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, normalise};
-use crate::errors::{
-    etcd_failure, hung_up, is_refused, is_refused_by_learner, status_of, transport_failure, wants_login,
-};
+use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, status_of, wants_login};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{Channel, Client, ConnectOptions, Error, GetOptions, MemberListResponse};
 use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 use tokio::time::Instant;
 use tonic::Status;
-use tonic::transport::Endpoint;
 
 /// Whether authentication is enabled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -101,42 +104,6 @@ impl Session {
 }
 
 impl MemberClient {
-    async fn connect(endpoint: &str, session: &Session) -> Result<Self, Failure> {
-        let (tls, dial_timeout) = (session.tls.as_ref(), session.dial_timeout());
-        let failed = |error: &dyn std::error::Error| transport_failure(endpoint, error);
-        let mut builder = Endpoint::from_shared(endpoint.to_owned()).map_err(|error| failed(&error))?;
-        if let (true, Some(tls)) = (endpoint.starts_with("https://"), tls) {
-            builder = builder.tls_config(tls.config.clone()).map_err(|error| failed(&error))?;
-        }
-        let silent = |_| {
-            let seconds = dial_timeout.as_secs_f32();
-            Failure::new(ErrorKind::Unreachable, format!("{endpoint} did not answer within {seconds:.0} s"))
-        };
-        let connected = tokio::time::timeout(dial_timeout, builder.connect()).await.map_err(silent)?;
-        let token = TokenCell::default();
-        let channel = channel::with_token(connected.map_err(|error| failed(&error))?, token.clone());
-        // With TLS 1.3, the handshake succeeds on the client before the server rejects its certificate, and without TLS
-        // there is no handshake at all. This call needs neither a login nor a leader, and shows whether the connection
-        // works.
-        let answer = channel::check_health(channel.clone());
-        match tokio::time::timeout(dial_timeout, answer).await.map_err(silent)? {
-            Err(status) if std::error::Error::source(&status).is_some() => {
-                return Err(hung_up(endpoint, tls.is_some_and(|tls| tls.has_identity), &status));
-            }
-            _ => {}
-        }
-        let etcd = Client::from_channel(channel.clone(), None).await;
-        Ok(Self {
-            endpoint: endpoint.to_owned(),
-            channel: listeners::with_listeners(channel, endpoint, session),
-            etcd: etcd.map_err(|error| etcd_failure(endpoint, "connect", &status_of(error)))?,
-            login: session.login.clone(),
-            token,
-            session_token: session.token.clone(),
-            deadline: session.deadline(),
-        })
-    }
-
     /// The URL of the member.
     #[must_use]
     pub fn endpoint(&self) -> &str {
@@ -392,6 +359,30 @@ impl MemberClient {
     }
 
     async fn auth_state_by_read(&self) -> Result<AuthState, Failure> {
+        if !self.is_root_by_certificate().await? {
+            return Ok(AuthState::On);
+        }
+        if self.endpoint.starts_with("http://") {
+            return Ok(AuthState::Off);
+        }
+        // The certificate may be root's. A login without a name fails in any case, and says why.
+        let what = "read the authentication status";
+        match self.ask_token(what, "", &SecretString::default()).await? {
+            Err(status) if status.message().contains("authentication is not enabled") => Ok(AuthState::Off),
+            Err(status) if !status.message().contains("invalid user ID or password") => {
+                Err(self.refused(what, &status))
+            }
+            Ok(_) | Err(_) => Ok(AuthState::On),
+        }
+    }
+
+    /// Whether the member takes the common name of the client certificate for a user with the role root, so that no call needs a
+    /// login. Also `true` while authentication is disabled.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer.
+    pub async fn is_root_by_certificate(&self) -> Result<bool, Failure> {
         let what = "list the users";
         // With a token, etcd answers whether authentication is enabled or not.
         let token = self.token.get();
@@ -399,8 +390,8 @@ impl MemberClient {
         let answer = self.in_time(what, self.etcd.clone().user_list()).await;
         self.token.set(token);
         match answer?.map_err(status_of) {
-            Ok(_) => Ok(AuthState::Off),
-            Err(status) if is_refused(&status) => Ok(AuthState::On),
+            Ok(_) => Ok(true),
+            Err(status) if is_refused(&status) => Ok(false),
             Err(status) => Err(self.refused(what, &status)),
         }
     }

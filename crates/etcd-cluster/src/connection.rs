@@ -1,15 +1,15 @@
-//! The connection options that modules share, and the TLS configuration they result in.
+//! The connection options that modules share, and the session that they result in.
 
 use crate::channel::TokenCell;
 use crate::membership::address::{join, parts};
-use ansible_protocol::{Default, ErrorKind, Failure, Fragment, Kind, Opt};
+use crate::tls::Tls;
+use ansible_protocol::{Default, Failure, Fragment, Kind, Opt};
 use secrecy::SecretString;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::Instant;
-use tonic::transport::{Certificate, ClientTlsConfig, Identity};
 
 /// The option table of [`Connection`].
 pub static CONNECTION: Fragment = Fragment {
@@ -63,14 +63,6 @@ pub struct Login {
     pub password: SecretString,
 }
 
-/// The TLS configuration of a session.
-#[derive(Clone, Debug)]
-pub(crate) struct Tls {
-    pub(crate) config: ClientTlsConfig,
-    /// Whether there is a client certificate.
-    pub(crate) has_identity: bool,
-}
-
 /// Validated connection parameters with the certificates and the deadline of an operation.
 #[derive(Clone, Debug)]
 pub struct Session {
@@ -106,7 +98,7 @@ impl Session {
         let login = connection.login_user.clone().zip(connection.login_password.clone());
         Ok(Self {
             endpoints,
-            tls: if secure { Some(tls(connection)?) } else { None },
+            tls: if secure { Some(Tls::read(connection)?) } else { None },
             login: login.map(|(user, password)| Arc::new(Login { user, password })),
             token: TokenCell::default(),
             config_files: vec!["/run/etcd/etcd.conf".into(), "/etc/etcd/etcd.conf".into()],
@@ -203,36 +195,10 @@ pub(crate) fn normalise(url: &str) -> Result<String, Failure> {
     Ok(join(&scheme, &host, port))
 }
 
-fn tls(connection: &Connection) -> Result<Tls, Failure> {
-    let mut config = ClientTlsConfig::new();
-    if let Some(path) = &connection.ca_cert {
-        config = config.ca_certificate(Certificate::from_pem(read_pem(path, "CERTIFICATE", "the CA certificate")?));
-    }
-    let has_identity = match (&connection.client_cert, &connection.client_key) {
-        (Some(cert), Some(key)) => {
-            let cert = read_pem(cert, "CERTIFICATE", "the client certificate")?;
-            config = config.identity(Identity::from_pem(cert, read_pem(key, "PRIVATE KEY", "the client key")?));
-            true
-        }
-        (None, None) => false,
-        (Some(_), None) => return Err(Failure::invalid_option("client_cert needs client_key: set both")),
-        (None, Some(_)) => return Err(Failure::invalid_option("client_key needs client_cert: set both")),
-    };
-    Ok(Tls { config, has_identity })
-}
-
-fn read_pem(path: &Path, label: &str, what: &str) -> Result<Vec<u8>, Failure> {
-    let bytes = std::fs::read(path)
-        .map_err(|error| Failure::new(ErrorKind::Tls, format!("cannot read {what} {}: {error}", path.display())))?;
-    if !String::from_utf8_lossy(&bytes).contains(&format!("{label}-----")) {
-        return Err(Failure::new(ErrorKind::Tls, format!("{what} {} contains no PEM block {label}", path.display())));
-    }
-    Ok(bytes)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ansible_protocol::ErrorKind;
     use test_case::test_case;
 
     #[test_case("10.0.0.1:2379", "https://10.0.0.1:2379"; "without scheme")]

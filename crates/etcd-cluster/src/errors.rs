@@ -1,5 +1,6 @@
 //! Classifies the errors of a member, and adds the cause and the next step to their messages.
 
+use crate::password;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::Playbook;
 use etcd_client::Error;
@@ -49,6 +50,9 @@ pub(crate) fn is_refused(status: &Status) -> bool {
 pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failure {
     let message = status.message();
     let has = |part: &str| message.contains(part);
+    if has("no password user") {
+        return password::none(endpoint, what);
+    }
     let auth_is_off =
         format!("; authentication is off on this cluster: enable it with {}", Playbook::Etcd.run().tag("etcd_auth"));
     let (kind, hint) = if has("authentication is not enabled") {
@@ -66,7 +70,7 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
     } else if has("request timed out") || status.code() == Code::DeadlineExceeded {
         (ErrorKind::Timeout, "; the cluster may have no leader, or slow disks")
     } else if is_transport(status) {
-        return transport_failure(endpoint, status).context(format!("cannot {what}"));
+        return transport_failure(endpoint, None, status).context(format!("cannot {what}"));
     } else {
         (ErrorKind::Conflict, "")
     };
@@ -77,30 +81,33 @@ fn is_transport(status: &Status) -> bool {
     std::error::Error::source(status).is_some() || matches!(status.code(), Code::Unavailable | Code::Unknown)
 }
 
-/// The error for a connection that the member accepts and then closes without an answer.
-pub(crate) fn hung_up(endpoint: &str, has_identity: bool, status: &Status) -> Failure {
+/// The error for a connection that the member accepts and then closes without an answer. With TLS, `rejection` says why it would.
+pub(crate) fn hung_up(endpoint: &str, rejection: Option<&str>, status: &Status) -> Failure {
     let causes: Vec<String> = std::iter::successors(std::error::Error::source(status), |error| error.source())
         .map(ToString::to_string)
         .collect();
     let closed = ["connection closed", "broken pipe", "Connection reset", "connection error"];
     if !closed.iter().any(|part| causes.iter().any(|cause| cause.contains(part))) {
-        return transport_failure(endpoint, status);
+        return transport_failure(endpoint, rejection, status);
     }
-    let cause = match (endpoint.starts_with("https://"), has_identity) {
-        (true, true) => "it rejects client_cert, which may have expired, or belong to another authority",
-        (true, false) => "it requires a client certificate: set client_cert and client_key",
-        (false, _) => "it may use https on this port",
-    };
+    closed_by(endpoint, rejection.unwrap_or("it may use https on this port"))
+}
+
+fn closed_by(endpoint: &str, cause: &str) -> Failure {
     Failure::new(ErrorKind::Tls, format!("{endpoint} closed the connection: {cause}"))
 }
 
 /// The error for a failed connection, classified by its cause.
-pub(crate) fn transport_failure(endpoint: &str, error: &dyn std::error::Error) -> Failure {
+pub(crate) fn transport_failure(endpoint: &str, rejection: Option<&str>, error: &dyn std::error::Error) -> Failure {
     let causes: Vec<String> =
         std::iter::successors(Some(error), |error| error.source()).map(ToString::to_string).collect();
     let all = causes.join(": ");
     let root = causes.last().map_or("", String::as_str);
     let has = |part: &str| all.contains(part);
+    // The member's alerts, such as `CertificateExpired`, are about the client certificate.
+    if root.starts_with("received fatal alert") && (root.contains("Certificate") || root.contains("UnknownCA")) {
+        return closed_by(endpoint, rejection.unwrap_or("it rejects the client certificate"));
+    }
     let (kind, cause) = if has("UnknownIssuer") || has("BadSignature") {
         (ErrorKind::Tls, "its certificate was issued by an authority that ca_cert lacks".to_owned())
     } else if has("certificate expired") || has("Expired") {
@@ -113,10 +120,9 @@ pub(crate) fn transport_failure(endpoint: &str, error: &dyn std::error::Error) -
                 Playbook::Etcd.run().tag("etcd_cert")
             ),
         )
-    } else if has("CertificateRequired") || has("BadCertificate") || has("UnknownCA") || has("CertificateUnknown") {
-        (ErrorKind::Tls, format!("it rejects the client certificate ({root})"))
-    } else if has("KeyMismatch") {
-        (ErrorKind::Tls, "client_key does not belong to client_cert".to_owned())
+    } else if has("HandshakeFailure") {
+        let cause = "its key, its cipher-suites or its TLS versions allow no handshake: this client needs ECDHE with AES-GCM or ChaCha20";
+        (ErrorKind::Tls, cause.to_owned())
     } else if has("InvalidContentType") || has("corrupt message") || has("tls handshake eof") {
         (ErrorKind::Tls, "it does not use TLS on this port, perhaps http".to_owned())
     } else if has("certificate") || has("tls") || has("TLS") || has("received fatal alert") {

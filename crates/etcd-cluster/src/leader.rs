@@ -48,7 +48,7 @@ pub async fn find(session: &Session) -> Result<Led, Failure> {
 /// Connects to the leader. Returns `None` if its member list differs from the view.
 async fn attempt(session: &Session, view: &ClusterView) -> Result<Option<MemberClient>, Failure> {
     let leader = view.leader.and_then(|id| view.member(id));
-    let url = leader.and_then(|member| member.client_urls.first());
+    let url = leader.and_then(|member| member.reached_at().first());
     let leading = match url {
         Some(url) => session.connect(url).await,
         None => session.connect(&view.endpoint).await,
@@ -111,7 +111,7 @@ pub async fn transfer(session: &Session, view: &ClusterView, to: u64) -> Result<
 /// Asks the leader to transfer the leadership. Returns the new leader, which is another one than `to` if that loses its election.
 /// `None` if the leader's address is not known.
 async fn step_down(session: &Session, view: &ClusterView, leader: u64, to: u64) -> Result<Option<u64>, Failure> {
-    let Some(url) = view.member(leader).and_then(|member| member.client_urls.first()) else { return Ok(None) };
+    let Some(url) = view.member(leader).and_then(|member| member.reached_at().first()) else { return Ok(None) };
     let label = view.label(to);
     let client = session.connect(url).await?;
     let what = format!("transfer the leadership to {label}");

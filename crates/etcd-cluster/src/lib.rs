@@ -28,6 +28,8 @@ pub mod password;
 pub mod series;
 /// Streaming a snapshot from a member.
 pub mod snapshot;
+/// The TLS configuration of a session.
+mod tls;
 /// The turn, which only one member of a cluster has at a time.
 pub mod turn;
 /// The view of a cluster, as reported by its members.

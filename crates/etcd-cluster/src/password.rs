@@ -1,5 +1,10 @@
 //! Validates passwords: whether etcd accepts them, and whether programs read them unchanged from files and the environment.
 
+use ansible_protocol::{ErrorKind, Failure};
+
+/// The part of a message by which [`none`] is recognized in the facts of a host.
+pub const NONE: &str = "has no password, and logs in only by certificate";
+
 /// The maximum length for bcrypt in bytes. etcd 3.4 silently truncates longer passwords, later releases reject them.
 pub const LONGEST: usize = 72;
 
@@ -11,6 +16,15 @@ pub const LONGEST: usize = 72;
 #[must_use]
 pub fn problem(password: &str) -> Option<String> {
     too_long(password).or_else(|| unclean(password))
+}
+
+/// The error for a login as a user who has no password. `what` is such as "log in as root".
+#[must_use]
+pub fn none(endpoint: &str, what: &str) -> Failure {
+    let msg = format!(
+        "cannot {what} on {endpoint}: the user {NONE}: set etcd_client_cert_file and etcd_client_key_file to a certificate with its name as the common name"
+    );
+    Failure::new(ErrorKind::Auth, msg)
 }
 
 /// Returns a message if the password is longer than etcd accepts.

@@ -1,5 +1,8 @@
 //! The view of a cluster: one member list, and the health of each member.
 
+/// Members that do not answer where they advertise.
+mod unadvertised;
+
 use crate::alarms::{self, Alarm, CORRUPT};
 use crate::client::{AuthState, MemberClient};
 use crate::connection::Session;
@@ -32,6 +35,8 @@ impl Health {
 /// The status that a member reports.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Status {
+    /// The URL at which it has answered.
+    pub endpoint: String,
     /// The etcd version, such as `3.6.14`.
     pub version: String,
     /// The size of the database file in bytes.
@@ -98,6 +103,13 @@ impl MemberView {
             health: Health::Unstarted,
             status: None,
         }
+    }
+
+    /// The URLs at which to connect to it: the one at which it has answered, or else those that it advertises. Some of these, such as
+    /// one with `localhost`, may lead to another member.
+    #[must_use]
+    pub fn reached_at(&self) -> &[String] {
+        self.status.as_ref().map_or(&self.client_urls, |status| std::slice::from_ref(&status.endpoint))
     }
 
     /// Whether the member is a voter.
@@ -176,6 +188,7 @@ impl ClusterView {
             tasks.spawn(async move { observe_member(&session, member).await });
         }
         let mut members = tasks.join_all().await;
+        unadvertised::find(session, &mut members).await;
         members.sort_by(|a, b| (&a.name, a.id).cmp(&(&b.name, b.id)));
         let leader = majority_leader(&members);
         let id = list.header().map_or(0, ResponseHeader::cluster_id);
@@ -341,8 +354,7 @@ async fn check_at(session: &Session, member: &MemberView, url: &str) -> Result<(
     };
     let (id, status) = status;
     if id != member.id {
-        let failure = Failure::new(ErrorKind::Conflict, format!("{url} belongs to another member ({})", hex(id)));
-        return Ok((unhealthy(failure), None));
+        return Err(Failure::new(ErrorKind::Conflict, format!("{url} belongs to another member ({})", hex(id))));
     }
     Ok((serving(&client, &status, read), Some(status)))
 }
@@ -368,6 +380,7 @@ pub async fn status(client: &MemberClient) -> Result<(u64, Status), Failure> {
     let answer = client.call("read the status", async |mut etcd| etcd.status().await).await?;
     let id = answer.header().map_or(0, ResponseHeader::member_id);
     let status = Status {
+        endpoint: client.endpoint().to_owned(),
         version: answer.version().to_owned(),
         db_size: answer.db_size(),
         db_size_in_use: answer.raft_used_db_size(),

@@ -4,6 +4,8 @@
 pub mod address;
 /// GET requests.
 mod client;
+/// Keys and signatures that ring lacks.
+pub mod curves;
 /// Verification of the certificates of servers.
 pub mod trust;
 

@@ -103,6 +103,7 @@ mod tests {
             is_learner,
             health: if healthy { Health::Healthy } else { Health::Unhealthy(ErrorKind::Unreachable, "down".into()) },
             status: healthy.then(|| Status {
+                endpoint: String::new(),
                 version: "3.6.0".into(),
                 db_size: 0,
                 db_size_in_use: 0,

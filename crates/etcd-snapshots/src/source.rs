@@ -89,7 +89,7 @@ impl Source {
 /// Connects to the first of the member's URLs that answers.
 async fn connect(session: &Session, member: &MemberView) -> Result<(MemberClient, StatusResponse), Failure> {
     let mut trouble = Failure::new(ErrorKind::Conflict, format!("{} has no client URL", member.label()));
-    for url in &member.client_urls {
+    for url in member.reached_at() {
         let found = match session.connect(url).await {
             Ok(client) => ask(client).await,
             Err(failure) => Err(failure),

@@ -3,9 +3,10 @@
 //! etcd does not advertise these URLs. So they come from the configuration of this host's member, and other members are
 //! expected on the same ports.
 
-use super::MemberClient;
-use crate::connection::{Session, Tls};
+use super::{MemberClient, transport};
+use crate::connection::Session;
 use crate::membership::address::{join, parts, same_url};
+use crate::tls::Tls;
 use ansible_protocol::{Failure, Object};
 use etcd_client::Channel;
 use etcd_config::file;
@@ -13,12 +14,11 @@ use etcd_config::version::Version;
 use http::{Method, Request, Response};
 use http_body_util::{BodyExt, Full};
 use prost::bytes::Bytes;
-use std::net::IpAddr;
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use tonic::body::Body;
-use tonic::transport::Endpoint;
 use tower::util::BoxCloneSyncService;
 use tower::{BoxError, ServiceExt, service_fn};
 
@@ -29,10 +29,17 @@ const SHARE: u32 = 4;
 /// How long a page may take. The deadline of the call usually ends it sooner.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Sends the HTTP requests of a channel to these listeners, if its endpoint does not answer them.
-pub(super) fn with_listeners(channel: Channel, endpoint: &str, session: &Session) -> Channel {
+/// Sends the HTTP requests of a channel to these listeners, if its endpoint does not answer them. `address` is where the channel
+/// has reached the member, if the endpoint does not lead there.
+pub(super) fn with_listeners(
+    channel: Channel,
+    endpoint: &str,
+    address: Option<SocketAddr>,
+    session: &Session,
+) -> Channel {
     let listeners = Arc::new(Listeners {
         endpoint: endpoint.to_owned(),
+        address,
         config_files: session.config_files.clone(),
         tls: session.tls.clone(),
         dial_timeout: session.dial_timeout(),
@@ -76,6 +83,7 @@ impl MemberClient {
 struct Listeners {
     /// Its client URL.
     endpoint: String,
+    address: Option<SocketAddr>,
     config_files: Vec<PathBuf>,
     tls: Option<Tls>,
     dial_timeout: Duration,
@@ -87,7 +95,8 @@ impl Listeners {
         if let Some(path) = path.as_ref().filter(|_| self.endpoint.starts_with("http://")) {
             // Without TLS, etcd takes all of HTTP/2 for gRPC.
             let client = etcd_http::Client::new(self.dial_timeout, PATIENCE);
-            let body = match plain(&client, &self.endpoint, path).await {
+            let url = self.address.map_or_else(|| self.endpoint.clone(), |address| format!("http://{address}"));
+            let body = match plain(&client, &url, path).await {
                 Ok(body) => body,
                 Err(cause) => self.page(path).await.ok_or(cause)?,
             };
@@ -123,8 +132,8 @@ impl Listeners {
         let Some(tls) = self.tls.as_ref().filter(|_| url.starts_with("https://")) else {
             return plain(&etcd_http::Client::new(self.dial_timeout / SHARE, self.dial_timeout), url, path).await;
         };
-        let endpoint = Endpoint::from_shared(url.to_owned())?.tls_config(tls.config.clone())?;
-        let channel = endpoint.connect_timeout(self.dial_timeout / SHARE).connect().await?;
+        let connected = transport::open(url, None, Some(tls.config.clone()?));
+        let channel = tokio::time::timeout(self.dial_timeout / SHARE, connected).await??;
         let answer = channel.oneshot(Request::get(format!("{url}{path}")).body(Body::empty())?).await?;
         Ok(answer.into_body().collect().await?.to_bytes())
     }

@@ -194,6 +194,7 @@ fn view(roster: &Roster, versions: &[usize]) -> ClusterView {
             Standing::Unstarted => Health::Unstarted,
         },
         status: VERSIONS[*version].filter(|_| peer.serves()).map(|version| crate::view::Status {
+            endpoint: String::new(),
             version: version.into(),
             db_size: 0,
             db_size_in_use: 0,

@@ -54,6 +54,8 @@ fn problems_of_certificates_have_different_messages() {
     let _ = cluster.pki().issue("server", &Leaf { names: vec!["elsewhere.example".into()], ..Leaf::default() });
     seen.push(("server certificate for another name", failure(&good)));
     let seen: Vec<String> = seen.iter().map(|(case, failure)| format!("{case}\n  {failure}")).collect();
+    let seen: Vec<String> =
+        seen.iter().map(|line| line.replace(cluster.directory().to_str().unwrap(), "DIR")).collect();
     insta::assert_snapshot!(seen.join("\n"));
 }
 

@@ -2,7 +2,9 @@
 
 #![expect(clippy::unwrap_used, reason = "helpers of tests")]
 
+mod addresses;
 mod auth;
+mod certificates;
 mod connect;
 mod leader;
 mod snapshot;

@@ -22,7 +22,7 @@ const WINDOW: Duration = Duration::from_secs(1);
 /// Finds the clients of the cluster. `None` if it has no leader.
 pub(crate) async fn usage(session: &Session, view: &ClusterView) -> Result<Option<Usage>, Failure> {
     let Some(leader) = view.leader else { return Ok(None) };
-    let url = view.member(leader).and_then(|member| member.client_urls.first()).unwrap_or(&view.endpoint);
+    let url = view.member(leader).and_then(|member| member.reached_at().first()).unwrap_or(&view.endpoint);
     let client = session.connect(url).await?;
     let before = own_keys(&client).await?;
     let until = Instant::now() + WINDOW;
@@ -68,7 +68,7 @@ async fn leases(client: &MemberClient, own: &[KeyValue]) -> Result<Leases, Failu
 async fn watchers(session: &Session, view: &ClusterView) -> u64 {
     let mut count = 0;
     let serving = view.members.iter().filter(|member| member.health.is_healthy());
-    for url in serving.filter_map(|member| member.client_urls.first()) {
+    for url in serving.filter_map(|member| member.reached_at().first()) {
         if let Ok(client) = session.connect(url).await {
             count += client.with_deadline(session.soon()).watchers().await.unwrap_or(0);
         }

@@ -200,7 +200,7 @@ impl<'a> Work<'a> {
         if self.view.leader == Some(id) {
             leader::hand_over(self.session, &self.view, id).await?;
         }
-        let urls = &member.client_urls;
+        let urls = member.reached_at();
         let url = urls.first().map_or("", String::as_str);
         let client = self.session.connect(url).await?;
         if let Asked::Mine(turn) = &turn {
@@ -227,7 +227,7 @@ impl<'a> Work<'a> {
         let mut unchanged = 0;
         while self.wanted.compact && unchanged < 5 && self.disks.check(&member).is_err() {
             poll.tick().await;
-            let client = self.session.connect(member.client_urls.first().map_or("", String::as_str)).await?;
+            let client = self.session.connect(member.reached_at().first().map_or("", String::as_str)).await?;
             client.call("commit the database", async |mut etcd| etcd.hash().await).await?;
             let before = in_use(&member);
             member.status = Some(view::status(&client).await?.1);
@@ -301,7 +301,7 @@ impl<'a> Work<'a> {
     async fn quotas(&self) -> Quotas {
         let mut quotas = Quotas { configured: self.wanted.quota, ..Quotas::default() };
         for member in &self.view.members {
-            for url in &member.client_urls {
+            for url in member.reached_at() {
                 let Ok(client) = self.session.connect(url).await else { continue };
                 if let Ok(quota) = client.with_deadline(self.session.soon()).quota().await {
                     quotas.running.insert(member.id, quota);

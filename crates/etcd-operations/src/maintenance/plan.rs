@@ -206,6 +206,7 @@ mod tests {
             is_learner: false,
             health: if *healthy { Health::Healthy } else { Health::Unhealthy(ErrorKind::Unreachable, "x".into()) },
             status: Some(Status {
+                endpoint: String::new(),
                 version: "3.6.14".into(),
                 db_size: *size,
                 db_size_in_use: *used,

@@ -12,6 +12,7 @@ use test_case::test_case;
 fn member(id: u64, is_learner: bool, health: Health, version: &str) -> MemberView {
     let started = health != Health::Unstarted;
     let status = Status {
+        endpoint: String::new(),
         version: version.into(),
         db_size: 0,
         db_size_in_use: 0,

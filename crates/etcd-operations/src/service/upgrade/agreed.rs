@@ -32,7 +32,7 @@ pub(super) async fn until_agreed(
         let _ = leader::transfer(&session.with_deadline(session.soon()), view, id).await;
     }
     let mut poll = etcd_cluster::polling(POLL);
-    for url in view.members.iter().filter_map(|member| member.client_urls.first()) {
+    for url in view.members.iter().filter_map(|member| member.reached_at().first()) {
         loop {
             let state = match disagreement(session, view, url, version).await {
                 Ok(None) => break,

@@ -35,7 +35,7 @@ pub(super) async fn prepare(session: &Session, view: &ClusterView, to: Version) 
 /// A member that is not ready. Begins the downgrade if it has not begun.
 async fn unprepared(session: &Session, view: &ClusterView, to: Version) -> Result<Option<String>, Failure> {
     for member in view.members.iter().filter(|member| reported(member).is_some_and(|has| has.series() > to.series())) {
-        let Some(url) = member.client_urls.first() else { continue };
+        let Some(url) = member.reached_at().first() else { continue };
         let client = session.connect(url).await?.with_deadline(session.soon());
         // Before 3.6, the data has no version of its own.
         let data = match client.storage_version().await? {
@@ -73,7 +73,7 @@ async fn unprepared(session: &Session, view: &ClusterView, to: Version) -> Resul
 pub(super) async fn voter(session: &Session, view: &ClusterView) -> Result<MemberClient, Failure> {
     let mut voters =
         view.members.iter().filter(|member| !member.is_learner && matches!(member.health, Health::Healthy));
-    match voters.find_map(|member| member.client_urls.first()) {
+    match voters.find_map(|member| member.reached_at().first()) {
         Some(url) => Ok(session.connect(url).await?.with_deadline(session.soon())),
         None => session.connect_any().await,
     }
