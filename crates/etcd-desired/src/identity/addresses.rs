@@ -6,7 +6,7 @@ use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address::join;
 use etcd_pki::ca;
 use etcd_variables::text;
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 const LOOPBACK: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
 
@@ -50,6 +50,17 @@ impl Given {
         self.variable.starts_with("etcd_")
     }
 
+    /// The variable to set in its place.
+    fn remedy(&self) -> &'static str {
+        if self.is_explicit() { self.variable } else { "etcd_address" }
+    }
+
+    /// Whether it is such an IPv6 address, with or without a zone. Those of IPv4 need no zone, and work.
+    fn is_link_local(&self) -> bool {
+        let address = self.text.trim_matches(['[', ']']).split('%').next().unwrap_or_default();
+        address.parse::<Ipv6Addr>().is_ok_and(|address| address.is_unicast_link_local())
+    }
+
     fn address(&self) -> Option<IpAddr> {
         let local = (self.text == "localhost" && self.is_explicit()).then_some(LOOPBACK);
         self.text.trim_matches(['[', ']']).parse().ok().or(local)
@@ -79,6 +90,13 @@ pub(super) struct Locator<'a> {
 impl Locator<'_> {
     pub(super) fn addresses(&self) -> Result<Addresses, Refusal> {
         let host = self.host;
+        let others = ["etcd_peer_address", "etcd_listen_address"].map(|variable| Given::of(self.variables, variable));
+        let mut all = std::iter::once(Given::client(host, self.variables)).chain(others.into_iter().flatten());
+        if let Some(given) = all.find(Given::is_link_local) {
+            return Err(refusal!(InvalidAddress, host;
+                "{} of {host} is a link-local address, which works only with the name of an interface, and that differs between hosts and cannot stand in a certificate: set {} to a global or unique local address (fd00::/8) of the host",
+                given.text, given.remedy()));
+        }
         let listen = Given::of(self.variables, "etcd_listen_address").map(|given| {
             given.address().filter(|address| !address.is_multicast()).ok_or_else(|| {
                 refusal!(InvalidAddress, host; "etcd_listen_address of {host} is {:?}, but etcd listens only on IP addresses", given.text)
@@ -102,7 +120,7 @@ impl Locator<'_> {
     fn endpoint(&self, given: &Given, listens: bool, for_peers: bool) -> Result<Endpoint, Refusal> {
         let Self { host, member, cluster, .. } = *self;
         let text = &given.text;
-        let variable = if given.is_explicit() { given.variable } else { "etcd_address" };
+        let variable = given.remedy();
         if let Some(address) = given.address() {
             // Only the user can know that the only member has no clients on other hosts.
             let is_private = address.is_loopback() && !(given.is_explicit() && cluster.len() == 1);

@@ -48,6 +48,8 @@ fn a_host_without_an_address() {
 
 #[test_case("some where", "192.0.2.12 has no usable address (\"some where\" is not an IP address)"; "no name")]
 #[test_case("127.0.0.1", "the address of 192.0.2.12 is 127.0.0.1, which other members cannot reach"; "loopback")]
+#[test_case("fe80::12", "fe80::12 of 192.0.2.12 is a link-local address"; "link-local")]
+#[test_case("[fe80::12%eth0]", "set etcd_address to a global or unique local address"; "link-local with a zone")]
 #[test_case(FIRST, "would both listen on https://192.0.2.11:2379"; "that of another host")]
 fn unusable_addresses(address: &str, message: &str) {
     Run::on("fresh")
