@@ -31,7 +31,9 @@ options:
     default: true
   root_password:
     description:
-      - The password of root. Defaults to O(login_password), unless O(login_user) is another user.
+      - >
+        The password of root. Defaults to O(login_password), unless O(login_user) is another user. It is
+        not used if root has no password, and O(client_cert) logs in.
     type: str
   previous_passwords:
     description:

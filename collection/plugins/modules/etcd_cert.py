@@ -175,6 +175,11 @@ options:
     description:
       - The same instead of O(ca_certificate).
     type: path
+  server_only:
+    description:
+      - With V(copied), accept a certificate that is not valid for clients.
+    type: bool
+    default: false
   key_file:
     description:
       - The private key.
@@ -538,6 +543,10 @@ def main():
             },
             "ca_src": {
                 "type": "path",
+            },
+            "server_only": {
+                "type": "bool",
+                "default": False,
             },
             "key_file": {
                 "type": "path",

@@ -354,6 +354,12 @@ etcd:
         at, and C(keys) may then include deleted ones; it is null while there is no leader.
       type: dict
       returned: success
+    connection_error:
+      description: >
+        Why the host cannot connect to a member that another installer runs on it: C(kind) and C(reason).
+        Absent otherwise.
+      type: dict
+      returned: success
     cluster_error:
       description: >
         Why the cluster cannot be reached, or did not answer O(hash), O(contents_at) or O(usage): C(kind)

@@ -175,10 +175,8 @@ fn group(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
             other.peer_urls.join(",")
         ));
     }
-    lines.extend(
-        (authentication == Some(&true))
-            .then(|| "it has authentication: add etcd_root_password to the inventory".to_owned()),
-    );
+    let access: Vec<_> = members.values().map(|instance| instance.access).collect();
+    lines.extend(crate::access::advice(&access).filter(|_| authentication == Some(&true)).map(str::to_owned));
     lines.extend(remarks.into_iter().map(|(remark, hosts)| format!("{}: {remark}", listed(&hosts))));
     json!({ "hosts": hosts, "vars": common })
 }

@@ -1,9 +1,9 @@
 //! Reads the processes that run as members. One reader covers all installers, because it never guesses where their files are.
 
+use crate::access;
 use ansible_protocol::{ErrorKind, Failure, Object};
 use etcd_cluster::block_on;
 use etcd_cluster::client::AuthState;
-use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::ClusterView;
 use etcd_config::{file, flags};
 use etcd_facts::{Fact, Holds, Instance, Listed};
@@ -55,6 +55,7 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
         members,
         learner: false,
         authentication: Fact::Unknown(String::new()),
+        access: Default::default(),
     };
     instance.authentication = block_on(Box::pin(ask(&mut instance))).map_err(|failure| failure.msg).into();
     Ok(Some(instance))
@@ -80,21 +81,7 @@ fn binary(executable: &Path) -> Option<PathBuf> {
 
 /// Whether authentication is on. Replaces the member list of the database with that of the cluster, unless that needs a login.
 async fn ask(instance: &mut Instance) -> Result<bool, Failure> {
-    let path = |key: &str| instance.text(key).map(PathBuf::from);
-    let mut endpoints: Vec<String> = instance.urls("advertise-client-urls").into_iter().map(str::to_owned).collect();
-    endpoints.extend(endpoints.is_empty().then(|| "http://localhost:2379".to_owned()));
-    let session = Session::new(&Connection {
-        endpoints,
-        ca_cert: path("client-transport-security/trusted-ca-file")
-            .or_else(|| path("peer-transport-security/trusted-ca-file")),
-        client_cert: path("client-transport-security/cert-file"),
-        client_key: path("client-transport-security/key-file"),
-        login_user: None,
-        login_password: None,
-        timeout: 20,
-        dial_timeout: 3,
-    })?;
-    let client = session.connect_any().await?;
+    let (session, client) = access::connect(instance).await?;
     instance.learner = client.is_learner().await?;
     if let Ok(view) = ClusterView::observe(&session).await {
         let live = view.facts();
@@ -103,9 +90,13 @@ async fn ask(instance: &mut Instance) -> Result<bool, Failure> {
             .into_iter()
             .map(|member| Listed { id: member.id, name: member.name, peer_urls: member.peer_urls })
             .collect();
-        if let Some(auth) = live.auth {
-            return Ok(auth == "on");
+        if live.auth.as_deref() == Some("off") {
+            return Ok(false);
         }
     }
-    Ok(client.auth_state().await? == AuthState::On)
+    let is_on = client.auth_state().await? == AuthState::On;
+    if is_on {
+        access::observe_root(&client, &mut instance.access).await;
+    }
+    Ok(is_on)
 }

@@ -1,5 +1,7 @@
 //! Reads running members, however they were installed, and describes their clusters as an inventory.
 
+/// How a host gets into its member.
+mod access;
 /// The inventory and the report.
 mod describe;
 /// The instances on a host.

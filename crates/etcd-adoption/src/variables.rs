@@ -120,13 +120,18 @@ fn addresses(instance: &Instance, variables: &mut Value, extra: &mut Object) -> 
 fn certificates(instance: &Instance, variables: &mut Value, extra: &mut Object) {
     let files = |section: &str| FILES.map(|(key, _)| instance.text(&format!("{section}/{key}")));
     let [mut for_clients, mut for_peers] = SECTIONS.map(files);
-    for_clients[2] = for_clients[2].or(for_peers[2]);
+    // Without any CA, its clients trust the certificate itself.
+    for_clients[2] = for_clients[2].or(for_peers[2]).or(for_clients[0]);
     for_peers[2] = for_peers[2].or(for_clients[2]);
     variables["etcd_cert_method"] = json!("files");
     variables["etcd_cert_remote_src"] = json!(true);
     for (index, (_, name)) in FILES.iter().enumerate() {
         variables[format!("etcd_{name}")] = json!(for_clients[index]);
         variables[format!("etcd_peer_{name}")] = json!(for_peers[index].filter(|_| for_peers != for_clients));
+    }
+    if instance.access.peer_certificate {
+        variables["etcd_client_cert_file"] = json!(for_peers[0]);
+        variables["etcd_client_key_file"] = json!(for_peers[1]);
     }
     for (name, is_for_peers) in SECTIONS.into_iter().zip([false, true]) {
         let mut section = extra.shift_remove(name).and_then(|section| section.as_object().cloned()).unwrap_or_default();

@@ -28,7 +28,7 @@ use crate::variables;
 use ansible_protocol::Object;
 use configuration::Certificate;
 use etcd_advice::{Findings, Refusal};
-use etcd_facts::{ClientFiles, Cluster, Force, Member, Steps};
+use etcd_facts::{ClientCertificate, ClientFiles, Cluster, Force, Member, Steps};
 use etcd_variables::{Read, default_of, named, text, text_or_default, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -177,7 +177,9 @@ pub(crate) struct Host<'a> {
     copies: Vec<Value>,
     /// `ca_cert`, `client_cert` and `client_key`.
     #[serde(flatten)]
-    files: &'a ClientFiles,
+    files: ClientFiles,
+    /// The certificate with which tasks connect once the member has the collection's files.
+    client: ClientCertificate,
     /// The certificate whose facts `etcd_info` returns.
     cert_file: &'a str,
     /// Whether the inventory asks for authentication, and whether to check if the member has it all the same.
@@ -292,7 +294,7 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
     let security = &member.security;
     inspection.extend((steps.certify && security.issues()).then_some("certificate"));
     inspection.extend((!security.authentication).then_some("logins"));
-    if security.files != ClientFiles::default() {
+    if security.connection() != ClientFiles::default() {
         inspection.extend(["ca_cert", "client_cert", "client_key", "cert_file"]);
     }
     inspection.extend(steps.conf.then_some("configuration"));
@@ -327,7 +329,8 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
         quota: member.quota,
         config_extra: value_or_default(variables, "etcd_config_extra"),
         copies: Vec::new(),
-        files: &security.files,
+        files: security.connection(),
+        client: security.client.clone().unwrap_or_default(),
         cert_file: &security.files.client_cert,
         authentication: security.authentication,
         logins: !security.authentication,

@@ -36,6 +36,9 @@ pub struct Facts {
     pub client_urls: Vec<String>,
     /// Whether the host's member is healthy.
     pub serving: bool,
+    /// Why the host cannot connect to a member that another installer runs on it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub connection_error: Option<Trouble>,
     /// Whether the host's member is a learner, as far as it reports that.
     pub learner: bool,
     /// Whether an upgrade of the member has not finished, because it runs or was interrupted.

@@ -39,6 +39,26 @@ pub struct Instance {
     pub learner: bool,
     /// Whether authentication is enabled, or why the member does not say.
     pub authentication: crate::Fact<bool>,
+    /// What its host needs to query it.
+    #[serde(default, skip_serializing_if = "Access::is_usual")]
+    pub access: Access,
+}
+
+/// What a host needs to query its member, if the member's certificate and root's password do not suffice.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Access {
+    /// Whether it needs the member's certificate for peers, because the member rejects the one for clients.
+    pub peer_certificate: bool,
+    /// Whether root has no password.
+    pub passwordless_root: bool,
+    /// Whether the common name of that certificate is a user with the role root.
+    pub root_by_certificate: bool,
+}
+
+impl Access {
+    fn is_usual(&self) -> bool {
+        *self == Self::default()
+    }
 }
 
 impl Instance {

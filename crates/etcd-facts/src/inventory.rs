@@ -72,8 +72,8 @@ impl Cluster {
     /// The keys in the settings of a member's scheduled jobs that follow from the members of the inventory.
     #[must_use]
     pub fn job_settings(&self, member: &Member) -> Value {
-        let files = &member.security.files;
-        json!({
+        let files = member.security.connection();
+        let mut settings = json!({
             "member": member.name,
             "endpoints": self.endpoints_of(member),
             "ca_cert": files.ca_cert,
@@ -83,7 +83,11 @@ impl Cluster {
             "data_dir": member.data_dir,
             "wal_dir": member.wal_dir,
             "learners": Vec::from_iter(self.members.iter().filter(|other| other.learns).map(|other| &other.name)),
-        })
+        });
+        if member.security.client.is_some() {
+            settings["cert_file"] = json!(member.security.files.client_cert);
+        }
+        settings
     }
 }
 

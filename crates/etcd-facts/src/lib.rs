@@ -48,13 +48,13 @@ pub use info::{
     Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log, Note, Unit,
     UnitEtcd,
 };
-pub use instance::Instance;
+pub use instance::{Access, Instance};
 pub use inventory::{Cluster, Member, Steps, Trust};
 pub use logins::Logins;
 pub use lookup::Lookup;
 pub use monitoring::Monitored;
 pub use preflight::{Connection, Disk, Preflight};
-pub use security::{CertMethod, ClientFiles, Rotation, Security};
+pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};
 pub use snapshot::{Restored, SavedMember, Snapshot};
 pub use space::Space;

@@ -9,7 +9,7 @@ pub struct Logins {
     pub enabled: bool,
     /// Whether the user root exists. If not, authentication has not been set up.
     pub has_root: bool,
-    /// Whether the member accepts the given password.
+    /// Whether the member accepts the given password or, if root has none, the client certificate.
     pub accepted: bool,
     /// The users who can log in with an empty password.
     pub empty_password: Vec<String>,

@@ -36,6 +36,25 @@ impl Default for ClientFiles {
     }
 }
 
+/// The certificate of `etcd_client_cert_file`, with which a host connects in place of its member's.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct ClientCertificate {
+    /// Its path on the host.
+    pub cert: String,
+    /// The path of its key.
+    pub key: String,
+    /// Whether it stands for a user, so that etcdctl needs no password.
+    pub logs_in: bool,
+}
+
+impl Default for ClientCertificate {
+    /// The member's own.
+    fn default() -> Self {
+        let ClientFiles { client_cert: cert, client_key: key, .. } = ClientFiles::default();
+        Self { cert, key, logs_in: false }
+    }
+}
+
 /// The protection that the inventory asks for.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Security {
@@ -45,6 +64,9 @@ pub struct Security {
     pub plain_clients: bool,
     /// `etcd_authentication`.
     pub authentication: bool,
+    /// `etcd_client_cert_file`, with TLS.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub client: Option<ClientCertificate>,
     /// `etcd_cert_method`.
     pub method: CertMethod,
     /// Whether the user has separate files for the peer port.
@@ -59,6 +81,7 @@ impl Default for Security {
             tls: true,
             plain_clients: false,
             authentication: true,
+            client: None,
             method: CertMethod::Ca,
             peer_files: false,
             files: ClientFiles::default(),
@@ -67,6 +90,13 @@ impl Default for Security {
 }
 
 impl Security {
+    /// [`Self::files`], with [`Self::client`] in place of the member's certificate.
+    #[must_use]
+    pub fn connection(&self) -> ClientFiles {
+        let Some(ClientCertificate { cert, key, .. }) = self.client.clone() else { return self.files.clone() };
+        ClientFiles { client_cert: cert, client_key: key, ..self.files.clone() }
+    }
+
     /// Whether runs request its certificate, and have it signed.
     #[must_use]
     pub fn issues(&self) -> bool {

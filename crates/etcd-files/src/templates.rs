@@ -56,10 +56,19 @@ pub fn render(name: &str, values: &Value) -> Result<String, String> {
         jinja.set_undefined_behavior(UndefinedBehavior::Strict);
         jinja.add_global("proxies", PROXIES);
         jinja.add_global("restrictions", RESTRICTIONS);
+        jinja.add_global("cert", "/etc/etcd/server.crt");
+        jinja.add_global("key", "/etc/etcd/server.key");
+        jinja.add_filter("quote", quote);
         jinja.add_filter("word", word);
         jinja.render_named_str(name, SOURCES[index], Serde(values))
     });
     rendered.map_err(|error| format!("template {name} cannot be rendered: {error}"))
+}
+
+/// One word of a shell.
+fn quote(text: String) -> String {
+    let is_plain = text.chars().all(|letter| letter.is_ascii_alphanumeric() || "/._-".contains(letter));
+    if is_plain { text } else { format!("'{}'", text.replace('\'', r"'\''")) }
 }
 
 /// One word of a command in a unit. systemd makes one dollar or percent sign of two.

@@ -87,7 +87,7 @@ impl File<'_> {
             return;
         }
         let files = [
-            ("server", settings.client_cert.as_path(), settings.ca_cert.as_path()),
+            ("server", settings.certificate(), settings.ca_cert.as_path()),
             ("peer", Path::new("/etc/etcd/peer.crt"), Path::new("/etc/etcd/peer-ca.crt")),
         ];
         let found =

@@ -18,6 +18,9 @@ pub(crate) struct Settings {
     pub ca_cert: PathBuf,
     pub client_cert: PathBuf,
     pub client_key: PathBuf,
+    /// The member's certificate, if that is not `client_cert`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cert_file: Option<PathBuf>,
     pub password_file: PathBuf,
     /// Whether the inventory asks for authentication.
     pub authentication: bool,
@@ -49,6 +52,11 @@ impl Settings {
             .map_err(|problem| Failure::io("read the settings", problem))
     }
 
+    /// The member's certificate.
+    pub(crate) fn certificate(&self) -> &Path {
+        self.cert_file.as_ref().unwrap_or(&self.client_cert)
+    }
+
     /// The file with the metrics.
     pub(crate) fn file(&self) -> PathBuf {
         self.metrics_dir.join("etcd_status.prom")
@@ -63,7 +71,7 @@ impl Settings {
             "ca_cert": self.ca_cert,
             "client_cert": self.client_cert,
             "client_key": self.client_key,
-            "cert_file": self.client_cert,
+            "cert_file": self.certificate(),
             "login_user": password.as_ref().map(|_| "root"),
             "login_password": password.as_ref().map(|password| password.trim_end_matches('\n')),
             "binary": self.etcd,

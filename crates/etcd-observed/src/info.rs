@@ -107,6 +107,9 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         Ok(Said { running, learner: learner.unwrap_or(false), ..Said::default() })
     })?;
     let mut facts = host.facts(&params, said);
+    if !facts.serving && facts.host.unmanaged().is_some() {
+        facts.connection_error = block_on(connect(&params.own_connection(&facts.client_urls))).err().map(trouble);
+    }
     let serving = facts.serving;
     let password = params.connection.login_password.as_ref();
     let differs = params.password_file.as_ref().is_some_and(|file| logins::has_another(file, password));
@@ -122,6 +125,14 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         outcome = outcome.with("metrics", metrics).with("hash", hash);
     }
     Ok(outcome.with("etcd", facts))
+}
+
+async fn connect(connection: &Connection) -> Result<MemberClient, Failure> {
+    Session::new(connection)?.connect_any().await
+}
+
+fn trouble(failure: Failure) -> Trouble {
+    Trouble { kind: failure.kind.to_string(), reason: failure.msg }
 }
 
 /// The metrics of the host's own member, and the hash of its keys, or the reasons why they are unknown.
@@ -179,7 +190,7 @@ async fn ask_cluster(params: &Params, host: &mut Host) -> Said {
     // Hosts with data do not need to probe other hosts.
     let urls = if host.data == DataDir::Absent { params.probe.as_slice() } else { &[] };
     let answering = answering(urls, Duration::from_secs(params.connection.dial_timeout)).await;
-    let cluster_error = failure.map(|failure| Trouble { kind: failure.kind.to_string(), reason: failure.msg });
+    let cluster_error = failure.map(trouble);
     let own = cluster.as_ref().and_then(|cluster| cluster.local_member.as_ref());
     let mut running = own.filter(|own| own.healthy).and_then(|own| Some(own.status.as_ref()?.version.clone()));
     let mut learner = own.is_some_and(|own| own.is_learner);
@@ -251,7 +262,8 @@ async fn describe(
         live.local_member = view.member_facts(identity.member_id);
     }
     if live.auth.as_deref() == Some("on") && !session.has_logged_in() {
-        logins::check_password(&params.connection, session, view).await?;
+        let writes_password = host.facts.unmanaged().is_none();
+        logins::check_password(&params.connection, session, view, writes_password).await?;
     }
     if params.hash {
         live.hashes = Some(hashes(session, view).await?);
@@ -272,7 +284,7 @@ async fn describe(
 async fn hashes(session: &Session, view: &ClusterView) -> Result<Hashes, Failure> {
     let mut clients = Vec::new();
     for member in view.members.iter().filter(|member| member.health.is_healthy()) {
-        if let Some(url) = member.client_urls.first() {
+        if let Some(url) = member.reached_at().first() {
             clients.push((hex(member.id), session.connect(url).await?));
         }
     }

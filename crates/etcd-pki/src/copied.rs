@@ -21,6 +21,8 @@ const RUNTIME_DIR: &str = "/run/etcd";
 pub(crate) struct Texts {
     pub(crate) certificate: String,
     pub(crate) authorities: String,
+    /// Whether the certificate need not be valid for clients.
+    pub(crate) server_only: bool,
     /// None if the host has it already, or in check mode.
     pub(crate) key: Option<String>,
     /// What to call them in messages.
@@ -37,7 +39,7 @@ pub(crate) fn run(
 ) -> Result<Outcome, Failure> {
     let unusable = |problem: String| Failure::new(ErrorKind::Tls, format!("cannot use {}: {problem}", texts.origin));
     let provided = Provided::parse(&texts.certificate, &texts.authorities, texts.key.as_deref()).map_err(unusable)?;
-    provided.check(&wanted.names.clone().unwrap_or_default(), now).map_err(unusable)?;
+    provided.check(&wanted.names.clone().unwrap_or_default(), now, texts.server_only).map_err(unusable)?;
     let observed = host.observe(now);
     if !wanted.replace_foreign {
         refuse_cut_off(&provided, &observed, host, Path::new(RUNTIME_DIR)).map_err(unusable)?;

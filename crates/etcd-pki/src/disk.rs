@@ -62,7 +62,7 @@ impl Files {
 
     /// Reads the state of the host's files.
     pub(crate) fn observe(&self, now: Timestamp) -> Observed {
-        let public = parse(read(&self.key), |text| Key::from_pem(text).map(|key| key.public()));
+        let public = parse(read(&self.key), Key::public_from_pem);
         Observed {
             now,
             chain: parse(read(&self.certificate), Certificate::all_from_pem),

@@ -86,6 +86,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new("certificate_src", Kind::Path, &["With O(state=copied), a file on the host, instead of O(certificate)."]),
     Opt::new("key_src", Kind::Path, &["The same instead of O(key)."]),
     Opt::new("ca_src", Kind::Path, &["The same instead of O(ca_certificate)."]),
+    Opt::new("server_only", Kind::Bool, &["With V(copied), accept a certificate that is not valid for clients."]).default(Default::Bool(false)),
     Opt::new("key_file", Kind::Path, &["The private key."]).default(Default::Str("/etc/etcd/server.key")),
     Opt::new("cert_file", Kind::Path, &["The certificate."]).default(Default::Str("/etc/etcd/server.crt")),
     Opt::new("ca_file", Kind::Path, &["The CA certificates."]).default(Default::Str("/etc/etcd/ca.crt")),

@@ -81,6 +81,7 @@ pub struct Params {
     mode: Value,
     renew_before_days: i64,
     new_key: bool,
+    server_only: bool,
     replace_foreign: bool,
     trust_beside: bool,
     create_directory: bool,
@@ -182,6 +183,7 @@ impl Params {
                 .ok_or_else(|| missing("certificate or certificate_src"))?,
             authorities: text(self.ca_certificate(), self.ca_src.as_ref())?
                 .ok_or_else(|| missing("ca_certificate or ca_src"))?,
+            server_only: self.server_only,
             key: text(given(self.key.as_ref()), self.key_src.as_ref())?,
             origin: self.certificate_src.as_ref().map_or_else(
                 || format!("the certificate for {}", self.cert_file.display()),

@@ -26,11 +26,11 @@ pub struct Sources {
 /// # Errors
 ///
 /// All problems. A key that is encrypted with ansible-vault is checked only when it is copied.
-pub fn public_parts(sources: &Sources, names: &[String]) -> Result<(String, String), String> {
+pub fn public_parts(sources: &Sources, names: &[String], server_only: bool) -> Result<(String, String), String> {
     let (certificate, ca, key) = (read(&sources.certificate)?, read(&sources.ca)?, read(&sources.key)?);
     let provided = Provided::parse(&certificate, &ca, Some(key.as_str()).filter(|key| !pem::is_vaulted(key)));
     provided
-        .and_then(|provided| provided.check(&names::parse(names)?, clock::now()))
+        .and_then(|provided| provided.check(&names::parse(names)?, clock::now(), server_only))
         .map_err(|problem| format!("{}: {problem}", sources.certificate.display()))?;
     Ok((pem::certificates_only(&certificate), pem::certificates_only(&ca)))
 }
@@ -45,7 +45,8 @@ pub(crate) fn read(path: &Path) -> Result<String, String> {
 pub(crate) struct Provided {
     pub(crate) chain: Vec<Certificate>,
     pub(crate) authorities: Vec<Certificate>,
-    key: Option<Key>,
+    /// The public part of the key.
+    key: Option<Vec<u8>>,
 }
 
 impl Provided {
@@ -53,19 +54,19 @@ impl Provided {
         Ok(Self {
             chain: Certificate::all_from_pem(certificate)?,
             authorities: Certificate::all_from_pem(ca).map_err(|problem| format!("the CA file: {problem}"))?,
-            key: key.map(Key::from_pem).transpose().map_err(|problem| format!("the key file: {problem}"))?,
+            key: key.map(Key::public_from_pem).transpose().map_err(|problem| format!("the key file: {problem}"))?,
         })
     }
 
     /// Fails with all problems.
-    pub(crate) fn check(&self, needed: &BTreeSet<Name>, now: Timestamp) -> Result<(), String> {
+    pub(crate) fn check(&self, needed: &BTreeSet<Name>, now: Timestamp, server_only: bool) -> Result<(), String> {
         let Some(leaf) = self.chain.first() else { return Ok(()) };
         let mut problems = Vec::new();
         let issuer = anchor(&self.chain, &self.authorities);
         if issuer.is_none() {
             problems.push(format!("no CA in the CA file has issued it (\"{}\" has): add that CA there, or append intermediate certificates to it", leaf.issuer));
         }
-        if self.key.as_ref().is_some_and(|key| key.public() != leaf.public) {
+        if self.key.as_ref().is_some_and(|key| *key != leaf.public) {
             problems.push("the key file has the key of another certificate".into());
         }
         let missing: Vec<&Name> =
@@ -75,11 +76,11 @@ impl Provided {
             problems
                 .push(format!("it lacks the subject alternative name {missing} of the member's URL, and has [{has}]"));
         }
-        if !leaf.missing_usages.is_empty() {
-            problems.push(format!(
-                "it lacks the usage {}, and a member is both server and client",
-                leaf.missing_usages.join(" and ")
-            ));
+        let missing: Vec<&str> =
+            leaf.missing_usages.iter().copied().filter(|usage| !(server_only && *usage == "clientAuth")).collect();
+        if !missing.is_empty() {
+            problems
+                .push(format!("it lacks the usage {}, and a member is both server and client", missing.join(" and ")));
         }
         problems.extend(leaf.weakness.iter().map(|why| format!("it is too weak for current TLS: {why}")));
         for one in self.chain.iter().chain(issuer).filter(|one| !one.is_valid_at(now)) {

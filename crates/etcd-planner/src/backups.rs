@@ -39,7 +39,11 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
         let bare: BTreeMap<&str, Observed> =
             new().filter(|(_, seen)| is_bare(seen)).map(|(host, seen)| (*host, seen.clone())).collect();
         let foreign = hosts::problems(cluster, &bare, Purpose::Repair);
-        let problem = if !foreign.is_empty() {
+        let unreached = new().find_map(|(host, seen)| Some((host, seen.connection_error.as_ref()?)));
+        let problem = if let Some((host, error)) = unreached {
+            refusal!(BackupImpossible, name, adopt = Playbook::Adopt.run().limit(name);
+                "{host} cannot connect to its member ({}): correct that; for an inventory that describes the members: {adopt}", error.reason)
+        } else if !foreign.is_empty() {
             refusal!(BackupImpossible, name; "{}", Refusal::join(&foreign))
                 .suggesting(foreign.into_iter().flat_map(|problem| problem.remedies))
         } else if !request.starts {

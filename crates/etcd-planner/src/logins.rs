@@ -3,6 +3,7 @@
 use crate::observed::Observed;
 use crate::report::{Finding, Urgency};
 use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_cluster::password;
 use etcd_facts::{Cluster, Fact, Force, Logins};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -69,6 +70,11 @@ fn hosts(checked: &[(&str, &Logins)], has_problem: fn(&Logins) -> bool) -> Optio
 /// The refusal of a change for which the cluster has to be queried, if it has rejected the login on one of these hosts.
 pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Observed>) -> Option<Refusal> {
     let error = seen.find_map(|seen| seen.cluster_error.as_ref().filter(|error| error.kind == "auth"))?;
+    if error.reason.contains(password::NONE) {
+        return Some(
+            refusal!(LoginRejected, cluster; "cluster {cluster} runs, but rejects the login: {}", error.reason),
+        );
+    }
     Some(refusal!(LoginRejected, cluster, converge = Playbook::Etcd.run().limit(cluster).tag("etcd_auth");
         "cluster {cluster} runs, but rejects the login ({}); if that password is meant to be a new one, run {converge} with the old one as etcd_root_password_previous, and then the same command again",
         error.reason))

@@ -121,7 +121,7 @@ impl Observed {
     pub(crate) fn cluster_trouble(&self) -> Option<&str> {
         match (&self.cluster, &self.cluster_error) {
             (None, Some(error)) => Some(&error.reason),
-            (Some(live), _) if live.leader.is_none() => Some("its cluster has no leader"),
+            (Some(live), _) if live.leader.is_none() => Some(unreached(live).unwrap_or("its cluster has no leader")),
             _ => None,
         }
     }
@@ -131,6 +131,14 @@ impl Observed {
         let installed = self.version.as_deref();
         installed.zip(wanted).is_some_and(|(installed, wanted)| !is_wanted_version(installed, wanted))
     }
+}
+
+/// Why no member of the list could be queried. Then it is unknown whether they have a leader.
+fn unreached(live: &Live) -> Option<&str> {
+    let errors = || live.members.iter().filter_map(|listed| listed.error.as_ref());
+    let answers = live.members.iter().any(|listed| listed.status.is_some())
+        || errors().any(|error| !matches!(error.kind.as_str(), "unreachable" | "tls" | "conflict"));
+    errors().next().filter(|_| !answers).map(|error| error.reason.as_str())
 }
 
 /// Whether etcd runs on the host, even if it does not serve.

@@ -15,7 +15,8 @@ use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
 use applications::Inspections;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Backups, Cluster, DataState, Fact, Member, Place};
+use etcd_cluster::guard::quorum;
+use etcd_facts::{Backups, ClientFiles, Cluster, DataState, Fact, Member, Place};
 use etcd_report::status::{Role, Status};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -159,7 +160,23 @@ impl<'a> ClusterStatus<'a> {
 
     /// Whether it is unknown if the cluster serves, because an etcd runs that we cannot query.
     fn is_hidden(&self) -> bool {
-        self.live.is_none() && (self.unmanaged().is_some() || self.denied().is_some())
+        self.live.is_none() && (self.unmanaged().is_some() || self.denied().is_some() || self.is_unreached())
+    }
+
+    /// Whether enough members run for a quorum, and no host can connect to any. One that still starts accepts no clients.
+    fn is_unreached(&self) -> bool {
+        let started = self.seen.values().filter(|seen| has_process(seen) && seen.unit.active_state != "activating");
+        let voters = self.cluster.members.iter().filter(|member| !member.learns).count();
+        let failed = |seen: &Observed| seen.cluster_error.as_ref().is_some_and(|error| error.kind == "unreachable");
+        started.count() >= quorum(voters) && self.seen.values().all(failed)
+    }
+
+    /// Whether the inventory describes the member that another installer runs on this host.
+    fn describes(&self, host: &str, seen: &Observed) -> bool {
+        let mut securities =
+            self.cluster.members.iter().filter(|member| member.host == host).map(|member| &member.security);
+        seen.unmanaged().is_some()
+            && securities.any(|security| !security.tls || security.files != ClientFiles::default())
     }
 
     /// Why members that run are not those that the inventory describes.
@@ -167,7 +184,7 @@ impl<'a> ClusterStatus<'a> {
         let name = &self.cluster.name;
         let plain = hosts::plain(self.cluster, &self.seen).filter(|_| self.seen.values().any(has_process));
         plain.or_else(|| {
-            let others = self.seen.iter().filter(|(_, seen)| has_process(seen) && !runs(seen) && !seen.serving);
+            let others = self.seen.iter().filter(|(host, seen)| has_process(seen) && !runs(seen) && !seen.serving && !self.describes(host, seen));
             let hosts: Vec<&str> = others.map(|(host, _)| *host).collect();
             (!hosts.is_empty() && !self.seen.values().any(runs)).then(|| {
                 refusal!(ForeignInstance, name, adopt = Playbook::Adopt.run().limit(name); "cannot query cluster {name}, because etcd runs outside of etcd.service on {}: have an inventory written that describes it: {adopt}",
@@ -180,7 +197,8 @@ impl<'a> ClusterStatus<'a> {
     fn denied(&self) -> Option<String> {
         self.seen.iter().find_map(|(host, seen)| {
             // Any cluster rejects a host without a certificate.
-            let refused = |kind: &str| kind == "auth" || kind == "tls" && (runs(seen) || seen.certificate.is_some());
+            let refused =
+                |kind: &str| kind == "auth" || kind == "tls" && (has_process(seen) || seen.certificate.is_some());
             let members = seen.cluster.iter().flat_map(|live| &live.members).filter_map(|listed| listed.error.as_ref());
             let error = seen.cluster_error.iter().chain(members).find(|error| refused(&error.kind))?;
             Some(format!("{host}: {}", error.reason))

@@ -8,6 +8,7 @@ use etcd_advice::Playbook;
 use etcd_client::{Permission, PermissionType};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
+use etcd_cluster::password;
 use etcd_facts::Force;
 use secrecy::SecretString;
 use std::collections::{BTreeMap, BTreeSet};
@@ -139,6 +140,17 @@ async fn log_in(client: &mut MemberClient, params: &Params) -> Result<Credential
             PasswordCheck::Wrong => Credential::OtherPassword,
             PasswordCheck::NoPassword => Credential::OtherKind,
         };
+    }
+    // Never for a root with another password, which the task would then replace.
+    let has_no_password = root == Credential::OtherKind || params.root_password().is_none();
+    if has_no_password && params.admin().is_none() {
+        if client.is_root_by_certificate().await? {
+            // etcd cannot give such a root a password, so it stays as it is.
+            return Ok(if root == Credential::OtherKind { Credential::Matches } else { root });
+        }
+        if root == Credential::OtherKind {
+            return Err(password::none(client.endpoint(), "log in as root"));
+        }
     }
     let previous = params.previous_passwords();
     let as_root = previous.iter().map(|password| login(ROOT, password));

@@ -63,7 +63,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new(
         "root_password",
         Kind::Str,
-        &["The password of root. Defaults to O(login_password), unless O(login_user) is another user."],
+        &["The password of root. Defaults to O(login_password), unless O(login_user) is another user. It is not used if root has no password, and O(client_cert) logs in."],
     )
     .no_log(),
     Opt::new(

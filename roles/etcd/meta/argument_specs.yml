@@ -238,7 +238,7 @@ argument_specs:
         description:
           - >
             With V(files), the member's certificate, followed by any intermediate ones. It must be valid for
-            servers and clients.
+            servers and, unless C(etcd_client_cert_file) and C(etcd_peer_cert_file) are set, for clients.
         type: path
       etcd_key_file:
         description:
@@ -247,6 +247,17 @@ argument_specs:
       etcd_ca_file:
         description:
           - With V(files) and V(command), the certificates of the authorities to trust, the issuing one first.
+        type: path
+      etcd_client_cert_file:
+        description:
+          - >
+            A certificate on the member's host with which runs and timers connect, in place of the member's
+            own. For a member whose certificate is valid only for servers, and for a root that has no password and
+            logs in by its common name.
+        type: path
+      etcd_client_key_file:
+        description:
+          - Its private key, on that host.
         type: path
       etcd_peer_cert_file:
         description:

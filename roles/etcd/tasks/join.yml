@@ -7,6 +7,8 @@
       quorum.etcd.etcd_member:
         state: announced
       delegate_to: "{{ _etcd_join_delegate }}"
+      vars: &delegated
+        _etcd_client: "{{ _etcd_inventory.hosts[_etcd_plan.delegates[_etcd_parsed_cluster] if ansible_check_mode else inventory_hostname].client }}"
       when: _etcd_this.joins.starts
       register: _etcd_announced
 
@@ -37,6 +39,7 @@
       quorum.etcd.etcd_member:
         state: present
       delegate_to: "{{ _etcd_join_delegate }}"
+      vars: *delegated
   rescue:
     # A member that has never started would block the next one. One that has started is kept, because it may vote.
     - name: Remove it again if it has never started

@@ -15,8 +15,8 @@
       # The first endpoint is the member's own. Until it restarts, it listens where it was started.
       endpoints: "{{ _etcd_member.endpoints + _etcd_info.etcd.client_urls | default([]) }}"
       ca_cert: /etc/etcd/ca.crt
-      client_cert: /etc/etcd/server.crt
-      client_key: /etc/etcd/server.key
+      client_cert: "{{ _etcd_client.cert }}"
+      client_key: "{{ _etcd_client.key }}"
       login_user: root
       login_password: "{{ _etcd_parsed_root_password }}"
       timeout: "{{ _etcd_parsed_timeout }}"

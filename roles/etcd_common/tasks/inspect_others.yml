@@ -4,6 +4,8 @@
   quorum.etcd.etcd_info:
     binary: "{{ _etcd_parsed_binary }}"
     endpoints: "{{ _etcd_inventory.hosts[item].endpoints }}"
+    client_cert: "{{ _etcd_inventory.hosts[item].client.cert }}"
+    client_key: "{{ _etcd_inventory.hosts[item].client.key }}"
     login_password: "{{ hostvars[item].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
     timeout: "{{ _etcd_parsed_timeout }}"
     data_dir: "{{ _etcd_inventory.hosts[item].data_dir }}"

@@ -7,6 +7,8 @@
     cluster_id: "{{ item.cluster_id }}"
     force: "{{ item.forced }}"
     endpoints: "{{ _etcd_inventory.hosts[item.delegate].endpoints }}"
+    client_cert: "{{ _etcd_inventory.hosts[item.delegate].client.cert }}"
+    client_key: "{{ _etcd_inventory.hosts[item.delegate].client.key }}"
     login_password: "{{ hostvars[item.delegate].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
   loop: "{{ _etcd_leaving }}"
   loop_control:

@@ -22,6 +22,8 @@
     rolespec_validate: false
     apply:
       delegate_to: "{{ _etcd_consumers_delegate }}"
+  vars:
+    _etcd_client: "{{ _etcd_inventory.hosts[_etcd_consumers_delegate | default(inventory_hostname, true)].client }}"
   when: inventory_hostname == _etcd_first and _etcd_consumers_delegate | length > 0 and not ansible_check_mode
 
 - name: Update the consumers

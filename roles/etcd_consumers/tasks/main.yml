@@ -12,8 +12,8 @@
     quorum.etcd.etcd_auth: &connection
       endpoints: "{{ _etcd_member.endpoints }}"
       ca_cert: /etc/etcd/ca.crt
-      client_cert: /etc/etcd/server.crt
-      client_key: /etc/etcd/server.key
+      client_cert: "{{ _etcd_client.cert }}"
+      client_key: "{{ _etcd_client.key }}"
       login_user: root
       login_password: "{{ _etcd_parsed_root_password }}"
       timeout: "{{ _etcd_parsed_timeout }}"

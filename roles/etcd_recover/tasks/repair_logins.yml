@@ -3,8 +3,8 @@
   quorum.etcd.etcd_auth:
     endpoints: "{{ _etcd_member.endpoints }}"
     ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
+    client_cert: "{{ _etcd_client.cert }}"
+    client_key: "{{ _etcd_client.key }}"
     root_password: "{{ _etcd_authentication.root_password }}"
     previous_passwords: "{{ _etcd_authentication.previous_passwords }}"
     users: "{{ _etcd_authentication.users }}"

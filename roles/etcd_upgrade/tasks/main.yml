@@ -16,8 +16,8 @@
     quorum.etcd.etcd_info: &member
       endpoints: "{{ _etcd_member.endpoints }}"
       ca_cert: &ca_cert /etc/etcd/ca.crt
-      client_cert: &client_cert /etc/etcd/server.crt
-      client_key: &client_key /etc/etcd/server.key
+      client_cert: &client_cert "{{ _etcd_client.cert }}"
+      client_key: &client_key "{{ _etcd_client.key }}"
       login_user: &login_user root
       login_password: "{{ _etcd_parsed_root_password }}"
       timeout: "{{ _etcd_parsed_timeout }}"

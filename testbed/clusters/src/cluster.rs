@@ -1,6 +1,6 @@
 //! Clusters of several members.
 
-use crate::{Member, Pki, Version, wait_for};
+use crate::{CertFiles, Leaf, Member, Pki, Version, wait_for};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use tempfile::TempDir;
@@ -103,6 +103,25 @@ impl Cluster {
             // etcdctl retries after a slow answer, and the user then exists already.
             assert!(result.is_ok() || said_exists(&result), "etcdctl {arguments:?}: {result:?}");
         }
+    }
+
+    /// Enables authentication with a root that has no password. Returns its certificate. The cluster needs TLS.
+    ///
+    /// # Panics
+    ///
+    /// When etcd refuses.
+    #[must_use]
+    pub fn enable_auth_by_certificate(&self) -> CertFiles {
+        let (ca, server) = (self.pki().ca_cert(), self.pki().server());
+        let files = format!("cert-file: {:?}, key-file: {:?}, trusted-ca-file: {ca:?}", server.cert, server.key);
+        for member in &self.members {
+            member.configure("client-transport-security", &format!("{{{files}, client-cert-auth: true}}"));
+            member.restart();
+        }
+        for command in ["user add root --no-password", "role add root", "user grant-role root root", "auth enable"] {
+            self.etcdctl(&command.split(' ').collect::<Vec<_>>());
+        }
+        self.pki().issue("root", &Leaf { common_name: Some("root".into()), ..Leaf::default() })
     }
 
     /// An additional member that is not part of the cluster and does not run. The test adds, configures and starts it.

@@ -52,8 +52,18 @@ fn unit(variables: &Object, member: &Member) -> Vec<Value> {
 /// The environment of `etcdctl` in a shell.
 pub(crate) fn environment(cluster: &Cluster) -> Value {
     let tls = cluster.members.iter().all(|member| member.client_url.starts_with("https://"));
-    let values =
-        json!({ "endpoints": cluster.endpoints.join(","), "tls": tls, "authentication": cluster.authenticates() });
+    // All hosts of a cluster have the same file.
+    let named = cluster.members.first().and_then(|member| member.security.client.clone());
+    let client =
+        named.filter(|named| cluster.members.iter().all(|member| member.security.client.as_ref() == Some(named)));
+    let client = client.unwrap_or_default();
+    let values = json!({
+        "endpoints": cluster.endpoints.join(","),
+        "tls": tls,
+        "cert": client.cert,
+        "key": client.key,
+        "authentication": cluster.authenticates() && !client.logs_in,
+    });
     let content = rendered("etcdctl.sh", &values);
     json!({ "path": "/etc/profile.d/etcdctl.sh", "mode": "0755", "content": content })
 }

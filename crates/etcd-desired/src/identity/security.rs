@@ -3,7 +3,7 @@
 use ansible_protocol::Object;
 use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{CertMethod, ClientFiles, Cluster, Force, Member, Security};
+use etcd_facts::{CertMethod, ClientCertificate, ClientFiles, Cluster, Force, Member, Security};
 use etcd_pki::provided::{self, Sources};
 use etcd_variables::{flag, full_path, text, value_or_default};
 use serde_json::{Value, json};
@@ -22,6 +22,7 @@ pub(crate) fn read(variables: &Object) -> Security {
         tls,
         plain_clients: tls && flag(variables, "etcd_plain_clients") == Some(true),
         authentication: flag(variables, "etcd_authentication") != Some(false),
+        client: client(variables).filter(|_| tls),
         method,
         peer_files: tls && text(variables, "etcd_peer_cert_file").is_some(),
         files: originals.map_or_else(ClientFiles::default, |Sources { certificate, key, ca }| ClientFiles {
@@ -30,6 +31,14 @@ pub(crate) fn read(variables: &Object) -> Security {
             client_key: shown(key),
         }),
     }
+}
+
+fn client(variables: &Object) -> Option<ClientCertificate> {
+    let (cert, key) = text(variables, "etcd_client_cert_file").zip(text(variables, "etcd_client_key_file"))?;
+    let reads_names =
+        value_or_default(variables, "etcd_config_extra")["client-transport-security"]["client-cert-auth"] == true;
+    let logs_in = reads_names && text(variables, "etcd_peer_cert_file").as_ref() != Some(&cert);
+    Some(ClientCertificate { cert, key, logs_in })
 }
 
 fn is_remote(variables: &Object) -> bool {
@@ -56,7 +65,13 @@ pub(crate) fn incomplete(variables: &Object) -> Vec<(&'static str, String)> {
     };
     let has_ca = security.method != CertMethod::Ca && text(variables, "etcd_ca_file").is_some();
     let peers: &[&str] = if has_ca { &["etcd_peer_key_file"] } else { &["etcd_peer_key_file", "etcd_peer_ca_file"] };
-    let needs = [("etcd_cert_method", security.tls, method), ("etcd_peer_cert_file", security.peer_files, peers)];
+    let [cert, key] = ["etcd_client_cert_file", "etcd_client_key_file"];
+    let needs = [
+        ("etcd_cert_method", security.tls, method),
+        ("etcd_peer_cert_file", security.peer_files, peers),
+        (cert, text(variables, cert).is_some(), &[key][..]),
+        (key, text(variables, key).is_some(), &[cert][..]),
+    ];
     let problem = |(name, applies, needed): (&'static str, bool, &[&str])| {
         let missing: Vec<&str> =
             needed.iter().copied().filter(|name| applies && text(variables, name).is_none()).collect();
@@ -90,12 +105,17 @@ pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<Value>, 
             "renew_before_days": value_or_default(variables, "etcd_cert_renew_before"),
             "key_src": sources.key,
         });
+        // With other certificates for its peers and for its host, the member only serves with this one.
+        let server_only = prefix == "etcd" && security.peer_files && security.client.is_some();
+        if server_only {
+            options["server_only"] = json!(true);
+        }
         if is_remote(variables) {
             options["certificate_src"] = json!(sources.certificate);
             options["ca_src"] = json!(sources.ca);
         } else {
             let host = &member.host;
-            let (certificate, ca) = provided::public_parts(&sources, &names).map_err(
+            let (certificate, ca) = provided::public_parts(&sources, &names, server_only).map_err(
                 |problem| refusal!(CertificateFailed, host; "{prefix}_cert_file of {host} cannot be used: {problem}"),
             )?;
             options["certificate"] = certificate.into();

@@ -104,6 +104,7 @@ impl Host {
             pending: self.pending,
             client_urls: self.client_urls,
             serving: said.running.is_some(),
+            connection_error: None,
             learner: said.learner,
             upgrading: Releases::of_members().previous().is_some(),
             certificate: self.certificate,

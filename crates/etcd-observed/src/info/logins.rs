@@ -24,7 +24,11 @@ pub(crate) async fn logins(own: &Connection, all: &Connection) -> Result<Logins,
     let Some((user, password)) = own.login_user.clone().zip(own.login_password.clone()) else {
         return Err(Failure::new(ErrorKind::Auth, "logins needs login_user and login_password"));
     };
-    let accepted = client.log_in_as(Login { user, password }).await? == PasswordCheck::Right;
+    let accepted = match client.log_in_as(Login { user, password }).await? {
+        PasswordCheck::Right => true,
+        PasswordCheck::Wrong => false,
+        PasswordCheck::NoPassword => require_certificate(&client, ROOT).await.map(|()| true)?,
+    };
     let empty = Login { user: ROOT.to_owned(), password: SecretString::default() };
     let names = if accepted || client.log_in_as(empty).await? == PasswordCheck::Right {
         users(&client).await?
@@ -47,25 +51,29 @@ pub(crate) async fn logins(own: &Connection, all: &Connection) -> Result<Logins,
 }
 
 /// Fails if all voters reject a password that nothing has needed so far. etcd 3.4 shows its cluster without a login, and so does one with
-/// `client-cert-auth`.
+/// `client-cert-auth`. Unless runs write the password to the host, a certificate with the role root suffices.
 pub(crate) async fn check_password(
     connection: &Connection,
     session: &Session,
     view: &ClusterView,
+    writes_password: bool,
 ) -> Result<(), Failure> {
     let Some((user, password)) = connection.login_user.clone().zip(connection.login_password.clone()) else {
         return Ok(());
     };
     let serving = view.members.iter().filter(|member| member.health.is_healthy() && member.is_voter());
     let mut rejecting = Vec::new();
-    for url in serving.filter_map(|member| member.client_urls.first()) {
+    for url in serving.filter_map(|member| member.reached_at().first()) {
         let Ok(client) = session.connect(url).await else { continue };
-        match client
-            .with_deadline(session.soon())
-            .log_in_as(Login { user: user.clone(), password: password.clone() })
-            .await
-        {
+        let client = client.with_deadline(session.soon());
+        if !writes_password && client.is_root_by_certificate().await.unwrap_or(false) {
+            return Ok(());
+        }
+        match client.with_deadline(session.soon()).check_password(&user, &password).await {
             Ok(PasswordCheck::Wrong) => rejecting.push(url.as_str()),
+            Ok(PasswordCheck::NoPassword) if user == ROOT => {
+                return require_certificate(&client.with_deadline(session.soon()), &user).await;
+            }
             Ok(PasswordCheck::Right | PasswordCheck::NoPassword) | Err(_) => return Ok(()),
         }
     }
@@ -77,6 +85,14 @@ pub(crate) async fn check_password(
         "cannot log in as {user} on {urls}; the password differs from the cluster's: correct etcd_root_password"
     );
     Err(Failure::new(ErrorKind::Auth, msg))
+}
+
+/// Fails unless the client certificate stands in for a user who has no password.
+async fn require_certificate(client: &MemberClient, user: &str) -> Result<(), Failure> {
+    if client.is_root_by_certificate().await? {
+        return Ok(());
+    }
+    Err(etcd_cluster::password::none(client.endpoint(), &format!("log in as {user}")))
 }
 
 /// Whether the file exists, and has another password.

@@ -89,7 +89,7 @@ impl ClusterStatus<'_> {
         let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
             let name = &self.cluster.name;
             refusal!(AccessDenied, name;
-                "cannot ask cluster {name} how it is, because an etcd rejects the host ({reason}): correct that first")
+                "cannot ask cluster {name} how it is, because the connection or the login fails ({reason}): correct that first")
         });
         self.two.clone().into_iter().chain(expired).chain(denied).collect()
     }
@@ -120,6 +120,10 @@ impl ClusterStatus<'_> {
         let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
         let reasons: Vec<String> = self.seen.iter().filter_map(reason).collect();
         let because = if reasons.is_empty() { String::new() } else { format!(" ({})", reasons.join("; ")) };
+        if self.is_unreached() {
+            return Some(refusal!(NoLeader, name, recover = Playbook::Recover;
+                "etcd runs, but no host can connect to it, so the state of cluster {name} is unknown{because}: check that etcd_address and etcd_port are where the members listen, and that no firewall is in the way; if so, {recover} says what it needs"));
+        }
         Some(refusal!(NoLeader, name, recover = Playbook::Recover;
             "cluster {name} has no leader that its hosts know{because}: {recover} repairs it, or says what it needs"))
     }

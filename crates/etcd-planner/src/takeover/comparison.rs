@@ -53,7 +53,8 @@ fn identity((member, seen, instance): &Running<'_, '_>, desired: &Desired) -> Ve
         !peer_urls.iter().any(|url| same_url(url, &member.peer_url)),
         format!("the member has the peer URL {}, not {}", peer_urls.join(","), member.peer_url),
     );
-    note(!seen.serving, format!("the member does not serve at {}", member.client_url));
+    let unreached = seen.connection_error.as_ref().map(|error| format!("the connection fails ({})", error.reason));
+    note(!seen.serving, unreached.unwrap_or_else(|| format!("the member does not serve at {}", member.client_url)));
     let (running, selected) =
         (instance.version.as_deref().unwrap_or("unknown"), seen.version.as_deref().unwrap_or("none"));
     note(running != selected, format!("etcd {running} runs, and etcd_binary selects {selected}"));

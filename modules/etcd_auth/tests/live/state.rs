@@ -194,3 +194,17 @@ fn another_administrator_can_reset_the_password_of_root() {
         assert!(can_log_in(&cluster, "root", "found again"));
     }
 }
+
+#[test]
+fn a_root_without_a_password_stays_as_it_is() {
+    for version in Version::tested(&[Version::V3_6]) {
+        let cluster = Cluster::start(version, 1, etcd_testbed::Options::tls());
+        let root = cluster.enable_auth_by_certificate();
+        let mut options = json!({ "root_password": "S3cret!", "users": [{ "name": "app", "password": "xyzzy" }] });
+        let failure = super::call(&cluster, &options).unwrap_err();
+        assert!(failure.msg.contains("only by certificate: set etcd_client_cert_file"), "{failure}");
+        (options["client_cert"], options["client_key"]) = (json!(root.cert), json!(root.key));
+        assert_eq!(actions(&super::ok(&cluster, &options)), ["add user app"], "{version:?}");
+        assert_eq!(super::ok(&cluster, &options)["changed"], false, "{version:?}");
+    }
+}

@@ -46,3 +46,21 @@ fn every_version_reports_a_wrong_password() {
         assert_eq!(facts["serving"], true, "{version:?}");
     }
 }
+
+#[test]
+fn a_root_without_a_password_logs_in_by_its_certificate() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        let cluster = Cluster::start(version, 1, Options::tls());
+        let root = cluster.enable_auth_by_certificate();
+        let mut options = json!({ "logins": true, "hash": true, "login_user": "root", "login_password": "unused" });
+        let facts = observe(&cluster, 0, &options);
+        assert_eq!((&facts["serving"], &facts["cluster_error"]["kind"]), (&json!(true), &json!("auth")), "{facts:#}");
+        for reason in [&facts["cluster_error"]["reason"], &facts["logins"]["unknown"]] {
+            assert!(reason.to_string().contains("only by certificate: set etcd_client_cert_file"), "{facts:#}");
+        }
+        (options["client_cert"], options["client_key"]) = (json!(root.cert), json!(root.key));
+        let facts = observe(&cluster, 0, &options);
+        assert_eq!((&facts["cluster_error"], &facts["cluster"]["auth"]), (&Value::Null, &json!("on")), "{facts:#}");
+        assert_eq!(facts["logins"]["known"]["accepted"], true, "{facts:#}");
+    }
+}

@@ -15,7 +15,7 @@ fn foreign() -> Run {
 }
 
 /// What `etcd_adopt` registers on these hosts, after a change of each instance.
-fn instances(change: impl Fn(&mut Value)) -> Value {
+pub(crate) fn instances(change: impl Fn(&mut Value)) -> Value {
     let run = foreign();
     let result = |host: &str| {
         let facts = run.recording.result(host, "member")["etcd"].take();
@@ -35,12 +35,12 @@ fn instances(change: impl Fn(&mut Value)) -> Value {
     Value::Object(HOSTS.into_iter().map(result).collect())
 }
 
-fn describe(run: &Run, instances: &Value) -> Result<Outcome, Failure> {
+pub(crate) fn describe(run: &Run, instances: &Value) -> Result<Outcome, Failure> {
     call::<EtcdAdopt>(json!({ "state": "described", "observed": instances, "dest": run.path("adopted.yml") }))
 }
 
 /// The run with the inventory that was written for these instances.
-fn described(instances: &Value) -> Run {
+pub(crate) fn described(instances: &Value) -> Run {
     let mut run = foreign();
     let text = describe(&run, instances).accepted()["inventory"].take();
     let group = etcd_config::file::parse(text.as_str().unwrap()).unwrap()["etcd"].take();

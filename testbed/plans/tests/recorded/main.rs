@@ -11,6 +11,8 @@ mod authorities;
 mod catalogue;
 /// The configuration of etcd.
 mod configuration;
+/// Connections that fail, and client certificates.
+mod connections;
 /// Applications.
 mod consumers;
 /// Creating and joining clusters.
