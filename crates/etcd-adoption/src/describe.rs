@@ -198,13 +198,11 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
             other.peer_urls.join(",")
         ));
     }
-    lines.extend(
-        (authentication == Some(&true))
-            .then(|| "it has authentication: add etcd_root_password to the inventory".to_owned()),
-    );
     if members.values().any(|instance| instance.config.get("enable-v2") == Some(&json!(true))) {
         lines.push(format!("it may have {}: {}", etcd_facts::V2_KEYS, etcd_facts::V2_ADVICE));
     }
+    let access: Vec<_> = members.values().map(|instance| instance.access).collect();
+    lines.extend(crate::access::advice(&access).filter(|_| authentication == Some(&true)).map(str::to_owned));
     lines.extend(remarks.into_iter().map(|(remark, hosts)| format!("{}: {remark}", listed(&hosts))));
     hosts
 }

@@ -21,7 +21,7 @@ impl Quotas {
     pub async fn observe(session: &Session, view: &ClusterView, configured: u64) -> Self {
         let mut quotas = Self { configured, ..Self::default() };
         for member in &view.members {
-            for url in &member.client_urls {
+            for url in member.reached_at() {
                 let Ok(client) = session.connect(url).await else { continue };
                 if let Ok(quota) = client.with_deadline(session.soon()).quota().await {
                     quotas.running.insert(member.id, quota);

@@ -60,7 +60,7 @@ pub use info::{
     UnitEtcd,
 };
 pub use installer::Installer;
-pub use instance::Instance;
+pub use instance::{Access, Instance};
 pub use inventory::{Cluster, Member, Steps, Trust};
 pub use logins::Logins;
 pub use lookup::Lookup;
@@ -68,7 +68,7 @@ pub use monitoring::Monitored;
 pub use opening::Opening;
 pub use paths::{ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
-pub use security::{CertMethod, ClientFiles, Rotation, Security};
+pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};
 pub use snapshot::{Restored, SavedMember, Snapshot};
 pub use space::Space;

@@ -205,7 +205,7 @@ impl<'a> Work<'a> {
         if self.view.leader == Some(id) {
             leader::hand_over(self.session, &self.view, id).await?;
         }
-        let urls = &member.client_urls;
+        let urls = member.reached_at();
         let url = urls.first().map_or("", String::as_str);
         let client = self.session.connect(url).await?;
         if let Asked::Mine(turn) = &turn {
@@ -232,7 +232,7 @@ impl<'a> Work<'a> {
         let mut unchanged = 0;
         while self.wanted.compact && unchanged < 5 && self.disks.check(&member).is_err() {
             poll.tick().await;
-            let client = self.session.connect(member.client_urls.first().map_or("", String::as_str)).await?;
+            let client = self.session.connect(member.reached_at().first().map_or("", String::as_str)).await?;
             client.call("commit the database", async |mut etcd| etcd.hash().await).await?;
             let before = in_use(&member);
             member.status = Some(view::status(&client).await?.1);

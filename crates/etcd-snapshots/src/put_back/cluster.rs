@@ -45,7 +45,7 @@ impl Live {
     pub(super) async fn voters(&self, view: &ClusterView) -> Vec<MemberClient> {
         let mut clients = Vec::new();
         for member in view.voters().filter(|member| member.health.is_healthy()) {
-            clients.extend(self.client().connect_to(&self.session(), &member.client_urls).await);
+            clients.extend(self.client().connect_to(&self.session(), member.reached_at()).await);
         }
         if clients.is_empty() { vec![self.client()] } else { clients }
     }
