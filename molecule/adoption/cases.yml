@@ -15,7 +15,6 @@ tools: |
       /etc/profile.d -type f -printf "%p %u %m " -exec sha256sum {} \; 2>/dev/null | sort'
   }
   events() { all systemctl show etcd-events --property=MainPID; }
-before: the members have not been taken over
 takeover: [-t, etcd_takeover]
 dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
 series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
@@ -39,7 +38,7 @@ guest:
     playbook: etcd-adopt.yml
     args: [-e, "etcd_adopt_inventory={{ bed_dir }}/adopted.yml"]
     says: [cluster etcd has the members, nothing was changed on the hosts, "etcd-status.yml -i {{ bed_dir }}/adopted.yml"]
-    unaudited: "{{ before }}"
+    foreign: true
     proves: |
       {{ tools }}
       theirs | cmp - {{ pki }}/theirs
@@ -50,20 +49,20 @@ guest:
     args: [-t, "all,etcd_diagnose", -e, etcd_status_strict=true]
     says: [leader, another installer has set up the members, .tar.gz]
     omits: [does not serve, differ from the inventory, ignoring]
-    unaudited: "{{ before }}"
+    foreign: true
 
   - name: So does defragmentation
     playbook: etcd-maintain.yml
     args: [-t, "etcd_compact,etcd_defrag"]
     says: [done - compact cluster etcd]
-    unaudited: "{{ before }}"
+    foreign: true
     proves: |
       {{ tools }}
       theirs | cmp - {{ pki }}/theirs
 
   - name: And backups
     playbook: etcd-backup.yml
-    unaudited: "{{ before }}"
+    foreign: true
     proves: all systemctl start etcd-backup
 
 pod:
@@ -114,7 +113,6 @@ owner:
 
   - name: Then a run changes nothing
     recap: 0
-    unaudited: the last audit holds
 
 v2:
   - name: The v2 API ends, which the next series does not have
@@ -131,7 +129,6 @@ later:
     args: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
     writer: [client]
     connects: "{{ client }}"
-    unaudited: the next step is audited
 
   - name: It grows, with a certificate of its own CA
     prepare: |

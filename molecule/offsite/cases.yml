@@ -25,7 +25,7 @@ steps:
       etcd_backup_credentials: [{access_key_id: "{{ key_id }}", secret_access_key: "{{ secret }}"}]
       etcd_roles: [{name: app, permissions: [{permission: readwrite, key: /app/, prefix: true}]}]
       etcd_users: [{name: app, password: App.Secret, roles: [app]}]
-    unaudited: it is not complete
+    unscheduled: [backup]
     proves: |
       on etcd-1 bash -lec 'for n in $(seq 80); do { echo; seq -f "put /app/$n/%g Value.$n" 125; echo; echo; } | etcdctl txn >/dev/null; done'
       etcdctl etcd-1 get --prefix /app/ >{{ bed_dir }}/keys
@@ -36,7 +36,6 @@ steps:
     args: [-vvv, --diff]
     says: ["copied to {{ bucket }}/etcd-etcd-"]
     omits: ["{{ secret }}"]
-    unaudited: the next step is audited
 
   - name: A mistyped recipient is refused before it is installed
     playbook: etcd-backup.yml
@@ -58,7 +57,6 @@ steps:
     args: [-t, etcd_list]
     recap: 0
     says: [TIME REVISION SIZE CLUSTER ID PLACE, ":/var/backups/etcd/etcd-etcd-", "{{ bucket }}/etcd-etcd-"]
-    unaudited: it changes nothing
     proves: |
       {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_list 2>&1 | grep -o 's3://[^ ]*age' | tail -1 | sed 's/^/etcd_snapshot: /' >{{ bed_dir }}/object.yml
 
@@ -81,7 +79,6 @@ steps:
     playbook: etcd-backup.yml
     args: "{{ ['-t', 'etcd_fetch,etcd_drill', '-e', '@' ~ bed_dir ~ '/object.yml'] + identity }}"
     says: ["restored {{ bucket }}/etcd-etcd-", the restored data matches the snapshot, unpacked and verified]
-    unaudited: it changes nothing
     proves: |
       on etcd-1 sh -c 'cat >/root/x.db; etcdutl snapshot status /root/x.db' <{{ bed_dir }}/files/backups/etcd-*.db
       on etcd-1 grep -q {{ bucket }} /var/lib/etcd-backup/drilled-copies.json
@@ -91,7 +88,6 @@ steps:
     args: [-t, etcd_drill, -e, etcd_snapshot=latest, -e, "etcd_backup_identity={{ bed_dir }}/other-identity"]
     fails: true
     says: [the restored data matches the snapshot, it is encrypted for other keys]
-    unaudited: it changes nothing
 
   - name: Check mode shows the keys that were deleted, without values
     prepare: etcdctl etcd-1 del --prefix /app/
@@ -99,7 +95,6 @@ steps:
     args: "{{ keys_back + identity + ['--check'] }}"
     says: ["10000 missing, and would be put back", /app/1/1]
     omits: [Value.]
-    unaudited: it changes nothing
     proves: test -z "$(etcdctl etcd-1 get --prefix /app/)"
 
   - name: They return while a client writes
@@ -126,4 +121,5 @@ steps:
     playbook: etcd-restore.yml
     args: "{{ ['-e', 'etcd_snapshot=latest', '--skip-tags', 'etcd_pause'] + identity }}"
     says: ["the snapshot is {{ bucket }}/etcd-etcd-"]
+    unscheduled: [backup]
     proves: "{{ same_keys }}"

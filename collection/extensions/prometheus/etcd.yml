@@ -67,7 +67,7 @@ groups:
           description: "The cluster does not commit them in time. To see what it needs: ansible-playbook -i hosts.yml quorum.etcd.etcd_status -l {{ $labels.cls }}"
           runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcdproposalsfail"
       - alert: EtcdLeaderChanges
-        expr: "max by (cls) (increase(etcd_server_leader_changes_seen_total{cls!=\"\"}[30m]) unless on (cls, ins) (time() - process_start_time_seconds{job=\"etcd\", cls!=\"\"} < 1800)) >= 5"
+        expr: "max by (cls) (increase(etcd_server_leader_changes_seen_total{cls!=\"\"}[30m]) and on (cls, ins) (time() - process_start_time_seconds{job=\"etcd\", cls!=\"\"} >= 1800)) >= 5"
         labels:
           severity: "warning"
           cluster: "{{ $labels.cls }}"
@@ -276,6 +276,15 @@ groups:
           summary: "The members of etcd cluster {{ $labels.cluster }} have different data"
           description: "To repair it: ansible-playbook -i hosts.yml quorum.etcd.etcd_recover -l {{ $labels.cluster }}"
           runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcddatadiffers"
+      - alert: EtcdDataNotCompared
+        expr: "min by (cluster) (etcd_status_hashes_compared{cluster!=\"\"}) == 0"
+        for: 90m
+        labels:
+          severity: "warning"
+        annotations:
+          summary: "The data of the members of etcd cluster {{ $labels.cluster }} cannot be compared"
+          description: "A difference would not be noticed. To compare it now, and see why that fails: ansible-playbook -i hosts.yml quorum.etcd.etcd_recover -l {{ $labels.cluster }} --check --diff"
+          runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcddatanotcompared"
       - alert: EtcdLoginsUnsafe
         expr: "min by (cluster) (etcd_status_logins_safe{cluster!=\"\"}) == 0"
         for: 5m

@@ -73,10 +73,17 @@ etcd:
   description: >
     With O(state=inspected), the instances: each with its C(unit), C(version), C(data_dir),
     C(member_id), C(cluster_id), C(members), C(authentication), its settings as C(config), and those that a
-    configuration file cannot have as C(untranslated).
+    configuration file cannot have as C(untranslated). If there are any, C(ignored) has the settings that its
+    etcd ignores, and C(unfollowed) the short-lived certificates that the user etcd cannot read.
   type: list
   returned: success
   elements: str
+installer:
+  description: >
+    With O(state=inspected), the C(kind) and the C(path) of a static pod of etcd, or of the data of
+    k3s; otherwise null.
+  type: dict
+  returned: success
 inventory:
   description: With O(state=described), the content of O(dest).
   type: str

@@ -42,7 +42,8 @@ options:
     description:
       - >
         With O(state=drilled), a snapshot on the host instead of the newest one. That drill runs without
-        the service, and leaves its status.
+        the service, and leaves its status. If O(origin) is in a destination of copies, the time is recorded
+        for that.
     type: path
   origin:
     description:
@@ -121,8 +122,8 @@ snapshots:
   contains:
     newest:
       description: >
-        The newest snapshot that is whole: C(path), C(size), C(sha256), C(revision), C(taken_at),
-        C(cluster_id). Null where there is none.
+        The newest snapshot that is whole, in the history of the last backup: C(path), C(size), C(sha256),
+        C(revision), C(taken_at), C(cluster_id). Null where there is none.
       type: dict
       returned: success
     damaged:
@@ -131,7 +132,7 @@ snapshots:
       returned: success
       elements: str
     ahead:
-      description: Files that were saved while the clock was ahead. They count only where there is no other.
+      description: Files that were saved while the clock was ahead.
       type: list
       returned: success
       elements: str

@@ -220,6 +220,13 @@ options:
       - Renew a certificate that expires in fewer days than this. Must be less than O(validity_days).
     type: int
     default: 90
+  link:
+    description:
+      - >
+        Make O(cert_file) and O(key_file) links to O(certificate_src) and O(key_src) if O(owner) can read
+        those, so that etcd follows their renewals.
+    type: bool
+    default: false
   new_key:
     description:
       - Create a new key, and therefore a new certificate, in each run.
@@ -581,6 +588,10 @@ def main():
             "renew_before_days": {
                 "type": "int",
                 "default": 90,
+            },
+            "link": {
+                "type": "bool",
+                "default": False,
             },
             "new_key": {
                 "type": "bool",

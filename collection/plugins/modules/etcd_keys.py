@@ -18,6 +18,9 @@ description:
   - >
     A key is written only if no other client has written it since it was read. Keys that had or have a
     lease are never written.
+  - >
+    Nothing is written if the keys may take a database to its quota. A key that is larger than the
+    members accept fails the task, after all others were written.
 options:
   prefix:
     description:
@@ -32,6 +35,13 @@ options:
     description:
       - What to call O(path) in the result.
     type: str
+  same_history:
+    description:
+      - >
+        Whether O(path) is refused unless it is a snapshot of this cluster, or of one that it was restored
+        from.
+    type: bool
+    default: false
   revision:
     description:
       - The revision of the cluster to take them from, which it has not compacted yet.
@@ -56,6 +66,11 @@ options:
       - Whether O(path) may be a copy of a member's database, which has no SHA-256.
     type: bool
     default: false
+  quota:
+    description:
+      - The C(quota-backend-bytes) of members whose metrics do not report it. 0 is etcd's default, 2 GiB.
+    type: int
+    default: 0
 extends_documentation_fragment:
   - quorum.etcd.connection
   - quorum.etcd.native
@@ -100,7 +115,7 @@ report:
 differences:
   description: >
     All keys that differed, in the lists C(created), C(overwritten) and C(deleted), and, left as they
-    are, C(conflicting), C(leased), C(differing) and C(extra).
+    are, C(conflicting), C(too_large), C(leased), C(differing) and C(extra).
   type: dict
   returned: success
 """
@@ -121,6 +136,10 @@ def main():
             "origin": {
                 "type": "str",
             },
+            "same_history": {
+                "type": "bool",
+                "default": False,
+            },
             "revision": {
                 "type": "int",
             },
@@ -139,6 +158,10 @@ def main():
             "without_hash": {
                 "type": "bool",
                 "default": False,
+            },
+            "quota": {
+                "type": "int",
+                "default": 0,
             },
             "endpoints": {
                 "type": "list",

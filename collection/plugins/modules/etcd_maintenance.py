@@ -26,6 +26,9 @@ options:
   compact:
     description:
       - Delete all revisions before the newest one. Clients that read or watch older revisions get an error.
+      - >
+        If the newest one deletes a key and puts it again, an earlier one is taken, because etcd would lose
+        that key.
     type: bool
     default: false
   defragment:

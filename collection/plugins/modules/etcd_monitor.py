@@ -17,7 +17,7 @@ description:
     them targets, scrape jobs and rules. It writes the dashboard for Grafana too.
   - >
     It adds marked entries to their configuration, validates that before it reloads them, and waits
-    until they report that the targets are up.
+    until they have scraped the targets and evaluated the rules since the last change.
 options:
   clusters:
     description:
@@ -44,6 +44,13 @@ options:
       - "With V(false), only existing jobs are updated: their certificates, TLS, and O(targets_dir)."
     type: bool
     default: true
+  status:
+    description:
+      - >
+        Whether the members export their status with M(quorum.etcd.etcd_metrics). Then the servers must
+        have it too.
+    type: bool
+    default: false
   foreign_files:
     description:
       - >
@@ -56,7 +63,7 @@ options:
       - backup
   timeout:
     description:
-      - Seconds to wait for the targets, in addition to one scrape interval.
+      - Seconds to wait for the targets, in addition to two scrape intervals.
     type: int
     default: 60
 extends_documentation_fragment:
@@ -135,6 +142,10 @@ def main():
             "create": {
                 "type": "bool",
                 "default": True,
+            },
+            "status": {
+                "type": "bool",
+                "default": False,
             },
             "foreign_files": {
                 "type": "str",

@@ -27,10 +27,10 @@ options:
         whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state;
         V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of
         clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and
-        what is slow; V(preflight), whether hosts are ready for etcd; V(backup), whether backups can be set up;
-        V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to
-        choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest
-        undamaged snapshot of each cluster.
+        what is slow; V(preflight), whether hosts are ready for etcd; V(monitor), whether monitoring servers can
+        be certified; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of
+        applications; V(catalogue), to list all snapshots, or to choose one by its time; V(keys), whether keys
+        can be put back; V(fetch), to choose the newest undamaged snapshot of each cluster.
     type: str
     required: true
     choices:
@@ -47,6 +47,7 @@ options:
       - perf
       - preflight
       - backup
+      - monitor
       - consumers
       - fetch
       - takeover
@@ -122,6 +123,33 @@ options:
       - What it has listed in buckets, for one host of each cluster. With O(state=catalogue).
     type: dict
     default: {}
+  purpose:
+    description:
+      - >
+        What the snapshot is for. A V(restore) may be meant to replace a cluster that was recreated empty;
+        a V(drill) includes each destination. With O(state=catalogue).
+    type: str
+    default: read
+    choices:
+      - read
+      - restore
+      - drill
+  cluster_id:
+    description:
+      - C(etcd_snapshot_cluster_id). With O(state=catalogue).
+    type: str
+    default: ""
+  decrypts:
+    description:
+      - Whether the run has a private key for encrypted copies. With O(state=catalogue).
+    type: bool
+    default: false
+  history:
+    description:
+      - RV(history), if the snapshot was chosen. With O(state=restore).
+    type: list
+    elements: str
+    default: []
   key_prefix:
     description:
       - C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it.
@@ -192,6 +220,11 @@ options:
     type: list
     elements: str
     default: []
+  monitored:
+    description:
+      - The C(monitoring.clusters) that M(quorum.etcd.etcd_inventory) returned. With O(state=monitor).
+    type: dict
+    default: {}
   moving:
     description:
       - >
@@ -461,6 +494,23 @@ chosen:
   description: With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot.
   type: dict
   returned: success
+history:
+  description: With RV(chosen), its cluster ID and those that it was restored from.
+  type: list
+  returned: success
+  elements: str
+drills:
+  description: >
+    With RV(chosen) and O(purpose=drill), that snapshot and the newest copy in each destination, in the
+    same format.
+  type: list
+  returned: success
+  elements: str
+unproved:
+  description: With RV(drills), a message for each destination that has no copy.
+  type: list
+  returned: success
+  elements: str
 tokens:
   description: With O(state=takeover), the C(initial-cluster-token) for each host that is taken over.
   type: dict
@@ -740,6 +790,7 @@ def main():
                     "perf",
                     "preflight",
                     "backup",
+                    "monitor",
                     "consumers",
                     "fetch",
                     "takeover",
@@ -794,6 +845,24 @@ def main():
                 "type": "dict",
                 "default": {},
             },
+            "purpose": {
+                "type": "str",
+                "default": "read",
+                "choices": ["read", "restore", "drill"],
+            },
+            "cluster_id": {
+                "type": "str",
+                "default": "",
+            },
+            "decrypts": {
+                "type": "bool",
+                "default": False,
+            },
+            "history": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
+            },
             "key_prefix": {
                 "type": "str",
                 "default": "",
@@ -844,6 +913,10 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "monitored": {
+                "type": "dict",
+                "default": {},
             },
             "moving": {
                 "type": "dict",

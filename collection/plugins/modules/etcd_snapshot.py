@@ -90,8 +90,11 @@ options:
         If O(keep_days) is set too, a file is deleted only when neither option keeps it. If neither is set,
         all are kept.
       - >
-        Files with a time more than a day in the future are not counted and not deleted, because they were
-        named with a wrong clock.
+        Without O(cluster_name), names have the cluster's ID, and revisions decide which are older. Files
+        with a revision above that of the new one are not counted and not deleted.
+      - >
+        With it, times decide. Files with a time in the future are not counted and not deleted, because
+        they were named with a wrong clock.
     type: int
   keep_days:
     description:
@@ -368,6 +371,13 @@ snapshot:
       description: Whether the file ends with the SHA-256 of its database.
       type: bool
       returned: state=verified and state=restored
+    history:
+      description: >
+        The first eight digits of the cluster IDs that scheduled backups have recorded in its keys, the
+        latest first.
+      type: list
+      returned: state=verified, and there are any
+      elements: str
     cluster_id:
       description: The cluster's ID.
       type: str

@@ -22,6 +22,9 @@ options:
       - "V(buckets_listed): the same for the buckets of O(copy_to)."
       - "V(hashed): returns the size and the SHA-256 of the file O(src)."
       - >
+        V(retrieved): copies O(src), which is C([USER@]HOST:/FILE), through ssh to O(dest), which it
+        replaces, and returns the same.
+      - >
         V(unpacked): downloads O(src), decrypts it with age, decompresses it with zstd or gzip, each as far
         as it needs that, and verifies it. Only then it becomes O(dest).
     type: str
@@ -30,6 +33,7 @@ options:
       - listed
       - buckets_listed
       - hashed
+      - retrieved
       - unpacked
   cluster:
     description:
@@ -42,6 +46,19 @@ options:
     type: list
     elements: path
     default: []
+  data_dir:
+    description:
+      - With O(state=listed), the data directory whose cluster ID to return.
+    type: path
+  wal_dir:
+    description:
+      - The directory of its write-ahead log, if it is not in O(data_dir).
+    type: path
+  status_file:
+    description:
+      - With O(state=listed), the status of the host's scheduled backups.
+    type: path
+    default: /var/lib/etcd-backup/status.json
   copy_to:
     description:
       - The destinations, as in C(etcd_backup_copy_to).
@@ -131,8 +148,10 @@ EXAMPLES = r"""
 RETURN = r"""
 etcd:
   description: >
-    The C(snapshots), each with C(place), C(taken_at), C(revision), C(size) and C(cluster_id), and the
-    C(problems) of places that could not be listed.
+    The C(snapshots), each with C(place), C(taken_at), C(revision), C(size), C(cluster_id), the IDs
+    that this was C(restored_from), and its C(destination); all C(destinations), and the C(problems) of
+    places that could not be listed. On a host also the C(cluster_id) of its data, the IDs of the cluster
+    that it has last C(restored), and the path of the C(last) backup.
   type: dict
   returned: O(state=listed) or O(state=buckets_listed)
 size:
@@ -158,7 +177,7 @@ def main():
             "state": {
                 "type": "str",
                 "required": True,
-                "choices": ["listed", "buckets_listed", "hashed", "unpacked"],
+                "choices": ["listed", "buckets_listed", "hashed", "retrieved", "unpacked"],
             },
             "cluster": {
                 "type": "str",
@@ -168,6 +187,16 @@ def main():
                 "type": "list",
                 "elements": "path",
                 "default": [],
+            },
+            "data_dir": {
+                "type": "path",
+            },
+            "wal_dir": {
+                "type": "path",
+            },
+            "status_file": {
+                "type": "path",
+                "default": "/var/lib/etcd-backup/status.json",
             },
             "copy_to": {
                 "type": "list",
@@ -226,6 +255,7 @@ def main():
         },
         required_if=[
             ["state", "hashed", ["src"]],
+            ["state", "retrieved", ["src", "dest"]],
             ["state", "unpacked", ["src", "dest"]],
         ],
         supports_check_mode=True,

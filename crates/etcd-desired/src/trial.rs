@@ -2,6 +2,7 @@
 
 use crate::identity::{self, Inventory};
 use crate::parsing::Parsed;
+use crate::relative::Bases;
 use ansible_protocol::Object;
 use etcd_advice::{Findings, Refusal};
 use std::collections::BTreeMap;
@@ -14,7 +15,7 @@ pub fn try_cluster(name: &str, hosts: &BTreeMap<String, Object>) -> Vec<Refusal>
     let names: Vec<String> = hosts.keys().cloned().collect();
     let mut inventory = Inventory {
         groups: BTreeMap::from([(name.to_owned(), names.clone())]),
-        hosts: Parsed::of(hosts, &Object::new(), None, "etcd", &mut findings).hosts,
+        hosts: Parsed::of(hosts, &Object::new(), None, "etcd", &Bases::default(), &mut findings).hosts,
         play_hosts: names,
         ..Inventory::default()
     };

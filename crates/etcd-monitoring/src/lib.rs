@@ -179,6 +179,24 @@ mod tests {
     }
 
     #[test]
+    fn the_files_of_earlier_releases_are_ours() {
+        let releases = etcd_releases::releases().unwrap();
+        let recorded: Vec<PathBuf> =
+            releases.iter().map(|one| one.controller.join("monitoring")).filter(|dir| dir.exists()).collect();
+        assert!(!recorded.is_empty());
+        for old in recorded {
+            let dir = tempfile::tempdir().unwrap();
+            for file in ["prometheus.yml", "rules/quorum-etcd-etcd.yml", "targets/etcd-1.yml", "targets/etcd-2.yml"] {
+                std::fs::create_dir_all(dir.path().join(file).parent().unwrap()).unwrap();
+                std::fs::copy(old.join(file), dir.path().join(file)).unwrap();
+            }
+            let config = written(dir.path(), "etcd", &["etcd-1"], &json!({})).unwrap();
+            assert_eq!(jobs(&config), ["quorum-etcd/etcd/etcd", "quorum-etcd/etcd/etcd-node"]);
+            assert!(!dir.path().join("targets/etcd-2.yml").exists());
+        }
+    }
+
+    #[test]
     fn members_that_a_job_of_the_user_scrapes_get_no_second_one() {
         let dir = tempfile::tempdir().unwrap();
         let own = "scrape_configs:\n- {job_name: etcd, file_sd_configs: [{files: [targets/*.yml]}]}\n";

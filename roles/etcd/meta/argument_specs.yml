@@ -280,7 +280,9 @@ argument_specs:
         type: path
       etcd_cert_remote_src:
         description:
-          - Whether the files that are copied are on the member's host, and not on the controller.
+          - >
+            Whether your files are on the member's host, and not on the controller. If the user C(etcd) can
+            read certificate and key there, the member gets links to them, and follows their renewals.
         type: bool
         default: false
       etcd_cert_command:

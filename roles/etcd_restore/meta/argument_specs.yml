@@ -19,6 +19,13 @@ argument_specs:
             s3://BUCKET/KEY, FILE on the controller, or HOST:/FILE on a host of the inventory. A relative FILE starts at the
             directory in which the playbook was started.
         type: str
+      etcd_snapshot_cluster_id:
+        description:
+          - >
+            The cluster ID among whose snapshots V(latest) or a time chooses, as C(-t etcd_list) or etcdctl
+            shows it; those of IDs that it was restored from count too. By default the ID of the cluster on the
+            hosts. Set it for one run, because a restore changes the ID.
+        type: str
       etcd_safeguard:
         description:
           - >

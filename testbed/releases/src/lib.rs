@@ -9,7 +9,7 @@ mod sources;
 /// The tags of roles.
 mod tags;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 pub use interface::Interface;
 use serde_json::Value;
 pub use sources::Sources;
@@ -24,6 +24,8 @@ pub struct Release {
     pub interface: Interface,
     /// The directory that stands for the root of a member's host.
     pub files: PathBuf,
+    /// The directory with its files on the controller, if it has written any.
+    pub controller: PathBuf,
 }
 
 /// All recorded releases.
@@ -37,9 +39,26 @@ pub fn releases() -> Result<Vec<Release>> {
     recorded
         .map(|directory| {
             let interface = Interface::parse(&read(&directory.join("interface.txt"))?);
-            Ok(Release { name: stem(&directory), interface, files: directory.join("files") })
+            Ok(Release {
+                name: stem(&directory),
+                interface,
+                files: directory.join("files"),
+                controller: directory.join("controller"),
+            })
         })
         .collect()
+}
+
+/// The file at this path of a member's host, from each release that has written one.
+///
+/// # Errors
+///
+/// When none has.
+pub fn written(path: &str) -> Result<Vec<PathBuf>> {
+    let files: Vec<PathBuf> =
+        releases()?.iter().map(|release| release.files.join(path)).filter(|file| file.exists()).collect();
+    ensure!(!files.is_empty(), "no release has written {path}");
+    Ok(files)
 }
 
 /// The entries of a directory, in order; none if it does not exist.

@@ -29,7 +29,12 @@ pub(crate) fn of_config(config: &Object) -> Settings {
     });
     let enables_v2 = config.get("enable-v2") == Some(&Value::Bool(true));
     let openings = Some(etcd_facts::Opening::all_of(config));
-    Settings { peer_name: etcd_config::peers::required(config).map(ToOwned::to_owned), enables_v2, openings, ..settings }
+    Settings {
+        peer_name: etcd_config::peers::required(config).map(ToOwned::to_owned),
+        enables_v2,
+        openings,
+        ..settings
+    }
 }
 
 /// The settings of a command line. Flags take precedence over `ETCD_` variables.

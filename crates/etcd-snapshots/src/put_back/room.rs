@@ -88,7 +88,6 @@ mod tests {
             name: format!("etcd-{id}"),
             peer_urls: vec![],
             client_urls: vec![],
-            endpoint: None,
             is_learner: false,
             health: Health::Healthy,
             status: Some(Status { db_size, db_size_in_use, errors: vec![error.to_owned()], ..Status::default() }),

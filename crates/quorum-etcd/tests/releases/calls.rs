@@ -8,7 +8,7 @@ use tempfile::TempDir;
 
 const HOSTS: [&str; 3] = ["192.0.2.11", "192.0.2.12", "192.0.2.13"];
 
-fn call(module: &str, options: &Value) -> Value {
+pub(super) fn call(module: &str, options: &Value) -> Value {
     let output = Command::new(EXECUTABLE).args([module, "-"]).write_stdin(options.to_string()).output().unwrap();
     serde_json::from_slice(&output.stdout).unwrap()
 }

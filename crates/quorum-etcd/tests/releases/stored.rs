@@ -1,5 +1,6 @@
 //! The files that earlier releases wrote on a member. Nothing connects to their endpoints: the password is not among the files.
 
+use super::calls::call;
 use super::{EXECUTABLE, releases};
 use ansible_protocol::{Module, read_arguments};
 use assert_cmd::Command;
@@ -106,6 +107,44 @@ fn failures_are_reported_where_the_release_reported(
 }
 
 #[test]
+fn encrypted_copies_are_found_and_unpacked() {
+    for copies in etcd_releases::written("srv/copies").unwrap() {
+        let release = copies.ancestors().nth(3).unwrap();
+        let taken = json(&release.join("files/var/lib/etcd-backup/status.json"))["last"].take();
+        let listed = call("etcd_storage", &json!({ "state": "listed", "cluster": "etcd", "dirs": [copies] }));
+        let copy = &listed["etcd"]["snapshots"][0];
+        assert_eq!(copy["revision"], taken["revision"], "{listed}");
+
+        let directory = tempfile::tempdir().unwrap();
+        let identity = fs::read_to_string(release.join("controller/identity")).unwrap();
+        let options = json!({ "state": "unpacked", "src": copy["path"], "dest": directory.path().join("it.db"), "identity": identity });
+        let unpacked = call("etcd_storage", &options);
+        assert_eq!(unpacked["snapshot"]["sha256"], taken["sha256"], "{unpacked}");
+    }
+}
+
+#[test]
+fn adopted_inventories_are_accepted() {
+    let inventories: Vec<PathBuf> =
+        releases().iter().map(|release| release.controller.join("adopted.yml")).filter(|file| file.exists()).collect();
+    assert!(!inventories.is_empty());
+    for file in inventories {
+        let group = etcd_config::file::parse(&fs::read_to_string(file).unwrap()).unwrap()["etcd"].take();
+        let mut hosts = group["hosts"].as_object().unwrap().clone();
+        for own in hosts.values_mut() {
+            let mut all = group["vars"].as_object().unwrap().clone();
+            all.extend(own.as_object().unwrap().clone());
+            *own = all.into();
+        }
+        let (names, pki): (Vec<&String>, _) = (hosts.keys().collect(), tempfile::tempdir().unwrap());
+        let options =
+            json!({ "groups": { "etcd": names }, "hosts": hosts, "play_hosts": names, "pki_dir": pki.path() });
+        let result = call("etcd_inventory", &options);
+        assert_eq!(result["clusters"]["etcd"]["members"].as_array().map(Vec::len), Some(3), "{result}");
+    }
+}
+
+#[test]
 fn every_other_file_loads() {
     for file in releases().iter().flat_map(|release| files(&release.files)) {
         match file.file_name().unwrap().to_str().unwrap() {
@@ -115,10 +154,13 @@ fn every_other_file_loads() {
                 let options = json(&file).as_object().unwrap().clone();
                 read_arguments(&etcd_maintenance::EtcdMaintenance::SPEC, options).0.unwrap();
             }
+            "backup-credentials.json" => assert_eq!(etcd_stores::Credentials::read(&file).unwrap().len(), 1),
             "backup.json" | "status.json" | "drill.json" => {}
             name if name.starts_with("etcd-etcd-") => {}
             // Its reader is private, and so is the test: crates/etcd-planner/src/restoring/note.rs.
             "restore.json" => {}
+            // So are those of etcd-metrics/src/memory.rs and etcd-operations/src/service/takeover/saved.rs.
+            "metrics.json" | "unfinished.json" => {}
             // Caches, which a run replaces if it cannot read them.
             "users.json" | "perf.prom" => {}
             _ => panic!("no test reads {}", file.display()),

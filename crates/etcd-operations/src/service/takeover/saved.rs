@@ -197,6 +197,14 @@ fn open_directory(directory: &Path) -> io::Result<()> {
 #[cfg(test)]
 mod tests {
     #[test]
+    fn the_records_of_earlier_releases_load() {
+        for file in etcd_releases::written("var/lib/etcd-takeover/unfinished.json").unwrap() {
+            let saved: super::Saved = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
+            assert!(saved.unit == "etcd.service" && saved.independent.contains("ExecStart="), "{saved:?}");
+        }
+    }
+
+    #[test]
     fn only_the_whole_path_is_redirected() {
         let unit = "EnvironmentFile=-/etc/etcd/etcd.conf\nExecStart=etcd --config-file /etc/etcd/etcd.conf.yaml\n";
         let expected = "EnvironmentFile=-/copy\nExecStart=etcd --config-file /etc/etcd/etcd.conf.yaml\n";
