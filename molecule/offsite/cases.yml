@@ -18,8 +18,9 @@ steps:
         serve {{ store }} /srv/store {{ addresses[3] }} 9000 9001
       age-keygen -o identity
       age-keygen -o other-identity
+      # Each audit takes a backup, and later steps need an earlier one.
       setting etcd_backup_copy_to \
-        "[{path: '{{ bucket }}', endpoint: 'http://{{ addresses[3] }}:9000', region: home, keep_daily: 7, recipients: [$(age-keygen -y identity)]}]"
+        "[{path: '{{ bucket }}', endpoint: 'http://{{ addresses[3] }}:9000', region: home, keep: 99, keep_daily: 7, recipients: [$(age-keygen -y identity)]}]"
     set:
       etcd_backup_window: 1
       etcd_backup_credentials: [{access_key_id: "{{ key_id }}", secret_access_key: "{{ secret }}"}]
