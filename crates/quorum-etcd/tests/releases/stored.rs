@@ -117,7 +117,7 @@ fn encrypted_copies_are_found_and_unpacked() {
 
         let directory = tempfile::tempdir().unwrap();
         let identity = fs::read_to_string(release.join("controller/identity")).unwrap();
-        let options = json!({ "state": "unpacked", "src": copy["path"], "dest": directory.path().join("it.db"), "identity": identity });
+        let options = json!({ "state": "unpacked", "src": copy["place"], "dest": directory.path().join("it.db"), "identity": identity });
         let unpacked = call("etcd_storage", &options);
         assert_eq!(unpacked["snapshot"]["sha256"], taken["sha256"], "{unpacked}");
     }
