@@ -10,6 +10,6 @@ bugfixes:
   - A directory that the user ``etcd`` cannot enter on the way to its data, log or executable is named before a member starts or stops.
   - Another ``etcd_data`` or ``wal-dir`` for an existing member is reported as a changed setting, with the commands that move the data.
   - A member is no longer restarted if fapolicyd would keep it from starting again.
-  - ``quorum_etcd_cache_dir`` also applies where sudo requires a terminal, and a file system mounted ``noexec`` is named.
+  - The variable ``quorum_etcd_cache_dir`` also applies where sudo requires a terminal, and a file system mounted ``noexec`` is named.
   - Units stay enabled after a power cut right after the run.
   - The first installation no longer asks you to create the group ``etcd``.
