@@ -213,7 +213,7 @@ etcd:
     binary:
       description: >
         The full path of the executable; null when there is none. If that is an etcd 3.5 without etcdutl,
-        C(lacks_etcdutl) is returned too.
+        C(lacks_etcdutl) is true.
       type: str
       returned: success
     unit_etcd:
@@ -296,19 +296,19 @@ etcd:
       description: >
         The host. What can fail to be read is either under C(known) or, with the reason, under C(unknown).
         C(uid), the user that looked; C(machine) with C(id), C(boot) and C(network), which are equal for two
-        names of one machine; C(addresses) of all interfaces; C(installer), only if another one has left a
-        manifest or a unit; C(processes), all that serve as etcd members, with C(pid), C(unit), C(uid),
-        C(command), C(config_file), C(settings), C(data_dir), C(place) (V(here), V(beneath) or V(elsewhere), seen
-        from O(data_dir)), what that C(holds), and C(keys), how many it has, where it is not the unit's member
-        and answers without TLS; C(drop_ins) of the unit with C(path) and C(changes), the directives that
-        change what runs, as whom, or with what; C(configured), the instance that O(config_file) describes and
-        what its data directory C(holds); C(members), the cluster's members by the data of this one, each with
-        C(id), C(name) and C(peer_urls); C(owners), the C(count) and a C(sample) of the member's files that
-        its user does not own; C(data_mount) and C(wal_mount), the mount points that hold O(data_dir) and an
-        O(wal_dir) outside of it; C(paths), only if there are any, with files of others where the roles write
-        (C(foreign)), directories that the user etcd cannot enter (C(closed)), and those above programs of
-        root that another user can change (C(exposed)); with O(probe), an active C(firewall) and the ports
-        that may be C(open); C(untrusted), the programs that a running fapolicyd denies.
+        names of one machine; C(addresses) of all interfaces; C(installer), if another one has left a
+        manifest or a unit; C(processes), all that serve as etcd members, with C(pid), C(unit), C(uid), C(command),
+        C(config_file), C(settings), C(data_dir), C(place) (V(here), V(beneath) or V(elsewhere), seen from
+        O(data_dir)), what that C(holds), and C(keys), how many it has, where it is not the unit's member and
+        answers without TLS; C(drop_ins) of the unit with C(path) and C(changes), the directives that change
+        what runs, as whom, or with what; C(configured), the instance that O(config_file) describes and what
+        its data directory C(holds); C(members), the cluster's members by the data of this one, each with
+        C(id), C(name) and C(peer_urls); C(owners), the C(count) and a C(sample) of the member's files that its
+        user does not own; C(data_mount) and C(wal_mount), the mount points that hold O(data_dir) and an
+        O(wal_dir) outside of it; C(paths), with files of others where the roles write (C(foreign)), directories
+        that the user etcd cannot enter (C(closed)), and those above programs of root that another user can
+        change (C(exposed)); with O(probe), an active C(firewall) and the ports that may be C(open);
+        C(untrusted), the programs that a running fapolicyd denies.
       type: dict
       returned: success
     certificate:
@@ -350,21 +350,21 @@ etcd:
       description: >
         The live cluster: C(id), C(leader), C(auth) (V(on) or V(off)), C(members) with health, reason,
         version, sizes in bytes and whether the alarm C(CORRUPT) names it (C(corrupt)), C(alarms) with C(kind)
-        and C(member_id), C(v2_keys) if it has keys of the v2 API, C(local_member), C(hashes) (each member's at
-        the common C(revision) in C(members), its newest revision in C(revisions)), C(usage) and C(contents)
-        (C(revision), C(keys), which is null where that revision has been compacted, C(users), C(roles)),
-        each of which is null unless it was asked for; null when it cannot be reached, or was not to be looked
-        at. C(usage) holds C(leases) (C(count), and a C(sample) of up to five with C(id) and the seconds
-        C(ttl) that each lasts), the numbers of C(watchers) and C(writes), C(clients) such as V(Patroni cluster
-        pg-main in /service), the number of all C(keys), the newest C(revision), and C(complete), which is
-        false when only known prefixes were looked at, and C(keys) may then include deleted ones; it is null
-        while there is no leader.
+        and C(member_id), whether it has keys of the v2 API (C(v2_keys)), C(local_member), C(hashes) (each
+        member's at the common C(revision) in C(members), its newest revision in C(revisions)), C(usage) and
+        C(contents) (C(revision), C(keys), which is null where that revision has been compacted, C(users),
+        C(roles)), each of which is null unless it was asked for; null when it cannot be reached, or was not to be
+        looked at. C(usage) holds C(leases) (C(count), and a C(sample) of up to five with C(id) and the
+        seconds C(ttl) that each lasts), the numbers of C(watchers) and C(writes), C(clients) such as V(Patroni
+        cluster pg-main in /service), the number of all C(keys), the newest C(revision), and C(complete), which
+        is false when only known prefixes were looked at, and C(keys) may then include deleted ones; it is
+        null while there is no leader.
       type: dict
       returned: success
     connection_error:
       description: >
         Why the host cannot connect to a member that another installer runs on it: C(kind) and C(reason).
-        Absent otherwise.
+        Null otherwise.
       type: dict
       returned: success
     cluster_error:

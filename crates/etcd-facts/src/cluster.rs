@@ -33,7 +33,6 @@ pub struct Live {
     #[serde(deserialize_with = "Option::deserialize")]
     pub usage: Option<Usage>,
     /// Whether the endpoint serves keys of the v2 API.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub v2_keys: bool,
 }
 

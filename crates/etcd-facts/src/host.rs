@@ -18,7 +18,7 @@ pub struct Host {
     /// All processes that run as etcd members, however they were started.
     pub processes: Fact<Vec<EtcdProcess>>,
     /// What another installer has left, unless the host has this collection's unit.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "Option::deserialize")]
     pub installer: Option<Installer>,
     /// The drop-ins of the member's unit, loaded or not.
     pub drop_ins: Fact<Vec<DropIn>>,
@@ -36,13 +36,12 @@ pub struct Host {
     #[serde(deserialize_with = "Option::deserialize")]
     pub wal_mount: Option<Fact<PathBuf>>,
     /// What is wrong with the paths that runs write to, and that etcd and root use.
-    #[serde(default, skip_serializing_if = "Paths::is_empty")]
     pub paths: Paths,
     /// Its firewalld or ufw, if one is active and the run asks about the member's ports.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "Option::deserialize")]
     pub firewall: Option<Firewall>,
     /// The programs that its fapolicyd denies.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "Option::deserialize")]
     pub untrusted: Option<Untrusted>,
 }
 
@@ -191,10 +190,9 @@ pub struct Settings {
     #[serde(deserialize_with = "Option::deserialize")]
     pub peer_name: Option<String>,
     /// `enable-v2` in its configuration file.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub enables_v2: bool,
     /// Whom its configuration file lets in. `None` if it has no such file.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "Option::deserialize")]
     pub openings: Option<BTreeSet<Opening>>,
 }
 

@@ -22,7 +22,6 @@ pub struct Facts {
     #[serde(deserialize_with = "Option::deserialize")]
     pub binary: Option<PathBuf>,
     /// Whether that is an etcd 3.5 without the etcdutl that checks its data before an upgrade.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lacks_etcdutl: bool,
     /// The etcd that the member's unit starts instead. `None` if it starts `binary`, or there is no unit or no data.
     #[serde(deserialize_with = "Option::deserialize")]
@@ -40,7 +39,7 @@ pub struct Facts {
     /// Whether the host's member is healthy.
     pub serving: bool,
     /// Why the host cannot connect to a member that another installer runs on it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(deserialize_with = "Option::deserialize")]
     pub connection_error: Option<Trouble>,
     /// Whether the host's member is a learner, as far as it reports that.
     pub learner: bool,
@@ -130,7 +129,6 @@ pub struct Backups {
     #[serde(deserialize_with = "Option::deserialize")]
     pub drill_error: Option<String>,
     /// When the host last restored a copy from each destination on trial.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub drilled_copies: BTreeMap<String, String>,
     /// The destinations of copies.
     pub destinations: Vec<crate::backup::Copied>,

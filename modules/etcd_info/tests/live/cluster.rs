@@ -13,10 +13,10 @@ fn keys_of_the_v2_api_are_reported() {
     for (version, tls) in [(Version::V3_4, false), (Version::V3_5, true)] {
         let config = vec![("enable-v2", "true".to_owned())];
         let cluster = Cluster::start(version, 1, Options { tls, config, ..Options::default() });
-        let has_keys = || observe(&cluster, 0, &json!({}))["cluster"].get("v2_keys").cloned();
-        assert_eq!(has_keys(), None);
+        let has_keys = || observe(&cluster, 0, &json!({}))["cluster"]["v2_keys"].clone();
+        assert_eq!(has_keys(), false);
         cluster.put_v2("/service/leader", "pg-1");
-        assert_eq!(has_keys(), Some(json!(true)), "{version:?}");
+        assert_eq!(has_keys(), true, "{version:?}");
     }
 }
 

@@ -63,7 +63,7 @@ fn a_member_is_told_and_read_whole() {
     let unknown: Vec<&String> =
         found.as_object().unwrap().iter().filter(|(_, value)| value.is_null()).map(|(name, _)| name).collect();
     // The member has no unit.
-    assert_eq!(unknown, ["unit_etcd", "cluster_error"], "{found:#}");
+    assert_eq!(unknown, ["unit_etcd", "connection_error", "cluster_error"], "{found:#}");
     for name in ["local_member", "hashes", "contents", "usage"] {
         assert!(found["cluster"][name].is_object(), "{name}: {found:#}");
     }

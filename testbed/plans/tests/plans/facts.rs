@@ -51,9 +51,14 @@ fn unsaid(path: &str) -> Value {
         "" => {
             json!({ "version": null, "advisories": [], "security_floor": null, "binary": null, "unit_etcd": null, "architecture": "amd64", "unit": {}, "data": {}, "pending": [], "client_urls": [], "serving": false,
                       "learner": false, "upgrading": false, "certificate": null, "certificate_request": null, "configuration_changes": null, "authentication_changes": null, "logins": null, "perf": null, "restore": null, "note": null,
-                      "configured": null, "cluster": null, "cluster_error": null, "answering": [], "space": null, "timers": null, "schedules": {}, "clock": 1_767_323_045, "backups": {} })
+                      "configured": null, "cluster": null, "cluster_error": null, "connection_error": null, "lacks_etcdutl": false, "answering": [], "space": null, "timers": null, "schedules": {}, "clock": 1_767_323_045, "backups": {} })
         }
-        "host.configured.known" | "host.processes.known.settings.known" => json!({ "peer_name": null }),
+        "host.configured.known" | "host.processes.known.settings.known" => {
+            json!({ "peer_name": null, "enables_v2": false, "openings": null })
+        }
+        "host" => {
+            json!({ "installer": null, "paths": { "foreign": [], "closed": [], "exposed": [] }, "firewall": null, "untrusted": null })
+        }
         "unit" => {
             json!({ "name": "etcd.service", "load_state": "", "active_state": "", "sub_state": "", "unit_file_state": "",
                           "fragment_path": "", "need_daemon_reload": false, "main_pid": 0, "result": "", "error": null })
@@ -73,7 +78,7 @@ fn unsaid(path: &str) -> Value {
         }
         "configured" => json!({ "initial_cluster_state": null, "initial_cluster_token": null }),
         "cluster" => json!({ "id": "", "leader": null, "auth": null, "endpoint": "", "members": [], "alarms": [],
-                             "local_member": null, "hashes": null, "contents": null, "usage": null }),
+                             "local_member": null, "hashes": null, "contents": null, "usage": null, "v2_keys": false }),
         "cluster.members" => {
             json!({ "id": "", "name": "", "peer_urls": [], "client_urls": [], "is_learner": false, "started": false,
                                      "healthy": false, "corrupt": false, "error": null, "status": null })
@@ -86,7 +91,7 @@ fn unsaid(path: &str) -> Value {
         "cluster.usage" => json!({ "keys": 0, "revision": 0, "watchers": 0, "writes": 0 }),
         "cluster.usage.leases" => json!({ "sample": [] }),
         "backups" => {
-            json!({ "taken_at": null, "error": null, "drilled_at": null, "drill_error": null, "destinations": [] })
+            json!({ "taken_at": null, "error": null, "drilled_at": null, "drill_error": null, "destinations": [], "drilled_copies": {} })
         }
         "cluster_error" => json!({ "kind": "unreachable", "reason": "refused" }),
         "restored" => {
@@ -100,7 +105,7 @@ fn unsaid(path: &str) -> Value {
 /// A host by itself, with the address that it is called by.
 pub(crate) fn clean(host: &str) -> Value {
     let addresses: Vec<&str> = std::iter::once("127.0.0.1").chain(host.contains('.').then_some(host)).collect();
-    json!({
+    let mut facts = json!({
         "uid": 0,
         "machine": { "id": { "known": host }, "boot": { "known": "boot" }, "network": { "known": "net" } },
         "addresses": { "known": addresses },
@@ -111,5 +116,7 @@ pub(crate) fn clean(host: &str) -> Value {
         "owners": { "known": { "count": 0, "sample": [] } },
         "data_mount": { "known": "/" },
         "wal_mount": null,
-    })
+    });
+    complete("host", &mut facts);
+    facts
 }
