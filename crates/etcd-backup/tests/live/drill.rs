@@ -296,7 +296,7 @@ fn a_snapshot_from_before_a_downgrade_fails_only_until_there_is_a_later_one() {
     site.run(0, &[]).ok();
     assert!(site.run(0, &["--drill"]).failed().contains("is from a cluster with etcd 3.6"));
     let mut status = site.status(0);
-    (status["last"]["member"], status["last"]["taken_at"]) = (json!("other"), json!("2199-01-01T00:00:00Z"));
+    (status["last"]["member"], status["last"]["revision"]) = (json!("other"), json!(1000));
     fs::write(site.disk(0).join("status.json"), status.to_string()).unwrap();
     assert!(site.run(0, &["--drill"]).ok().ends_with("another member has a later backup: nothing to restore"));
 }
