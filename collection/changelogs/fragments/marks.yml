@@ -6,7 +6,8 @@ minor_changes:
 security_fixes:
   - Releases and timers are no longer installed below a directory that another user than root can change, such as an ``/opt/etcd`` that belongs to ``etcd``.
 bugfixes:
-  - No role replaces, hides, deletes or disables a unit, file or link that the collection has not written, such as your own ``etcd-backup.timer``. It is refused, and ``etcd_force=overwrite`` replaces it and keeps a copy. A removal leaves it in place.
+  - No role replaces, hides, deletes or disables a unit, file or link that the collection has not written, such as your own
+    ``etcd-backup.timer``. It is refused, and ``etcd_force=overwrite`` replaces it and keeps a copy. A removal leaves it in place.
   - A directory that the user ``etcd`` cannot enter on the way to its data, log or executable is named before a member starts or stops.
   - Another ``etcd_data`` or ``wal-dir`` for an existing member is reported as a changed setting, with the commands that move the data.
   - A member is no longer restarted if fapolicyd would keep it from starting again.
