@@ -265,7 +265,7 @@ fn a_learner_keeps_its_urls_if_a_change_could_promote_it(version: &str, allowed:
 fn an_id_that_is_not_hexadecimal_is_refused() {
     let cluster = json!({
         "id": "1", "leader": "x", "auth": null, "endpoint": "", "members": [], "alarms": [], "local_member": null, "hashes": null,
-        "contents": null, "usage": null,
+        "contents": null, "usage": null, "v2_keys": false,
     });
     let failure = Roster::from_facts(&serde_json::from_value(cluster).unwrap()).unwrap_err();
     assert_eq!(failure.kind, ErrorKind::InvalidOption);
