@@ -85,9 +85,10 @@ impl Bed {
     }
 }
 
-/// A script of the checkout.
+/// A script of the checkout whose `target/debug` has this program. Another checkout may have compiled it, in a shared build directory.
 pub(crate) fn script(path: &str) -> Command {
-    Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(path))
+    let program = std::env::current_exe().unwrap_or_default();
+    Command::new(program.ancestors().nth(3).unwrap_or(Path::new(".")).join(path))
 }
 
 /// What a command prints. If it fails, the error has that.
