@@ -20,7 +20,7 @@ dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
 series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
 
 steps: >-
-  {{ guest + (pod if layout == 'kubeadm' else owner + (v2 if layout == 'githubixx' else []) + later + (hardening if is_plain else [])) }}
+  {{ guest + (pod if layout == 'kubeadm' else owner + (v2 if layout == 'githubixx' else []) + later + (hardening if is_plain else removal)) }}
 
 guest:
   - name: The inventory of the hosts alone is refused, with the way to adopt them
@@ -118,9 +118,18 @@ v2:
   - name: The v2 API ends, which the next series does not have
     prepare: sed -i /enable-v2/d {{ bed_dir }}/inventory.yml
 
+  - name: No release is installed where the user etcd could replace it
+    prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
+    playbook: etcd-upgrade.yml
+    args: [-e, etcd_install_method=archive, -e, etcd_version=3.6, -e, "etcd_archive={{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"]
+    fails: true
+    recap: 0
+    says: ["chown root:root /opt/etcd && chmod 755 /opt/etcd"]
+    proves: all sh -c 'chown root:root /opt/etcd && chmod 755 /opt/etcd'
+
 later:
   - name: The cluster is upgraded
-    prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
+    prepare: test -d {{ bed_dir }}/releases || {{ root }}/testbed/etcd/archives {{ bed_dir }}/releases
     set:
       etcd_install_method: archive
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
@@ -146,6 +155,14 @@ later:
     proves: |
       {{ tools }}
       same_members
+
+removal:
+  - name: A member is removed, with its links to the installer's certificates
+    playbook: etcd-rm.yml
+    args: [-l, "{{ addresses[2] }}", --skip-tags, etcd_pause]
+    omits: [has not written]
+    unaudited: the inventory still lists it
+    proves: on etcd-3 sh -c 'test ! -L /etc/etcd/server.key -a ! -e /etc/etcd/server.key'
 
 hardening:
   - name: TLS alone would lock its clients out

@@ -1,6 +1,7 @@
 ---
 minor_changes:
   - etcd_conf, etcd_metrics, etcd_monitor - the option ``foreign_files`` says what happens to files that the collection has not written.
+  - etcd_conf - the option ``reserved`` applies that to files which a job writes later, such as its metrics.
   - etcd_release - files and links that it replaces in ``bin_dir`` are kept as ``NAME.TIME~``.
   - With ``etcd_firewall``, runs open the ports of members in firewalld or ufw. Without it, they name a closed port before a member is created.
 security_fixes:
@@ -14,3 +15,5 @@ bugfixes:
   - The variable ``quorum_etcd_cache_dir`` also applies where sudo requires a terminal, and a file system mounted ``noexec`` is named.
   - Units stay enabled after a power cut right after the run.
   - The first installation no longer asks you to create the group ``etcd``.
+  - An ``etcd_backup_dir`` that exists keeps its owner and mode.
+  - An application with ``state=absent`` keeps a certificate that the collection has not issued.

@@ -254,6 +254,14 @@ options:
       - refuse
       - keep
       - backup
+  reserved:
+    description:
+      - >
+        Files that O(units) write later. One of others is refused with O(foreign_files=refuse), and moved
+        away with V(backup).
+    type: list
+    elements: path
+    default: []
   restarts_follow:
     description:
       - >
@@ -570,6 +578,11 @@ def main():
                 "type": "str",
                 "default": "replace",
                 "choices": ["replace", "refuse", "keep", "backup"],
+            },
+            "reserved": {
+                "type": "list",
+                "elements": "path",
+                "default": [],
             },
             "restarts_follow": {
                 "type": "bool",

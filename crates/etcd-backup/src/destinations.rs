@@ -129,7 +129,7 @@ fn upload(
         );
         return Err(Failure::new(ErrorKind::Io, msg));
     }
-    let deleted = client.delete(&taken.expired(objects.iter().map(|(name, _)| name.as_str())));
+    let deleted = client.delete(&taken.expired(objects.iter().map(|(name, _)| name.as_str()), warnings));
     warnings.extend(
         deleted.err().map(|failure| format!("{failure}; if the bucket forbids that, let its own rules delete them")),
     );

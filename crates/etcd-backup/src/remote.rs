@@ -40,7 +40,7 @@ pub(crate) fn copy(
     let failed = |error: &dyn std::fmt::Display| Failure::io(format_args!("copy to {host}:{}", dir.display()), error);
     let file = File::open(taken.path).map_err(|error| failed(&error))?;
     let listing = call(taken.until, host, &receive, file.into()).map_err(|error| failed(&error))?;
-    let expired = taken.expired(listing.lines());
+    let expired = taken.expired(listing.lines(), warnings);
     if !expired.is_empty() {
         // Names of a series need no quotes in a shell.
         let remove = format!("cd {place} && rm -f {}", expired.join(" "));

@@ -39,8 +39,7 @@ pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) 
     let files =
         listed.into_iter().flatten().flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
     let names: Vec<String> = files.filter_map(|entry| entry.file_name().into_string().ok()).collect();
-    warnings.extend(taken.beyond(names.iter().map(String::as_str)));
-    for old in taken.expired(names.iter().map(String::as_str)) {
+    for old in taken.expired(names.iter().map(String::as_str), warnings) {
         let path = dir.join(old);
         if let Err(error) = existing(std::fs::remove_file(&path)) {
             warnings.push(format!("cannot delete the old snapshot {}: {error}", path.display()));

@@ -27,20 +27,18 @@ impl Taken<'_> {
         self.series.entry(self.name).is_none()
     }
 
-    /// Those of these files to delete, once this one is among them. Where nothing is packed, packed files are the user's.
-    pub(crate) fn expired<'a>(&self, names: impl Iterator<Item = &'a str>) -> Vec<String> {
-        self.retention.expired(&self.entries(names), self.name, clock::now())
-    }
-
-    /// A warning if any of these files has the cluster's ID, and a revision that it has not reached.
-    pub(crate) fn beyond<'a>(&self, names: impl Iterator<Item = &'a str>) -> Option<String> {
+    /// Those of these files to delete, once this one is among them. Where nothing is packed, packed files are the user's. Warns of
+    /// those that another cluster with the same ID has saved.
+    pub(crate) fn expired<'a>(&self, names: impl Iterator<Item = &'a str>, warnings: &mut Vec<String>) -> Vec<String> {
         let entries = self.entries(names);
-        let highest = Retention::beyond(&entries, self.name).max_by_key(|entry| entry.revision)?;
-        Some(format!(
-            "{} has this cluster's ID and a higher revision, so another cluster has or had the same ID: move its snapshots \
-             elsewhere, because they expire once this one passes their revisions",
-            highest.name
-        ))
+        warnings.extend(Retention::of_twins(&entries, self.name).last().map(|last| {
+            format!(
+                "{} has this cluster's ID, and a revision that this cluster has not had at that time, so a clock was wrong, or another \
+                 cluster has or had the same ID: keep the snapshots of such a cluster elsewhere, because they expire with those of this one",
+                last.name
+            )
+        }));
+        self.retention.expired(&entries, self.name, clock::now())
     }
 
     fn entries<'a>(&self, names: impl Iterator<Item = &'a str>) -> Vec<Entry> {

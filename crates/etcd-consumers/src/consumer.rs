@@ -341,6 +341,15 @@ impl Consumer {
         problems
     }
 
+    /// The common name of its certificate; empty without one.
+    pub(crate) fn common_name(&self) -> &str {
+        if self.certificate.as_ref().is_some_and(|certificate| certificate.cn == CommonName::Name) {
+            &self.name
+        } else {
+            ""
+        }
+    }
+
     /// The paths of the authority, the certificate and its key.
     pub(crate) fn certificate_files(&self) -> Option<[PathBuf; 3]> {
         self.certificate.as_ref().map(Certificate::files)
@@ -379,10 +388,9 @@ pub fn read(value: &Value) -> Result<Consumer, Failure> {
 pub fn certificate_options(consumer: &Consumer, host: &str) -> Option<Object> {
     let certificate = consumer.certificate.as_ref()?;
     let [ca, cert, key] = certificate.files().map(|path: PathBuf| Value::from(path.display().to_string()));
-    let name = if certificate.cn == CommonName::Name { consumer.name.as_str() } else { "" };
     let (owner, group) = consumer.owner();
     let options = [
-        ("common_name", name.into()),
+        ("common_name", consumer.common_name().into()),
         ("subject_alt_names", vec![host.to_owned()].into()),
         ("ca_file", ca),
         ("cert_file", cert),

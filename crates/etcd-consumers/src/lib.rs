@@ -179,10 +179,20 @@ impl Params {
         Ok(outcome)
     }
 
-    /// Deletes the files. One that others have added keys to stays.
+    /// Deletes the files. One that others have added keys to stays, and so does a certificate of others.
     fn remove(self, context: &Context) -> Result<Outcome, Failure> {
-        let mut paths: Vec<PathBuf> = self.consumer.certificate_files().into_iter().flatten().collect();
-        let mut warnings = Vec::new();
+        let (mut paths, mut warnings) = (Vec::new(), Vec::new());
+        if let Some([trusted, certificate, key]) = self.consumer.certificate_files() {
+            if etcd_pki::are_own_client_files(&certificate, &key, self.consumer.common_name()) {
+                // In this order, what an interrupted run leaves is still known to be ours.
+                paths.extend([trusted, certificate, key]);
+            } else {
+                let kept = [trusted, certificate, key].into_iter().filter(|path| path.exists());
+                warnings.extend(
+                    kept.map(|path| format!("{} stays, because quorum.etcd has not issued it", path.display())),
+                );
+            }
+        }
         if let Some(file) = &self.consumer.endpoints {
             if ownership::is_shared(file) {
                 warnings.push(format!("{} stays, because it has other settings too", file.path.display()));

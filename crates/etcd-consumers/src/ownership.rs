@@ -119,6 +119,34 @@ mod tests {
         assert_eq!(super::foreign_authority(&files, "ours\ntheirs\n"), None);
     }
 
+    /// The files that remain after a removal, if the certificate has this key and common name.
+    fn after_removal(key: &rcgen::KeyPair, common_name: &str) -> usize {
+        let directory = tempfile::tempdir().unwrap();
+        let mut request = rcgen::CertificateParams::default();
+        request.distinguished_name.push(rcgen::DnType::CommonName, common_name);
+        let certificate = request.self_signed(key).unwrap().pem();
+        for (name, text) in
+            [("ca.crt", &certificate), ("client.crt", &certificate), ("client.key", &key.serialize_pem())]
+        {
+            std::fs::write(directory.path().join(name), text).unwrap();
+        }
+        let consumer =
+            json!({ "name": "app", "state": "absent", "certificate": { "directory": directory.path(), "cn": "name" } });
+        let options = json!({ "consumer": consumer, "endpoints": [], "state_dir": directory.path() });
+        let (params, _) = crate::TABLE.parameters::<crate::Params>(options.as_object().unwrap().clone());
+        let warnings = crate::run(params.unwrap(), &Context::default()).unwrap().warnings;
+        assert_eq!(warnings.len(), directory.path().read_dir().unwrap().count());
+        warnings.len()
+    }
+
+    #[test]
+    fn a_certificate_of_others_is_not_deleted() {
+        let like_ours = rcgen::KeyPair::generate().unwrap();
+        assert_eq!(after_removal(&like_ours, "app"), 0);
+        assert_eq!(after_removal(&like_ours, "theirs"), 3);
+        assert_eq!(after_removal(&rcgen::KeyPair::generate_for(&rcgen::PKCS_ECDSA_P384_SHA384).unwrap(), "app"), 3);
+    }
+
     #[test]
     fn json_keeps_the_keys_of_others() {
         let directory = tempfile::tempdir().unwrap();

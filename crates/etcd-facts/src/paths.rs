@@ -15,14 +15,6 @@ pub struct Paths {
     pub exposed: Vec<(Part, Obstruction)>,
 }
 
-impl Paths {
-    /// Whether nothing was found.
-    #[must_use]
-    pub fn is_empty(&self) -> bool {
-        *self == Self::default()
-    }
-}
-
 /// Files that are written together.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]

@@ -7,6 +7,7 @@ use ansible_protocol::{ErrorKind, Failure};
 use etcd_facts::{ForeignFile, Found, Part};
 use etcd_host::{access, mark};
 use serde::{Deserialize, Serialize};
+use std::path::Path;
 
 /// What happens to a file without the collection's mark: the option `foreign_files`.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
@@ -58,11 +59,30 @@ impl Foreign {
         false
     }
 
-    /// Lets the plan replace links like files.
-    pub(crate) fn unlink(&self, disk: &mut Disk) {
+    /// The removal that frees a path for a job, if a file of others is there and may go.
+    pub(crate) fn reserve(&mut self, path: &Path, policy: Policy) -> Option<WantedFile> {
+        let found = mark::foreign(path)?;
+        match policy {
+            Policy::Replace | Policy::Keep => None,
+            Policy::Refuse => {
+                self.refused.push(found);
+                None
+            }
+            Policy::Backup => {
+                self.replaced.push(found);
+                Some(WantedFile { path: path.to_owned(), present: None, sensitive: true, backup: true })
+            }
+        }
+    }
+
+    /// Lets the plan treat links like files: those of others that it replaces, and our own that it removes.
+    pub(crate) fn unlink(&self, desired: &Wanted, disk: &mut Disk) {
+        let attributes = Attributes { uid: 0, gid: 0, mode: 0o777 };
         for found in self.replaced.iter().filter(|found| found.path.is_symlink()) {
-            let attributes = Attributes { uid: 0, gid: 0, mode: 0o777 };
             disk.entries.insert(found.path.clone(), Entry::File(attributes, found.to_string().into_bytes().into()));
+        }
+        for file in desired.files.iter().filter(|file| file.present.is_none() && mark::is_own_link(&file.path)) {
+            disk.entries.insert(file.path.clone(), Entry::File(attributes, Vec::new().into()));
         }
     }
 

@@ -167,12 +167,13 @@ fn compare(params: &Params, context: &Context) -> Result<Comparison, Failure> {
     };
     let text = desired.as_ref().map(|desired| desired.text.clone());
     let mut wanted = params.wanted(text, context.check_mode, &mut findings);
-    let foreign = Foreign::sort_out(&mut wanted, params.foreign_files);
+    let mut foreign = Foreign::sort_out(&mut wanted, params.foreign_files);
+    wanted.files.extend(params.reserved.iter().filter_map(|path| foreign.reserve(path, params.foreign_files)));
     foreign.refuse()?;
     sandbox::fill(&mut wanted.files, desired.as_ref().map(|desired| &desired.config), &params.etcd_binary);
     findings.problems.extend(units::unreadable(&params.schedules));
     let mut disk = Disk::observe(&wanted);
-    foreign.unlink(&mut disk);
+    foreign.unlink(&wanted, &mut disk);
     let plan = plan::plan(&wanted, &disk);
     findings.host.extend(plan.problems);
     let missing = if context.check_mode { &mut findings.warnings } else { &mut findings.host };

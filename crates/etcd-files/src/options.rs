@@ -143,6 +143,12 @@ const OPTIONS: &[Opt] = &[
         .default(Default::Bool(false)),
     FOREIGN_FILES.default(Default::Str("replace")),
     Opt::new(
+        "reserved",
+        Kind::List(&Kind::Path),
+        &["Files that O(units) write later. One of others is refused with O(foreign_files=refuse), and moved away with V(backup)."],
+    )
+    .default(Default::Strs(&[])),
+    Opt::new(
         "restarts_follow",
         Kind::Bool,
         &["Whether later tasks restart the member if necessary. If not, a warning names the keys that need a restart."],

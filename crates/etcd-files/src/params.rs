@@ -48,6 +48,7 @@ pub struct Params {
     pub(crate) translate: bool,
     pub(crate) backup: bool,
     pub(crate) foreign_files: Policy,
+    pub(crate) reserved: Vec<PathBuf>,
     pub(crate) restarts_follow: bool,
 }
 

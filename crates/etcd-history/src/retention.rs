@@ -22,11 +22,10 @@ pub struct Retention {
 }
 
 impl Retention {
-    /// The files to delete, out of those of one cluster ID. Never includes `good`, which was just verified, or [`Self::beyond`] it.
+    /// The files to delete, out of those of one cluster ID. Never includes `good`, which was just verified, or [`Self::of_twins`].
     #[must_use]
     pub fn expired(self, entries: &[Entry], good: &str, now: Timestamp) -> Vec<String> {
-        let reached = reached(entries, good);
-        let mut newest_first: Vec<&Entry> = entries.iter().filter(|entry| entry.revision <= reached).collect();
+        let (mut newest_first, _) = split_twins(entries, good);
         newest_first.sort_by_key(|entry| Reverse((entry.position(now), &entry.name)));
         self.apply(&newest_first, good, now)
     }
@@ -39,10 +38,10 @@ impl Retention {
         self.apply(&newest_first, good, now)
     }
 
-    /// The snapshots with a revision that the cluster has not reached. They are not from its past, but from another cluster with its ID.
-    pub fn beyond<'a>(entries: &'a [Entry], good: &str) -> impl Iterator<Item = &'a Entry> + use<'a> {
-        let reached = reached(entries, good);
-        entries.iter().filter(move |entry| entry.revision > reached)
+    /// The snapshots that cannot be from the past of `good`, but are from another cluster with its ID.
+    #[must_use]
+    pub fn of_twins<'a>(entries: &'a [Entry], good: &str) -> Vec<&'a Entry> {
+        split_twins(entries, good).1
     }
 
     fn apply(self, newest_first: &[&Entry], good: &str, now: Timestamp) -> Vec<String> {
@@ -67,9 +66,26 @@ impl Retention {
     }
 }
 
-/// The revision of the new snapshot. Unless that is listed, no snapshot is known to be older.
-fn reached(entries: &[Entry], good: &str) -> i64 {
-    entries.iter().find(|entry| entry.name == good).map_or(i64::MIN, |entry| entry.revision)
+/// The snapshots that may be from the past of `good`, and the others. Unless that one is listed, none is known to be older.
+///
+/// A cluster's revision never goes down. So another cluster has saved one that is higher than that of `good`, and one that is lower than
+/// an earlier snapshot's. A name that is later than `good` shows a wrong clock instead.
+fn split_twins<'a>(entries: &'a [Entry], good: &str) -> (Vec<&'a Entry>, Vec<&'a Entry>) {
+    let Some(good) = entries.iter().find(|entry| entry.name == good) else {
+        return (Vec::new(), entries.iter().collect());
+    };
+    let mut by_time: Vec<&Entry> = entries.iter().collect();
+    by_time.sort();
+    let (mut own, mut others, mut reached) = (Vec::new(), Vec::new(), i64::MIN);
+    for entry in by_time {
+        if entry.revision > good.revision || entry.revision < reached && !entry.is_ahead(good.taken) {
+            others.push(entry);
+        } else {
+            reached = reached.max(entry.revision);
+            own.push(entry);
+        }
+    }
+    (own, others)
 }
 
 #[cfg(test)]
@@ -94,6 +110,13 @@ mod tests {
         prop::collection::btree_set(one, 1..12).prop_map(|entries| entries.into_iter().collect())
     }
 
+    fn may_precede(one: &Entry, good: &Entry, all: &[Entry]) -> bool {
+        let went_down = all
+            .iter()
+            .any(|other| other.taken < one.taken && (one.revision + 1..=good.revision).contains(&other.revision));
+        one.revision <= good.revision && (!went_down || one.is_ahead(good.taken))
+    }
+
     proptest! {
         /// The verified snapshot is always kept, and others are deleted only if neither number nor age keeps them.
         #[test]
@@ -109,15 +132,16 @@ mod tests {
             let expire = if has_id { Retention::expired } else { Retention::expired_by_time };
             let expired = expire(retention, &entries, &good.name, now);
             for entry in &entries {
-                let counted = entries.iter().filter(|one| if has_id { one.revision <= good.revision } else { !one.is_ahead(now) });
+                let counted = entries.iter().filter(|one| if has_id { may_precede(one, good, &entries) } else { !one.is_ahead(now) });
                 let newer = counted.clone().filter(|other| if has_id { other.position(now) > entry.position(now) } else { *other > entry });
                 let by_number = newer.count() < keep.map_or(AT_LEAST, |keep| keep as usize) || counted.clone().all(|other| other != entry);
                 let by_age = days.is_some_and(|days| entry.taken.as_second() >= NOW - i64::from(days) * DAY);
                 let kept = by_number || by_age || entry == good || (keep, days) == (None, None);
                 prop_assert_eq!(expired.contains(&entry.name), !kept, "{:?}", entry);
             }
-            // A second run deletes nothing.
-            let rest: Vec<Entry> = entries.iter().filter(|entry| !expired.contains(&entry.name)).cloned().collect();
+            // A second run deletes nothing more of them.
+            let is_left = |entry: &&Entry| !expired.contains(&entry.name) && (!has_id || may_precede(entry, good, &entries));
+            let rest: Vec<Entry> = entries.iter().filter(is_left).cloned().collect();
             prop_assert!(expire(retention, &rest, &good.name, now).is_empty());
         }
     }
@@ -141,7 +165,21 @@ mod tests {
         let entries = [entry(-900, 500), entry(-800, 600), entry(-60, 2), entry(0, 4)];
         let retention = Retention { keep: Some(1), ..Retention::default() };
         assert_eq!(retention.expired(&entries, &entries[3].name, at(0)), [entry(-60, 2).name]);
-        assert_eq!(Retention::beyond(&entries, &entries[3].name).count(), 2);
+        assert_eq!(Retention::of_twins(&entries, &entries[3].name), [&entries[0], &entries[1]]);
+    }
+
+    #[test]
+    fn two_sites_with_one_id_leave_each_other_their_newest_snapshots() {
+        let (retention, mut entries) = (Retention { keep: Some(3), ..Retention::default() }, Vec::new());
+        for hour in 0..10 {
+            for new in [entry(hour * 3600, 100 + hour), entry(hour * 3600 + 2, 9000 + hour)] {
+                entries.push(new.clone());
+                let expired = retention.expired(&entries, &new.name, new.taken);
+                entries.retain(|entry| !expired.contains(&entry.name));
+            }
+        }
+        let revisions: Vec<i64> = entries.iter().map(|entry| entry.revision).collect();
+        assert_eq!(revisions, [107, 9007, 108, 9008, 109, 9009]);
     }
 
     #[test]

@@ -25,6 +25,8 @@ enum Mark {
     Program,
     /// It contains this string.
     Contains(&'static str),
+    /// It has the series of a job's last run, with our labels.
+    Metrics,
     /// It has the labels of a scrape target, or the comment.
     Target,
     /// Only other files can show it.
@@ -130,6 +132,7 @@ pub fn foreign(path: &Path) -> Option<ForeignFile> {
     let is_unit = path.parent().is_some_and(|parent| parent.ends_with(UNITS));
     let found = match path.symlink_metadata() {
         Err(_) if is_unit => Found::Hidden(hidden(path)?),
+        Ok(_) if is_own_link(path) => return None,
         Ok(metadata) if metadata.is_symlink() => match fs::read_link(path).ok()? {
             target if is_unit && target == Path::new("/dev/null") => Found::Mask,
             target => Found::Link(target),
@@ -161,9 +164,19 @@ pub fn is_ours(path: &Path) -> bool {
     let Some(file) = known(path) else {
         return Mark::by_name(path).is_none_or(|mark| mark.is_on(path)) && path.is_file();
     };
+    file.mark.is_on(path) || path.is_file() && has_own_reader(path, file)
+}
+
+/// Whether it is the link from a member's certificate or key to the user's file.
+#[must_use]
+pub fn is_own_link(path: &Path) -> bool {
+    path.is_symlink() && known(path).is_some_and(|file| file.part.is_none() && has_own_reader(path, file))
+}
+
+fn has_own_reader(path: &Path, file: &Known) -> bool {
     let root = root(path, file.path);
     let mut readers = file.readers.iter().filter_map(|reader| known(Path::new(reader)));
-    file.mark.is_on(path) || path.is_file() && readers.any(|reader| reader.mark.is_on(&root.join(reader.path)))
+    readers.any(|reader| reader.mark.is_on(&root.join(reader.path)))
 }
 
 /// The directory in which `path` is `relative`.
@@ -184,7 +197,7 @@ impl Mark {
         match (path.file_name()?.to_str()?, path.extension().and_then(|extension| extension.to_str())) {
             ("etcd.json", _) => Some(Self::Contains(r#""uid": "quorum-etcd""#)),
             ("perf.prom", _) | (_, Some("json")) => None,
-            (_, Some("prom")) => Some(Self::Contains("_last_run_")),
+            (_, Some("prom")) => Some(Self::Metrics),
             (_, Some("yml")) => Some(Self::Target),
             _ => Some(Self::Comment),
         }
@@ -203,10 +216,16 @@ impl Mark {
             Self::Array => text.starts_with('['),
             Self::Program => start.starts_with(b"\x7fELF"),
             Self::Contains(part) => text.contains(part),
+            Self::Metrics => text.lines().any(is_last_run),
             Self::Target => text.starts_with(HEADER) || is_target(&text),
             Self::None => false,
         }
     }
+}
+
+fn is_last_run(line: &str) -> bool {
+    let series = line.split_once(r#"{cluster=""#);
+    series.is_some_and(|(name, labels)| name.contains("_last_run_") && labels.contains(r#"",member=""#))
 }
 
 /// Whether it is one target with its labels, one on each line.
@@ -279,6 +298,7 @@ mod tests {
     #[test_case("etc/etcd/backup.json", &[("etc/etcd/backup.json", "{"), (BACKUP, MARKED)]; "damaged settings")]
     #[test_case("etc/etcd/etcd.pass", &[("etc/etcd/etcd.pass", "x"), (PROGRAM, "\x7fELF")]; "the password of a timer")]
     #[test_case("t/a-1.yml", &[("t/a-1.yml", TARGET)]; "a target")]
+    #[test_case("a.prom", &[("a.prom", "etcd_drill_last_run_success{cluster=\"a\",member=\"b\"} 1\n")]; "metrics")]
     fn nothing_is_foreign(path: &str, files: &[(&str, &str)]) {
         assert_eq!(found(path, files), None);
     }
@@ -290,7 +310,7 @@ mod tests {
     #[test_case(PROGRAM, "#!/bin/sh\n", ""; "a script")]
     #[test_case("etc/etcd/backup.json", r#"{"cluster": "a"}"#, ""; "settings")]
     #[test_case("etc/etcd/server.key", "x", ""; "a key without a member")]
-    #[test_case("m/etcd_backup.prom", "etcd_backup_ok 1\n", ""; "metrics")]
+    #[test_case("m/etcd_backup.prom", "etcd_backup_last_run_success 1\n", ""; "metrics")]
     #[test_case("t/a-1.yml", "- targets: [a]\n", ""; "a target")]
     fn a_file_without_a_mark_is_foreign(path: &str, content: &str, remark: &str) {
         assert_eq!(found(path, &[(path, content)]), Some(format!("/{path}{remark}")));

@@ -68,8 +68,13 @@ fn install(wanted: &Wanted, previous: Option<&Settings>, context: &Context) -> R
     );
     let directories = [Path::new("/etc/etcd"), &settings.status_dir, &settings.metrics_dir];
     let directories = directories.map(|path| json!({ "path": path, "preserve": true }));
-    let options =
-        json!({ "directories": directories, "files": files, "units": [TIMER], "foreign_files": wanted.foreign_files });
+    let options = json!({
+        "directories": directories,
+        "files": files,
+        "reserved": [settings.file()],
+        "units": [TIMER],
+        "foreign_files": wanted.foreign_files,
+    });
     let outcome = etcd_files::write(options, context)?;
     if !context.check_mode {
         export(&settings, wanted.node_exporter.as_deref())

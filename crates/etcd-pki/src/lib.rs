@@ -55,6 +55,7 @@ mod signed;
 /// A certificate for a temporary etcd.
 pub mod throwaway;
 
+pub use origin::are_own_client_files;
 pub use params::{NO_OWNER, Params};
 
 use ansible_protocol::clock;

@@ -10,6 +10,7 @@ use crate::key::Key;
 use crate::names::Name;
 use crate::peer;
 use sha2::{Digest, Sha256};
+use std::path::Path;
 
 /// The key in use, if it was generated here for the certificate in use.
 pub(crate) fn own_key(host: &Files, certificate: &Certificate, subject: &Subject) -> Option<Key> {
@@ -20,6 +21,22 @@ pub(crate) fn own_key(host: &Files, certificate: &Certificate, subject: &Subject
     let key = Key::from_generated(file.present()?).filter(|key| key.public() == certificate.public)?;
     let is_requested = is_signed_here(certificate) || is_signed_by_command(certificate, subject);
     (is_requested && is_for_this_host(certificate, subject)).then_some(key)
+}
+
+/// Whether this collection has written a client's key and certificate, as far as they exist. `common_name` is the one that it requests.
+#[must_use]
+pub fn are_own_client_files(certificate: &Path, key: &Path, common_name: &str) -> bool {
+    let leaf =
+        disk::read(certificate).present().and_then(|text| Certificate::all_from_pem(text).ok()?.into_iter().next());
+    let generated = disk::read(key).present().and_then(|text| Key::from_generated(text));
+    match (leaf, generated) {
+        _ if certificate.is_symlink() || key.is_symlink() => false,
+        (Some(leaf), _) if is_signed_here(&leaf) => true,
+        // A command signs in its own way.
+        (Some(leaf), Some(key)) => leaf.public == key.public() && leaf.common_name == common_name,
+        (None, Some(_)) => !certificate.exists(),
+        (_, None) => false,
+    }
 }
 
 /// Whether `issue::sign` has made it: by its serial number, and by an identifier of its key that other programs derive differently.

@@ -5,7 +5,11 @@
 _etcd_backup_directories:
   - {path: /etc/etcd, preserve: true}
   - {path: /var/lib/etcd-backup, preserve: true}
-  - {path: "{{ _etcd_parsed_backup_dir }}", mode: '0700'}
+  - {path: "{{ _etcd_parsed_backup_dir }}", mode: '0700', preserve: true}
+
+_etcd_backup_reserved: >-
+  {{ [_etcd_parsed_backup_metrics_dir ~ '/etcd_backup.prom', _etcd_parsed_backup_metrics_dir ~ '/etcd_drill.prom']
+  if _etcd_parsed_backup_metrics_dir else [] }}
 
 _etcd_backup_config:
   cluster: "{{ _etcd_parsed_cluster }}"

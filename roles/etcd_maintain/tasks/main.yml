@@ -43,6 +43,7 @@
         files: "{{ _etcd_maintain_program + _etcd_maintain_files + _etcd_maintain_metrics + ([_etcd_password_file] if _etcd_maintain_is_guest else []) }}"
         root_password: "{{ _etcd_parsed_root_password if _etcd_maintain_is_guest else omit }}"
         foreign_files: "{{ _etcd_foreign_files }}"
+        reserved: "{{ _etcd_maintain_reserved }}"
         units: [etcd-defrag.timer]
         schedules:
           etcd_defrag_schedule: "{{ _etcd_parsed_defrag_schedule }}"

@@ -26,6 +26,9 @@ _etcd_maintain_metrics: >-
   {{ [{'path': _etcd_parsed_backup_metrics_dir ~ '/etcd_defrag.prom', 'state': 'absent'}]
   if _etcd_maintain_scheduled == 'absent' and _etcd_parsed_backup_metrics_dir else [] }}
 
+_etcd_maintain_reserved: >-
+  {{ [_etcd_parsed_backup_metrics_dir ~ '/etcd_defrag.prom'] if _etcd_maintain_scheduled == 'present' and _etcd_parsed_backup_metrics_dir else [] }}
+
 # The program of an earlier release may not know all arguments. Others use it too, so it stays without the schedule.
 _etcd_maintain_program: >-
   {{ [{'path': '/usr/local/bin/quorum-etcd', 'mode': '0755', 'executable': true}] if _etcd_maintain_scheduled == 'present' else [] }}

@@ -77,3 +77,33 @@ fn settings_of_others_do_not_follow_the_members() {
     let done = run(json!({ "files": [{ "path": path, "update": { "endpoints": ["a"] }, "create": false }] }));
     assert!(!done.unwrap().changed);
 }
+
+#[test]
+fn metrics_of_others_are_not_left_for_a_job_to_overwrite() {
+    let root = tempfile::tempdir().unwrap();
+    let [theirs, ours, missing] = ["backup", "drill", "defrag"].map(|job| root.path().join(format!("etcd_{job}.prom")));
+    fs::write(&theirs, "etcd_backup_last_run_success 1\n").unwrap();
+    fs::write(&ours, "etcd_drill_last_run_success{cluster=\"a\",member=\"b\"} 1\n").unwrap();
+    let options = |policy| json!({ "files": [], "reserved": [theirs, ours, missing], "foreign_files": policy });
+    let failure = run(options("refuse")).unwrap_err();
+    assert!(failure.msg.contains("etcd_backup.prom, and quorum.etcd has not written it"), "{}", failure.msg);
+    let moved = run(options("backup")).unwrap();
+    let copy = moved.warnings[0].rsplit(' ').next().unwrap();
+    assert_eq!(fs::read_to_string(copy).unwrap(), "etcd_backup_last_run_success 1\n");
+    assert!(!theirs.exists() && ours.exists());
+    assert!(!run(options("refuse")).unwrap().changed);
+}
+
+#[test]
+fn a_removal_deletes_the_link_to_a_renewed_key_and_not_the_key() {
+    let (root, units) = units();
+    let (link, key) = (root.path().join("etc/etcd/server.key"), root.path().join("renewed.key"));
+    fs::create_dir_all(link.parent().unwrap()).unwrap();
+    fs::write(&key, "theirs").unwrap();
+    symlink(&key, &link).unwrap();
+    let options = json!({ "files": [{ "path": link, "state": "absent" }], "foreign_files": "refuse" });
+    assert!(!run(options.clone()).unwrap().changed, "no member of ours reads it");
+    fs::write(units.join("etcd.service"), OURS).unwrap();
+    assert_eq!(run(options).unwrap().warnings, [""; 0]);
+    assert!(!link.is_symlink() && key.exists());
+}
