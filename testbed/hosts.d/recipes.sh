@@ -123,6 +123,24 @@ build_monitoring() {
   umount "$root/etc/resolv.conf" "$root/proc"
 }
 
+# Adds Debian's etcd, firewalld and ufw to a mounted host.  None of them runs.
+build_firewalls() {
+  local root=$1
+  mount -t proc proc "$root/proc"
+  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
+  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
+  chmod +x "$root/usr/sbin/policy-rc.d"
+  chroot "$root" apt-get -q update
+  chroot "$root" apt-get -q install -y --no-install-recommends --download-only etcd-server etcd-client firewalld ufw
+  # In a network of its own, so that no script of these packages can reach the firewall of this machine.
+  DEBIAN_FRONTEND=noninteractive unshare --net chroot "$root" \
+    apt-get -q install -y --no-install-recommends etcd-server etcd-client firewalld ufw
+  chroot "$root" systemctl disable etcd.service firewalld.service
+  chroot "$root" apt-get clean
+  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/* "$root"/var/lib/etcd/*
+  umount "$root/etc/resolv.conf" "$root/proc"
+}
+
 # Adds etcd to a mounted host.
 build_layer() {
   local etcd=$1 root=$2

@@ -53,7 +53,7 @@ pub use cluster::{
 };
 pub use fact::Fact;
 pub use force::Force;
-pub use hardening::{Firewall, FirewallKind, Untrusted};
+pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
 pub use info::{
     Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log, Note, Unit,

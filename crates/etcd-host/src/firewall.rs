@@ -1,214 +1,105 @@
-//! The host's firewalld or ufw: which ports it certainly closes, and the commands that open one.
+//! The host's firewalld or ufw: which ports it certainly closes, and the commands that open and close one.
 //!
-//! A rule that is not understood counts as opening all ports, so that no working host is refused.
+//! A rule that is not understood counts as opening all ports, so that no working host is refused. The rules that runs add have a mark,
+//! and no others are removed.
 
 use crate::programs::{self, quoted};
-use crate::systemd;
 use ansible_protocol::Failure;
-use etcd_facts::{Firewall, FirewallKind};
-use std::fs;
+use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
+use firewalld::Firewalld;
+use std::collections::BTreeSet;
+use std::fmt::{self, Display, Formatter};
 use std::net::IpAddr;
-use std::path::Path;
+use ufw::Ufw;
+
+/// Its zones, and rich rules.
+mod firewalld;
+/// Its status, and rules with comments.
+mod ufw;
 
 type Range = (u16, u16);
+type Rules = BTreeSet<FirewallRule>;
 
 const ALL: Range = (1, u16::MAX);
-/// The names of interfaces through which no other host connects start with these.
-const INNER: [&str; 4] = ["lo", "docker", "br-", "virbr"];
 
-/// Lets connections in to a TCP port.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Rule {
-    /// The port.
-    pub port: u16,
-    /// `None` for all sources.
-    pub source: Option<IpAddr>,
+/// A call of the program that manages a firewall.
+#[derive(Debug)]
+pub struct Call {
+    program: &'static str,
+    arguments: Vec<String>,
 }
 
-impl Rule {
-    /// The option of `firewall-cmd` that adds it.
-    #[must_use]
-    pub fn for_firewalld(self) -> String {
-        let port = self.port;
-        let Some(source) = self.source else { return format!("--add-port={port}/tcp") };
-        let family = if source.is_ipv4() { "ipv4" } else { "ipv6" };
-        format!(
-            r#"--add-rich-rule=rule family="{family}" source address="{source}" port port="{port}" protocol="tcp" accept"#
-        )
+impl Call {
+    fn new(program: &'static str, arguments: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        Self { program, arguments: arguments.into_iter().map(Into::into).collect() }
     }
 
-    /// The arguments of `ufw`, as `ufw show added` prints them.
-    #[must_use]
-    pub fn for_ufw(self) -> String {
-        match self.source {
-            Some(source) => format!("allow from {source} to any port {} proto tcp", self.port),
-            None => format!("allow {}/tcp", self.port),
+    /// Runs it, and returns its output.
+    ///
+    /// # Errors
+    ///
+    /// Fails with its message.
+    pub fn run(&self) -> Result<String, Failure> {
+        let what = format!("run {self}");
+        let output = programs::command(self.program).args(&self.arguments).output();
+        let output = output.map_err(|error| Failure::io(&what, error))?;
+        if !output.status.success() {
+            return Err(Failure::io(what, String::from_utf8_lossy(&output.stderr).trim().replace('\n', " ")));
         }
+        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
     }
 }
 
-/// The command line that adds these rules.
-#[must_use]
-pub fn command(kind: FirewallKind, rules: &[Rule]) -> String {
-    let commands: Vec<String> = match kind {
-        FirewallKind::Ufw => rules.iter().map(|rule| format!("ufw {}", rule.for_ufw())).collect(),
-        FirewallKind::Firewalld => {
-            let adds = rules.iter().map(|rule| format!("firewall-cmd --permanent {}", quoted(&rule.for_firewalld())));
-            adds.chain(["firewall-cmd --reload".to_owned()]).collect()
-        }
-    };
-    commands.join(" && ")
-}
-
-/// The firewall that is active.
-#[must_use]
-pub fn active() -> Option<FirewallKind> {
-    if programs::find("firewall-cmd").is_some() && systemd::show("firewalld.service").is_ok_and(|unit| unit.is_active())
-    {
-        return Some(FirewallKind::Firewalld);
+impl Display for Call {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        formatter.write_str(self.program)?;
+        self.arguments.iter().try_for_each(|word| write!(formatter, " {}", quoted(word)))
     }
-    let is_enabled =
-        fs::read_to_string("/etc/ufw/ufw.conf").is_ok_and(|text| text.lines().any(|line| line == "ENABLED=yes"));
-    (is_enabled && programs::find("ufw").is_some()).then_some(FirewallKind::Ufw)
 }
 
-/// Runs a program of the firewall, and returns its output.
+/// An active firewall, with the rules that it had when it was read.
+pub trait Active {
+    /// What plans need to know.
+    fn facts(&self) -> Firewall;
+
+    /// The calls that add those of the rules that are missing for an address, or else in the default zone.
+    fn adding(&self, address: Option<IpAddr>, rules: &Rules) -> Vec<Call>;
+
+    /// The calls that remove the rules with the mark, except for these.
+    fn removing(&self, kept: &Rules) -> Vec<Call>;
+}
+
+/// `None` if no firewall is active. Asking one takes up to a second.
 ///
 /// # Errors
 ///
-/// Fails with its message.
-pub fn call(program: &str, arguments: &[&str]) -> Result<String, Failure> {
-    let what = format!("run {program} {}", arguments.join(" "));
-    let output = programs::command(program).args(arguments).output().map_err(|error| Failure::io(&what, error))?;
-    if !output.status.success() {
-        return Err(Failure::io(what, String::from_utf8_lossy(&output.stderr).trim().replace('\n', " ")));
+/// Fails with the message of its program.
+pub fn active() -> Result<Option<Box<dyn Active>>, Failure> {
+    if let Some(firewalld) = Firewalld::read()? {
+        return Ok(Some(Box::new(firewalld)));
     }
-    Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+    let Some(ufw) = Ufw::read()? else { return Ok(None) };
+    Ok(Some(Box::new(ufw)))
 }
 
-/// `None` if no firewall is active, or it cannot be asked. That takes a few tenths of a second.
+/// `None` if no firewall is active, or it cannot be asked.
 #[must_use]
 pub fn observe() -> Option<Firewall> {
-    let kind = active()?;
-    let open = match kind {
-        FirewallKind::Ufw => of_ufw(&call("ufw", &["status", "verbose"]).ok()?),
-        FirewallKind::Firewalld if has_rules_outside_of_zones() => vec![ALL],
-        FirewallKind::Firewalld => {
-            let config = fs::read_to_string("/etc/firewalld/firewalld.conf").unwrap_or_default();
-            let default = config.lines().find_map(|line| line.strip_prefix("DefaultZone=")).unwrap_or("public");
-            of_zones(&call("firewall-cmd", &["--list-all-zones"]).ok()?, default.trim(), of_service)
-        }
-    };
-    Some(Firewall { kind, open })
+    Some(active().ok()??.facts())
 }
 
-fn has_rules_outside_of_zones() -> bool {
-    Path::new("/etc/firewalld/direct.xml").exists()
-        || fs::read_dir("/etc/firewalld/policies").into_iter().flatten().flatten().any(|policy| {
-            fs::read_to_string(policy.path()).is_ok_and(|text| text.contains(r#"<egress-zone name="HOST""#))
-        })
+/// The command line with which a user adds these rules. They get no mark, because they are the user's.
+#[must_use]
+pub fn command(kind: FirewallKind, zone: &Zone, rules: &Rules) -> String {
+    let calls = match kind {
+        FirewallKind::Firewalld => firewalld::for_user(zone.name.as_deref(), rules),
+        FirewallKind::Ufw => ufw::for_user(rules),
+    };
+    Vec::from_iter(calls.iter().map(Call::to_string)).join(" && ")
 }
 
 /// A port, or a range with `-` or `:`.
 fn range(text: &str) -> Option<Range> {
     let (first, last) = text.split_once(['-', ':']).unwrap_or((text, text));
     first.parse().ok().zip(last.parse().ok())
-}
-
-/// What follows each `start`, up to the next quote.
-fn values<'a>(text: &'a str, start: &'a str) -> impl Iterator<Item = &'a str> {
-    text.split(start).skip(1).filter_map(|rest| rest.split('"').next())
-}
-
-fn of_service(name: &str) -> Vec<Range> {
-    let mut files = ["/etc", "/usr/lib"].into_iter().map(|above| format!("{above}/firewalld/services/{name}.xml"));
-    match files.find_map(|path| fs::read_to_string(path).ok()) {
-        Some(text) if !text.contains("<include") => {
-            values(&text, " port=\"").map(|port| range(port).unwrap_or(ALL)).collect()
-        }
-        _ => vec![ALL],
-    }
-}
-
-/// The open ports of all zones that connections of other hosts may reach.
-fn of_zones(listing: &str, default: &str, of_service: fn(&str) -> Vec<Range>) -> Vec<Range> {
-    let mut open = Vec::new();
-    let zones = listing.split("\n\n").map(str::trim_start).filter(|zone| is_reachable(zone, default));
-    for line in zones.flat_map(str::lines).map(str::trim) {
-        match line.split_once(": ") {
-            _ if line.starts_with("rule ") => open.extend(of_rich_rule(line, of_service)),
-            Some(("target", "ACCEPT") | ("source-ports", _)) => open.push(ALL),
-            Some(("protocols", names)) if names.contains("tcp") => open.push(ALL),
-            Some(("services", names)) => open.extend(names.split_whitespace().flat_map(of_service)),
-            Some(("ports", ports)) => {
-                let tcp = ports.split_whitespace().filter_map(|port| port.strip_suffix("/tcp"));
-                open.extend(tcp.map(|port| range(port).unwrap_or(ALL)));
-            }
-            _ if line.starts_with("port=") => open.push(ALL),
-            _ => {}
-        }
-    }
-    open
-}
-
-fn is_reachable(zone: &str, default: &str) -> bool {
-    let mut settings = zone.lines().filter_map(|line| line.trim().split_once(": "));
-    zone.split_whitespace().next() == Some(default)
-        || settings.any(|(key, values)| match key {
-            "interfaces" => values.split_whitespace().any(|name| INNER.iter().all(|inner| !name.starts_with(inner))),
-            key => key == "sources",
-        })
-}
-
-fn of_rich_rule(rule: &str, of_service: fn(&str) -> Vec<Range>) -> Vec<Range> {
-    if !(rule.contains(" accept") || rule.contains("forward-port")) || rule.contains("icmp") {
-        return Vec::new();
-    }
-    let ports = values(rule, " port port=\"").map(|port| range(port).unwrap_or(ALL));
-    let named: Vec<Range> = ports.chain(values(rule, " service name=\"").flat_map(of_service)).collect();
-    if named.is_empty() { vec![ALL] } else { named }
-}
-
-fn of_ufw(status: &str) -> Vec<Range> {
-    if !["Default: deny (incoming)", "Default: reject (incoming)"].iter().any(|default| status.contains(default)) {
-        return vec![ALL];
-    }
-    let allowed =
-        status.lines().filter_map(|line| line.split_once(" ALLOW IN").or_else(|| line.split_once(" LIMIT IN")));
-    allowed.flat_map(|(to, _)| to.split_whitespace().find_map(ports_of_ufw).unwrap_or_else(|| vec![ALL])).collect()
-}
-
-/// `None` if the word is no list of ports, but an address, for example.
-fn ports_of_ufw(word: &str) -> Option<Vec<Range>> {
-    let (ports, protocol) = word.split_once('/').unwrap_or((word, "tcp"));
-    let ranges: Vec<Range> = ports.split(',').map(range).collect::<Option<_>>()?;
-    Some(if protocol == "udp" { Vec::new() } else { ranges })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use test_case::test_case;
-
-    fn ssh(_: &str) -> Vec<Range> {
-        vec![(22, 22)]
-    }
-
-    #[test_case("  ports: 2380/tcp 53/udp 80-90/tcp", &[(2380, 2380), (80, 90)]; "ports")]
-    #[test_case("  rich rules: \n\trule family=\"ipv4\" source address=\"10.0.0.1\" port port=\"2380\" protocol=\"tcp\" accept", &[(2380, 2380)]; "for one source")]
-    #[test_case("  rich rules: \n\trule family=\"ipv4\" source address=\"10.0.0.0/8\" accept", &[ALL]; "a trusted source")]
-    #[test_case("\ntrusted (active)\n  target: ACCEPT\n  interfaces: \n  sources: 10.0.0.0/8", &[ALL]; "a trusted zone")]
-    #[test_case("\ndocker (active)\n  target: ACCEPT\n  interfaces: docker0\n  sources: ", &[]; "the zone of containers")]
-    fn the_open_ports_of_firewalld(more: &str, open: &[Range]) {
-        let listing = format!("public\n  target: default\n  sources: \n  source-ports: \n  services: ssh\n{more}\n");
-        assert_eq!(of_zones(&listing, "public", ssh), [&[(22, 22)], open].concat());
-    }
-
-    #[test_case("22,80:90/tcp (v6)  ALLOW IN  Anywhere (v6)", &[(22, 22), (80, 90)]; "ports")]
-    #[test_case("10.0.0.1 2380/tcp  ALLOW IN  10.0.0.2\n53/udp  ALLOW IN  Anywhere", &[(2380, 2380)]; "one address")]
-    #[test_case("Anywhere  ALLOW IN  10.0.0.0/8\n2379  DENY IN  Anywhere", &[ALL]; "a trusted source")]
-    fn the_open_ports_of_ufw(rules: &str, open: &[Range]) {
-        assert_eq!(of_ufw(&format!("Status: active\nDefault: deny (incoming), allow (outgoing)\n\n{rules}\n")), open);
-        assert_eq!(of_ufw("Status: inactive\n"), [ALL]);
-    }
 }

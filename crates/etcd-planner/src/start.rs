@@ -96,7 +96,7 @@ pub(crate) struct Plan {
     /// Members outside of the run, whose configuration files must list the new members.
     pub(crate) other_members: Vec<OtherMember>,
     /// The rules for firewalls.
-    pub(crate) firewalls: Vec<firewall::Opening>,
+    pub(crate) firewalls: Vec<firewall::Change>,
     /// For each cluster, the host that queries it.
     pub(crate) delegates: BTreeMap<String, String>,
     /// For each cluster, a host whose member serves. It may be outside of the run.
@@ -180,7 +180,7 @@ pub(crate) fn plan(
             findings.problems.extend(planner.unwritable(scope));
         }
         planner.check_firewalls(scope, findings);
-        plan.firewalls.extend(planner.openings(scope));
+        plan.firewalls.extend(planner.firewall_changes(scope));
         plan.refuses |= findings.problems.len() > before;
         if starts && planner.instances().next().is_some() {
             if planner.cleans() { &mut replaced } else { &mut kept }.push(cluster.name.as_str());

@@ -6,7 +6,7 @@
     client_port: "{{ item.client_port }}"
     peer_port: "{{ item.peer_port }}"
     peers: "{{ item.peers }}"
-  loop: "{{ _etcd_plan.firewalls if inventory_hostname == _etcd_step.hosts[0] else [] }}"
+  loop: "{{ _etcd_plan.firewalls | selectattr('state', 'eq', 'present') if inventory_hostname == _etcd_step.hosts[0] else [] }}"
   loop_control:
     label: "{{ item.host }}"
   delegate_to: "{{ item.host }}"

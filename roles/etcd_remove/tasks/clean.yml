@@ -7,6 +7,11 @@
       quorum.etcd.etcd_metrics:
         state: absent
 
+    - name: Remove the rules that runs have added to the firewall
+      quorum.etcd.etcd_firewall:
+        state: absent
+      when: _etcd_parsed_firewall | bool
+
     - name: Remove configuration, certificates, unit and environment
       quorum.etcd.etcd_conf:
         config_state: absent

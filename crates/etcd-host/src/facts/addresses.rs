@@ -17,12 +17,14 @@ pub fn observe() -> io::Result<Vec<IpAddr>> {
     Ok(found)
 }
 
-/// The name of the interface with this address.
+/// Each address, with the name of its interface.
 #[must_use]
-pub fn interface(address: IpAddr) -> Option<String> {
-    let found = getifaddrs().ok()?.find(|interface| interface.address.and_then(ip) == Some(address))?;
-    // A further address may have a label, as in eth0:1.
-    found.interface_name.split(':').next().map(str::to_owned)
+pub fn with_interfaces() -> Vec<(IpAddr, String)> {
+    let found = getifaddrs().into_iter().flatten().filter_map(|found| {
+        // A further address may have a label, as in eth0:1.
+        Some((found.address.and_then(ip)?, found.interface_name.split(':').next()?.to_owned()))
+    });
+    found.collect()
 }
 
 fn ip(address: SockaddrStorage) -> Option<IpAddr> {

@@ -80,6 +80,8 @@ pub(crate) enum Action {
     FinishJoin,
     /// List new members in the files of members that are not in the run.
     UpdateOthers,
+    /// Remove the rules for former members and ports, once no member uses them.
+    PruneFirewall,
     /// Write scrape targets, and keep the certificates of monitoring servers valid.
     Register,
     RefreshConsumers,

@@ -1,53 +1,92 @@
-//! The ports of members that their host's firewall closes, and the rules that open them.
+//! The ports of members that their host's firewall closes, and the rules that runs add and remove.
 
 use super::{Action, ClusterStart, Scope};
+use crate::report::Row;
 use crate::steps::StepList;
 use etcd_advice::{Command, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{DataState, Firewall, Member};
-use etcd_host::firewall::{self, Rule};
+use etcd_facts::{DataState, Firewall, FirewallRule, Member};
+use etcd_host::firewall;
 use serde::Serialize;
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-/// The options of `etcd_firewall` for a host.
-#[derive(Debug, Serialize)]
-pub(crate) struct Opening {
-    host: String,
+/// The ports of a member, and who connects to them.
+#[derive(Clone, Debug, Serialize)]
+struct Ports {
     address: IpAddr,
     client_port: u16,
     peer_port: u16,
     peers: Vec<IpAddr>,
 }
 
+impl Ports {
+    fn rules(&self) -> BTreeSet<FirewallRule> {
+        FirewallRule::of_member(self.client_port, self.peer_port, &self.peers)
+    }
+}
+
+/// The option `state` of `etcd_firewall`.
+#[derive(Clone, Copy, Debug, Serialize)]
+#[serde(rename_all = "snake_case")]
+enum State {
+    Present,
+    Pruned,
+}
+
+/// A call of `etcd_firewall` on a host.
+#[derive(Debug, Serialize)]
+pub(crate) struct Change {
+    host: String,
+    state: State,
+    #[serde(flatten)]
+    ports: Ports,
+    /// The rules that it is known to add or remove.
+    #[serde(skip)]
+    rules: BTreeSet<FirewallRule>,
+}
+
+impl Change {
+    fn row(&self) -> Option<Row> {
+        let rules = Vec::from_iter(self.rules.iter().map(FirewallRule::to_string)).join(", ");
+        (!rules.is_empty()).then(|| match self.state {
+            State::Present => Row::new(&self.host, "add rules to its firewall", format!("it lacks {rules}")),
+            State::Pruned => {
+                Row::new(&self.host, "remove rules from its firewall", format!("it no longer needs {rules}"))
+            }
+        })
+    }
+}
+
 impl ClusterStart<'_> {
-    /// Refuses to give a closed host a member that others have to reach. For one that exists, or has no peers, it is a warning.
+    /// Refuses to give a closed host a member that others have to reach. For one that exists, has no peers, or does not start yet, it is
+    /// a warning.
     pub(super) fn check_firewalls(&self, scope: Scope<'_>, findings: &mut Findings) {
-        for (member, seen) in self.members_seen().filter(|(member, _)| scope.starts && !member.opens_firewall) {
+        for (member, seen) in self.members_seen().filter(|(member, _)| needs_ports(scope) && !member.opens_firewall) {
             let closed = seen.host.firewall.as_ref().and_then(|firewall| self.closed_ports(member, firewall));
-            findings.refuse_if(seen.data.state == DataState::Absent && self.cluster.members.len() > 1, closed);
+            let is_new = scope.starts && seen.data.state == DataState::Absent;
+            findings.refuse_if(is_new && self.cluster.members.len() > 1, closed);
         }
     }
 
     fn closed_ports(&self, member: &Member, firewall: &Firewall) -> Option<Refusal> {
-        let Opening { host, client_port, peer_port, peers, .. } = self.opening(member)?;
-        let peers = peers.into_iter().map(|peer| Rule { port: peer_port, source: Some(peer) });
-        let rules = [Rule { port: client_port, source: None }].into_iter().chain(peers);
-        let rules: Vec<Rule> = rules.filter(|rule| firewall.closes(rule.port)).collect();
-        let ports = [(client_port, "clients"), (peer_port, "the other members")].into_iter();
-        let ports = ports.filter(|(port, _)| rules.iter().any(|rule| rule.port == *port));
-        let ports: Vec<String> = ports.map(|(port, whom)| format!("port {port} for {whom}")).collect();
-        (!ports.is_empty()).then(|| {
+        let (host, ports, zone) = (&member.host, self.ports(member)?, firewall.zone(member.address));
+        let mut rules = ports.rules();
+        rules.retain(|rule| zone.closes(rule.port));
+        let closed = [(ports.client_port, "clients"), (ports.peer_port, "the other members")].into_iter();
+        let closed = closed.filter(|(port, _)| rules.iter().any(|rule| rule.port == *port));
+        let closed: Vec<String> = closed.map(|(port, whom)| format!("port {port} for {whom}")).collect();
+        (!closed.is_empty()).then(|| {
             refusal!(PortClosed, host, open = Command::again().set("etcd_firewall", true);
                 "{} on {host} closes {}: let runs open the ports with {open}, best in the inventory; or run there: {}",
-                firewall.kind, ports.join(" and "), firewall::command(firewall.kind, &rules))
+                firewall.kind, closed.join(" and "), firewall::command(firewall.kind, zone, &rules))
         })
     }
 
     /// `None` if the member listens only on loopback.
-    fn opening(&self, member: &Member) -> Option<Opening> {
+    fn ports(&self, member: &Member) -> Option<Ports> {
         let others = self.cluster.members.iter().filter(|other| other.host != member.host);
-        (!member.address.is_loopback()).then_some(Opening {
-            host: member.host.clone(),
+        (!member.address.is_loopback()).then_some(Ports {
             address: member.address,
             client_port: port(member.listen_client_urls.first()?)?,
             peer_port: port(&member.listen_peer_url)?,
@@ -55,24 +94,50 @@ impl ClusterStart<'_> {
         })
     }
 
-    /// The rules for hosts of the run that have a firewall, and for the members that a joining host has to reach.
-    pub(super) fn openings(&self, scope: Scope<'_>) -> Vec<Opening> {
-        let members = self.cluster.members.iter().filter(|member| scope.starts && member.opens_firewall);
-        let due = members.filter(|member| {
-            let host = member.host.as_str();
-            let is_reached = self.others.contains_key(host) && !self.joining.entries.is_empty();
-            self.seen.get(host).map_or(is_reached, |seen| seen.host.firewall.is_some())
-        });
-        due.filter_map(|member| self.opening(member)).collect()
+    pub(super) fn firewall_changes(&self, scope: Scope<'_>) -> Vec<Change> {
+        let members = self.cluster.members.iter().filter(|member| needs_ports(scope) && member.opens_firewall);
+        members.flat_map(|member| [self.addition(member), self.pruning(member, scope)]).flatten().collect()
     }
 
-    /// One host of the run takes the step for all. In a recovery, only those that join run this role.
-    pub(super) fn open_firewalls(&self, scope: Scope<'_>, steps: &mut StepList<Action>) {
+    /// For a host of the run that lacks a rule, and for a member outside of it that a joining host has to reach.
+    fn addition(&self, member: &Member) -> Option<Change> {
+        let (host, ports) = (member.host.as_str(), self.ports(member)?);
+        let rules = self.firewall(member).map(|firewall| &ports.rules() - &firewall.zone(member.address).rules);
+        let rules = rules.unwrap_or_default();
+        let is_reached = self.others.contains_key(host) && !self.joining.entries.is_empty();
+        (is_reached || !rules.is_empty()).then(|| Change { host: host.to_owned(), state: State::Present, ports, rules })
+    }
+
+    /// Only if the run leaves the member with its desired ports, and the inventory has all members of the running cluster.
+    fn pruning(&self, member: &Member, scope: Scope<'_>) -> Option<Change> {
+        let ports = self.ports(member)?;
+        let rules = &self.firewall(member)?.marked - &ports.rules();
+        let knows_members = self.running().is_some() && self.not_in_the_inventory().is_none();
+        let is_due = scope.steps.conf && scope.steps.launch && knows_members && !rules.is_empty();
+        is_due.then(|| Change { host: member.host.clone(), state: State::Pruned, ports, rules })
+    }
+
+    fn firewall(&self, member: &Member) -> Option<&Firewall> {
+        self.seen.get(member.host.as_str())?.host.firewall.as_ref()
+    }
+
+    /// One host of the run adds the rules of all. In a recovery, only those that join run this role.
+    pub(super) fn change_firewalls(&self, scope: Scope<'_>, steps: &mut StepList<Action>) {
         let mut hosts = self.joining.entries.keys().map(String::as_str).chain(self.seen.keys().copied());
-        if let Some(first) = hosts.next().filter(|_| !self.openings(scope).is_empty()) {
-            steps.add(Action::OpenFirewall, first);
+        let Some(first) = hosts.next() else { return };
+        for change in self.firewall_changes(scope) {
+            let step = match change.state {
+                State::Present => steps.add(Action::OpenFirewall, first),
+                State::Pruned => steps.add(Action::PruneFirewall, &change.host),
+            };
+            step.rows(change.row());
         }
     }
+}
+
+/// A run that installs etcd without starting it prepares a restore, which changes no firewall.
+fn needs_ports(scope: Scope<'_>) -> bool {
+    scope.starts || scope.steps.install
 }
 
 fn port(url: &str) -> Option<u16> {

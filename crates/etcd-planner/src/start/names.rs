@@ -15,7 +15,7 @@ impl ClusterStart<'_> {
     }
 
     /// The member list of the running cluster, from the cluster itself or from the data of a member that serves.
-    fn running(&self) -> Option<&Live> {
+    pub(super) fn running(&self) -> Option<&Live> {
         let serves = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
         self.listed.as_ref().filter(|_| serves)
     }

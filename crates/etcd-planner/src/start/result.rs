@@ -68,7 +68,7 @@ struct Started<'a> {
     ask: Vec<String>,
     next_round: Option<super::Round>,
     other_members: &'a [super::OtherMember],
-    firewalls: &'a [super::firewall::Opening],
+    firewalls: &'a [super::firewall::Change],
     delegates: &'a BTreeMap<String, String>,
     // The roles do not read the others, which earlier releases returned.
     acts: bool,

@@ -30,7 +30,7 @@ impl ClusterStart<'_> {
             }
             self.serve_clients(member, scope, steps);
         }
-        self.open_firewalls(scope, steps);
+        self.change_firewalls(scope, steps);
         for host in self.joining.other_members.iter().filter(|_| scope.steps.member) {
             let step = steps.add(Action::UpdateOthers, host);
             // Otherwise, only an interrupted run would have left something to do.
