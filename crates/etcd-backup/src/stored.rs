@@ -7,7 +7,7 @@ use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_facts::backup::{self, Listing, Other};
 use etcd_history::{Histories, Lineage, Saved};
-use etcd_host::files::existing;
+use etcd_host::files::{existing, remove};
 use etcd_host::snapshot::{self, Snapshot};
 use jiff::Timestamp;
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
@@ -41,7 +41,7 @@ pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) 
     let names: Vec<String> = files.filter_map(|entry| entry.file_name().into_string().ok()).collect();
     for old in taken.expired(names.iter().map(String::as_str), warnings) {
         let path = dir.join(old);
-        if let Err(error) = existing(std::fs::remove_file(&path)) {
+        if let Err(error) = existing(remove(&path)) {
             warnings.push(format!("cannot delete the old snapshot {}: {error}", path.display()));
         }
     }

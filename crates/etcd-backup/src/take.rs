@@ -8,6 +8,7 @@ use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::{block_on, hex};
 use etcd_facts::backup::Backup;
+use etcd_host::files;
 use etcd_host::snapshot::Snapshot;
 use etcd_snapshots::origin;
 use etcd_snapshots::series::Series;
@@ -95,7 +96,7 @@ fn check(path: &Path, sha256: &Value) -> Result<Snapshot, Failure> {
         Ok(found) => format!("{} differs from what was written to it: its SHA-256 is {}", path.display(), found.sha256),
         Err(failure) => failure.msg,
     };
-    let gone = match std::fs::remove_file(path) {
+    let gone = match files::remove(path) {
         Ok(()) => "it was deleted, and older ones are kept".to_owned(),
         Err(error) => format!("it cannot be deleted: {error}"),
     };

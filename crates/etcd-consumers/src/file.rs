@@ -6,7 +6,7 @@ use crate::format::{Content, Format};
 use crate::{keys, ownership, patroni};
 use ansible_protocol::{Diff, Failure, Object};
 use etcd_config::file::parse;
-use etcd_host::files::{existing, parent, read_mode, resolve_owner, write_atomic};
+use etcd_host::files::{create_directories, existing, parent, read_mode, resolve_owner, write_atomic};
 use serde_json::Value;
 use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
@@ -85,7 +85,7 @@ impl Change {
 
     pub(crate) fn write(&self) -> Result<(), Failure> {
         let failed = |error| Failure::io(format!("write {}", self.path.display()), error);
-        std::fs::create_dir_all(parent(&self.path)).map_err(failed)?;
+        create_directories(parent(&self.path), 0o777).map_err(failed)?;
         if let Some(marker) = &self.marker {
             write_atomic(marker, b"", Some(self.owner), 0o644).map_err(failed)?;
         }

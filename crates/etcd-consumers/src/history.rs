@@ -3,7 +3,7 @@
 use crate::consumer::Consumer;
 use crate::{changed_at, patroni};
 use ansible_protocol::Failure;
-use etcd_host::files::{parent, write_atomic};
+use etcd_host::files::{create_directories, parent, write_atomic};
 use etcd_http::address::without_scheme;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -46,7 +46,7 @@ pub(crate) fn write(consumer: &Consumer, stamp: &Path, endpoints: &[String]) -> 
     let secured = patroni::moves_to_tls(consumer, endpoints).then(SystemTime::now).or_else(|| secured_at(stamp));
     times.extend(secured.map(|time| (TLS.to_owned(), time)));
     let write = || {
-        std::fs::create_dir_all(parent(&path))?;
+        create_directories(parent(&path), 0o777)?;
         write_atomic(&path, &serde_json::to_vec(&times)?, None, 0o644)
     };
     write().map_err(|error| Failure::io(format!("write {}", path.display()), error))

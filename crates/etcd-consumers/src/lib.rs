@@ -32,6 +32,7 @@ pub mod username;
 use ansible_protocol::clock::read_compact;
 use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
 pub use consumer::{CONSUMER, Consumer, State, User, certificate_options, read};
+use etcd_host::files;
 use file::Change;
 use format::Values;
 pub use options::TABLE;
@@ -206,7 +207,7 @@ impl Params {
         let actions: Vec<String> = paths.iter().map(|path| format!("delete {}", path.display())).collect();
         if !context.check_mode {
             for path in &paths {
-                std::fs::remove_file(path).map_err(|error| Failure::io(format!("delete {}", path.display()), error))?;
+                files::remove(path).map_err(|error| Failure::io(format!("delete {}", path.display()), error))?;
             }
         }
         let outcome = Outcome::new(!actions.is_empty()).with("certify", false).with("outdated", false);

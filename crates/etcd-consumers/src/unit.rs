@@ -5,7 +5,7 @@ use crate::patroni::{self, Discovery, Reloaded, Timing};
 use crate::{changed_at, failure, history, probe};
 use ansible_protocol::Failure;
 use etcd_advice::Playbook;
-use etcd_host::files::{parent, write_atomic};
+use etcd_host::files::{create_directories, parent, remove, write_atomic};
 use etcd_host::programs;
 use etcd_host::systemd::{self, Unit, systemctl};
 use jiff::Timestamp;
@@ -152,7 +152,7 @@ impl<'a> Application<'a> {
     pub(crate) fn react(&self, reaction: Reaction, news: News, timeout: u64) -> Result<Reaction, Failure> {
         let Some((verb, unit)) = verb(reaction).zip(self.consumer.unit()) else { return Ok(reaction) };
         let failed = |error| Failure::io(format!("write {}", self.stamp.display()), error);
-        std::fs::create_dir_all(parent(&self.stamp)).map_err(failed)?;
+        create_directories(parent(&self.stamp), 0o777).map_err(failed)?;
         let pending = pending(&self.stamp);
         write_atomic(&pending, verb.as_bytes(), None, 0o644).map_err(failed)?;
         // The file may be a drop-in.
@@ -184,8 +184,8 @@ impl<'a> Application<'a> {
         write_atomic(&self.stamp, b"", None, 0o644).map_err(failed)?;
         // A file that was written meanwhile was not read.
         let stamp = std::fs::File::options().write(true).open(&self.stamp).map_err(failed)?;
-        stamp.set_modified(began).map_err(failed)?;
-        std::fs::remove_file(&pending).map_err(failed)?;
+        stamp.set_modified(began).and_then(|()| stamp.sync_all()).map_err(failed)?;
+        remove(&pending).map_err(failed)?;
         Ok(reaction)
     }
 

@@ -95,7 +95,7 @@ impl Display for FirewallKind {
     }
 }
 
-/// What an enforcing fapolicyd lets only root execute.
+/// What an enforcing fapolicyd denies the user `etcd`, and the modules.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Untrusted {
     /// Programs, and directories of programs.

@@ -40,24 +40,29 @@ fn is_on(config: &str, key: &str) -> bool {
         .any(|(name, value)| name.trim() == key && value.trim() == "1")
 }
 
-/// Whether a rule denies all execution, and no earlier one may allow that of this path.
+/// Whether a rule denies everybody the execution of this path, and no earlier one may allow it.
 fn denies(rules: &str, trusted: &str, path: &str) -> bool {
     let is_trusted = trusted.lines().any(|line| line.split_whitespace().next() == Some(path));
     for (subject, object) in rules.lines().filter_map(|line| line.split_once(" : ")) {
         let subject: Vec<&str> = subject.split_whitespace().collect();
         let [decision, "perm=execute" | "perm=any", who @ ..] = subject.as_slice() else { continue };
-        if decision.starts_with("deny") && who == ["all"] && object.trim() == "all" {
+        if !object.split_whitespace().all(|word| fits(word, path, is_trusted)) {
+            continue;
+        }
+        if decision.starts_with("deny") && who == ["all"] {
             return true;
         }
-        let is_for_root = who.contains(&"uid=0") || who.contains(&"uid=root");
-        if decision.starts_with("allow")
-            && !is_for_root
-            && object.split_whitespace().all(|word| fits(word, path, is_trusted))
-        {
+        if decision.starts_with("allow") && who.iter().all(|word| may_be_member(word)) {
             return false;
         }
     }
     false
+}
+
+/// Whether a word of a rule's subject may apply to the user `etcd`. Numbers and sets may stand for it.
+fn may_be_member(word: &str) -> bool {
+    let may_be_etcd = |user: &str| user == "etcd" || user != "0" && !user.starts_with(char::is_alphabetic);
+    word.strip_prefix("uid=").is_none_or(|users| users.split(',').any(may_be_etcd))
 }
 
 /// Whether a word of a rule's object may apply to the path.
@@ -80,6 +85,8 @@ mod tests {
     const DENY: &str = "deny_log perm=execute all : all";
 
     #[test_case("allow perm=any uid=0 : all", "", true; "only root")]
+    #[test_case("allow perm=any uid=mock trust=1 : all", "", true; "another user")]
+    #[test_case("deny_audit perm=any all : ftype=text/x-perl\nallow perm=any all : all", "", false; "other files are denied")]
     #[test_case("allow perm=execute all : trust=1", "/srv/b 1 ab", true; "another trusted program")]
     #[test_case("allow perm=execute all : trust=1", "/srv/a 1 ab", false; "trusted")]
     #[test_case("allow perm=any all : ftype=text/x-shellscript", "", true; "scripts")]
@@ -89,5 +96,12 @@ mod tests {
         assert_eq!(super::denies(&format!("{rule}\n{DENY}"), trusted, "/srv/a"), denied);
         assert!(super::denies(&format!("{DENY}\n{rule}"), trusted, "/srv/a"));
         assert!(!super::denies(rule, trusted, "/srv/a"));
+    }
+
+    #[test]
+    fn a_rule_after_the_denial_of_executables_does_not_count() {
+        let rules =
+            "deny_audit perm=execute all : ftype=application/x-executable\nallow perm=execute all : path=/srv/a";
+        assert!(super::denies(rules, "", "/srv/a"));
     }
 }

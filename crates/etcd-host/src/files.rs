@@ -3,14 +3,16 @@
 //! [`write_atomic`] replaces a file, [`create_atomic`] creates one that must not exist yet, and [`stage`] does the
 //! first half of either, so that several files can be replaced at almost the same time. Owner and mode are set before
 //! the content is written, so a secret is never readable by others. Temporary files of killed runs are removed.
+//!
+//! What these functions, [`remove`], [`create_directories`] and [`repair`] have done outlasts a power cut.
 
 use crate::temporary;
 use nix::fcntl::OFlag;
 use serde_json::Value;
 use std::fmt::Display;
-use std::fs::{File, OpenOptions, Permissions};
+use std::fs::{DirBuilder, File, OpenOptions, Permissions};
 use std::io::{self, Write};
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, chown, fchown};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, chown, fchown};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 use tempfile::NamedTempFile;
@@ -97,6 +99,36 @@ pub fn sync_dir(dir: &Path) -> io::Result<()> {
     File::open(dir)?.sync_all()
 }
 
+/// Syncs the file system with this directory, for changes whose files are unknown, such as those of a package manager.
+///
+/// # Errors
+///
+/// Fails if the directory cannot be opened, or something cannot be written.
+pub fn sync_file_system(dir: &Path) -> io::Result<()> {
+    Ok(nix::unistd::syncfs(File::open(dir)?)?)
+}
+
+/// Removes the file, and syncs its directory.
+///
+/// # Errors
+///
+/// Fails with [`io::ErrorKind::NotFound`] if there is none.
+pub fn remove(path: &Path) -> io::Result<()> {
+    std::fs::remove_file(path)?;
+    sync_dir(parent(path))
+}
+
+/// Creates the directory and its missing parents with this mode, less the umask, and syncs the name of each.
+///
+/// # Errors
+///
+/// Fails if one of them cannot be created or synced.
+pub fn create_directories(path: &Path, mode: u32) -> io::Result<()> {
+    let missing: Vec<&Path> = path.ancestors().take_while(|path| !path.exists()).collect();
+    DirBuilder::new().recursive(true).mode(mode).create(path)?;
+    missing.into_iter().try_for_each(|path| sync_dir(parent(path)))
+}
+
 /// The result of an operation on a file. `None` if the file does not exist.
 ///
 /// # Errors
@@ -158,7 +190,11 @@ pub fn repair(path: &Path, owner: Option<(u32, u32)>, mode: Option<u32>) -> io::
     if let Some(mode) = new_mode.or(mode.filter(|_| new_owner.is_some())) {
         std::fs::set_permissions(path, Permissions::from_mode(mode))?;
     }
-    Ok(new_owner.is_some() || new_mode.is_some())
+    let differed = new_owner.is_some() || new_mode.is_some();
+    if differed {
+        File::open(path)?.sync_all()?;
+    }
+    Ok(differed)
 }
 
 /// Parses an octal mode given as a string. Numbers are rejected, because YAML converts an unquoted `0640` to 416.

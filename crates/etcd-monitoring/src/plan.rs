@@ -11,7 +11,7 @@ use etcd_advice::{Findings, Refusal, refusal};
 use etcd_alerts::Scope;
 use etcd_facts::Monitored;
 use etcd_files::Policy;
-use etcd_host::files::{existing, write_atomic};
+use etcd_host::files::{existing, parent, remove, sync_dir, write_atomic};
 use etcd_host::mark;
 use jiff::{SignedDuration, Timestamp};
 use nix::sys::signal::{Signal, kill};
@@ -191,7 +191,7 @@ impl<'a> Plan<'a> {
     pub(crate) fn announce(&self, params: &Params) -> Result<(), Failure> {
         let mark = self.mark(params);
         let changes = self.config.is_some() || !self.rules.is_empty();
-        if changes { std::fs::write(&mark, "").map_err(|error| unwritten(&mark, error)) } else { Ok(()) }
+        if changes { write_atomic(&mark, b"", None, 0o644).map_err(|error| unwritten(&mark, error)) } else { Ok(()) }
     }
 
     /// Writes the files, and lets the server read them.
@@ -231,13 +231,14 @@ impl<'a> Plan<'a> {
         }
         self.rules.iter().try_for_each(|(path, text)| write(path, text))?;
         if let Some((staged, path)) = staged {
-            std::fs::rename(staged, &path).map_err(|error| unwritten(&path, error))?;
+            let renamed = std::fs::rename(staged, &path).and_then(|()| sync_dir(parent(&path)));
+            renamed.map_err(|error| unwritten(&path, error))?;
         }
         if let Some(daemon) = &self.server.daemon {
             kill(Pid::from_raw(daemon.pid), Signal::SIGHUP)
                 .map_err(|error| Failure::io(format!("reload {}", daemon.unit), error))?;
         }
-        std::fs::remove_file(&mark).map_err(|error| unwritten(&mark, error))?;
+        remove(&mark).map_err(|error| unwritten(&mark, error))?;
         Ok(outcome)
     }
 
@@ -256,7 +257,7 @@ impl<'a> Plan<'a> {
         };
         let tried = write(path)?;
         let problems = Vec::from_iter(validate::config(self.server, &tried).err());
-        std::fs::remove_file(&tried).map_err(|error| unwritten(&tried, error))?;
+        remove(&tried).map_err(|error| unwritten(&tried, error))?;
         if let Some(problem) = problems.first() {
             let msg = format!("{problem}; {} is unchanged, and nothing was reloaded", path.display());
             return Err(Failure::new(problem.code.kind(), msg).with("refusals", &problems));

@@ -111,7 +111,7 @@ fn ensure_one(dir: &Path, request: &Request<'_>, context: &Context) -> Result<(O
         let made = found.is_none();
         return Ok((found, made));
     }
-    DirBuilder::new().recursive(true).mode(0o700).create(dir).map_err(|error| unwritable(dir, &error))?;
+    files::create_directories(dir, 0o700).map_err(|error| unwritable(dir, &error))?;
     let _lock = lock(dir)?;
     let incomplete = is_incomplete(dir);
     finish_interrupted(dir)?;

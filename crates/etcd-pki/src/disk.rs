@@ -9,7 +9,7 @@ use etcd_advice::Playbook;
 use etcd_host::files;
 use jiff::Timestamp;
 use std::io;
-use std::os::unix::fs::{MetadataExt, chown};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 /// The paths of the files, and their desired owner and modes.
@@ -115,8 +115,7 @@ impl Files {
         for (path, _) in self.modes() {
             let dir = files::parent(path);
             if self.create_directory && !dir.exists() {
-                let (user, group) = self.owner.unzip();
-                let created = std::fs::create_dir_all(dir).and_then(|()| chown(dir, user, group));
+                let created = files::create_directories(dir, 0o777).and_then(|()| files::repair(dir, self.owner, None));
                 created.map_err(|error| Failure::io(format!("create {}", dir.display()), error))?;
             }
             if !dir.is_dir() {

@@ -73,8 +73,7 @@ pub(crate) fn run(
         replace(&writes, host)?;
         if moves_key {
             let pending = host.pending_key();
-            std::fs::remove_file(&pending)
-                .map_err(|error| Failure::io(format!("remove {}", pending.display()), error))?;
+            files::remove(&pending).map_err(|error| Failure::io(format!("remove {}", pending.display()), error))?;
         }
     }
     if leaf.is_some() && !moves_key {

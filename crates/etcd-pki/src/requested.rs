@@ -161,7 +161,7 @@ pub(crate) fn remove_pending_key(host: &Files, context: &Context) -> Result<Opti
         return Ok(None);
     }
     if !context.check_mode {
-        std::fs::remove_file(&path).map_err(|error| Failure::io(format!("remove {}", path.display()), error))?;
+        files::remove(&path).map_err(|error| Failure::io(format!("remove {}", path.display()), error))?;
     }
     Ok(Some(Diff::of(path.display().to_string(), "an unused private key\n", "")))
 }

@@ -115,7 +115,8 @@ fn step(dir: &Path, mut all: Vec<Certificate>, progress: Rotation, request: &Req
     if progress == Rotation::Replaced {
         let retired = dir.join(format!("retired-{}", request.now.strftime("%Y%m%dT%H%M%SZ")));
         std::fs::rename(dir.join(DIRECTORY), &retired)?;
-        [KEY, CERTIFICATE].iter().try_for_each(|name| std::fs::remove_file(retired.join(name)))?;
+        files::sync_dir(dir)?;
+        [KEY, CERTIFICATE].iter().try_for_each(|name| files::remove(&retired.join(name)))?;
     }
     Ok(())
 }

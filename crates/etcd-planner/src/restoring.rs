@@ -138,6 +138,9 @@ pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
     findings.problems.extend(hosts::one_machine(&observed));
     findings.problems.extend(hosts::problems(cluster, &seen, Purpose::Repair));
     findings.problems.extend(hosts::paths::all_unwritable(cluster, &seen, &[etcd_facts::Part::Restore]));
+    if !request.rollback {
+        findings.problems.extend(hosts::paths::all_untrusted_tools(cluster, &seen));
+    }
     let mut notes = BTreeMap::new();
     for (host, seen) in &seen {
         match note::read(seen.restore.as_ref()) {

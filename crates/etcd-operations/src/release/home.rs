@@ -2,7 +2,7 @@
 //!
 //! One run at a time changes it. Whatever a killed run has left there is removed by the next one that changes anything.
 
-use etcd_host::files::END;
+use etcd_host::files::{END, sync_dir};
 use etcd_host::release::create;
 use std::fs::File;
 use std::io;
@@ -44,6 +44,8 @@ impl Home {
 
 impl Drop for Home {
     fn drop(&mut self) {
+        // If this fails, a power cut may bring a temporary directory back, which the next run removes.
+        let _ = sync_dir(&self.path);
         for path in self.created.iter().rev() {
             // This fails if there is a release.
             let _ = std::fs::remove_dir(path);

@@ -7,9 +7,9 @@ use crate::release::steps::Step;
 use crate::release::{distribution, user};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
 use etcd_config::version::Version;
-use etcd_host::programs;
 use etcd_host::release::PROGRAMS;
 use etcd_host::systemd::{self, systemctl};
+use etcd_host::{files, programs};
 use std::ffi::OsStr;
 use std::path::Path;
 use std::time::{Duration, Instant};
@@ -162,7 +162,7 @@ impl Manager {
         let outdated = self.update();
         self.refuse_old(packages)?;
         let masked = mask()?;
-        let Err(complaint) = self.run(self.arguments(), packages) else { return Ok(()) };
+        let Err(complaint) = self.run(self.arguments(), packages) else { return sync() };
         // Without its lists, apt knows no package.
         let complaint = outdated.filter(|_| complaint.cause == Cause::Unknown).unwrap_or(complaint);
         // With another cause, some packages may be there, and must not start a server later.
@@ -202,6 +202,12 @@ impl Manager {
             std::thread::sleep(POLL);
         }
     }
+}
+
+/// Syncs what a package manager has written: rpm and the scripts of packages do not.
+fn sync() -> Result<(), Failure> {
+    let synced = ["/usr", "/etc", "/var"].into_iter().try_for_each(|dir| files::sync_file_system(Path::new(dir)));
+    synced.map_err(|error| Failure::io("sync the files of the packages", error))
 }
 
 /// Prevents the package from starting its own server, as Debian's packages do. The mask is temporary, and the unit that

@@ -2,6 +2,7 @@
 
 use etcd_host::{files, programs};
 use std::io::{self, Write};
+use std::path::Path;
 use std::process::Stdio;
 
 /// Its home directory, as in Debian's package. It is not created.
@@ -17,6 +18,12 @@ pub(crate) fn exists(user: &str) -> bool {
 ///
 /// Fails with the message of `useradd`.
 pub(crate) fn create(user: &str) -> io::Result<()> {
+    add(user)?;
+    // useradd syncs its files, but not their names.
+    files::sync_dir(Path::new("/etc"))
+}
+
+fn add(user: &str) -> io::Result<()> {
     // If this fails, useradd reports why.
     let _ = declare(user);
     if exists(user) {

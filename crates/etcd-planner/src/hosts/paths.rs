@@ -7,7 +7,7 @@ use etcd_host::programs::quoted;
 use etcd_host::release::Releases;
 use etcd_host::{access, mark};
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::PathBuf;
 
 /// Refuses to write these parts on a host.
 pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -> Vec<Refusal> {
@@ -22,7 +22,9 @@ pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -
     let closed: Vec<&Obstruction> = of(&paths.closed, &release).collect();
     // The remedy for an exposed directory opens it too.
     let obstructed = access::exposed_refusal(host, &exposed).or_else(|| access::closed_refusal(host, &closed));
-    mark::refusal(host, &foreign).into_iter().chain(obstructed).chain(untrusted(member, observed, &release)).collect()
+    // A run tries a new release outside of the sandbox.
+    let untrusted = untrusted(host, &denied(observed, &release));
+    mark::refusal(host, &foreign).into_iter().chain(obstructed).chain(untrusted).collect()
 }
 
 /// The same for all hosts of a cluster.
@@ -45,7 +47,8 @@ fn uses_linked_path(observed: &Observed) -> bool {
 /// Refuses to start or stop a member whose user cannot reach its files, or may not execute its programs.
 pub(super) fn unstartable(member: &Member, observed: &Observed) -> Vec<Refusal> {
     let closed = access::closed_refusal(&member.host, &Vec::from_iter(of(&observed.host.paths.closed, &[Part::Unit])));
-    closed.into_iter().chain(untrusted(member, observed, &[Part::Unit])).collect()
+    let untrusted = untrusted(&member.host, &denied(observed, &[Part::Unit])).filter(|_| is_watched(member, observed));
+    closed.into_iter().chain(untrusted).collect()
 }
 
 /// Refuses the hosts of a cluster on which the collection's unit could not start.
@@ -54,20 +57,41 @@ pub(crate) fn all_unstartable(cluster: &Cluster, observed: &BTreeMap<&str, Obser
     members.flat_map(|(member, observed)| unstartable(member, observed)).collect()
 }
 
-/// Refuses to start a member whose programs of these parts fapolicyd denies.
-fn untrusted(member: &Member, observed: &Observed, parts: &[Part]) -> Option<Refusal> {
-    let found = observed.host.untrusted.as_ref().filter(|found| found.in_sandbox || member.unconfined)?;
-    let paths: Vec<String> = of(&found.paths, parts).map(|path| path.display().to_string()).collect();
+/// Refuses the hosts of a cluster on which fapolicyd denies the tools of the member's release, which a restore runs outside of the sandbox.
+pub(crate) fn all_untrusted_tools(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
+    // For the others, `unstartable` names the same programs.
+    let members = cluster.members.iter().filter_map(|member| Some((member, observed.get(member.host.as_str())?)));
+    let unwatched = members.filter(|(member, observed)| !is_watched(member, observed));
+    let refusals = unwatched.filter_map(|(member, observed)| {
+        let mut paths = denied(observed, &[Part::Unit]);
+        paths.retain(|path| path.starts_with(Releases::of_members().directory));
+        untrusted(&member.host, &paths)
+    });
+    refusals.collect()
+}
+
+/// Whether fapolicyd sees what the member's unit executes.
+fn is_watched(member: &Member, observed: &Observed) -> bool {
+    member.unconfined || observed.host.untrusted.as_ref().is_some_and(|found| found.in_sandbox)
+}
+
+/// The programs of these parts that fapolicyd denies.
+fn denied<'a>(observed: &'a Observed, parts: &'a [Part]) -> Vec<&'a PathBuf> {
+    observed.host.untrusted.iter().flat_map(|found| of(&found.paths, parts)).collect()
+}
+
+/// Refuses a run that needs these denied programs. The rules come before those of the samples that deny executables.
+fn untrusted(host: &str, paths: &[&PathBuf]) -> Option<Refusal> {
     let rules = paths.iter().map(|path| match path {
-        _ if Path::new(path).starts_with(Releases::of_members().directory) => "dir=/opt/etcd/".to_owned(),
-        path => format!("path={path}"),
+        _ if path.starts_with(Releases::of_members().directory) => "dir=/opt/etcd/".to_owned(),
+        path => format!("path={}", path.display()),
     });
     let rules: Vec<String> = rules.map(|object| quoted(&format!("allow perm=execute all : {object}"))).collect();
-    let host = &member.host;
+    let paths: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
     (!paths.is_empty()).then(|| {
         refusal!(UntrustedProgram, host;
-            "fapolicyd on {host} would not let the user etcd execute {}, so the member could not start: allow it there: \
-             printf '%s\\n' {} >>/etc/fapolicyd/rules.d/80-quorum-etcd.rules && systemctl restart fapolicyd",
+            "fapolicyd on {host} denies the execution of {}, which the member or this run needs: allow it there: \
+             printf '%s\\n' {} >>/etc/fapolicyd/rules.d/35-quorum-etcd.rules && systemctl restart fapolicyd",
             paths.join(" and "), rules.join(" "))
     })
 }

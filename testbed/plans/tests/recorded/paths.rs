@@ -134,3 +134,11 @@ fn no_member_restarts_if_fapolicyd_would_stop_it() {
         .converge()
         .refused(&[Code::UntrustedProgram], &["'allow perm=execute all : path=/usr/local/bin/quorum-etcd' >>"]);
 }
+
+#[test]
+fn no_restore_begins_if_fapolicyd_denies_its_tools() {
+    let untrusted = json!({ "paths": [["unit", "/opt/etcd/3.6.17/etcd"]], "in_sandbox": false });
+    let run = Run::on("healthy").edit(|_, facts| facts["host"]["untrusted"] = untrusted.clone());
+    run.converge().accepted();
+    run.restore("good").refused(&[Code::UntrustedProgram], &["'allow perm=execute all : dir=/opt/etcd/' >>"]);
+}

@@ -42,7 +42,8 @@ fn failed(error: io::Error) -> Failure {
 }
 
 pub(super) fn lock() -> Result<File, Failure> {
-    let lock = fs::create_dir_all(DIRECTORY).and_then(|()| File::open(DIRECTORY)).map_err(failed)?;
+    let lock =
+        files::create_directories(Path::new(DIRECTORY), 0o777).and_then(|()| File::open(DIRECTORY)).map_err(failed)?;
     lock.lock().map(|()| lock).map_err(failed)
 }
 
@@ -82,7 +83,7 @@ impl Saved {
             };
             files::write_atomic(&inside("unfinished.json"), &serde_json::to_vec_pretty(&saved)?, None, 0o600)?;
             saved.write_independent()?;
-            drop_ins.iter().try_for_each(fs::remove_file)?;
+            drop_ins.iter().try_for_each(|path| files::remove(path))?;
             open_directory(files::parent(&params.config_file))
         };
         create().map_err(failed)
@@ -110,7 +111,7 @@ impl Saved {
             systemctl(&["disable", "--quiet", unit_file::NAME])?;
         }
         if is_ours && self.unit != unit_file::NAME {
-            fs::remove_file(unit_file::PATH).map_err(failed)?;
+            files::remove(Path::new(unit_file::PATH)).map_err(failed)?;
         }
         Ok(())
     }
@@ -122,7 +123,7 @@ impl Saved {
                 let owner = fs::metadata(copy_of(path)).map(|copy| (copy.uid(), copy.gid()))?;
                 files::write_atomic(path, &fs::read(copy_of(path))?, Some(owner), *mode)
             }
-            None => files::existing(fs::remove_file(path)).map(drop),
+            None => files::existing(files::remove(path)).map(drop),
         };
         self.files.iter().try_for_each(restore).map_err(failed)?;
         self.close()
@@ -130,8 +131,8 @@ impl Saved {
 
     /// Ends the takeover. The copies stay.
     pub(super) fn close(&self) -> Result<(), Failure> {
-        files::existing(fs::remove_file(inside(unit_file::NAME)))
-            .and_then(|_| fs::remove_file(inside("unfinished.json")))
+        files::existing(files::remove(&inside(unit_file::NAME)))
+            .and_then(|_| files::remove(&inside("unfinished.json")))
             .map_err(failed)
     }
 }
@@ -140,7 +141,7 @@ impl Saved {
 fn save(path: &Path, is_read: bool) -> io::Result<Option<u32>> {
     let Some(found) = files::existing(fs::metadata(path))? else { return Ok(None) };
     let (copy, mode) = (copy_of(path), found.mode() & 0o777);
-    fs::create_dir_all(files::parent(&copy))?;
+    files::create_directories(files::parent(&copy), 0o777)?;
     files::write_atomic(
         &copy,
         &fs::read(path)?,
@@ -179,7 +180,9 @@ fn redirected(text: &str, path: &str, copy: &str) -> String {
 
 /// The directory becomes readable for all. So what only its mode has protected gets that protection itself.
 fn open_directory(directory: &Path) -> io::Result<()> {
-    let Some(found) = files::existing(fs::metadata(directory))? else { return fs::create_dir(directory) };
+    let Some(found) = files::existing(fs::metadata(directory))? else {
+        return files::create_directories(directory, 0o777);
+    };
     if found.mode() & 0o001 != 0 {
         return Ok(());
     }
@@ -191,7 +194,8 @@ fn open_directory(directory: &Path) -> io::Result<()> {
             fs::set_permissions(entry.path(), Permissions::from_mode(own.mode() & 0o7770))?;
         }
     }
-    Ok(())
+    // The entries may be of any type, so they cannot be opened and synced one by one.
+    files::sync_file_system(directory)
 }
 
 #[cfg(test)]

@@ -177,6 +177,23 @@ impl Campaign {
         Ok(Played { succeeded: output.status.success(), text: said(&output) })
     }
 
+    /// A run during which the function is called again and again.
+    pub(crate) fn watched_play(&self, play: &Play<'_>, mut watch: impl FnMut() -> Result<()>) -> Result<Played> {
+        let path = self.work.join("watched.log");
+        let (log, mark) = (File::create(&path)?, mark(&self.bed));
+        let mut command = marked(&self.program(), &mark);
+        let mut child = self.complete(&mut command, play).stdout(log.try_clone()?).stderr(log).spawn()?;
+        while child.try_wait()?.is_none() {
+            if let Err(error) = watch() {
+                let _ = kill_marked(&mark);
+                child.wait()?;
+                return Err(error);
+            }
+            std::thread::sleep(GLANCE);
+        }
+        Ok(Played { succeeded: child.wait()?.success(), text: fs::read_to_string(path)? })
+    }
+
     /// A run that is killed at this moment, with all its processes, while a host loses power, or some time after that.
     pub(crate) fn killed_play(&self, play: &Play<'_>, moment: Moment, dark: Option<&Dark>) -> Result<Killed> {
         let mark = mark(&self.bed);

@@ -2,6 +2,7 @@
 //! of a run, and the next run must finish the change. Members join, leave and are replaced while disks, power and networks fail. Hosts
 //! have problems for a while. It also proves that snapshots lose nothing: damaged ones are found, the executable is killed while it saves,
 //! deletes and restores, and clusters are restored and recovered while controllers are killed and hosts lose power.
+//! A virtual machine shows what a real power cut leaves.
 
 use anyhow::{Context, Result, ensure};
 use clap::{Arg, ArgAction, Command, value_parser};
@@ -29,6 +30,8 @@ mod killed;
 mod kills;
 /// Sequences of members that join and leave.
 mod members;
+/// Real power cuts, in a virtual machine.
+mod power;
 /// Recovery of damaged clusters while controllers and hosts fail.
 mod recovering;
 /// Restores of one member, with kills.
@@ -74,12 +77,13 @@ fn main() -> Result<()> {
                     "upgrade",
                     "corruption",
                     "snapshots",
+                    "power",
                 ])
                 .help("Only this one; all without"),
         )
         .arg(number("points").help(
             "How many of each: moments (20), sequences of members (60), situations of hosts (150), changes (200), times 60 \
-             damages to snapshots, kills of each kind on each version of etcd",
+             damages to snapshots, kills of each kind on each version of etcd, power cuts in 100 writes to a disk",
         ))
         .arg(number("seed").help("Repeats the campaign that printed it, or the sequence"))
         .arg(
@@ -163,6 +167,11 @@ fn main() -> Result<()> {
     }
     if wanted("changes") {
         changes::run(&campaign(usual)?, points(200)?, seed)?;
+    }
+    if wanted("power") {
+        // It installs an archive of etcd 3.6.
+        let done = power::run(&campaign("3.6")?, moments, seed);
+        done.with_context(|| format!("again: {}", bed::again("power", moments, seed)))?;
     }
     let mut tally = Tally::default();
     if wanted("hosts") {
