@@ -22,7 +22,8 @@ all:
       trap 'echo "failed: $BASH_COMMAND" >&2' ERR
       on() { "{{ testbed }}" exec "{{ bed }}" "$@"; }
       all() { local host; for host in etcd-1 etcd-2 etcd-3; do on $host "$@" || return; done; }
-      audit() { "{{ root }}/target/debug/etcd-audit" "{{ bed }}" "$@"; }
+      # Without a backtrace, which would push the findings out of the report.
+      audit() { RUST_LIB_BACKTRACE=0 "{{ root }}/target/debug/etcd-audit" "{{ bed }}" "$@"; }
       # Gives the group etcd a variable, whose value is in YAML.
       setting() { mkdir -p "{{ bed_dir }}/group_vars/etcd"; printf '%s: %s\n' "$1" "$2" >"{{ bed_dir }}/group_vars/etcd/$1.yml"; }
       # The inventory has the hosts with these numbers from now on.
