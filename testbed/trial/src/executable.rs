@@ -7,14 +7,24 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
+/// The checkout whose `target` has this program. Another checkout may have compiled it, in a shared build directory.
+///
+/// # Errors
+///
+/// When the program is elsewhere.
+pub fn checkout() -> Result<PathBuf> {
+    let program = std::env::current_exe()?;
+    let root = program.ancestors().find(|directory| directory.join("galaxy.yml").is_file());
+    root.map(Path::to_owned).with_context(|| format!("{} is in no checkout", program.display()))
+}
+
 /// The path of the executable from `cargo xtask stage` for this machine.
 ///
 /// # Errors
 ///
 /// When it has not been staged.
 pub fn path() -> Result<PathBuf> {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).context("the checkout")?;
-    let executables = root.join("target/collection/ansible_collections/quorum/etcd/plugins/plugin_utils/_bin");
+    let executables = checkout()?.join("target/collection/ansible_collections/quorum/etcd/plugins/plugin_utils/_bin");
     let path = executables.join(std::env::consts::ARCH).join("quorum-etcd");
     ensure!(path.is_file(), "{} is missing: make it with `cargo xtask stage`", path.display());
     Ok(path)

@@ -1,7 +1,7 @@
 //! The hosts of the campaign, and playbook runs on them.
 
 use crate::kills::Kills;
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 use etcd_trial::chance::Chance;
 use etcd_trial::process::{kill_marked, mark, marked};
 use std::fs::{self, File};
@@ -128,7 +128,7 @@ impl Played {
 
 impl Campaign {
     pub(crate) fn new(bed: String, etcd: String) -> Result<Self> {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors().nth(2).context("the checkout")?.to_owned();
+        let root = etcd_trial::executable::checkout()?;
         let work = std::env::temp_dir().join(mark("campaign"));
         fs::create_dir(&work)?;
         Ok(Self { root, bed, etcd, work })
