@@ -12,18 +12,29 @@ module: etcd_firewall
 short_description: Opens the ports of a member in firewalld or ufw
 version_added: "1.0.0"
 description:
+  - Adds or removes rules, at once and permanently. It does not reload or enable the firewall.
   - >
-    Adds the rules that are missing, at once and permanently. It removes no rule, and does not reload
-    or enable the firewall.
+    It removes only rules that it has added: in firewalld, rich rules with the priority 23790; in ufw,
+    those with the comment C(quorum.etcd).
   - On a host where neither firewall is active, it changes nothing.
 options:
+  state:
+    description:
+      - >
+        With V(present), the missing rules are added. With V(pruned), the rules for other ports and peers
+        are removed, and none is added. With V(absent), all are removed.
+    type: str
+    default: present
+    choices:
+      - present
+      - pruned
+      - absent
   address:
     description:
       - >
         The member's IP address. With firewalld, the rules go to the zone of its interface, or else to the
         default zone.
     type: str
-    required: true
   client_port:
     description:
       - The port to open for all sources.
@@ -63,7 +74,7 @@ EXAMPLES = r"""
 
 RETURN = r"""
 actions:
-  description: The commands that have added rules.
+  description: The commands that have added or removed rules.
   type: list
   returned: success
   elements: str
@@ -75,9 +86,13 @@ from ansible.module_utils.basic import AnsibleModule
 def main():
     module = AnsibleModule(
         argument_spec={
+            "state": {
+                "type": "str",
+                "default": "present",
+                "choices": ["present", "pruned", "absent"],
+            },
             "address": {
                 "type": "str",
-                "required": True,
             },
             "client_port": {
                 "type": "int",

@@ -307,8 +307,9 @@ etcd:
         user does not own; C(data_mount) and C(wal_mount), the mount points that hold O(data_dir) and an
         O(wal_dir) outside of it; C(paths), with files of others where the roles write (C(foreign)), directories
         that the user etcd cannot enter (C(closed)), and those above programs of root that another user can
-        change (C(exposed)); with O(probe), an active C(firewall) and the ports that may be C(open);
-        C(untrusted), the programs that a running fapolicyd denies.
+        change (C(exposed)); with O(probe), an active C(firewall), with the ports that may be C(open) in its
+        C(default) and C(bound) zones, and the C(marked) rules of M(quorum.etcd.etcd_firewall); C(untrusted),
+        the programs that a running fapolicyd denies.
       type: dict
       returned: success
     certificate:

@@ -220,7 +220,7 @@ argument_specs:
         description:
           - >
             Whether runs open the client port, and the peer port for the other members, in an active firewalld
-            or ufw. They remove no rule.
+            or ufw. They remove only the rules that they have added.
         type: bool
         default: false
       etcd_sandbox:

@@ -108,9 +108,15 @@ fn another_data_directory_is_a_changed_setting() {
     }
 }
 
+/// A ufw with these open ports, and these rules of earlier runs.
+fn ufw(open: &Value, marked: &Value) -> Value {
+    let zone = json!({ "name": null, "addresses": [], "open": open, "rules": marked });
+    json!({ "kind": "ufw", "default": zone, "bound": [], "marked": marked })
+}
+
 #[test]
 fn a_closed_port_is_named_or_opened() {
-    let firewall = json!({ "kind": "ufw", "open": [[22, 22], [2380, 2380]] });
+    let firewall = ufw(&json!([[22, 22], [2380, 2380]]), &json!([]));
     let [fresh, healthy] =
         ["fresh", "healthy"].map(|name| Run::on(name).edit(|_, facts| facts["host"]["firewall"] = firewall.clone()));
     let parts = ["ufw on 192.0.2.12 closes port 2379 for clients:", "-e etcd_firewall=true", "ufw allow 2379/tcp"];
@@ -120,9 +126,21 @@ fn a_closed_port_is_named_or_opened() {
     let peers = ["192.0.2.11", "192.0.2.13"];
     assert_eq!(
         plan["firewalls"][1],
-        json!({ "host": SECOND, "address": SECOND, "client_port": 2379, "peer_port": 2380, "peers": peers })
+        json!({ "host": SECOND, "state": "present", "address": SECOND, "client_port": 2379, "peer_port": 2380, "peers": peers })
     );
     assert!(plan["steps"].as_array().unwrap().iter().any(|step| step["name"] == "open_firewall"), "{plan}");
+}
+
+#[test]
+fn the_rule_for_a_former_member_is_removed() {
+    let rules =
+        ["192.0.2.11", "192.0.2.12", "192.0.2.13", "192.0.2.14"].map(|peer| json!({ "port": 2380, "source": peer }));
+    let marked = json!([&rules[..], &[json!({ "port": 2379, "source": null })]].concat());
+    let run = Run::on("healthy").edit(|_, facts| facts["host"]["firewall"] = ufw(&json!([[2379, 2380]]), &marked));
+    assert_eq!(run.converge().accepted()["firewalls"], json!([]));
+    let plan = run.set(json!({ "etcd_firewall": true })).converge().accepted();
+    let states = Vec::from_iter(plan["firewalls"].as_array().unwrap().iter().map(|change| &change["state"]));
+    assert_eq!(states, ["pruned"; 3]);
 }
 
 #[test]
