@@ -48,8 +48,8 @@ impl Bed {
     pub(crate) fn series(&self, named: &str) -> Result<String> {
         let host = self.host(named)?;
         let series = match (host.etcd.as_str(), host.flavour.as_str()) {
-            ("package" | "repository", "debian-12") => "3.4",
-            ("package" | "repository", _) => "3.5",
+            ("package" | "repository" | "firewalls", "debian-12") => "3.4",
+            ("package" | "repository" | "firewalls", _) => "3.5",
             (series, _) => series,
         };
         Ok(series.to_owned())
