@@ -8,6 +8,7 @@ use ansible_protocol::{Diff, Failure};
 use etcd_advice::Playbook;
 use etcd_host::files;
 use jiff::Timestamp;
+use nix::unistd::Group;
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -71,6 +72,17 @@ impl Files {
         }
     }
 
+    /// Who has to read the files. Those of root with another group, such as `root:etcd`, are for the user with the name of that group.
+    pub(crate) fn reader(&self) -> Option<(u32, u32)> {
+        let (user, group) = self.owner?;
+        if user != 0 || group == 0 {
+            return Some((user, group));
+        }
+        let name = Group::from_gid(group.into()).ok().flatten().map(|group| group.name);
+        let named = name.and_then(|name| files::resolve_owner(&name, &name).ok());
+        Some((named.map_or(linked::NOBODY, |(user, _)| user), group))
+    }
+
     /// All files with their desired modes.
     fn modes(&self) -> [(&Path, u32); 3] {
         [(&self.key, self.key_mode), (&self.certificate, self.mode), (&self.authority, self.mode)]
@@ -84,7 +96,7 @@ impl Files {
             let has = ((found.uid(), found.gid()), found.mode() & 0o7777);
             let wanted = (self.owner.unwrap_or(has.0), mode);
             // A file that the member reads through a link belongs to somebody else.
-            if has == wanted || path.is_symlink() && self.owner.is_none_or(|owner| linked::can_read(owner, path)) {
+            if has == wanted || path.is_symlink() && self.reader().is_none_or(|reader| linked::can_read(reader, path)) {
                 continue;
             }
             if !check_mode {

@@ -11,6 +11,8 @@ use std::path::{Path, PathBuf};
 
 /// A certificate that is valid for less than these days is probably renewed by a program.
 const SHORT_LIFE: i64 = 3 * 365;
+/// Stands for a user that does not exist.
+pub(crate) const NOBODY: u32 = 65_534;
 /// The member's unit, and the one that it runs with.
 const UNITS: [&str; 2] = [unit_file::PATH, "/run/etcd/etcd.service"];
 /// The directives of its sandbox that hide directories. The unit leaves them out only for links that exist when it is written.
@@ -35,7 +37,7 @@ impl Originals {
     pub(crate) fn obstacle(&self, host: &Files) -> Option<String> {
         let units = UNITS.map(|unit| std::fs::read_to_string(unit).unwrap_or_default());
         self.pairs(host).find_map(|(_, original)| {
-            if !host.owner.is_some_and(|owner| can_read(owner, original)) {
+            if !host.reader().is_some_and(|reader| can_read(reader, original)) {
                 Some(format!("the member's user cannot read {}", original.display()))
             } else if units.iter().any(|unit| hides(unit, original)) {
                 Some(format!("the member's sandbox hides {}", original.display()))
@@ -99,7 +101,7 @@ pub(crate) fn is_short_lived(certificate: &Certificate) -> bool {
 pub fn misses_renewals(certificate: &Path, key: &Path) -> bool {
     let chain = disk::read(certificate).present().and_then(|text| Certificate::all_from_pem(text).ok());
     // A user that is yet to be created can read what nobody can.
-    let owner = resolve_owner("etcd", "etcd").unwrap_or((65_534, 65_534));
+    let owner = resolve_owner("etcd", "etcd").unwrap_or((NOBODY, NOBODY));
     // The member's own files get the right owner.
     let is_read = |path: &Path| {
         ["server.crt", "server.key", "peer.crt", "peer.key"]

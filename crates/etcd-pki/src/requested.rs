@@ -60,6 +60,9 @@ pub(crate) fn run(
         .zip(disk::read(&host.authority).present().cloned())
         .map(|(ca_dir, text)| json!({ "ca_dir": ca_dir, "certificates": pem::certificates_only(&text) }));
     let leaf = observed.chain.present().and_then(|chain| chain.first());
+    outcome
+        .warnings
+        .extend(leaf.filter(|_| !decision.reasons.is_empty()).and_then(|leaf| lost_names(leaf, subject, host)));
     if let Some(leaf) = leaf.filter(|leaf| decision.reasons.is_empty() && expires_with_ca(wanted, leaf))
         && leaf.remaining_days(now) < wanted.renew_before_days
     {
@@ -107,6 +110,18 @@ pub(crate) fn refuse_foreign(
              down, replace all certificates with -e etcd_force=foreign_ca"
         ),
     ))
+}
+
+/// Warns if the certificate of another issuer has names that its successor lacks. Clients may connect by them.
+fn lost_names(leaf: &Certificate, subject: &Subject, host: &Files) -> Option<String> {
+    let lost = crate::names::strings(leaf.names.difference(&subject.names));
+    (!lost.is_empty() && origin::own_key(host, leaf, subject).is_none()).then(|| {
+        format!(
+            "the new certificate in {} lacks these names of the old one: {}; add those by which clients reach this host to etcd_cert_names",
+            host.certificate.display(),
+            lost.join(", ")
+        )
+    })
 }
 
 fn postponement(host: &Files) -> String {

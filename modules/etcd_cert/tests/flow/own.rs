@@ -53,6 +53,18 @@ fn linked_files_are_followed_and_never_changed() {
 }
 
 #[test]
+fn names_that_only_the_certificate_of_the_user_has_are_reported() {
+    let (mut host, mut own) = (Scene::new(), Scene::new());
+    own.names.push("etcd.example.com".into());
+    own.converge();
+    host.set("link", json!(true));
+    copy(&host, &own, &own, &own).unwrap();
+    host.set("replace_foreign", json!(true));
+    let warnings = host.converge().0.warnings.join("\n");
+    assert!(warnings.contains("lacks these names of the old one: etcd.example.com;"), "{warnings}");
+}
+
+#[test]
 fn the_key_of_a_cloned_host_gets_no_certificate() {
     let mut host = issued();
     host.common_name = "etcd-2".into();

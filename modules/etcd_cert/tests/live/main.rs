@@ -3,6 +3,7 @@
 #![expect(clippy::unwrap_used, reason = "test helpers")]
 
 mod authorities;
+mod links;
 mod openssl;
 mod real;
 #[path = "../flow/scene.rs"]
