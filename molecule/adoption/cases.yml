@@ -29,6 +29,8 @@ guest:
       rm {{ bed_dir }}/group_vars/all.yml
       members 1 2 3
       {{ root }}/testbed/layouts {{ bed }} {{ layout }}
+      all sh -c 'printf "[Unit]\nRequires=$0\n[Service]\nExecStart=/bin/sleep infinity\n" >/etc/systemd/system/app.service
+        systemctl start app' {{ {'hardened': 'etcd-member.service', 'kubeadm': 'kubelet.service'}[layout] | default('etcd.service') }}
       theirs >{{ pki }}/theirs
       events >{{ pki }}/events
     fails: true
@@ -110,6 +112,10 @@ owner:
       same_members
       [[ $(as_client get --print-value-only /app/old) == written ]]
       events | cmp - {{ pki }}/events
+      all systemctl is-active app
+      # That starts the old unit's name, which must not run a second etcd, nor give the data back.
+      all systemctl restart app
+      all sh -c 'test "$(stat -c %U /var/lib/etcd/member)" = etcd && ! grep -s chown /etc/systemd/system/etcd-member.service'
 
   - name: Then a run changes nothing
     recap: 0
@@ -138,6 +144,7 @@ later:
     args: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
     writer: [client]
     connects: "{{ client }}"
+    proves: all systemctl is-active app
 
   - name: It grows, with a certificate of its own CA
     prepare: |

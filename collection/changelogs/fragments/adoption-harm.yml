@@ -11,3 +11,8 @@ bugfixes:
   - "etcd_upgrade - a missing ``etcdutl`` comes from a release archive, before any member stops."
   - "With ``etcd_cert_remote_src``, a member follows certificates that are renewed in place. ``etcd_cert`` has the option ``link`` for that."
   - "etcd_monitor - members whose metrics no other host can read are refused."
+  - "Takeovers, upgrades and restores no longer leave the services stopped that have ``Requires=etcd.service``."
+  - "A run warns of the names that a member loses when an issued certificate replaces that of another installer."
+  - "An old unit with another name than ``etcd.service`` could still be started after a takeover, and then took the data from the member. Run
+    ``-t etcd_takeover`` again on such clusters, which replaces that unit and restarts nothing."
+  - "etcd_recover - a member is no longer removed if it would get no certificate to join again."

@@ -104,6 +104,8 @@ impl From<Unit> for etcd_facts::Unit {
 }
 
 const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,MainPID,User,Result,InvocationID,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic";
+/// The option of `systemctl stop` that leaves the units running which require the stopped one. No later start would bring them back.
+pub const ALONE: &str = "--job-mode=ignore-requirements";
 /// The directory of the host's own units.
 const UNITS: &str = "/etc/systemd/system";
 /// A second in microseconds.

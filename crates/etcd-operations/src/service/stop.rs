@@ -3,7 +3,7 @@
 use crate::service::restart::{guard, hand_over, prepare};
 use crate::service::{Params, Plan, Step};
 use ansible_protocol::{Context, Failure};
-use etcd_host::systemd::Unit;
+use etcd_host::systemd::{ALONE, Unit};
 
 /// The steps that stop the unit. With `force`, a failed unit is reset: a member that was removed from its cluster exits
 /// by itself, which is not a problem.
@@ -61,7 +61,7 @@ pub(crate) async fn carry_out(
         {
             return Err(failure);
         }
-        systemctl(&["stop", name])?;
+        systemctl(&["stop", ALONE, name])?;
     }
     // The unit may also fail while it stops.
     if params.force && !plan.steps.is_empty() && state(systemctl)? == "failed" {

@@ -3,6 +3,8 @@
 //! At each moment, a boot starts the member. `takeover_prepared` makes the old unit independent of the files that the run then writes. The
 //! new unit waits in [`saved::DIRECTORY`], and takes the old one's place with one rename, while the member is stopped.
 
+/// Old units with other names.
+mod former;
 /// The files from before the takeover.
 mod saved;
 
@@ -24,7 +26,7 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
     let outcome = |action: Option<&str>| {
         Outcome::new(action.is_some()).with("actions", Vec::from_iter(action)).with_fields(Restart::default())
     };
-    if params.state == State::TakeoverSettled && !Saved::exists() {
+    if params.state == State::TakeoverSettled && !Saved::exists() && (!is_switched() || former::units().is_empty()) {
         return Ok(outcome(None));
     }
     if context.check_mode {
@@ -48,6 +50,8 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
         (State::TakeoverSettled, Some(saved)) => {
             block_on(Box::pin(put_back(params, &saved))).map(|()| Some("put back"))?
         }
+        // An earlier release has left the old unit.
+        (State::TakeoverSettled, None) => former::retire()?.then_some("takeover"),
         _ => None,
     };
     Ok(Outcome { warnings, ..outcome(action) })
@@ -82,7 +86,7 @@ async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
     let guarded = restart::prepare(params, "takeover", &mut session).await?;
     restart::hand_over(&session, &guarded).await?;
     guarded.proved()?;
-    systemctl(&["stop", &saved.unit])?;
+    systemctl(&["stop", systemd::ALONE, &saved.unit])?;
     let mut chown = programs::command("chown");
     chown.args(["-R", "-H", &format!("{USER}:"), "--"]).args(saved::directories(params));
     let output = chown.output().map_err(|error| Failure::io("run chown", error))?;
@@ -102,15 +106,17 @@ async fn finish(params: &Params, saved: &Saved) -> Result<(), Failure> {
             systemctl(&["enable", "--quiet", &params.name])?;
         }
         if saved.unit != unit_file::NAME {
-            systemctl(&["disable", "--now", "--quiet", &saved.unit])?;
+            systemctl(&["disable", "--quiet", &saved.unit])?;
+            systemctl(&["stop", systemd::ALONE, &saved.unit])?;
         }
         serve(params, &params.name).await
     };
     let Err(failure) = started.await else {
         let _ = record::write(params);
+        former::retire()?;
         return saved.close();
     };
-    systemctl(&["stop", &params.name])?;
+    systemctl(&["stop", systemd::ALONE, &params.name])?;
     let next = match put_back(params, saved).await {
         Ok(()) => format!(
             "it runs with its old unit and files again: correct that, and run {}",

@@ -66,7 +66,7 @@ impl Control for Systemd<'_> {
     async fn stop(&self) -> Result<(), Failure> {
         let name = self.0.name.clone();
         // In another thread, because this one closes the connections to the member. For an open one, etcd waits a second.
-        let stopped = tokio::task::spawn_blocking(move || systemctl(&["stop", &name]).map(drop)).await;
+        let stopped = tokio::task::spawn_blocking(move || systemctl(&["stop", systemd::ALONE, &name]).map(drop)).await;
         stopped.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))
     }
 

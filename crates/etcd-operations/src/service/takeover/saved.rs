@@ -12,7 +12,9 @@ use std::path::{Path, PathBuf};
 
 /// It has the record, the new unit, and below `before` the old files with their paths.
 pub(super) const DIRECTORY: &str = "/var/lib/etcd-takeover";
-const UNITS: &str = "/etc/systemd/system";
+pub(super) const UNITS: &str = "/etc/systemd/system";
+/// The first line of the old unit during a takeover.
+pub(super) const INTERIM: &str = "# The unit from before a takeover by quorum.etcd, until the next run finishes that.";
 /// What a takeover may write beside the configuration file.
 const BESIDE: [&str; 8] =
     ["ca.crt", "server.crt", "server.key", "peer-ca.crt", "peer.crt", "peer.key", "etcd.pass", "member.json"];
@@ -161,7 +163,7 @@ fn independent(params: &Params, unit: &Unit, drop_ins: &[PathBuf]) -> io::Result
     let word = |path: &Path| serde_json::json!(path).to_string().replace('$', "$$").replace('%', "%%");
     let paths: Vec<String> = directories(params).into_iter().map(word).collect();
     Ok(format!(
-        "# The unit from before a takeover by quorum.etcd, until the next run finishes that.\n{text}\n[Service]\nExecStartPre=+/bin/chown -R -H {}:{} {}\n",
+        "{INTERIM}\n{text}\n[Service]\nExecStartPre=+/bin/chown -R -H {}:{} {}\n",
         owner.uid(),
         owner.gid(),
         paths.join(" ")
