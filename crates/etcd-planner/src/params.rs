@@ -102,6 +102,8 @@ pub struct Start {
     pub(crate) forks: usize,
     /// How many rounds of a move to TLS or a rotation the run has had.
     pub(crate) round: usize,
+    /// Whether a recovery has called the role, after changes of its own.
+    pub(crate) recovers: bool,
 }
 
 /// The parameters of `state=restart`.

@@ -7,6 +7,7 @@
     starts: "{{ _etcd_inventory.steps.starts }}"
     inspected: "{{ _etcd_inspected | default(false) }}"
     round: "{{ _etcd_round | default(0) }}"
+    recovers: "{{ not _etcd_summarizes }}"
     forks: "{{ ansible_forks }}"
     read: {observed: _etcd_info, outside: _etcd_asked}
     batched: "{{ ansible_play_hosts | difference(ansible_play_batch) }}"

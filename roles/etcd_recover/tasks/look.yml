@@ -4,6 +4,7 @@
     binary: "{{ _etcd_parsed_binary }}"
     log: true
     logins: true
+    copies: "{{ _etcd_member.copies }}"
   # Hosts that are down, or where nothing can be started, are part of the diagnosis.
   ignore_unreachable: true
   ignore_errors: true

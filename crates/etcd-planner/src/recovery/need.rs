@@ -221,7 +221,7 @@ impl ClusterRecovery<'_> {
             }
             (DataState::Absent, _) => Need::Left(refusal!(NotAMember, host,
                 join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing");
-                "{host} was never a member of cluster {name}: to add it: {join}")),
+                "{host} has no data, and is not in the member list of cluster {name}: to add it: {join}")),
             (DataState::Member, Some(id)) if *id == live.id => {
                 let why = format!("{host} is no longer in the member list of cluster {name}; its old data is kept");
                 // Role `etcd` does not rename the data of an interrupted force-new-cluster.

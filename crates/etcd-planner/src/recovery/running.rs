@@ -4,11 +4,12 @@ use super::cluster::ClusterRecovery;
 use super::compared::Compared;
 use super::need::Need;
 use super::{Delegation, Recovery};
+use crate::hosts::paths;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
 use crate::{releases, room};
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::Member;
+use etcd_facts::{Force, Member, Part};
 
 /// The repairs that the members need.
 #[derive(Default)]
@@ -91,18 +92,22 @@ impl ClusterRecovery<'_> {
         needs
     }
 
-    /// Refuses to remove a member that could not join again, because its host has or gets another series of etcd, or has
-    /// no room for a new database beside the old one.
+    /// Refuses to remove a member that could not join again: its host has or gets another series of etcd, has no room for a new database
+    /// beside the old one, would get no certificate, or has files of others where a member needs its own.
     fn could_not_join(&self, live: &Live, member: &Member, need: &Need<'_>) -> Option<Refusal> {
         let joins = matches!(need, Need::Replace(..) | Need::Join(_) | Need::ClearAndJoin(_));
         let seen = self.seen(member).filter(|_| joins)?;
-        releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen)).or_else(
-            || {
-                // A learner has its database already.
-                let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
-                Some(refusal!(NoSpace, member.host, recover = Playbook::Recover; "{problem}, and run {recover} again"))
-            },
-        )
+        let no_space = || {
+            // A learner has its database already.
+            let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
+            Some(refusal!(NoSpace, member.host, recover = Playbook::Recover; "{problem}, and run {recover} again"))
+        };
+        let parts = [Part::Unit, Part::Config, Part::Password, Part::Program, Part::Environment];
+        let is_protected = !member.is_forced(Force::Foreign);
+        releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen))
+            .or_else(no_space)
+            .or_else(|| without_certificate(member, seen))
+            .or_else(|| paths::unwritable(member, seen, &parts).into_iter().find(|_| is_protected))
     }
 
     fn start(&self, start: &[(&Member, String)], recovery: &mut Recovery) {
@@ -191,4 +196,17 @@ impl ClusterRecovery<'_> {
         recovery.disks.insert(name.clone(), room::spaces(self.cluster, &self.seen, live));
         recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
     }
+}
+
+/// Why a member that joins again would get no certificate.
+fn without_certificate(member: &Member, seen: &Observed) -> Option<Refusal> {
+    let (host, recover) = (&member.host, Playbook::Recover);
+    if member.security.issues() && member.authority.is_none() {
+        return Some(refusal!(CaMissing, host, recover = recover;
+            "{host} could not join again, because the CA is not in {}: put its ca.key and ca.crt back there, or set etcd_pki_dir to the directory above them, and run {recover} again",
+            member.ca_dir));
+    }
+    let error = seen.certificate_request.as_ref()?.error.as_ref()?;
+    Some(refusal!(CertificateFailed, host, recover = recover;
+        "{host} could not join again ({error}): provide its files, or have a certificate issued with etcd_cert_method, and run {recover} again"))
 }

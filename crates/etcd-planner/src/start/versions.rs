@@ -66,7 +66,7 @@ impl ClusterStart<'_> {
     pub(super) fn other_versions(&self) -> impl Iterator<Item = Refusal> {
         self.outdated().filter(|(member, _)| !self.has_begun(member)).map(|(member, seen)| {
             refusal!(VersionMismatch, member.host, upgrade = Playbook::Upgrade;
-                "{} has etcd {}, and etcd_version asks for {}: upgrade its cluster with {upgrade}, or set etcd_version to the installed version",
+                "{} has etcd {}, and etcd_version asks for {}: upgrade its cluster with {upgrade}, if that is newer; otherwise set etcd_version to the installed version",
                 member.host, seen.version.as_deref().unwrap_or_default(), member.version.as_deref().unwrap_or_default())
         })
     }

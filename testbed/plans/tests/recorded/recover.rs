@@ -47,6 +47,19 @@ fn a_member_that_serves_without_its_files_is_not_stopped() {
 }
 
 #[test]
+fn a_member_that_could_not_join_again_is_not_removed() {
+    let run = Run::on("data_lost");
+    assert_ne!(run.recover().accepted()["recovery"]["leaving"], json!([]));
+    let request = json!({ "needed": true, "error": "cannot read /etc/etcd/tls/server.crt" });
+    run.edit(|_, facts| facts["certificate_request"] = request.clone())
+        .recover()
+        .refused(&[Code::CertificateFailed], &["could not join again (cannot read /etc/etcd/tls/server.crt)"]);
+    run.set(json!({ "etcd_pki_dir": run.path("empty") }))
+        .recover()
+        .refused(&[Code::CaMissing], &["could not join again"]);
+}
+
+#[test]
 fn a_member_that_is_still_starting_is_not_replaced_even_by_force() {
     let message = Run::on("still_starting")
         .force("replace")
