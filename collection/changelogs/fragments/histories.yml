@@ -11,3 +11,7 @@ bugfixes:
   - role etcd_restore - ``-t etcd_keys`` refuses a snapshot of another cluster, unless ``etcd_force`` has ``other_cluster``.
   - Retention, drills and fetches order snapshots by revision, so that a wrong clock no longer displaces the newest ones.
   - "``etcd_snapshot`` no longer takes a time without colons, or one that Ansible has split at a space, for the end of that day."
+  - After a rollback, drills and fetches take a snapshot of the cluster that runs, and no longer one of the restored cluster.
+  - role etcd_backup - ``etcd_backup_dir`` is refused as a destination. Its copy was the snapshot itself, and its retention deleted others.
+  - role etcd_backup - an inventory with other names than those of the running members is refused. It had ended all their backups.
+  - role etcd_backup - a run warns of each destination that gets no more copies, because the inventory no longer has it.

@@ -30,7 +30,7 @@ options:
         whole.
       - >
         V(checked): refuses O(copy_to) and O(credentials) if they can never work, or if a bucket works only
-        with the settings that they would replace.
+        with the settings that they would replace. Warns of installed destinations that they lack.
     type: str
     required: true
     choices:
@@ -57,6 +57,12 @@ options:
     type: list
     elements: raw
     default: []
+  dir:
+    description:
+      - >
+        With O(state=checked), the directory of the member's own snapshots, which is refused as a
+        destination.
+    type: path
   credentials:
     description:
       - Their C(etcd_backup_credentials), in JSON.
@@ -122,8 +128,8 @@ snapshots:
   contains:
     newest:
       description: >
-        The newest snapshot that is whole, in the history of the last backup: C(path), C(size), C(sha256),
-        C(revision), C(taken_at), C(cluster_id). Null where there is none.
+        The newest snapshot that is whole, in the history of the member's data, or else of the last backup:
+        C(path), C(size), C(sha256), C(revision), C(taken_at), C(cluster_id). Null where there is none.
       type: dict
       returned: success
     damaged:
@@ -154,6 +160,11 @@ snapshots:
           description: The first eight digits of its cluster's id.
           type: str
           returned: success
+    held:
+      description: The cluster ID of the member's data, and those that it was restored from.
+      type: list
+      returned: success
+      elements: str
     last:
       description: The cluster's last backup, on whichever host, as far as this one knows. Null where it knows of none.
       type: dict
@@ -181,6 +192,9 @@ def main():
                 "type": "list",
                 "elements": "raw",
                 "default": [],
+            },
+            "dir": {
+                "type": "path",
             },
             "credentials": {
                 "type": "str",

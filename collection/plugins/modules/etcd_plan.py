@@ -136,7 +136,7 @@ options:
       - drill
   cluster_id:
     description:
-      - C(etcd_snapshot_cluster_id). With O(state=catalogue).
+      - C(etcd_snapshot_cluster_id). With O(state=catalogue) and O(state=fetch).
     type: str
     default: ""
   decrypts:
@@ -317,7 +317,9 @@ options:
     default: false
   recovers:
     description:
-      - Whether a recovery has found that the cluster has no quorum. With O(state=restore).
+      - >
+        With O(state=restore), whether a recovery has found that the cluster has no quorum. With
+        O(state=start), whether a recovery lets the hosts join.
     type: bool
     default: false
   time:

@@ -78,6 +78,8 @@ pub struct Config {
     given: Object,
     pub(crate) cluster: String,
     pub(crate) member: String,
+    /// The configuration file of a member that the collection manages, beside this one.
+    pub(crate) member_file: Option<PathBuf>,
     endpoints: Vec<String>,
     pub(crate) dir: PathBuf,
     pub(crate) prefix: String,
@@ -107,6 +109,7 @@ impl Config {
             Err(error) => return Err(Failure::invalid_option(format!("{name} is not valid JSON: {error}"))),
         };
         let mut config = Self::check(object).map_err(|failure| failure.context(name))?;
+        config.member_file = Some(path.with_file_name("etcd.conf"));
         running::prefer_running(&config.member, &mut config.endpoints);
         config.given.insert("endpoints".into(), config.endpoints.clone().into());
         Ok(config)
@@ -156,6 +159,7 @@ impl Config {
         Ok(Self {
             cluster: word("cluster"),
             member: word("member"),
+            member_file: None,
             endpoints: serde_json::from_value(given["endpoints"].clone()).unwrap_or_default(),
             dir: word("dir").into(),
             prefix: word("prefix"),

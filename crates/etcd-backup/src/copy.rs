@@ -6,10 +6,12 @@ use ansible_protocol::{ErrorKind, Failure};
 use etcd_host::mounts::is_mount_point;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::{Part, sweep};
+use etcd_variables::Place;
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use std::fs::File;
 use std::io::{self, Read, Write};
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 /// The size of one read.
@@ -84,4 +86,13 @@ fn transfer(from: &Path, mut to: &File) -> io::Result<()> {
         }
         to.write_all(&buffer[..count])?;
     }
+}
+
+/// What is wrong with a destination that is the directory of the member's own snapshots, under any name.
+pub(crate) fn is_no_copy(place: &Place, own: &Path) -> Option<String> {
+    let Place::Directory { path, .. } = place else { return None };
+    let inode = |path: &Path| path.metadata().ok().map(|found| (found.dev(), found.ino()));
+    (path == own || inode(path).is_some_and(|found| Some(found) == inode(own))).then(|| {
+        format!("{place} in etcd_backup_copy_to is etcd_backup_dir, which has the snapshots themselves: name another directory")
+    })
 }

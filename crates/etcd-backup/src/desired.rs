@@ -4,6 +4,7 @@
 //! reach is installed, because the members need their own snapshots meanwhile.
 
 use crate::config::Config;
+use crate::copy::is_no_copy;
 use crate::status::backup_status;
 use crate::untried::{copy_in, probe};
 use ansible_protocol::Failure;
@@ -11,6 +12,7 @@ use etcd_advice::{Findings, refusal};
 use etcd_stores::{Client, Credentials};
 use etcd_variables::{Bucket, Destination, Place};
 use serde_json::Value;
+use std::path::Path;
 use std::time::{Duration, Instant};
 
 /// The destinations, and their keys.
@@ -50,6 +52,15 @@ impl DesiredCopies {
         Ok(Self { copy_to, credentials: credentials.unwrap_or_default(), timeout })
     }
 
+    /// Refuses a destination that is this directory of the member's own snapshots.
+    ///
+    /// # Errors
+    ///
+    /// The refusal.
+    pub fn check_apart_from(&self, own: &Path) -> Result<(), Failure> {
+        refuse(self.copy_to.iter().filter_map(|destination| is_no_copy(&destination.place, own)))
+    }
+
     /// Refuses new settings of a bucket that do not work, if they replace some that do.
     ///
     /// # Errors
@@ -62,16 +73,36 @@ impl DesiredCopies {
             return Ok(());
         }
         let mut new = self.only_in(&self.copy_to, &installed.copy_to, &keys);
-        let Some(failure) = new.find_map(|new| probe(new, &self.credentials, self.timeout).err()) else {
+        let Some(failure) = new.find_map(|new| self.try_copy(new, &self.credentials).err()) else {
             return Ok(());
         };
-        let working = replaced.into_iter().find(|old| probe(old, &keys, self.timeout).is_ok());
+        let working = replaced.into_iter().find(|old| self.try_copy(old, &keys).is_ok());
         refuse(working.map(|old| {
             format!(
                 "{} reaches {} with its installed settings, but with the new ones it {failure}",
                 installed.member, old.place
             )
         }))
+    }
+
+    /// Fails unless a bucket can be listed, and accepts an upload.
+    fn try_copy(&self, destination: &Destination, keys: &[Credentials]) -> Result<(), Failure> {
+        probe(destination, keys, self.timeout)?;
+        let Some(bucket) = bucket(destination) else { return Ok(()) };
+        Client::new(bucket, keys, Instant::now() + self.timeout)?.try_upload()
+    }
+
+    /// Warns of each installed destination that gets no more copies.
+    #[must_use]
+    pub fn dropped_from(&self, installed: &Config) -> Vec<String> {
+        let desired: Vec<String> = self.copy_to.iter().map(|destination| destination.place.to_string()).collect();
+        let places = installed.copy_to.iter().map(|destination| destination.place.to_string());
+        let warning = |place| {
+            format!(
+                "copies to {place} end, because etcd_backup_copy_to no longer has it; if they should go on, add it and run this again"
+            )
+        };
+        places.filter(|place| !desired.contains(place)).map(warning).collect()
     }
 
     /// The buckets of one list that the other does not have with the same settings and keys.
@@ -159,5 +190,16 @@ mod tests {
         assert!(read(json!({}), KEYS).is_ok());
         let msg = read(more, keys).err().unwrap().msg;
         assert!(msg.contains(cause) && msg.contains("Nothing was changed") && !msg.contains("SECRET"), "{msg}");
+    }
+
+    #[test]
+    fn the_directory_of_the_snapshots_is_no_destination() {
+        let own = tempfile::tempdir().unwrap();
+        std::os::unix::fs::symlink(own.path(), own.path().join("link")).unwrap();
+        for (name, is_own) in [("", true), ("link", true), ("below", false)] {
+            let item = json!({ "path": own.path().join(name), "anywhere": true });
+            let checked = DesiredCopies::read(&[item], "[]", Duration::ZERO).unwrap().check_apart_from(own.path());
+            assert_eq!(checked.is_err_and(|failure| failure.msg.contains("is etcd_backup_dir")), is_own, "{name}");
+        }
     }
 }

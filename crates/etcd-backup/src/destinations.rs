@@ -78,6 +78,9 @@ fn copy_to(
     warnings: &mut Vec<String>,
 ) -> Result<String, Failure> {
     let Destination { place, packing, keep, keep_days, tiers } = destination;
+    if let Some(problem) = copy::is_no_copy(place, &config.dir) {
+        return Err(Failure::invalid_option(problem));
+    }
     check_recipients(packing)
         .map_err(|problem| Failure::invalid_option(format!("cannot encrypt for {place}: {problem}")))?;
     let own = Retention { keep: *keep, days: *keep_days, tiers: *tiers };

@@ -7,8 +7,11 @@ use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_facts::backup::{self, Listing, Other};
 use etcd_history::{Histories, Lineage, Saved};
+use etcd_host::datadir::{self, DataDir};
+use etcd_host::facts::settings;
 use etcd_host::files::{existing, remove};
 use etcd_host::snapshot::{self, Snapshot};
+use etcd_snapshots::origin;
 use jiff::Timestamp;
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use serde_json::Value;
@@ -48,14 +51,14 @@ pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) 
 }
 
 /// The snapshots of all clusters with the name, with their paths.
-fn histories(config: &Config, own: &Lineage, now: Timestamp) -> Result<Histories<PathBuf>, Failure> {
+fn histories(config: &Config, known: Vec<Lineage>, now: Timestamp) -> Result<Histories<PathBuf>, Failure> {
     let listing = existing(std::fs::read_dir(&config.dir));
     let listing = listing.map_err(|error| Failure::io(format_args!("list {}", config.dir.display()), error))?;
     let files =
         listing.into_iter().flatten().flatten().filter(|file| file.file_type().is_ok_and(|kind| kind.is_file()));
     let stem = format!("{}-{}", config.prefix, config.cluster);
     let snapshots = files.filter_map(|file| saved(&stem, file.path()));
-    Ok(Histories::new(snapshots, vec![own.clone()], now))
+    Ok(Histories::new(snapshots, known, now))
 }
 
 /// The file, if it is a scheduled backup that is not packed.
@@ -86,9 +89,21 @@ pub(crate) struct Found {
     ahead: Vec<String>,
     /// The newest ones of other cluster IDs with the name, unverified.
     others: Vec<Other>,
+    /// The cluster ID of the member's data, and the earlier ones.
+    held: Lineage,
 }
 
-/// Looks for the newest undamaged snapshot in the history of the last backup.
+/// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
+/// backup has another one.
+fn held(config: &Config) -> Option<Lineage> {
+    let text = std::fs::read_to_string(config.member_file.as_ref()?).ok()?;
+    let member = settings::of_file(&text).ok().filter(|member| member.name == config.member)?;
+    let DataDir::Member(identity) = datadir::observe(&member.data_dir, member.wal_dir.as_deref()) else { return None };
+    let (own, restored) = (Lineage::of([format!("{:016x}", identity.cluster_id)]), origin::last_restore());
+    Some(if restored.id() == own.id() { restored } else { own })
+}
+
+/// Looks for the newest undamaged snapshot in the history of the member's data, or else of the last backup.
 ///
 /// # Errors
 ///
@@ -96,10 +111,11 @@ pub(crate) struct Found {
 pub(crate) fn find(config: &Config) -> Result<Found, Failure> {
     let (mut found, now) = (Found::default(), clock::now());
     let last = status::backup_status(config).and_then(|status| status.last);
-    let own = last.map(|last| Lineage::of_path(&last.path)).unwrap_or_default();
-    let histories = histories(config, &own, now)?;
-    let id = own.id().or_else(|| histories.likeliest()).unwrap_or_default();
-    for saved in histories.line(id) {
+    let (last, held) = (last.and_then(|last| Saved::of_path(&last.path)), held(config).unwrap_or_default());
+    let known = last.iter().map(|last| last.lineage.clone()).chain([held.clone()]);
+    let histories = histories(config, known.collect(), now)?;
+    let usable = histories.usable(held.id(), last.as_ref());
+    for saved in &usable {
         match verify(&saved.item) {
             Ok(snapshot) => {
                 let (taken_at, cluster_id) = (saved.entry.taken, saved.id().to_owned());
@@ -109,15 +125,15 @@ pub(crate) fn find(config: &Config) -> Result<Found, Failure> {
             Err(failure) => found.damaged.push(failure.msg),
         }
     }
-    let ahead = histories.line(id).filter(|saved| saved.entry.is_ahead(now));
+    let ahead = usable.iter().filter(|saved| saved.entry.is_ahead(now));
     found.ahead = ahead.map(|saved| saved.item.to_string_lossy().into_owned()).collect();
-    let lineage = histories.lineage(id);
-    let others = histories.newest().into_iter().filter(|saved| !lineage.has(saved.id()));
+    let others = histories.newest().into_iter().filter(|saved| usable.iter().all(|own| own.id() != saved.id()));
     found.others.extend(others.map(|saved| Other {
         cluster_id: saved.id().to_owned(),
         path: saved.item.to_string_lossy().into_owned(),
         taken_at: saved.entry.taken.to_string(),
     }));
+    found.held = held;
     Ok(found)
 }
 
@@ -128,7 +144,7 @@ pub(crate) fn find(config: &Config) -> Result<Found, Failure> {
 ///
 /// When the directory cannot be read.
 pub fn list(config: &Config) -> Result<Listing, Failure> {
-    let Found { newest, damaged, ahead, others } = find(config)?;
+    let Found { newest, damaged, ahead, others, held } = find(config)?;
     let newest = newest.map(|Whole { path, taken_at, snapshot, cluster_id }| backup::Snapshot {
         path: path.to_string_lossy().into_owned(),
         size: snapshot.size,
@@ -138,7 +154,7 @@ pub fn list(config: &Config) -> Result<Listing, Failure> {
         cluster_id,
     });
     let last = status::backup_status(config).and_then(|status| status.last);
-    Ok(Listing { newest, damaged, ahead, others, last })
+    Ok(Listing { newest, damaged, ahead, others, held: held.ids().to_vec(), last })
 }
 
 /// The listing as JSON. The fields of the newest snapshot are at the top level too, where scripts for release 0.1 read them.

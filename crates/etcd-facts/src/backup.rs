@@ -90,6 +90,9 @@ pub struct Indexed {
     /// The destination that has it. None for a member's own snapshot.
     #[serde(default)]
     pub destination: Option<String>,
+    /// Whether only a version behind a delete marker is left of it.
+    #[serde(default)]
+    pub deleted: bool,
 }
 
 /// How a snapshot is named in `etcd_snapshot`.
@@ -189,7 +192,7 @@ pub struct Drill {
 /// The snapshots on a host, of all clusters that have the name of the host's cluster.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Listing {
-    /// The newest undamaged snapshot in the history of [`Self::last`], or without that in any.
+    /// The newest undamaged snapshot in the history of [`Self::held`], or else of [`Self::last`], or without that in any.
     #[serde(deserialize_with = "Option::deserialize")]
     pub newest: Option<Snapshot>,
     /// The problems of newer, damaged snapshots.
@@ -198,6 +201,9 @@ pub struct Listing {
     pub ahead: Vec<String>,
     /// The newest snapshot of each other cluster ID with the same name. These are not verified.
     pub others: Vec<Other>,
+    /// The cluster ID of the member's data, and those that it is known to be restored from.
+    #[serde(default)]
+    pub held: Vec<String>,
     /// The last backup of the cluster that this host knows of, taken on any host.
     #[serde(deserialize_with = "Option::deserialize")]
     pub last: Option<Backup>,

@@ -17,6 +17,15 @@ pub struct Saved<T> {
     pub item: T,
 }
 
+impl Saved<()> {
+    /// What the name of a snapshot says, with any directory before it.
+    #[must_use]
+    pub fn of_path(path: &str) -> Option<Self> {
+        let (_, lineage, entry) = Lineage::split(path.rsplit('/').next()?)?;
+        Some(Self { lineage, entry, item: () })
+    }
+}
+
 impl<T> Saved<T> {
     /// Its cluster ID.
     pub fn id(&self) -> &str {
@@ -130,9 +139,22 @@ impl<T> Histories<T> {
     }
 
     /// The ID with the latest snapshot, of those that no restore has ended. A guess, for callers that change no cluster and name the others.
-    #[must_use]
-    pub fn likeliest(&self) -> Option<&str> {
+    fn likeliest(&self) -> Option<&str> {
         self.tips().into_iter().max_by_key(|tip| (!tip.entry.is_ahead(self.now), tip.entry.taken)).map(Saved::id)
+    }
+
+    /// The snapshots that a drill or a fetch may take, newest first: those in the history of the ID that the members hold, or else of their
+    /// last backup. Without those that this backup has abandoned.
+    #[must_use]
+    pub fn usable(&self, held: Option<&str>, last: Option<&Saved<()>>) -> Vec<&Saved<T>> {
+        let held = held.filter(|id| self.line(id).next().is_some());
+        let Some(id) = held.or(last.map(Saved::id)).or_else(|| self.likeliest()) else { return Vec::new() };
+        let is_abandoned = |saved: &Saved<T>| {
+            last.is_some_and(|last| {
+                last.id() == saved.id() && !last.entry.is_ahead(self.now) && saved.entry.is_abandoned_by(&last.entry)
+            })
+        };
+        self.line(id).filter(|saved| !is_abandoned(saved)).collect()
     }
 
     /// Whether one ID has taken over from another one. Revisions cannot tell that alone: a cluster goes on after a rollback, and after

@@ -25,6 +25,13 @@ impl Lineage {
         Self(lineage)
     }
 
+    /// The ID that a user names: also in decimal, as etcdctl prints it in JSON and in fields. Empty if it is none.
+    #[must_use]
+    pub fn named(id: &str) -> Self {
+        let decimal = id.parse::<u64>().ok().filter(|_| id.len() > 2 * DIGITS);
+        Self::of([decimal.map_or_else(|| id.to_owned(), |number| format!("{number:016x}"))])
+    }
+
     /// That in the name of a snapshot, with any directory before it. Empty if the name has no cluster ID.
     #[must_use]
     pub fn of_path(path: &str) -> Self {

@@ -85,6 +85,13 @@ impl Entry {
         self.taken.as_second() > now.as_second() + MOMENT
     }
 
+    /// Whether a later backup with the same cluster ID has a lower revision. Then the data has gone back, as with an image of the disk, or
+    /// this snapshot is from another cluster with that ID.
+    #[must_use]
+    pub fn is_abandoned_by(&self, later: &Self) -> bool {
+        self.revision > later.revision && self.taken < later.taken
+    }
+
     /// Its place among the snapshots of one cluster ID: the newest is the greatest. The clock only breaks a tie.
     #[must_use]
     pub fn position(&self, now: Timestamp) -> impl Ord + use<> {

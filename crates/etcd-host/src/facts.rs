@@ -14,7 +14,7 @@ mod owners;
 /// Running etcd processes.
 mod processes;
 /// The settings of a member.
-pub(crate) mod settings;
+pub mod settings;
 
 use crate::datadir::{self, DataDir};
 use crate::snapshot::{self, SavedMember};

@@ -5,7 +5,7 @@ use crate::hosts::{self, Purpose};
 use crate::observed::{Observed, read, runs};
 use ansible_protocol::listed;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Part};
+use etcd_facts::{Cluster, Part, Place};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -27,6 +27,7 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
         let is_guest = seen.values().any(|seen| seen.unmanaged().is_some());
         let parts = [Part::Backup, Part::Program].into_iter().chain(is_guest.then_some(Part::Password));
         findings.problems.extend(hosts::paths::all_unwritable(cluster, &seen, &Vec::from_iter(parts)));
+        findings.problems.extend(misnamed(cluster, &seen));
         let new = || seen.iter().filter(|(_, seen)| seen.backups.is_none());
         if new().next().is_none() {
             continue;
@@ -68,4 +69,19 @@ pub(crate) fn check(request: &Request, findings: &mut Findings) {
         let message = format!("cannot set up backups of cluster {name}, because {problem}");
         findings.problems.push(Refusal { message, ..problem });
     }
+}
+
+/// Refuses an inventory whose names are not those of the running members. Each backup would fail, because it looks for its own member.
+fn misnamed(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    cluster.members.iter().find_map(|member| {
+        let seen = seen.get(member.host.as_str())?;
+        let process = seen.host.processes.known()?.iter().find(|process| process.place == Place::Here)?;
+        let running = &process.settings.known()?.name;
+        let is_listed = seen.listed().iter().any(|listed| listed.name == member.name);
+        (*running != member.name && !is_listed).then(|| {
+            refusal!(BackupImpossible, &cluster.name, converge = Playbook::Etcd;
+                "the member on {} runs as {running}, but this inventory names it {}, so its backups would fail: use the current inventory; \
+                 if this is it, first run {converge}", member.host, member.name)
+        })
+    })
 }

@@ -88,7 +88,7 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
             Some(file) if file.form != Form::Time => {}
             Some(file) => match catalogue.choose(request, &file.path) {
                 Ok(chosen) => {
-                    table.extend(chosen.lines());
+                    table.extend(chosen.lines().into_iter().chain(catalogue.copies(&chosen)));
                     findings.warnings.extend(catalogue.doubts(&chosen));
                     let history = catalogue.histories.lineage(chosen.snapshot.id());
                     outcome = outcome.with("chosen", Location::of(chosen.snapshot)).with("history", history.ids());
@@ -153,7 +153,7 @@ impl<'a> Catalogue<'a> {
             }
         }
         snapshots.sort_by_key(|(_, one)| {
-            (is_remote(one), !Form::of(&one.place).is_plain(), one.destination.is_some(), &one.place)
+            (is_remote(one), one.deleted, !Form::of(&one.place).is_plain(), one.destination.is_some(), &one.place)
         });
         // All members see the same files on a mount, and on another host.
         snapshots.dedup_by_key(|(_, one)| &one.place);
@@ -187,7 +187,8 @@ impl<'a> Catalogue<'a> {
         for found in ids.iter().flat_map(|id| self.histories.of(id).iter().rev()) {
             let (_, one) = found.item;
             let size = size(one.size.try_into().unwrap_or(i64::MAX));
-            table.push(row([&one.taken_at, &one.revision.to_string(), &size, &one.cluster_id, &address(found)]));
+            let place = address(found) + if one.deleted { "  (deleted; a version is left)" } else { "" };
+            table.push(row([&one.taken_at, &one.revision.to_string(), &size, &one.cluster_id, &place]));
         }
         table
     }

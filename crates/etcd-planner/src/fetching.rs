@@ -1,7 +1,7 @@
 //! Chooses the newest snapshot of each cluster among all its hosts, and collects its problems.
 
 use ansible_protocol::{clock, listed};
-use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Backup, Listing, Snapshot};
 use etcd_history::series::Entry;
@@ -55,6 +55,18 @@ struct Newest {
     sha256: String,
     /// A description, as the rest of a sentence after "holds".
     description: String,
+    #[serde(skip)]
+    cluster_id: String,
+}
+
+impl Plan {
+    /// Refuses a snapshot of another cluster ID than the one that the user has named.
+    pub(crate) fn is_not_of(&self, named: &str) -> Option<Refusal> {
+        let is_other = |newest: &&Newest| !named.is_empty() && !Lineage::named(named).has(&newest.cluster_id);
+        let Newest { cluster, cluster_id, .. } = self.snapshots.values().find(is_other)?;
+        Some(refusal!(ForeignSnapshot, cluster, latest = Command::again().set("etcd_snapshot", "latest");
+            "the newest snapshot of cluster {cluster} has the ID {cluster_id}, and etcd_snapshot_cluster_id applies only to etcd_snapshot: add {latest}"))
+    }
 }
 
 /// Chooses the snapshots. If no cluster has one, that is a problem, and in check mode a warning, because an earlier
@@ -96,6 +108,7 @@ pub(crate) fn choose(
             size: *size,
             sha256: sha256.clone(),
             description: format!("cluster {name} ({cluster_id}) at revision {revision}, saved on {host} at {taken_at}"),
+            cluster_id: cluster_id.clone(),
         };
         plan.snapshots.insert(host.to_owned(), newest);
     }
@@ -143,7 +156,7 @@ impl<'a> Backups<'a> {
         all.filter(|last| last.cluster_id == latest.cluster_id).max_by_key(|last| (last.revision, &last.taken_at))
     }
 
-    /// The newest undamaged snapshot in the history of the last backup, and its host.
+    /// The newest undamaged snapshot in the history of the members' data, or else of the last backup, and its host.
     fn newest(&self) -> Option<(&'a str, &'a Snapshot)> {
         let whole = self.listings.iter().filter_map(|(host, listing)| {
             let snapshot = listing.newest.as_ref()?;
@@ -151,9 +164,21 @@ impl<'a> Backups<'a> {
                 Entry { taken: clock::read(&snapshot.taken_at)?, revision: snapshot.revision, name: String::new() };
             Some(Saved { lineage: lineage(&snapshot.cluster_id, &snapshot.path), entry, item: (*host, snapshot) })
         });
-        let own = self.last().map(|last| lineage(&last.cluster_id, &last.path)).unwrap_or_default();
-        let histories = Histories::new(whole, vec![own.clone()], clock::now());
-        histories.line(own.id().or_else(|| histories.likeliest())?).next().map(|saved| saved.item)
+        let last = self.last().and_then(|last| {
+            let entry = Entry { taken: clock::read(&last.taken_at)?, revision: last.revision, name: String::new() };
+            Some(Saved { lineage: lineage(&last.cluster_id, &last.path), entry, item: () })
+        });
+        let held = self.held();
+        let known = last.iter().map(|last| last.lineage.clone()).chain([held.clone()]);
+        let histories = Histories::new(whole, known.collect(), clock::now());
+        histories.usable(held.id(), last.as_ref()).first().map(|saved| saved.item)
+    }
+
+    /// The cluster ID of the members' data, and the earlier ones. Empty if they have none, or several.
+    fn held(&self) -> Lineage {
+        let all = self.listings.iter().map(|(_, listing)| &listing.held).filter(|held| !held.is_empty());
+        let longest = all.clone().max_by_key(|held| held.len());
+        Lineage::of(longest.filter(|longest| all.clone().all(|held| held[0] == longest[0])).into_iter().flatten())
     }
 
     fn damaged(&self) -> BTreeMap<String, String> {

@@ -163,6 +163,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Takeover(request) => takeover::run(&request, context, &mut findings)?,
         Params::Fetch(fetch) => {
             let plan = fetching::choose(&fetch.clusters, &fetch.listed, context.check_mode, &mut findings);
+            findings.problems.extend(plan.is_not_of(fetch.cluster_id.trim()));
             findings.report()?;
             Outcome::new(false).with("fetch", plan)
         }

@@ -150,4 +150,6 @@ pub struct Fetch {
     pub(crate) clusters: Clusters,
     /// The results of `etcd_backup`, by host.
     pub(crate) listed: BTreeMap<String, fetching::Answer>,
+    /// `etcd_snapshot_cluster_id`.
+    pub(crate) cluster_id: String,
 }

@@ -28,8 +28,8 @@ pub struct Request {
     status_file: Option<PathBuf>,
 }
 
-/// The names and sizes of files.
-type Listing = Result<Vec<(String, u64)>, Failure>;
+/// The names and sizes of files, each with whether it is behind a delete marker.
+type Listing = Result<Vec<(String, u64, bool)>, Failure>;
 
 impl Request {
     pub(crate) fn on_host(&self) -> Result<Index, Failure> {
@@ -77,9 +77,9 @@ impl Request {
             let is_own = matches!(&place, Place::Directory { path, .. } if self.dirs.contains(path));
             let (destination, listed) = ((!is_own).then(|| parent.clone()), index.snapshots.len());
             match list(&place) {
-                Some(Ok(files)) => index
-                    .snapshots
-                    .extend(files.iter().filter_map(|(name, size)| indexed(&self.cluster, &parent, name, *size))),
+                Some(Ok(files)) => index.snapshots.extend(files.into_iter().filter_map(|(name, size, deleted)| {
+                    Some(Indexed { deleted, ..indexed(&self.cluster, &parent, &name, size)? })
+                })),
                 Some(Err(failure)) => index.problems.push(failure.msg),
                 None => continue,
             }
@@ -108,6 +108,7 @@ fn indexed(cluster: &str, parent: &str, name: &str, size: u64) -> Option<Indexed
         cluster_id: lineage.id()?.to_owned(),
         restored_from: lineage.earlier().to_vec(),
         destination: None,
+        deleted: false,
     })
 }
 
@@ -115,7 +116,11 @@ fn in_directory(path: &Path) -> Listing {
     let entries = existing(std::fs::read_dir(path))
         .map_err(|error| Failure::io(format_args!("list {}", path.display()), error))?;
     let file = |entry: std::fs::DirEntry| {
-        Some((entry.file_name().into_string().ok()?, entry.metadata().ok().filter(std::fs::Metadata::is_file)?.len()))
+        Some((
+            entry.file_name().into_string().ok()?,
+            entry.metadata().ok().filter(std::fs::Metadata::is_file)?.len(),
+            false,
+        ))
     };
     Ok(entries.into_iter().flatten().flatten().filter_map(file).collect())
 }
@@ -125,7 +130,7 @@ fn over_ssh(host: &str, path: &Path, until: Instant) -> Listing {
     let listed = ssh::call(until, host, &script, Stdio::null())
         .map_err(|error| Failure::io(format_args!("list {host}:{}", path.display()), error))?;
     let file = |line: &str| {
-        Some((line.split_whitespace().next_back()?.to_owned(), line.split_whitespace().nth(4)?.parse().ok()?))
+        Some((line.split_whitespace().next_back()?.to_owned(), line.split_whitespace().nth(4)?.parse().ok()?, false))
     };
     Ok(listed.lines().filter_map(file).collect())
 }

@@ -71,18 +71,18 @@ impl Page {
 pub(crate) type Answer<T> = Result<T, Failure>;
 
 impl Client {
-    /// The names and sizes of all objects directly below the prefix that can be read: also the deleted ones of which a version remains,
-    /// if the keys may list those.
+    /// The names and sizes of all objects directly below the prefix that can be read, each with whether it is deleted: a version of it
+    /// remains, and the keys may list those.
     ///
     /// # Errors
     ///
     /// Kind `io` or `timeout`, with the cause.
-    pub fn list(&self) -> Result<Vec<(String, u64)>, Failure> {
-        let mut all: BTreeMap<String, u64> = self.current()?.into_iter().collect();
+    pub fn list(&self) -> Result<Vec<(String, u64, bool)>, Failure> {
+        let mut all: BTreeMap<_, _> = self.current()?.into_iter().map(|(name, size)| (name, (size, false))).collect();
         for version in self.objects(("versions", ""), "")?.unwrap_or_default() {
-            all.entry(version.key).or_insert(version.size);
+            all.entry(version.key).or_insert((version.size, true));
         }
-        Ok(all.into_iter().collect())
+        Ok(all.into_iter().map(|(name, (size, is_deleted))| (name, size, is_deleted)).collect())
     }
 
     /// Like [`Self::list`], without deleted ones.

@@ -168,11 +168,14 @@ impl Bucket {
 
     fn read(address: &str, settings: &Settings<'_>) -> Result<Option<Self>, String> {
         let mut parts = address.split('/').filter(|part| !part.is_empty());
-        let is_word = |part: &str| {
-            part != "."
-                && part != ".."
-                && part.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-=".contains(letter))
-        };
+        if let Some(letter) =
+            address.chars().find(|letter| !letter.is_ascii_alphanumeric() && !"._-=/".contains(*letter))
+        {
+            return Err(format!(
+                "bucket or prefix has {letter:?}; use only letters and digits of ASCII, and . _ - = /"
+            ));
+        }
+        let is_word = |part: &str| part != "." && part != "..";
         let Some(name) = parts.clone().all(is_word).then(|| parts.next()).flatten() else { return Ok(None) };
         let endpoint = settings.url("endpoint")?;
         let ca = settings.text("ca")?;
@@ -370,6 +373,7 @@ mod tests {
     #[test_case(json!("/srv/../etc"), "must have"; "upwards")]
     #[test_case(json!("-oProxyCommand=x:/srv"), "must have"; "an option of ssh")]
     #[test_case(json!({ "path": "h:/srv", "anywhere": true }), "must have"; "anywhere on a host")]
+    #[test_case(json!("s3://backups/site b"), "prefix has ' '; use only"; "a space in a prefix")]
     #[test_case(json!("s3://key:SECRET@backups"), "a URL with a login"; "a login in the address")]
     #[test_case(json!({ "path": "s3://b", "secret_access_key": "SECRET" }), "belongs into etcd_backup_credentials"; "a key")]
     #[test_case(json!({ "path": "s3://b", "recipients": ["AGE-SECRET-KEY-1"] }), "age-keygen -y"; "a private key")]

@@ -28,6 +28,7 @@ pub struct Params {
     path: Option<PathBuf>,
     origin: Option<String>,
     copy_to: Vec<Value>,
+    dir: Option<PathBuf>,
     credentials: Option<SecretString>,
     timeout: u64,
 }
@@ -71,8 +72,10 @@ fn run(
         }
         State::Checked => {
             let desired = params.desired()?;
-            Config::read(&params.config).map_or(Ok(()), |installed| desired.check_against(&installed))?;
-            Ok(Outcome::new(false))
+            params.dir.iter().try_for_each(|dir| desired.check_apart_from(dir))?;
+            let Ok(installed) = Config::read(&params.config) else { return Ok(Outcome::new(false)) };
+            desired.check_against(&installed)?;
+            Ok(Outcome { warnings: desired.dropped_from(&installed), ..Outcome::new(false) })
         }
         State::Drilled if check_mode => predicted("the newest snapshot would be restored on a scratch server"),
         State::Taken => {
@@ -200,6 +203,7 @@ mod tests {
             path: None,
             origin: None,
             copy_to: Vec::new(),
+            dir: None,
             credentials: None,
             timeout: 60,
         }
@@ -259,6 +263,18 @@ mod tests {
         let failure = run(&taken, true, |_| panic!("nothing is started")).unwrap_err();
         assert!(failure.msg.contains(cause), "{failure}");
         assert!(run(&Params { state: State::Checked, ..taken }, false, |_| panic!("nothing is started")).is_ok());
+    }
+
+    #[test]
+    fn a_destination_that_the_inventory_lacks_is_named() {
+        let host = host();
+        let path = host.path().join("backup.json");
+        let mut config: Value = serde_json::from_slice(&fs::read(&path).unwrap()).unwrap();
+        config["copy_to"] = json!(["/mnt/kept", "/mnt/dropped"]);
+        fs::write(&path, config.to_string()).unwrap();
+        let checked = Params { copy_to: vec![json!("/mnt/kept")], ..params(State::Checked, &path) };
+        let warnings = run(&checked, false, |_| panic!("nothing is started")).unwrap().warnings;
+        assert!(matches!(&warnings[..], [one] if one.starts_with("copies to /mnt/dropped end")), "{warnings:?}");
     }
 
     #[test]

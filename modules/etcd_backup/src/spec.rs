@@ -17,7 +17,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
                 "V(taken): the members agree on who takes a backup, unless the last one is recent enough. The others check that they could copy one. To be called on all members of a cluster at once.",
                 "V(drilled): the newest snapshot on the host is restored on a scratch server, and compared. Nothing is done to the cluster.",
                 "V(listed): the snapshots on the host are looked at, and the newest ones verified, until one is whole.",
-                "V(checked): refuses O(copy_to) and O(credentials) if they can never work, or if a bucket works only with the settings that they would replace.",
+                "V(checked): refuses O(copy_to) and O(credentials) if they can never work, or if a bucket works only with the settings that they would replace. Warns of installed destinations that they lack.",
             ],
         )
         .choices(&["taken", "drilled", "listed", "checked"])
@@ -25,6 +25,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("path", Kind::Path, &["With O(state=drilled), a snapshot on the host instead of the newest one. That drill runs without the service, and leaves its status. If O(origin) is in a destination of copies, the time is recorded for that."]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
         Opt::new("copy_to", Kind::List(&Kind::Raw), &["Destinations that are to be installed, as in C(etcd_backup_copy_to). For O(state=checked), and for O(state=taken) in check mode, which fails if the host does not reach one."]).default(Default::Strs(&[])),
+        Opt::new("dir", Kind::Path, &["With O(state=checked), the directory of the member's own snapshots, which is refused as a destination."]),
         Opt::new("credentials", Kind::Str, &["Their C(etcd_backup_credentials), in JSON."]).no_log(),
         Opt::new("timeout", Kind::Int, &["Seconds that each of them has to answer."]).default(Default::Int(600)),
         Opt::new("config", Kind::Path, &["The configuration of the services."]).default(Default::Str("/etc/etcd/backup.json")),
@@ -51,7 +52,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("drill", "dict", "The last good drill on the host: C(path), C(taken_at), C(revision), C(total_keys), C(users), C(roles), C(root_password_fits), C(seconds). Null before the first one.")
             .when("O(state=drilled), and not in check mode"),
         Ret::new("snapshots", "dict", "What there is on the host.").when("O(state=listed)").contains(&[
-            Ret::new("newest", "dict", "The newest snapshot that is whole, in the history of the last backup: C(path), C(size), C(sha256), C(revision), C(taken_at), C(cluster_id). Null where there is none."),
+            Ret::new("newest", "dict", "The newest snapshot that is whole, in the history of the member's data, or else of the last backup: C(path), C(size), C(sha256), C(revision), C(taken_at), C(cluster_id). Null where there is none."),
             Ret::new("damaged", "list", "What is wrong with those that are newer."),
             Ret::new("ahead", "list", "Files that were saved while the clock was ahead."),
             Ret::new("others", "list", "The newest snapshot of each other cluster with the same name, unverified.").contains(&[
@@ -59,6 +60,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
                 Ret::new("taken_at", "str", "When it was taken, in UTC."),
                 Ret::new("cluster_id", "str", "The first eight digits of its cluster's id."),
             ]),
+            Ret::new("held", "list", "The cluster ID of the member's data, and those that it was restored from."),
             Ret::new("last", "dict", "The cluster's last backup, on whichever host, as far as this one knows. Null where it knows of none."),
         ]),
     ],

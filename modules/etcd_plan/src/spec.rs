@@ -35,7 +35,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("purpose", Kind::Str, &["What the snapshot is for. A V(restore) may be meant to replace a cluster that was recreated empty; a V(drill) includes each destination. With O(state=catalogue)."])
             .choices(&["read", "restore", "drill"])
             .default(Default::Str("read")),
-        Opt::new("cluster_id", Kind::Str, &["C(etcd_snapshot_cluster_id). With O(state=catalogue)."]).default(Default::Str("")),
+        Opt::new("cluster_id", Kind::Str, &["C(etcd_snapshot_cluster_id). With O(state=catalogue) and O(state=fetch)."]).default(Default::Str("")),
         Opt::new("decrypts", Kind::Bool, &["Whether the run has a private key for encrypted copies. With O(state=catalogue)."]).default(Default::Bool(false)),
         Opt::new("history", Kind::List(&Kind::Str), &["RV(history), if the snapshot was chosen. With O(state=restore)."]).default(Default::Strs(&[])),
         Opt::new("key_prefix", Kind::Str, &["C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it."]).default(Default::Str("")),
@@ -72,7 +72,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("bump", Kind::Raw, &["How far to raise revisions above the highest known one. With V(0), they are not raised. With O(state=restore)."])
             .default(Default::Int(0)),
         Opt::new("rollback", Kind::Bool, &["Put the previous data back. With O(state=restore)."]).default(Default::Bool(false)),
-        Opt::new("recovers", Kind::Bool, &["Whether a recovery has found that the cluster has no quorum. With O(state=restore)."]).default(Default::Bool(false)),
+        Opt::new("recovers", Kind::Bool, &["With O(state=restore), whether a recovery has found that the cluster has no quorum. With O(state=start), whether a recovery lets the hosts join."]).default(Default::Bool(false)),
         Opt::new("time", Kind::Str, &["The time in the names of moved data directories, in UTC, as V(20260102T030405Z). Defaults to the current one. With O(state=restore)."]),
         Opt::new("restore", Kind::Dict, &["The plan of the restore, RV(restore) of the last call. With O(state=restore_ready) and O(state=restored)."]),
         Opt::new("predicted", Kind::Dict, &["The result of M(quorum.etcd.etcd_snapshot) in check mode on each host. With O(state=restore_ready)."]).default(Default::EmptyDict),

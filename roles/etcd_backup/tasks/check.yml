@@ -29,7 +29,7 @@
   quorum.etcd.etcd_backup:
     state: checked
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+    dir: "{{ _etcd_parsed_backup_dir }}"
     credentials: "{{ _etcd_credentials_file.content | string }}"
     timeout: "{{ _etcd_parsed_backup_timeout }}"
   any_errors_fatal: true
-  when: _etcd_parsed_backup_copy_to is truthy

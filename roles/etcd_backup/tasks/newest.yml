@@ -11,6 +11,7 @@
   quorum.etcd.etcd_plan:
     state: fetch
     clusters: "{{ _etcd_inventory.clusters }}"
+    cluster_id: "{{ _etcd_parsed_snapshot_cluster_id }}"
     read: {listed: _etcd_backup_listed}
   delegate_to: localhost
   connection: local

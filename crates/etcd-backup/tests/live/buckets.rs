@@ -155,6 +155,18 @@ fn settings_that_do_not_work_replace_none_that_do() {
 }
 
 #[test]
+fn keys_that_only_read_replace_none_that_write() {
+    let offsite = Offsite::start("garage", 0, false);
+    let bucket = [offsite.destination(&json!({}))];
+    offsite.configure(&bucket, &keys(Store::SECRET));
+    let reader = json!([{ "access_key_id": "GKeeeeeeeeeeeeeeeeeeeeeeee", "secret_access_key": Store::SECRET }]);
+    let desired = DesiredCopies::read(&bucket, &reader.to_string(), Duration::from_secs(60)).unwrap();
+    let refusal = desired.check_against(&Config::read(&offsite.path("backup.json")).unwrap()).unwrap_err();
+    assert!(refusal.msg.contains("cannot upload to"), "{refusal}");
+    assert_eq!(offsite.objects().len(), 0);
+}
+
+#[test]
 fn another_store_or_recipient_gets_a_copy_within_the_window() {
     let mut offsite = Offsite::start("garage", 0, false);
     fs::write(offsite.path("keys.json"), keys(Store::SECRET).to_string()).unwrap();

@@ -85,6 +85,22 @@ fn snapshots_of_another_cluster_with_the_name_are_kept() {
     assert_ne!(listing.others[0].cluster_id, newest.cluster_id);
 }
 
+/// After a rollback, the last backup is from the cluster that is gone.
+#[test]
+fn the_history_of_the_members_data_counts() {
+    let (own, undone) = (Site::start(Version::V3_6, 1, Options::tls()), Site::start(Version::V3_6, 1, Options::tls()));
+    let shared = json!({ "dir": own.dir(0), "status_dir": own.disk(0), "window": 1 });
+    own.configure(0, &shared);
+    undone.configure(0, &shared);
+    let real = own.take();
+    undone.run(0, &[]).ok();
+    assert_ne!(own.newest().newest.unwrap().path, real.to_str().unwrap());
+    let member = own.cluster.member(0);
+    let settings = json!({ "name": member.name(), "data-dir": member.data_dir() });
+    fs::write(own.disk(0).join("etcd.conf"), settings.to_string()).unwrap();
+    assert_eq!(own.newest().newest.unwrap().path, real.to_str().unwrap());
+}
+
 /// A restored cluster has the keys of the saved one, and another ID. So has this one.
 #[test]
 fn names_say_which_clusters_the_data_came_from() {

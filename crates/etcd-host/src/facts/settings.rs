@@ -16,7 +16,7 @@ const PEERS: &str = "http://localhost:2380";
 /// # Errors
 ///
 /// Fails if the file is not a valid configuration.
-pub(crate) fn of_file(text: &str) -> Result<Settings, ConfigError> {
+pub fn of_file(text: &str) -> Result<Settings, ConfigError> {
     file::parse(text).map(|config| of_config(&config))
 }
 

@@ -5,7 +5,7 @@ use ansible_protocol::clock;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_facts::backup::Indexed;
 use etcd_history::series::Entry;
-use etcd_history::{Lineage, Query, Undecided};
+use etcd_history::{Lineage, Query, Saved, Undecided};
 
 /// The variable that chooses among histories.
 const VARIABLE: &str = "etcd_snapshot_cluster_id";
@@ -35,7 +35,7 @@ impl Chosen<'_> {
     }
 
     /// Whether a snapshot was taken in time.
-    pub(super) fn admits(&self, found: &Found<'_>) -> bool {
+    pub(super) fn admits<T>(&self, found: &Saved<T>) -> bool {
         Query { until: clock::read(self.until), ..Query::default() }.admits(found)
     }
 }
@@ -54,7 +54,7 @@ impl<'a> Catalogue<'a> {
                 self.unlisted_buckets.join("; ")));
         }
         let (own, given) = (self.own(), request.cluster_id.trim());
-        let named = Lineage::of([given]);
+        let named = Lineage::named(given);
         // What is no ID has no snapshots, and the refusal lists the IDs that have.
         let named = named.id().or(Some(given).filter(|given| !given.is_empty()));
         let replaces = request.purpose == Purpose::Restore;
@@ -76,7 +76,7 @@ impl<'a> Catalogue<'a> {
             Undecided::Nothing => refusal!(NoBackup, name;
                 "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file"),
             Undecided::TooEarly(oldest) => refusal!(NoBackup, name, list = list;
-                "the oldest snapshot in the history of cluster {name} was taken at {}: choose a later time; this shows all: {list}",
+                "the oldest snapshot that was found in the history of cluster {name} was taken at {}: choose a later time, or set etcd_snapshot to a file; this shows all with that name: {list}; if the cluster had another name then, add -e etcd_cluster=NAME to that",
                 oldest.entry.taken),
             Undecided::Foreign(newest) => {
                 let cause = match query.named {
@@ -145,9 +145,22 @@ impl<'a> Catalogue<'a> {
         }))
     }
 
+    /// Names the other copies of the chosen snapshot, in case that this one is damaged.
+    pub(super) fn copies(&self, chosen: &Chosen<'a>) -> Option<String> {
+        let Entry { taken, revision, name } = &chosen.snapshot.entry;
+        let same = self
+            .histories
+            .of(chosen.snapshot.id())
+            .iter()
+            .filter(|one| (&one.entry.taken, &one.entry.revision) == (taken, revision) && one.entry.name != *name);
+        let places: Vec<String> = same.filter(|one| !is_remote(one.item.1)).map(address).collect();
+        (!places.is_empty()).then(|| format!("if it is damaged, set etcd_snapshot to a copy: {}", places.join(", ")))
+    }
+
     /// What may make it the wrong one: a clock that disagrees, and the cluster IDs that were left out.
     pub(super) fn doubts(&self, chosen: &Chosen<'a>) -> Vec<String> {
-        let mut others = self.histories.tips();
+        // Only the hosts know whether the last restore was rolled back.
+        let mut others = if self.own().is_some() { self.histories.tips() } else { self.histories.newest() };
         others.retain(|tip| !chosen.lineage.has(tip.id()));
         let others = others.into_iter().map(|tip| {
             format!(
@@ -155,6 +168,20 @@ impl<'a> Catalogue<'a> {
                 self.name, self.described(tip.id()), tip.entry.taken, tip.entry.revision, choice(tip.id())
             )
         });
-        self.clock(chosen.snapshot).into_iter().chain(others).collect()
+        self.clock(chosen.snapshot).into_iter().chain(self.missed(chosen)).chain(others).collect()
+    }
+
+    /// Names a later backup of the history that the hosts have recorded, and that was not found.
+    fn missed(&self, chosen: &Chosen<'a>) -> Option<String> {
+        let recorded = self.indexes.iter().filter_map(|index| index.last.as_deref());
+        let recorded = recorded.filter_map(|path| Some((path, Saved::of_path(path)?)));
+        let later = recorded.filter(|(_, last)| {
+            chosen.lineage.has(last.id()) && chosen.admits(last) && last.entry.revision > chosen.snapshot.entry.revision
+        });
+        let (path, Saved { entry, .. }) = later.max_by_key(|(_, last)| last.entry.revision)?;
+        Some(format!(
+            "the hosts have recorded a later backup, which was not found: {path}, taken at {} at revision {}; it is deleted, out of reach, or has another etcd_cluster in its name",
+            entry.taken, entry.revision
+        ))
     }
 }

@@ -23,7 +23,16 @@ impl Catalogue<'_> {
             let mut copies =
                 self.histories.line(chosen.id()).filter(|copy| copy.item.1.destination.as_ref() == Some(destination));
             let has_any = copies.clone().next().is_some();
-            match copies.find(|copy| chosen.admits(copy)) {
+            let newest = copies.find(|copy| chosen.admits(copy));
+            if let Some(older) = newest.filter(|copy| copy.entry.taken < chosen.snapshot.entry.taken) {
+                findings.warnings.push(format!(
+                    "{destination} has no copy of {}; its newest one up to then is from {}, at revision {}",
+                    address(chosen.snapshot),
+                    older.entry.taken,
+                    older.entry.revision
+                ));
+            }
+            match newest {
                 Some(copy) if plan.drills.contains(&Location::of(copy)) => {}
                 Some(copy) if copy.item.1.place.ends_with(".age") && !decrypts => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because {} is encrypted: set etcd_backup_identity to the file with the private key",

@@ -38,7 +38,7 @@ fn registered(listing: &Listing) -> Value {
 
 /// The listing of a host with backups, but without snapshots.
 fn nothing() -> Listing {
-    Listing { newest: None, damaged: Vec::new(), ahead: Vec::new(), others: Vec::new(), last: None }
+    Listing { newest: None, damaged: Vec::new(), ahead: Vec::new(), others: Vec::new(), held: Vec::new(), last: None }
 }
 
 fn snapshot(taken_at: &str, revision: i64) -> Snapshot {
@@ -98,6 +98,38 @@ fn a_later_snapshot_of_another_cluster_is_not_fetched() {
         fetch(&clusters(&[]), &json!({ HOSTS[0]: registered(&own), HOSTS[1]: registered(&with(foreign)) })).unwrap();
     assert_eq!(outcome.values["fetch"]["snapshots"][HOSTS[0]]["path"], own.newest.unwrap().path);
     assert!(outcome.warnings[0].contains("another cluster with this name (ff000000)"), "{:?}", outcome.warnings);
+}
+
+#[test]
+fn after_a_rollback_the_running_cluster_counts_and_not_the_last_backup() {
+    let undone =
+        Snapshot { cluster_id: "ff000000".into(), path: "/b/f.db".into(), ..snapshot("2026-01-02T04:00:00Z", 50) };
+    let last = Backup { cluster_id: "ff000000".into(), path: "/b/f.db".into(), ..last("2026-01-02T04:00:00Z") };
+    let [own, other] = [snapshot("2026-01-02T03:00:00Z", 9), undone].map(|newest| Listing {
+        held: vec![OWN.into()],
+        last: Some(last.clone()),
+        ..with(newest)
+    });
+    let outcome = fetch(&clusters(&[]), &json!({ HOSTS[0]: registered(&own), HOSTS[1]: registered(&other) })).unwrap();
+    assert_eq!(outcome.values["fetch"]["snapshots"][HOSTS[0]]["path"], own.newest.unwrap().path);
+}
+
+#[test]
+fn a_snapshot_from_before_the_data_went_back_is_not_fetched() {
+    let own = Listing { last: Some(last("2026-01-02T04:00:00Z")), ..with(snapshot("2026-01-02T04:00:00Z", 9)) };
+    let abandoned = with(snapshot("2026-01-02T03:00:00Z", 38));
+    let listed = json!({ HOSTS[0]: registered(&own), HOSTS[1]: registered(&abandoned) });
+    let outcome = fetch(&clusters(&[]), &listed).unwrap();
+    assert_eq!(outcome.values["fetch"]["snapshots"][HOSTS[0]]["path"], own.newest.unwrap().path);
+}
+
+#[test]
+fn a_named_cluster_id_is_not_ignored() {
+    let listed = json!({ HOSTS[0]: registered(&with(snapshot("2026-01-02T03:00:00Z", 7))) });
+    let named =
+        |id: &str| run(json!({ "state": "fetch", "clusters": clusters(&[]), "listed": listed, "cluster_id": id }));
+    assert!(named(OWN).is_ok());
+    assert!(named("ff000000").unwrap_err().msg.contains("add -e etcd_snapshot=latest"));
 }
 
 #[test]

@@ -64,6 +64,20 @@ fn another_sites_snapshots_are_not_taken() {
         .refused(&[Code::SeveralHistories], &["cluster_id=0000000a", "cluster_id=0000000f", "at revision 900"]);
     lost.plan("latest", json!({ "cluster_id": "none" })).refused(&[Code::ForeignSnapshot], &["has the ID none"]);
     assert_eq!(lost.plan("latest", json!({ "cluster_id": "a12345678" })).accepted()["chosen"]["path"], own);
+    let decimal = json!({ "cluster_id": 0xf000_000f_1234_5678_u64.to_string() });
+    let named = lost.save("shared", "f000000f", 1, 1);
+    assert_eq!(lost.plan("latest", decimal).accepted()["chosen"]["path"], named);
+}
+
+#[test]
+fn a_recorded_backup_that_is_gone_is_named() {
+    let site = Site::new(Some(OWN));
+    let (left, gone) = (site.save("own", OWN, 1, 5), site.save("elsewhere", OWN, 3, 9));
+    fs::write(site.run.path("status.json"), json!({ "last": { "path": gone } }).to_string()).unwrap();
+    let plan = site.restore().accepted();
+    assert_eq!(plan["chosen"]["path"], left);
+    says(&plan["warnings"], &["have recorded a later backup", &gone]);
+    assert_eq!(site.plan("2020-01-02T02:00", json!({})).unwrap().warnings, [""; 0]);
 }
 
 #[test]
@@ -116,10 +130,22 @@ fn a_drill_includes_each_destination() {
     site.save("shared", OTHER, 3, 9);
     let plan = site.plan("latest", json!({ "purpose": "drill" })).accepted();
     assert_eq!(plan["drills"], json!([plan["chosen"]]));
-    says(&plan["warnings"], &["set etcd_backup_identity"]);
+    says(&plan["warnings"], &["set etcd_backup_identity", "/encrypted has no copy of", "at revision 5"]);
     says(&plan["unproved"], &["no copy of a snapshot", "/shared"]);
     let shared = site.save("shared", OWN, 2, 7);
     let plan = site.plan("latest", json!({ "purpose": "drill", "decrypts": true })).accepted();
     let paths: Vec<&Value> = plan["drills"].as_array().unwrap().iter().map(|drill| &drill["path"]).collect();
     assert_eq!((json!(paths), &plan["unproved"]), (json!([own, encrypted, shared]), &json!([])));
+    says(&plan["table"], &[&format!("set etcd_snapshot to a copy: {FIRST}:{shared}")]);
+}
+
+#[test]
+fn without_hosts_the_cluster_before_a_restore_is_named() {
+    let site = Site::new(None);
+    site.save("shared", OWN, 1, 5);
+    site.save("shared", "0000000b-from-0000000a", 2, 1_000_000_007);
+    let last = site.save("shared", "0000000c-from-0000000a", 3, 2_000_000_007);
+    let plan = site.restore().accepted();
+    assert_eq!(plan["chosen"]["path"], last);
+    says(&plan["warnings"], &["-e etcd_snapshot_cluster_id=0000000b"]);
 }
