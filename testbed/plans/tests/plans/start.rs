@@ -96,7 +96,7 @@ fn at_first(mut seen: Value) -> Value {
 
 thread_local! {
     /// A certificate authority for all inventories of a test.
-    static PKI: tempfile::TempDir = {
+    pub(crate) static PKI: tempfile::TempDir = {
         let pki = tempfile::tempdir().unwrap();
         certificates::make(pki.path());
         pki

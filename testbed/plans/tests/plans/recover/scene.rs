@@ -298,7 +298,8 @@ impl Scene {
         if let Some(first) = first {
             observed.insert(self.host(0), first);
         }
-        let mut inventory = run(json!({ "groups": groups, "hosts": variables, "play_hosts": names }))?;
+        let pki = crate::start::PKI.with(|pki| json!(pki.path()));
+        let mut inventory = run(json!({ "groups": groups, "hosts": variables, "play_hosts": names, "pki_dir": pki }))?;
         let request = &self.request;
         let hashes = request["hashes"].as_object().unwrap_or(&hashes);
         let results = hashes.iter().map(|(cluster, hashes)| {
