@@ -7,15 +7,16 @@ use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-/// The checkout whose `target` has this program. Another checkout may have compiled it, in a shared build directory.
+/// The checkout whose `target` has this program, or in which cargo runs this test. Another checkout may have compiled it, in a shared build
+/// directory.
 ///
 /// # Errors
 ///
-/// When the program is elsewhere.
+/// When neither the program nor the current directory is in one.
 pub fn checkout() -> Result<PathBuf> {
-    let program = std::env::current_exe()?;
-    let root = program.ancestors().find(|directory| directory.join("galaxy.yml").is_file());
-    root.map(Path::to_owned).with_context(|| format!("{} is in no checkout", program.display()))
+    let places = [std::env::current_exe()?, std::env::current_dir()?];
+    let root = places.iter().flat_map(|place| place.ancestors()).find(|above| above.join("galaxy.yml").is_file());
+    root.map(Path::to_owned).with_context(|| format!("{} is in no checkout", places[0].display()))
 }
 
 /// The path of the executable from `cargo xtask stage` for this machine.
