@@ -17,10 +17,12 @@ tools: |
   events() { all systemctl show etcd-events --property=MainPID; }
 takeover: [-t, etcd_takeover]
 dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
+log_remedy: chgrp etcd /var/log/etcd.log && chmod g+w /var/log/etcd.log
 series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
 
 steps: >-
-  {{ guest + (pod if layout == 'kubeadm' else owner + (v2 if layout == 'githubixx' else []) + later + (hardening if is_plain else removal)) }}
+  {{ guest + (pod if layout == 'kubeadm' else (log if layout == 'flags-tls' else []) + owner + (v2 if layout == 'githubixx' else [])
+              + upgrade + (growth + hardening if is_plain else described + restore + growth + removal)) }}
 
 guest:
   - name: The inventory of the hosts alone is refused, with the way to adopt them
@@ -81,6 +83,15 @@ pod:
     recap: 0
     says: [the static pod /etc/kubernetes/manifests/etcd.yaml, start the kubelet]
 
+log:
+  - name: A log that only root can write is refused first, with a command that helps
+    playbook: etcd-adopt.yml
+    args: "{{ takeover }}"
+    fails: true
+    recap: 0
+    says: [user etcd cannot write /var/log/etcd.log, "{{ log_remedy }}"]
+    proves: all sh -c '{{ log_remedy }}'
+
 owner:
   - name: A member that does not come back gets its old unit and files again
     prepare: |
@@ -115,7 +126,19 @@ owner:
       all systemctl is-active app
       # That starts the old unit's name, which must not run a second etcd, nor give the data back.
       all systemctl restart app
-      all sh -c 'test "$(stat -c %U /var/lib/etcd/member)" = etcd && ! grep -s chown /etc/systemd/system/etcd-member.service'
+      all sh -c 'test "$(find /var/lib/etcd -name member -printf %u)" = etcd && ! grep -s chown /etc/systemd/system/etcd-member.service'
+
+  - name: An old unit that an earlier release has left is replaced, and no member restarts
+    prepare: |
+      all systemctl show etcd --property=InvocationID >{{ pki }}/started
+      all sh -c 'printf "%s\n" "# The unit from before a takeover by quorum.etcd, until the next run finishes that." "[Service]" \
+        "ExecStart=/usr/local/bin/etcd" "ExecStartPre=+/bin/chown -R -H 0:0 /var/lib/etcd" >/etc/systemd/system/kv.service'
+    playbook: etcd-adopt.yml
+    args: "{{ takeover }}"
+    proves: |
+      all systemctl start kv
+      all sh -c 'test "$(find /var/lib/etcd -name member -printf %u)" = etcd && systemctl stop kv && rm /etc/systemd/system/kv.service'
+      all systemctl show etcd --property=InvocationID | cmp - {{ pki }}/started
 
   - name: Then a run changes nothing
     recap: 0
@@ -133,7 +156,7 @@ v2:
     says: ["chown root:root /opt/etcd && chmod 755 /opt/etcd"]
     proves: all sh -c 'chown root:root /opt/etcd && chmod 755 /opt/etcd'
 
-later:
+upgrade:
   - name: The cluster is upgraded
     prepare: test -d {{ bed_dir }}/releases || {{ root }}/testbed/etcd/archives {{ bed_dir }}/releases
     set:
@@ -146,6 +169,24 @@ later:
     connects: "{{ client }}"
     proves: all systemctl is-active app
 
+described:
+  - name: Another description says that the first one is better, and names no link of the takeover
+    playbook: etcd-adopt.yml
+    args: [-e, "etcd_adopt_inventory={{ bed_dir }}/again.yml"]
+    says: [has this collection's unit already]
+    proves: on etcd-1 test ! -L "$(sed -n 's/^ *etcd_key_file. //p' {{ bed_dir }}/again.yml | head -1)"
+
+restore:
+  - name: It is restored, and the service that requires it goes on
+    prepare: etcdctl etcd-1 snapshot save /root/it.db
+    playbook: etcd-restore.yml
+    args: [-e, "etcd_snapshot={{ addresses[0] }}:/root/it.db", --skip-tags, etcd_pause]
+    proves: |
+      {{ tools }}
+      all systemctl is-active app
+      as_client member list | cut -d, -f1,3 >{{ pki }}/members
+
+growth:
   - name: It grows, with a certificate of its own CA
     prepare: |
       cd {{ bed_dir }}

@@ -16,3 +16,6 @@ bugfixes:
   - "An old unit with another name than ``etcd.service`` could still be started after a takeover, and then took the data from the member. Run
     ``-t etcd_takeover`` again on such clusters, which replaces that unit and restarts nothing."
   - "etcd_recover - a member is no longer removed if it would get no certificate to join again."
+  - "etcd_recover - a member is no longer removed if it would be refused as more open than the others when it joins again."
+  - "A log or a key in etcd's settings that the user etcd cannot use is refused before a takeover, and before a configuration is written."
+  - "etcd_adopt - a description after a takeover names the certificates that the members' links lead to."

@@ -29,6 +29,9 @@ struct Inspected {
 }
 
 const EXTRA: &str = "etcd_config_extra";
+/// A host does not show where its copies came from, or who issues its certificates.
+const MANAGED: &str = "has this collection's unit already, so prefer the inventory that it is run with: this one renews no certificate, \
+                       and what it names in /etc/etcd are the member's copies, not their originals";
 
 /// The members of a cluster, by host.
 type Members<'a> = BTreeMap<&'a str, &'a Instance>;
@@ -180,7 +183,9 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
         });
         let ignored = instance.ignored.iter().map(|name| format!("{name} is left out, because this etcd ignores it"));
         let lost = lost.into_iter().map(|what| format!("not carried over: {what}"));
-        for remark in lost.chain(ignored).chain(obstacles).chain(unknown) {
+        let denied = instance.denied.iter().map(|denied| format!("after a takeover, {denied}"));
+        let managed = instance.managed.then(|| MANAGED.to_owned());
+        for remark in lost.chain(ignored).chain(obstacles).chain(denied).chain(unknown).chain(managed) {
             remarks.entry(remark).or_default().push(host);
         }
     }

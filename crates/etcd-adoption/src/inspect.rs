@@ -8,12 +8,16 @@ use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
 use etcd_config::{file, flags};
 use etcd_facts::{Fact, Holds, Installer, Instance, Listed};
+use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
 use etcd_host::{programs, systemd, unit_file};
 use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+
+/// The values of `log-outputs` that are no files.
+const STREAMS: [&str; 4] = ["default", "stderr", "stdout", "systemd/journal"];
 
 pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
     if std::fs::metadata("/proc/self").is_ok_and(|own| own.uid() != 0) {
@@ -61,6 +65,7 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
         untranslated,
         ignored,
         unfollowed: Vec::new(),
+        denied: Vec::new(),
         members,
         learner: false,
         authentication: Fact::Unknown(String::new()),
@@ -68,6 +73,11 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
     };
     instance.unfollowed = unfollowed(&instance);
     instance.authentication = block_on(Box::pin(ask(&mut instance))).map_err(|failure| failure.msg).into();
+    if instance.managed {
+        name_originals(&mut instance.config);
+    } else if instance.unit.is_some() {
+        instance.denied = named::denied(&instance.config, &User::etcd());
+    }
     Ok(Some(instance))
 }
 
@@ -104,6 +114,19 @@ fn unfollowed(instance: &Instance) -> Vec<PathBuf> {
     found
 }
 
+/// Replaces the links that a takeover has made with the user's files, which an inventory names.
+fn name_originals(config: &mut Object) {
+    for (section, key) in
+        flags::SECTIONS.into_iter().flat_map(|section| [(section, "cert-file"), (section, "key-file")])
+    {
+        let Some(value) = config.get_mut(section).and_then(|section| section.get_mut(key)) else { continue };
+        let link = value.as_str().map(Path::new).filter(|path| path.parent() == Some(Path::new("/etc/etcd")));
+        if let Some(original) = link.and_then(|link| link.read_link().ok()).filter(|original| original.is_absolute()) {
+            *value = original.display().to_string().into();
+        }
+    }
+}
+
 /// Paths may start at the working directory of the process.
 fn make_absolute(config: &mut Object, directory: &Path) {
     for (key, value) in config {
@@ -111,6 +134,12 @@ fn make_absolute(config: &mut Object, directory: &Path) {
             make_absolute(section, directory);
         } else if let Some(path) = value.as_str().filter(|_| key.ends_with("-file") || key == "wal-dir") {
             *value = directory.join(path).display().to_string().into();
+        } else if let Some(outputs) = value.as_array_mut().filter(|_| key == "log-outputs") {
+            for output in outputs {
+                if let Some(path) = output.as_str().filter(|name| !STREAMS.contains(name) && !name.contains("://")) {
+                    *output = directory.join(path).display().to_string().into();
+                }
+            }
         }
     }
 }
@@ -142,4 +171,17 @@ async fn ask(instance: &mut Instance) -> Result<bool, Failure> {
         access::observe_root(&client, &mut instance.access).await;
     }
     Ok(is_on)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn a_log_is_found_from_the_working_directory() {
+        let mut config = Object::from_iter([("log-outputs".to_owned(), json!(["stderr", "kv.log", "/var/log/kv"]))]);
+        make_absolute(&mut config, Path::new("/srv"));
+        assert_eq!(config["log-outputs"], json!(["stderr", "/srv/kv.log", "/var/log/kv"]));
+    }
 }

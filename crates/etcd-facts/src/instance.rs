@@ -39,6 +39,9 @@ pub struct Instance {
     /// Its short-lived certificates whose files the user etcd cannot read, so that a takeover would copy them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfollowed: Vec<PathBuf>,
+    /// The files in its settings that the user etcd could not use after a takeover.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub denied: Vec<crate::Denied>,
     /// The members of its cluster.
     pub members: Vec<Listed>,
     /// Whether it is a learner.

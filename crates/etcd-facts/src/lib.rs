@@ -66,7 +66,7 @@ pub use logins::Logins;
 pub use lookup::Lookup;
 pub use monitoring::Monitored;
 pub use opening::Opening;
-pub use paths::{ForeignFile, Found, Obstruction, Part, Paths};
+pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};

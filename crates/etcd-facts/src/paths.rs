@@ -92,3 +92,25 @@ pub struct Obstruction {
     /// The path that leads through it.
     pub to: PathBuf,
 }
+
+/// A file that a configuration names, and that etcd's user cannot use.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Denied {
+    /// Its path.
+    pub path: PathBuf,
+    /// Whether etcd writes it.
+    pub writes: bool,
+    /// The command that allows it.
+    pub remedy: String,
+}
+
+impl Display for Denied {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        let (verb, path) = (if self.writes { "write" } else { "read" }, self.path.display());
+        write!(
+            formatter,
+            "user etcd cannot {verb} {path}, so etcd would not start: allow it on the host: {}",
+            self.remedy
+        )
+    }
+}

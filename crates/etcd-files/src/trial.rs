@@ -10,6 +10,7 @@ use crate::values::{text, urls};
 use ansible_protocol::{ErrorKind, Failure, Object};
 use etcd_advice::Playbook;
 use etcd_config::file;
+use etcd_host::access::{User, named};
 use etcd_host::beside::{self, Beside};
 use etcd_host::programs;
 use nix::unistd::Uid;
@@ -63,9 +64,12 @@ const OMITTED: &[&str] = &[
 /// Kind `invalid_option` if etcd does not start with it, with etcd's message.
 pub(crate) fn run(config: &Object, changed: &[String], binary: &str) -> Result<Option<String>, Failure> {
     let data = text(config, "data-dir").map(|data| Path::new(data).join("member"));
-    let Some(data) = data.and_then(|data| data.metadata().ok()) else { return Ok(None) };
+    let owner = data.and_then(|data| data.metadata().ok()).map(|data| (data.uid(), data.gid()));
+    if !changed.is_empty() || owner.is_none() {
+        check_named_files(config, owner)?;
+    }
+    let Some(owner) = owner else { return Ok(None) };
     let Some(etcd) = programs::etcd(binary).filter(|_| !changed.is_empty()) else { return Ok(None) };
-    let owner = (data.uid(), data.gid());
     let problem = match unusable(config) {
         Some(problem) => Some(problem),
         None => match cause(config, changed, &etcd, owner) {
@@ -84,6 +88,20 @@ pub(crate) fn run(config: &Object, changed: &[String], binary: &str) -> Result<O
         changed.join(", ")
     );
     Err(Failure::new(ErrorKind::InvalidOption, msg).with("problems", [problem]))
+}
+
+/// Refuses files that the owner of the data, or without any the user etcd, cannot use. The test has its own logs.
+fn check_named_files(config: &Object, owner: Option<(u32, u32)>) -> Result<(), Failure> {
+    if named::files(config).is_empty() {
+        return Ok(());
+    }
+    let user = owner.map_or_else(User::etcd, User::of).in_unit();
+    let problems: Vec<String> = named::denied(config, &user).iter().map(ToString::to_string).collect();
+    if problems.is_empty() {
+        return Ok(());
+    }
+    let msg = format!("nothing was written: {}", problems.join("; "));
+    Err(Failure::new(ErrorKind::InvalidOption, msg).with("problems", problems))
 }
 
 /// Why etcd does not start with the configuration. Ignores errors that only existing certificates cause, because a

@@ -1,22 +1,24 @@
 //! Checks the directories on the way to a path: etcd's user has to pass those to its files, and only root may change those to a program
 //! that root runs.
 
-use crate::programs::{self, quoted};
+use crate::programs::quoted;
 use crate::release::{CURRENT, PROGRAMS, Releases};
-use crate::{files, mark, systemd, unit_file};
+use crate::{files, mark};
 use etcd_advice::{Refusal, refusal};
 use etcd_config::version::Version;
 use etcd_facts::{Obstruction, Part, Paths};
 use std::collections::BTreeSet;
-use std::fs::{File, Metadata};
+use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt;
-use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
 
-/// The user of the member's unit.
-const USER: &str = "etcd";
-/// Stands for that user until it exists.
-const NOBODY: u32 = 65534;
+/// The files of the user that a configuration names.
+pub mod named;
+/// What a user may do with a file.
+mod user;
+
+use user::NAME as USER;
+pub use user::{NOBODY, User};
 
 /// Observes the paths of a member, and those of the collection's own files.
 #[must_use]
@@ -27,8 +29,9 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>, etcd: Option<&Path>) -> 
     let own: Vec<PathBuf> = [data_dir].into_iter().chain(apart).filter_map(|path| path.canonicalize().ok()).collect();
     let check = releases.bin_dir.join("quorum-etcd");
     let needed = [data_dir, &check].into_iter().chain(apart).chain(etcd);
-    let needed = needed.flat_map(closed).filter(|closed| !own.contains(&closed.path));
-    let unpacked = closed(&releases.directory.join(CURRENT));
+    let user = User::etcd().in_unit();
+    let needed = needed.flat_map(|path| closed(path, &user)).filter(|closed| !own.contains(&closed.path));
+    let unpacked = closed(&releases.directory.join(CURRENT), &user);
     Paths {
         foreign: mark::all_foreign(),
         closed: of(Part::Unit, needed).chain(of(Part::Release, unpacked)).collect(),
@@ -51,33 +54,10 @@ fn obstruction((path, metadata): (PathBuf, Metadata), to: &Path) -> Obstruction 
     Obstruction { path, uid: metadata.uid(), mode: metadata.mode() & 0o7777, to: to.to_owned() }
 }
 
-/// The directories on the way that etcd's user cannot enter.
-fn closed(to: &Path) -> Vec<Obstruction> {
+/// The directories on the way that the user cannot enter. If that cannot be tried, a directory counts as open.
+fn closed(to: &Path, user: &User) -> Vec<Obstruction> {
     let doubtful = way(to).filter(|(_, metadata)| metadata.is_dir() && metadata.mode() & 0o111 != 0o111);
-    doubtful.filter(|(path, _)| !can_enter(path)).map(|found| obstruction(found, to)).collect()
-}
-
-/// Asks the kernel, because an ACL may allow more than the mode shows. If that fails, as without root, the directory counts as open.
-fn can_enter(directory: &Path) -> bool {
-    let (uid, groups) = match files::resolve_owner(USER, USER) {
-        Ok((uid, gid)) => (uid, [gid].into_iter().chain(further_groups()).collect()),
-        Err(_) => (NOBODY, vec![NOBODY]),
-    };
-    groups.into_iter().any(|gid| {
-        // As an open file, so that the directories above it do not count.
-        let status = File::open(directory).and_then(|open| {
-            programs::command("test").args(["-x", "/proc/self/fd/0"]).stdin(open).uid(uid).gid(gid).status()
-        });
-        !status.is_ok_and(|status| status.code() == Some(1))
-    })
-}
-
-/// The groups that the user has on the host, or gets from a drop-in.
-fn further_groups() -> Vec<u32> {
-    let listed = programs::command("id").args(["-G", USER]).output().map(|output| output.stdout).unwrap_or_default();
-    let of_unit = systemd::systemctl(&["show", unit_file::NAME, "--property=SupplementaryGroups", "--value"]);
-    let names = format!("{} {}", String::from_utf8_lossy(&listed), of_unit.unwrap_or_default());
-    names.split_whitespace().filter_map(|name| Some(files::resolve_owner("0", name).ok()?.1)).collect()
+    doubtful.filter(|(path, _)| user.can_enter(path) == Some(false)).map(|found| obstruction(found, to)).collect()
 }
 
 /// What another user than root and the current one can change of a program, and of the directories on the way.

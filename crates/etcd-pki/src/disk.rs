@@ -80,7 +80,7 @@ impl Files {
         }
         let name = Group::from_gid(group.into()).ok().flatten().map(|group| group.name);
         let named = name.and_then(|name| files::resolve_owner(&name, &name).ok());
-        Some((named.map_or(linked::NOBODY, |(user, _)| user), group))
+        Some((named.map_or(etcd_host::access::NOBODY, |(user, _)| user), group))
     }
 
     /// All files with their desired modes.

@@ -4,15 +4,12 @@
 use crate::certificate::Certificate;
 use crate::disk::{self, Files};
 use ansible_protocol::{Diff, Failure};
-use etcd_host::files::resolve_owner;
-use etcd_host::{programs, release, unit_file};
-use std::os::unix::process::CommandExt;
+use etcd_host::access::User;
+use etcd_host::{release, unit_file};
 use std::path::{Path, PathBuf};
 
 /// A certificate that is valid for less than these days is probably renewed by a program.
 const SHORT_LIFE: i64 = 3 * 365;
-/// Stands for a user that does not exist.
-pub(crate) const NOBODY: u32 = 65_534;
 /// The member's unit, and the one that it runs with.
 const UNITS: [&str; 2] = [unit_file::PATH, "/run/etcd/etcd.service"];
 /// The directives of its sandbox that hide directories. The unit leaves them out only for links that exist when it is written.
@@ -79,17 +76,9 @@ fn hides(unit: &str, path: &Path) -> bool {
     unit.starts_with(unit_file::HEADER) && hidden.any(|hidden| path.starts_with(hidden) || resolved.starts_with(hidden))
 }
 
-/// Whether this user can read a file with any of its groups. A process tries it, so that all directories and access lists count.
-pub(crate) fn can_read((user, group): (u32, u32), path: &Path) -> bool {
-    let reads_with = |group: u32| {
-        programs::command("test").arg("-r").arg(path).uid(user).gid(group).status().is_ok_and(|status| status.success())
-    };
-    reads_with(group) || groups(user).into_iter().any(reads_with)
-}
-
-fn groups(user: u32) -> Vec<u32> {
-    let output = programs::command("id").args(["-G", &user.to_string()]).output().map(|output| output.stdout);
-    String::from_utf8_lossy(&output.unwrap_or_default()).split_whitespace().filter_map(|id| id.parse().ok()).collect()
+/// Whether this user is known to be able to read a file.
+pub(crate) fn can_read(reader: (u32, u32), path: &Path) -> bool {
+    User::of(reader).can_read(path) == Some(true)
 }
 
 pub(crate) fn is_short_lived(certificate: &Certificate) -> bool {
@@ -100,14 +89,13 @@ pub(crate) fn is_short_lived(certificate: &Certificate) -> bool {
 #[must_use]
 pub fn misses_renewals(certificate: &Path, key: &Path) -> bool {
     let chain = disk::read(certificate).present().and_then(|text| Certificate::all_from_pem(text).ok());
-    // A user that is yet to be created can read what nobody can.
-    let owner = resolve_owner("etcd", "etcd").unwrap_or((NOBODY, NOBODY));
+    let user = User::etcd();
     // The member's own files get the right owner.
     let is_read = |path: &Path| {
         ["server.crt", "server.key", "peer.crt", "peer.key"]
             .iter()
             .any(|name| path == Path::new("/etc/etcd").join(name))
-            || can_read(owner, path)
+            || user.can_read(path) == Some(true)
     };
     chain.is_some_and(|chain| chain.first().is_some_and(is_short_lived)) && !(is_read(certificate) && is_read(key))
 }

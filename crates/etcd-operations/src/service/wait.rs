@@ -1,6 +1,6 @@
 //! Waits until the member serves, or explains why it does not.
 
-use crate::service::{Params, own_id, start};
+use crate::service::{Params, State, own_id, start};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, ClusterView, Health};
@@ -192,7 +192,7 @@ fn too_late(params: &Params, unit: &Unit, trouble: Failure) -> Failure {
         );
         return tried(ErrorKind::Timeout, msg, false, true);
     }
-    let cause = format!("{}{}", trouble.msg, cause_in_log(&lines, &params.host));
+    let cause = format!("{}{}", trouble.msg, cause_in_log(&lines, &params.host, params.state));
     let msg = format!("{name} is {state} but the member does not serve in time: {cause}");
     let kind = if trouble.kind == ErrorKind::Unreachable { ErrorKind::Timeout } else { trouble.kind };
     tried(kind, msg, startup::is_damaged(&lines), false)
@@ -201,7 +201,7 @@ fn too_late(params: &Params, unit: &Unit, trouble: Failure) -> Failure {
 fn failed(params: &Params, unit: &Unit) -> Failure {
     let (name, state) = (&params.name, &unit.active_state);
     let lines = systemd::journal_of_run(name, &unit.invocation_id, LINES);
-    let cause = cause_in_log(&lines, &params.host);
+    let cause = cause_in_log(&lines, &params.host, params.state);
     let msg = format!("{name} does not stay up (systemd: {state}){cause}; see journalctl -u {name}");
     tried(ErrorKind::Io, msg, startup::is_damaged(&lines), false)
 }
@@ -212,8 +212,10 @@ fn tried(kind: ErrorKind, msg: String, damaged: bool, loading: bool) -> Failure 
 }
 
 /// The cause according to the unit's log: an explanation of a known problem, otherwise the most severe message.
-fn cause_in_log(lines: &[String], host: &str) -> String {
-    let known = startup::explain(lines, host).map(|reason| format!("; {reason}"));
+fn cause_in_log(lines: &[String], host: &str, state: State) -> String {
+    // An explanation advises runs for a member with the collection's unit, and a failed takeover puts the old one back.
+    let is_takeover = matches!(state, State::TakenOver | State::TakeoverSettled);
+    let known = startup::explain(lines, host).filter(|_| !is_takeover).map(|reason| format!("; {reason}"));
     let quoted = || startup::complaint(lines).map(|said| format!("; its log says: {said}"));
     known.or_else(quoted).unwrap_or_default()
 }
@@ -233,7 +235,17 @@ mod tests {
     #[test_case(&[], ""; "no journal")]
     fn known_problems_are_explained_and_others_quoted(lines: &[&str], wanted: &str) {
         let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
-        let cause = cause_in_log(&lines, "10.0.0.1");
+        let cause = cause_in_log(&lines, "10.0.0.1", State::Started);
         assert!(cause.starts_with(wanted) && cause.is_empty() == wanted.is_empty(), "{cause}");
+    }
+
+    #[test]
+    fn a_takeover_advises_no_run_that_is_refused_before_it() {
+        let lines = [r#"{"level":"fatal","msg":"no start","error":"open /k: permission denied"}"#.to_owned()];
+        assert!(cause_in_log(&lines, "10.0.0.1", State::Started).contains("-t etcd_dir"));
+        assert_eq!(
+            cause_in_log(&lines, "10.0.0.1", State::TakenOver),
+            "; its log says: no start: open /k: permission denied"
+        );
     }
 }

@@ -7,6 +7,7 @@ use etcd_cluster::membership::address::same_url;
 use etcd_config::version::{KNOWN, Version};
 use etcd_config::{catalogue, file, flags};
 use etcd_facts::{CertMethod, Cluster, Force, Instance};
+use etcd_host::access::named;
 use std::collections::BTreeMap;
 
 /// Refuses an inventory that does not describe these members. Hosts with the same difference share a message.
@@ -25,6 +26,13 @@ pub(super) fn problems(
         for difference in identity.into_iter().map(|text| (false, text)).chain(settings.map(|text| (true, text))) {
             found.entry(difference).or_default().push(&member.host);
         }
+        let named = named::files(&desired.configuration.config);
+        let denied = instance.denied.iter().filter(|denied| named.iter().any(|(path, _)| *path == denied.path));
+        problems.extend(
+            denied.map(
+                |denied| refusal!(TakeoverImpossible, member.host; "after a takeover of {}, {denied}", member.host),
+            ),
+        );
         let error = seen
             .certificate_request
             .as_ref()

@@ -149,6 +149,19 @@ fn a_takeover_ends_no_renewals_unasked() {
 }
 
 #[test]
+fn a_log_that_etcd_could_not_write_stops_the_takeover_while_the_inventory_has_it() {
+    let instances = instances(|instance| {
+        instance["config"]["log-outputs"] = json!(["/var/log/kv.log"]);
+        instance["denied"] =
+            json!([{ "path": "/var/log/kv.log", "writes": true, "remedy": "chgrp etcd /var/log/kv.log" }]);
+    });
+    let run = described(&instances).force("settings");
+    let refused = run.take_over(&instances);
+    refused.refused(&[Code::TakeoverImpossible; 3], &["cannot write /var/log/kv.log", "chgrp etcd /var/log/kv.log"]);
+    described(&self::instances(|_| ())).force("settings").take_over(&instances).accepted();
+}
+
+#[test]
 fn only_a_takeover_changes_them() {
     let run = described(&instances(|_| ()));
     run.converge().refused(&[Code::NotTakenOver], &["./etcd-adopt.yml -l etcd -t etcd_takeover"]);
