@@ -39,6 +39,8 @@ mod monitoring;
 mod moved;
 /// The facts of hosts and clusters.
 mod observed;
+/// What new members would allow.
+mod openings;
 /// The member that a host is, or was.
 mod own;
 /// The parameters of each state.

@@ -7,7 +7,7 @@ use super::{Delegation, Recovery};
 use crate::hosts::paths;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
-use crate::{releases, room};
+use crate::{openings, releases, room};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Force, Member, Part};
 
@@ -71,9 +71,10 @@ impl ClusterRecovery<'_> {
 
     fn needs<'b>(&'b self, live: &'b Live, left: &mut Vec<Refusal>) -> Needs<'b> {
         let mut needs = Needs::default();
-        for member in &self.cluster.members {
-            let need = self.need(live, member);
-            if let Some(sentence) = self.could_not_join(live, member, &need) {
+        let all: Vec<_> = self.cluster.members.iter().map(|member| (member, self.need(live, member))).collect();
+        let staying: Vec<&Member> = all.iter().filter(|(_, need)| !joins(need)).map(|(member, _)| *member).collect();
+        for (member, need) in all {
+            if let Some(sentence) = joins(&need).then(|| self.could_not_join(live, member, &staying)).flatten() {
                 left.push(sentence);
                 continue;
             }
@@ -93,10 +94,10 @@ impl ClusterRecovery<'_> {
     }
 
     /// Refuses to remove a member that could not join again: its host has or gets another series of etcd, has no room for a new database
-    /// beside the old one, would get no certificate, or has files of others where a member needs its own.
-    fn could_not_join(&self, live: &Live, member: &Member, need: &Need<'_>) -> Option<Refusal> {
-        let joins = matches!(need, Need::Replace(..) | Need::Join(_) | Need::ClearAndJoin(_));
-        let seen = self.seen(member).filter(|_| joins)?;
+    /// beside the old one, would get no certificate, has files of others where a member needs its own, or would be more open than those
+    /// that stay.
+    fn could_not_join(&self, live: &Live, member: &Member, staying: &[&Member]) -> Option<Refusal> {
+        let seen = self.seen(member)?;
         let no_space = || {
             // A learner has its database already.
             let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
@@ -108,6 +109,7 @@ impl ClusterRecovery<'_> {
             .or_else(no_space)
             .or_else(|| without_certificate(member, seen))
             .or_else(|| paths::unwritable(member, seen, &parts).into_iter().find(|_| is_protected))
+            .or_else(|| openings::wider(&self.cluster.name, &[member], staying, &self.seen).filter(|_| !seen.serving))
     }
 
     fn start(&self, start: &[(&Member, String)], recovery: &mut Recovery) {
@@ -196,6 +198,10 @@ impl ClusterRecovery<'_> {
         recovery.disks.insert(name.clone(), room::spaces(self.cluster, &self.seen, live));
         recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
     }
+}
+
+fn joins(need: &Need<'_>) -> bool {
+    matches!(need, Need::Replace(..) | Need::Join(_) | Need::ClearAndJoin(_))
 }
 
 /// Why a member that joins again would get no certificate.

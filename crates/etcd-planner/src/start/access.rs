@@ -2,9 +2,10 @@
 //! require of each other.
 
 use super::{ClusterStart, Scope};
+use crate::openings;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Fact, Force, Member, Opening, Usage};
+use etcd_facts::{DataState, Fact, Force, Member, Usage};
 
 impl ClusterStart<'_> {
     /// Whether the run enables authentication on a cluster that serves.
@@ -47,38 +48,15 @@ impl ClusterStart<'_> {
         })
     }
 
-    /// Refuses new members that would allow what none of the others does. Each serves all keys.
+    /// Refuses new members that would allow what none of the others does. One outside of the run keeps its present configuration.
     pub(super) fn joins_more_open(&self) -> Option<Refusal> {
-        let (new, old): (Vec<&Member>, Vec<&Member>) = self.cluster.members.iter().partition(|member| {
+        let (mut new, old): (Vec<&Member>, Vec<&Member>) = self.cluster.members.iter().partition(|member| {
             self.seen
                 .get(member.host.as_str())
                 .is_some_and(|seen| seen.data.state == DataState::Absent && seen.note.is_none())
         });
-        let model = &old.first()?.host;
-        let mut causes = Vec::new();
-        let mut advice = format!("give it the settings of {model} in etcd_config_extra, with its own address");
-        for member in new.into_iter().filter(|member| member.joins && !member.is_forced(Force::Weaken)) {
-            let mut more = member.security.openings.clone();
-            more.retain(|opening| !old.iter().any(|other| self.allows(other, *opening)));
-            let widest = more.iter().filter(|opening| opening.part_of().is_none_or(|wider| !more.contains(&wider)));
-            let effects: Vec<&str> = widest.map(|opening| opening.effect()).collect();
-            if !effects.is_empty() {
-                causes.push(format!("{} would {}", member.host, effects.join(", and ")));
-            }
-            if member.security.plain_clients && more.contains(&Opening::PlainClients) && !advice.starts_with("remove") {
-                advice = format!("remove etcd_plain_clients from the inventory, and {advice}");
-            }
-        }
-        let name = &self.cluster.name;
-        (!causes.is_empty()).then(|| {
-            refusal!(Weakens, name, force = Force::Weaken; "a new member would be more open than the other members of cluster {name}, because {}: {advice}; to let it join as it is: {force}", causes.join("; "))
-        })
-    }
-
-    /// Whether a member has an opening after this run. One outside of the run keeps its present configuration.
-    fn allows(&self, member: &Member, opening: Opening) -> bool {
-        let observed = self.others.get(member.host.as_str()).and_then(|other| other.configured()?.openings.as_ref());
-        member.security.openings.contains(&opening) && observed.is_none_or(|openings| openings.contains(&opening))
+        new.retain(|member| member.joins);
+        openings::wider(&self.cluster.name, &new, &old, &self.others)
     }
 
     /// Refuses certificates without the name that running members require of each other.

@@ -57,6 +57,13 @@ fn a_member_that_could_not_join_again_is_not_removed() {
     run.set(json!({ "etcd_pki_dir": run.path("empty") }))
         .recover()
         .refused(&[Code::CaMissing], &["could not join again"]);
+    let open = run.set(json!({ "etcd_plain_clients": true })).edit(|_, facts| {
+        if let Some(configured) = facts["host"]["configured"].get_mut("known").filter(|known| known.is_object()) {
+            configured["openings"] = json!([]);
+        }
+    });
+    open.recover().refused(&[Code::Weakens], &["a new member would be more open", "-e etcd_force=weaken"]);
+    assert_ne!(open.force("weaken").recover().accepted()["recovery"]["leaving"], json!([]));
 }
 
 #[test]
