@@ -1,7 +1,7 @@
 //! Copies to a directory, which usually is a mounted one of another host.
 
-use crate::stored;
 use crate::taken::Taken;
+use crate::{expiry, stored};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_host::mounts::is_mount_point;
 use etcd_snapshots::disk;
@@ -36,7 +36,12 @@ pub(crate) fn copy(
         check_mounted(dir)?;
     }
     sweep(dir);
-    disk::check_room(dir, taken.size, "the copy", ", or copy elsewhere; the snapshot itself is kept")?;
+    let check_room =
+        || disk::check_room(dir, taken.size, "the copy", ", or copy elsewhere; the snapshot itself is kept");
+    if check_room().is_err() {
+        expiry::make_room(dir, taken.retention, |name| taken.predecessor(name), warnings);
+        check_room()?;
+    }
     let failed = |error: io::Error| Failure::io(format_args!("copy to {name}"), error);
     let part = Part::create(dir, taken.name).map_err(failed)?;
     transfer(taken.path, part.file()).and_then(|()| part.complete(0o600)).map_err(failed)?;
@@ -48,7 +53,7 @@ pub(crate) fn copy(
     }
     let path = dir.join(taken.name);
     part.replace(&path).map_err(failed)?;
-    stored::rotate(dir, taken, warnings);
+    expiry::rotate(dir, taken, warnings);
     Ok(path.display().to_string())
 }
 

@@ -55,8 +55,8 @@ pub(crate) fn drill(config: &Config) -> Result<String, Failure> {
     Ok(said)
 }
 
-/// Runs a drill with any snapshot on this host, which messages call `origin`. It does not count for the status of scheduled drills,
-/// but for that of the destination that it is from.
+/// Runs a drill with any snapshot on this host, which messages call `origin`. It is recorded apart from the scheduled drills,
+/// whose alerts it must not silence.
 ///
 /// # Errors
 ///
@@ -65,7 +65,7 @@ pub fn drill_file(config: &Config, path: &Path, origin: &str) -> Result<(String,
     stored::verify(path)?;
     let drilled =
         restore_and_compare(config, path, None).map(|drilled| Drill { path: origin.to_owned(), ..drilled })?;
-    known::write_copy(config, &drilled)?;
+    known::write_chosen(config, &drilled)?;
     Ok((summary(&drilled), drilled))
 }
 

@@ -32,6 +32,8 @@ mod desired;
 mod destinations;
 /// The restore drill.
 mod drill;
+/// Deletes expired snapshots.
+mod expiry;
 /// The keys through which the members agree.
 mod keys;
 /// Copies to another host.

@@ -98,7 +98,16 @@ pub(crate) fn and_then(said: Result<String, Failure>, written: Result<(), Failur
 ///
 /// Kind `io`, with the file.
 pub(crate) fn put_status<T: Serialize>(files: &Files, status: &Status<T>) -> Result<(), Failure> {
-    files.status.as_ref().map_or(Ok(()), |path| put(path, &format!("{:#}\n", to_value(status))))
+    files.status.as_ref().map_or(Ok(()), |path| put_json(path, status))
+}
+
+/// Writes a record.
+///
+/// # Errors
+///
+/// Kind `io`, with the file.
+pub(crate) fn put_json(path: &Path, record: &impl Serialize) -> Result<(), Failure> {
+    put(path, &format!("{:#}\n", to_value(record)))
 }
 
 /// Writes the metrics file, if there is one.

@@ -1,7 +1,6 @@
 //! The snapshots in the directory.
 
 use crate::config::Config;
-use crate::taken::Taken;
 use crate::{FOUND, status, to_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
@@ -9,7 +8,7 @@ use etcd_facts::backup::{self, Listing, Other};
 use etcd_history::{Histories, Lineage, Saved};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::settings;
-use etcd_host::files::{existing, remove};
+use etcd_host::files::existing;
 use etcd_host::snapshot::{self, Snapshot};
 use etcd_snapshots::origin;
 use jiff::Timestamp;
@@ -32,21 +31,6 @@ pub(crate) fn verify(path: &Path) -> Result<Snapshot, Failure> {
 pub(crate) fn evict(path: &Path) {
     if let Ok(file) = File::open(path) {
         let _ = posix_fadvise(&file, 0, 0, PosixFadviseAdvice::POSIX_FADV_DONTNEED);
-    }
-}
-
-/// Deletes expired snapshots in a directory that contains this verified one. Errors become warnings.
-pub(crate) fn rotate(dir: &Path, taken: &Taken<'_>, warnings: &mut Vec<String>) {
-    let listed =
-        std::fs::read_dir(dir).map_err(|error| warnings.push(format!("cannot list {}: {error}", dir.display())));
-    let files =
-        listed.into_iter().flatten().flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
-    let names: Vec<String> = files.filter_map(|entry| entry.file_name().into_string().ok()).collect();
-    for old in taken.expired(names.iter().map(String::as_str), warnings) {
-        let path = dir.join(old);
-        if let Err(error) = existing(remove(&path)) {
-            warnings.push(format!("cannot delete the old snapshot {}: {error}", path.display()));
-        }
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::cluster::Mine;
 use crate::config::Config;
 use crate::taken::{DAMAGED, Taken};
-use crate::{destinations, keys, stored};
+use crate::{destinations, expiry, keys, stored};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::{block_on, hex};
@@ -44,7 +44,12 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     for name in SAME {
         options[*name] = config.value(name);
     }
-    let mut outcome = etcd_snapshots::with_options(options.as_object().cloned().unwrap_or_default())?;
+    let save = || etcd_snapshots::with_options(options.as_object().cloned().unwrap_or_default());
+    let mut outcome = save().or_else(|failure| {
+        let is_freed = failure.kind == ErrorKind::Io
+            && expiry::make_room(&config.dir, config.retention, |name| series.entry(name), &mut warnings);
+        if is_freed { save() } else { Err(failure) }
+    })?;
     let snapshot = outcome.values.shift_remove("snapshot").unwrap_or_default();
     let path = PathBuf::from(snapshot["path"].as_str().unwrap_or_default());
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
@@ -60,7 +65,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     };
     warnings.append(&mut outcome.warnings);
     // Not earlier: if the new one is damaged, the old ones are needed.
-    stored::rotate(&config.dir, &taken, &mut warnings);
+    expiry::rotate(&config.dir, &taken, &mut warnings);
     let taken_at = snapshot["taken_at"].as_str().unwrap_or_default().to_owned();
     let copies = destinations::copy_to_all(config, &taken, &taken_at, &mut warnings)?;
     Ok(Backup {

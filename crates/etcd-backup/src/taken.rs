@@ -30,7 +30,7 @@ impl Taken<'_> {
     /// Those of these files to delete, once this one is among them. Where nothing is packed, packed files are the user's. Warns of
     /// those that another cluster with the same ID has saved.
     pub(crate) fn expired<'a>(&self, names: impl Iterator<Item = &'a str>, warnings: &mut Vec<String>) -> Vec<String> {
-        let entries = self.entries(names);
+        let entries: Vec<Entry> = names.filter_map(|name| self.entry(name)).collect();
         warnings.extend(Retention::of_twins(&entries, self.name).last().map(|last| {
             format!(
                 "{} has this cluster's ID, and a revision that this cluster has not had at that time, so a clock was wrong, or another \
@@ -41,8 +41,13 @@ impl Taken<'_> {
         self.retention.expired(&entries, self.name, clock::now())
     }
 
-    fn entries<'a>(&self, names: impl Iterator<Item = &'a str>) -> Vec<Entry> {
-        let entry = if self.is_packed() { Series::packed_entry } else { Series::entry };
-        names.filter_map(|name| entry(self.series, name)).collect()
+    /// The file, if it may be an earlier one of this cluster. A higher revision is from another cluster with the same ID.
+    pub(crate) fn predecessor(&self, name: &str) -> Option<Entry> {
+        let own = self.entry(self.name)?;
+        self.entry(name).filter(|other| other.revision <= own.revision)
+    }
+
+    fn entry(&self, name: &str) -> Option<Entry> {
+        if self.is_packed() { self.series.packed_entry(name) } else { self.series.entry(name) }
     }
 }

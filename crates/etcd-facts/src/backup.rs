@@ -4,9 +4,12 @@
 //! Times are strings in UTC, such as `2026-01-02T03:04:05Z`, so they sort chronologically.
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// The file beside the status files that says when a copy from each destination last passed a drill on the host.
 pub const DRILLED_COPIES: &str = "drilled-copies.json";
+/// The file beside it with the last [`Drill`] of a snapshot that a run has chosen.
+pub const CHOSEN_DRILL: &str = "chosen-drill.json";
 
 /// The result of the last run on a host, as stored in its status file.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
@@ -55,6 +58,9 @@ pub struct Copied {
 pub struct Index {
     /// The snapshots.
     pub snapshots: Vec<Indexed>,
+    /// The newest backup of each cluster ID under each other name, because a cluster may have been renamed.
+    #[serde(default)]
+    pub other_names: BTreeMap<String, Vec<Indexed>>,
     /// Why places could not be listed.
     pub problems: Vec<String>,
     /// The destinations that were tried.

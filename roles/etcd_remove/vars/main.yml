@@ -26,6 +26,7 @@ _etcd_remove_files:
   - {path: /usr/local/bin/quorum-etcd, state: absent}
   - {path: /var/lib/etcd-backup/status.json, state: absent}
   - {path: /var/lib/etcd-backup/drill.json, state: absent}
+  - {path: /var/lib/etcd-backup/chosen-drill.json, state: absent}
   - {path: /var/lib/etcd-backup/drilled-copies.json, state: absent}
   - {path: "{{ _etcd_parsed_backup_metrics_dir or '/var/lib/etcd-backup' }}/etcd_backup.prom", state: absent}
   - {path: "{{ _etcd_parsed_backup_metrics_dir or '/var/lib/etcd-backup' }}/etcd_drill.prom", state: absent}

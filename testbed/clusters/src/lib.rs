@@ -27,6 +27,8 @@ mod ports;
 mod process;
 /// Object stores.
 mod store;
+/// Small file systems.
+mod tmpfs;
 /// The versions, and the paths of their executables.
 mod version;
 /// Writes to a cluster during a change.
@@ -38,6 +40,7 @@ pub use needs::{program, require_root};
 pub use pki::{CertFiles, Leaf, Pki};
 pub use ports::free_port;
 pub use store::Store;
+pub use tmpfs::Tmpfs;
 pub use version::Version;
 
 use std::time::{Duration, Instant};

@@ -4,9 +4,8 @@ use crate::config::Config;
 use crate::reports::Reports;
 use crate::status::{self, labels, seconds};
 use ansible_protocol::{Failure, clock};
-use etcd_facts::backup::{DRILLED_COPIES, Drill, Status};
+use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_host::exposition::exposition;
-use etcd_host::files::write_atomic;
 use jiff::Timestamp;
 use std::collections::BTreeMap;
 
@@ -32,23 +31,24 @@ pub(super) fn write(
     status::put_metrics(&reports.drill, &metrics(&status))
 }
 
-/// Records a successful drill, if its snapshot came from a destination.
+/// Records the successful drill of a chosen snapshot, also for the destination that it came from.
 ///
 /// # Errors
 ///
 /// Kind `io`, with the file.
-pub(super) fn write_copy(config: &Config, drilled: &Drill) -> Result<(), Failure> {
+pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failure> {
+    let Some(status) = &config.reports.drill.status else { return Ok(()) };
+    status::put_json(&status.with_file_name(CHOSEN_DRILL), drilled)?;
     // A copy on a mount is named with the host that has read it.
     let mounted = drilled.path.split_once(":/").map(|(_, path)| format!("/{path}")).unwrap_or_default();
     let places = || config.copy_to.iter().map(|destination| &destination.place);
     let place = places().find(|place| place.has(&drilled.path)).or_else(|| places().find(|place| place.has(&mounted)));
-    let (Some(place), Some(status)) = (place, &config.reports.drill.status) else { return Ok(()) };
+    let Some(place) = place else { return Ok(()) };
     let path = status.with_file_name(DRILLED_COPIES);
     let mut times: BTreeMap<String, String> =
         serde_json::from_slice(&std::fs::read(&path).unwrap_or_default()).unwrap_or_default();
     times.insert(place.to_string(), drilled.finished_at.clone());
-    let written = write_atomic(&path, format!("{:#}\n", crate::to_value(&times)).as_bytes(), None, 0o644);
-    written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
+    status::put_json(&path, &times)
 }
 
 /// Reports a drill that could not start as a failed one.

@@ -1,12 +1,11 @@
 //! Copies of snapshots, to directories and to other hosts.
 
 use super::{Done, Site, snapshots};
-use etcd_testbed::{Options, Version};
+use etcd_testbed::{Options, Tmpfs, Version};
 use serde_json::json;
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use std::process::Command;
 
 #[test]
 fn copies_need_a_mounted_directory() {
@@ -21,8 +20,7 @@ fn copies_need_a_mounted_directory() {
     assert!(snapshots(&plain).is_empty());
     // A backup needs all its copies, so the next run takes it again.
     fs::create_dir(&mounted).unwrap();
-    let mount = Command::new("mount").args(["-t", "tmpfs", "-o", "size=64m", "tmpfs"]).arg(&mounted).status().unwrap();
-    assert!(mount.success(), "these tests mount, and so need root");
+    let tmpfs = Tmpfs::mount(&mounted, "64m");
     config(json!([{ "path": plain, "anywhere": true }, mounted]));
     fs::write(mounted.join(".etcd-main-1.db.quorum-1-0.part"), "left by a run that was killed").unwrap();
     for _ in 0..4 {
@@ -33,7 +31,7 @@ fn copies_need_a_mounted_directory() {
         |dir: &Path| -> Vec<_> { snapshots(dir).iter().map(|path| path.file_name().unwrap().to_owned()).collect() };
     let found = (names(&site.dir(0)), names(&plain), names(&mounted));
     let files = fs::read_dir(&mounted).unwrap().count();
-    assert!(Command::new("umount").arg(&mounted).status().unwrap().success());
+    drop(tmpfs);
     assert_eq!((found.0.len(), files), (2, 2));
     assert_eq!((&found.0, &found.0), (&found.1, &found.2));
     // It is missed at once.
@@ -154,4 +152,36 @@ fn snapshots_are_kept_for_the_given_days() {
         assert_eq!(snapshots(place).len(), 3, "{}", place.display());
         assert!(place.join(&young).exists() && !place.join(&old).exists(), "{}", place.display());
     }
+}
+
+#[test]
+fn a_shorter_retention_frees_full_disks() {
+    let site = Site::start(Version::V3_6, 1, Options::default());
+    let dirs = [site.dir(0), site.disks.path().join("nas")];
+    let _disks = dirs.each_ref().map(|dir| {
+        fs::create_dir(dir).unwrap();
+        Tmpfs::mount(dir, "16m")
+    });
+    let run = |keep: u32| {
+        site.configure(0, &json!({ "window": 1, "keep": keep, "copy_to": [dirs[1]] }));
+        site.after_the_window(0);
+        site.run(0, &[])
+    };
+    site.configure(0, &json!({ "window": 1, "copy_to": [dirs[1]] }));
+    site.run(0, &[]).ok();
+    let (last, names) = (snapshots(&dirs[0]).remove(0), |dir: &Path| fs::read_dir(dir).unwrap().count());
+    // Older ones fill both disks.
+    let (stem, _) = last.file_name().unwrap().to_str().unwrap().rsplit_once("-20").unwrap();
+    for dir in &dirs {
+        let mut older = fs::File::create(dir.join(format!("{stem}-20200102T030405Z-1.db"))).unwrap();
+        std::io::copy(&mut fs::File::open("/dev/zero").unwrap(), &mut older).unwrap_err();
+    }
+    assert!(run(2).failed().contains("not enough space in "));
+    let whole = fs::read(&last).unwrap();
+    fs::write(&last, &whole[..whole.len() - 1]).unwrap();
+    run(1).failed();
+    assert_eq!(names(&dirs[0]), 2, "the older one is needed while the last one is damaged");
+    fs::write(&last, whole).unwrap();
+    run(1).ok();
+    assert_eq!((dirs.map(|dir| snapshots(&dir).len()), last.exists()), ([1, 1], false));
 }

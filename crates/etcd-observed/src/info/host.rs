@@ -6,7 +6,7 @@ use ansible_protocol::clock;
 use etcd_cluster::hex;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
-use etcd_facts::backup::Status;
+use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_facts::{Backups, Data, DataState, Fact, Facts, Installed, Log};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::Wanted;
@@ -15,6 +15,7 @@ use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Files, Started};
 use etcd_host::systemd::{self, Unit};
 use etcd_host::{access, fapolicyd, firewall, mark, mounts, programs};
+use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -179,23 +180,31 @@ fn runs(pid: u32, binary: &Path) -> bool {
 
 /// What `etcd-backup` has noted of its last runs. Without any, its configuration tells whether there will be one.
 fn backups(directory: &Path, config: &Path) -> Option<Backups> {
-    let read = |name: &str| serde_json::from_slice(&std::fs::read(directory.join(name)).ok()?).ok();
     let last = |status: &Status<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
-    let drilled_copies = std::fs::read(directory.join(etcd_facts::backup::DRILLED_COPIES)).unwrap_or_default();
-    let drilled_copies = serde_json::from_slice(&drilled_copies).unwrap_or_default();
-    let Some(backup) = read("status.json") else {
-        return mark::is_ours(config).then(|| Backups { drilled_copies, ..Backups::default() });
+    let drill: Option<Status<Value>> = record(&directory.join("drill.json"));
+    let chosen: Option<Drill> = record(&directory.join(CHOSEN_DRILL));
+    let drills = Backups {
+        drilled_at: drill
+            .as_ref()
+            .and_then(|drill| last(drill, "finished_at"))
+            .max(chosen.map(|drill| drill.finished_at)),
+        drilled_copies: record(&directory.join(DRILLED_COPIES)).unwrap_or_default(),
+        ..Backups::default()
     };
-    let backup: Status<Value> = backup;
-    let drill: Option<Status<Value>> = read("drill.json");
+    let Some(backup) = record::<Status<Value>>(&directory.join("status.json")) else {
+        return mark::is_ours(config).then_some(drills);
+    };
     Some(Backups {
         taken_at: last(&backup, "taken_at"),
         error: backup.error,
         destinations: backup.destinations,
-        drilled_at: drill.as_ref().and_then(|drill| last(drill, "finished_at")),
         drill_error: drill.and_then(|drill| drill.error),
-        drilled_copies,
+        ..drills
     })
+}
+
+fn record<T: DeserializeOwned>(path: &Path) -> Option<T> {
+    serde_json::from_slice(&std::fs::read(path).ok()?).ok()
 }
 
 /// Reads the record of a restore. An unreadable record is reported, not treated as missing.

@@ -3,10 +3,10 @@
 use super::{call, names, ok, run, verify};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::Client;
-use etcd_testbed::{Cluster, Options, Version, wait_for};
+use etcd_testbed::{Cluster, Options, Tmpfs, Version, wait_for};
 use serde_json::{Value, json};
 use std::fs::{self, File};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 /// The options for a process that a test starts.
@@ -66,25 +66,6 @@ fn no_file_is_left_after_a_timeout() {
     assert_eq!(failure.kind, ErrorKind::Timeout, "{failure}");
     assert!(failure.msg.contains("took too long: ") && failure.msg.ends_with("increase the timeout"));
     assert!(names(dir.path()).is_empty());
-}
-
-/// A small file system, which is unmounted when dropped.
-pub(super) struct Tmpfs(PathBuf);
-
-impl Tmpfs {
-    pub(super) fn mount(dir: &Path, size: &str) -> Self {
-        let options = format!("size={size},mode=0700");
-        etcd_testbed::require_root();
-        let mounted = Command::new("mount").args(["-t", "tmpfs", "-o", &options, "tmpfs"]).arg(dir).status().unwrap();
-        assert!(mounted.success(), "this test mounts a file system: run it as root");
-        Self(dir.to_owned())
-    }
-}
-
-impl Drop for Tmpfs {
-    fn drop(&mut self) {
-        let _ = Command::new("umount").arg("--lazy").arg(&self.0).status();
-    }
 }
 
 #[test]

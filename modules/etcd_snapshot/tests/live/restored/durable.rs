@@ -1,8 +1,8 @@
 //! Restored data after a power failure.
 
 use super::{options, single, tree, with};
-use crate::interrupted::{Tmpfs, command};
-use etcd_testbed::Version;
+use crate::interrupted::command;
+use etcd_testbed::{Tmpfs, Version};
 use etcd_trial::durability::{Event, names, unsafe_names, watch};
 use serde_json::{Value, json};
 use std::fs;

@@ -1,10 +1,10 @@
 //! Mount points, links, separate logs and owners.
 
 use super::{identity, options, restore, single, tree, with};
-use crate::interrupted::{Tmpfs, command};
+use crate::interrupted::command;
 use crate::run;
 use etcd_host::datadir::{DataDir, observe};
-use etcd_testbed::{Cluster, Version};
+use etcd_testbed::{Cluster, Tmpfs, Version};
 use serde_json::{Value, json};
 use std::fs;
 use std::os::unix::fs::{MetadataExt, PermissionsExt, chown, symlink};

@@ -1,10 +1,10 @@
 //! Refusals when restoring.
 
 use super::{TOKEN, checked, fresh, options, restore, save, single, tree, with};
-use crate::interrupted::{Tmpfs, large};
+use crate::interrupted::large;
 use crate::run;
 use ansible_protocol::ErrorKind;
-use etcd_testbed::{Cluster, Options, Version};
+use etcd_testbed::{Cluster, Options, Tmpfs, Version};
 use serde_json::{Value, json};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
