@@ -61,6 +61,12 @@ steps:
     proves: |
       {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_list 2>&1 | grep -o 's3://[^ ]*age' | tail -1 | sed 's/^/etcd_snapshot: /' >{{ bed_dir }}/object.yml
 
+  - name: Under another name, the list shows how to find them
+    playbook: etcd-backup.yml
+    args: [-t, etcd_list, -e, etcd_cluster=renamed]
+    recap: 0
+    says: [no snapshot of cluster renamed was found, its history also has backups under the name etcd, -e etcd_cluster=etcd]
+
   - name: Another private key is refused
     playbook: etcd-restore.yml
     args: [-e, "@{{ bed_dir }}/object.yml", -e, "etcd_backup_identity={{ bed_dir }}/other-identity"]
@@ -82,7 +88,7 @@ steps:
     says: ["restored {{ bucket }}/etcd-etcd-", the restored data matches the snapshot, unpacked and verified]
     proves: |
       on etcd-1 sh -c 'cat >/root/x.db; etcdutl snapshot status /root/x.db' <{{ bed_dir }}/files/backups/etcd-*.db
-      on etcd-1 grep -q {{ bucket }} /var/lib/etcd-backup/drilled-copies.json
+      {{ shared }}/play {{ bed }} etcd-status.yml 2>&1 | tr -s ' \n' ' ' | grep 'last restore drill: 20[^ ]*, from {{ bucket }}: 20'
 
   - name: A drill of the newest snapshot notices another private key
     playbook: etcd-backup.yml

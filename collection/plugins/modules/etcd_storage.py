@@ -150,9 +150,10 @@ etcd:
   description: >
     The C(snapshots), each with C(place), C(taken_at), C(revision), C(size), C(cluster_id), the IDs
     that this was C(restored_from), its C(destination), and whether it is C(deleted) there, so that only a
-    version is left; all C(destinations), and the C(problems) of places that could not be listed. On a
-    host also the C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the
-    path of the C(last) backup.
+    version is left; in C(other_names) the newest backup of each cluster ID under each other name; all
+    C(destinations), and the C(problems) of places that could not be listed. On a host also the
+    C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the path of the C(last)
+    backup.
   type: dict
   returned: O(state=listed) or O(state=buckets_listed)
 size:

@@ -4,6 +4,8 @@
 mod choosing;
 /// The copies that a drill restores.
 mod drills;
+/// The backups under other names.
+mod renamed;
 
 use crate::answers::Answers;
 use crate::status::size;
@@ -80,7 +82,7 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
         let catalogue = Catalogue::of(cluster, request);
         match &request.file {
             None => {
-                table.extend(catalogue.table());
+                table.extend(catalogue.table().into_iter().chain(catalogue.other_names()));
                 findings
                     .warnings
                     .extend(catalogue.histories.newest().into_iter().filter_map(|one| catalogue.clock(one)));
@@ -129,28 +131,36 @@ struct Catalogue<'a> {
     histories: Histories<(&'a str, &'a Indexed)>,
     /// The answers of hosts and buckets.
     indexes: Vec<&'a Index>,
+    /// The newest backups under other names, each with that name.
+    others: Vec<(&'a str, (&'a str, &'a Indexed))>,
     unlisted: BTreeSet<String>,
     unlisted_buckets: Vec<String>,
 }
 
 impl<'a> Catalogue<'a> {
     fn of(cluster: &'a Cluster, request: &'a Request) -> Self {
-        let (mut snapshots, mut indexes) = (Vec::new(), Vec::new());
+        let mut answers: Vec<(&str, &Index)> = Vec::new();
         let (mut unlisted, mut unlisted_buckets) = (BTreeSet::new(), Vec::new());
         for host in &cluster.hosts {
             if let Some(index) = request.indexed.found.get(host) {
-                snapshots.extend(index.snapshots.iter().map(|snapshot| (host.as_str(), snapshot)));
                 unlisted.extend(index.problems.iter().map(|problem| format!("{host} {problem}")));
-                indexes.push(index);
+                answers.push((host, index));
             } else if request.indexed.asked(host) {
                 let cause = request.indexed.why_unknown(host);
                 unlisted.insert(format!("the snapshots on {host} are unknown, because it {cause}"));
             }
             if let Some(index) = request.stored.found.get(host) {
-                snapshots.extend(index.snapshots.iter().map(|snapshot| ("", snapshot)));
                 unlisted_buckets.extend(index.problems.iter().cloned());
-                indexes.push(index);
+                answers.push(("", index));
             }
+        }
+        let (mut snapshots, mut others, mut indexes) = (Vec::new(), Vec::new(), Vec::new());
+        for (host, index) in answers {
+            snapshots.extend(index.snapshots.iter().map(|snapshot| (host, snapshot)));
+            for (name, newest) in &index.other_names {
+                others.extend(newest.iter().map(|snapshot| (name.as_str(), (host, snapshot))));
+            }
+            indexes.push(index);
         }
         snapshots.sort_by_key(|(_, one)| {
             (is_remote(one), one.deleted, !Form::of(&one.place).is_plain(), one.destination.is_some(), &one.place)
@@ -161,7 +171,7 @@ impl<'a> Catalogue<'a> {
             [Lineage::of(&index.restored), Lineage::of_path(index.last.as_deref().unwrap_or_default())]
         });
         let histories = Histories::new(snapshots.into_iter().filter_map(found), known.collect(), clock::now());
-        Self { name: &cluster.name, histories, indexes, unlisted, unlisted_buckets }
+        Self { name: &cluster.name, histories, indexes, others, unlisted, unlisted_buckets }
     }
 
     /// The cluster ID on the hosts: that of their data, or without any that of their last backup. During a restore, or if a host has

@@ -77,9 +77,14 @@ impl Request {
             let is_own = matches!(&place, Place::Directory { path, .. } if self.dirs.contains(path));
             let (destination, listed) = ((!is_own).then(|| parent.clone()), index.snapshots.len());
             match list(&place) {
-                Some(Ok(files)) => index.snapshots.extend(files.into_iter().filter_map(|(name, size, deleted)| {
-                    Some(Indexed { deleted, ..indexed(&self.cluster, &parent, &name, size)? })
-                })),
+                Some(Ok(files)) => {
+                    for (name, size, deleted) in files {
+                        match indexed(&self.cluster, &parent, &name, size) {
+                            Some(own) => index.snapshots.push(Indexed { deleted, ..own }),
+                            None => note_other(&mut index, &parent, &name, size),
+                        }
+                    }
+                }
                 Some(Err(failure)) => index.problems.push(failure.msg),
                 None => continue,
             }
@@ -87,6 +92,18 @@ impl Request {
             index.destinations.extend(destination);
         }
         index
+    }
+}
+
+/// Notes a backup of a cluster with another name, unless a later one with its ID is known.
+fn note_other(index: &mut Index, parent: &str, name: &str, size: u64) {
+    let Some(cluster) = Lineage::split(name).and_then(|(stem, ..)| stem.strip_prefix("etcd-")) else { return };
+    let Some(found) = indexed(cluster, parent, name, size) else { return };
+    let known = index.other_names.entry(cluster.to_owned()).or_default();
+    match known.iter_mut().find(|known| known.cluster_id == found.cluster_id) {
+        Some(known) if (known.revision, &known.taken_at) < (found.revision, &found.taken_at) => *known = found,
+        Some(_) => {}
+        None => known.push(found),
     }
 }
 

@@ -72,11 +72,12 @@ impl<'a> Catalogue<'a> {
 
     fn refusal(&self, undecided: Undecided<'_, (&'a str, &'a Indexed)>, query: Query<'_>, list: Command) -> Refusal {
         let name = self.name;
+        let renamed: String = self.other_names().iter().flat_map(|sentence| ["; ", sentence]).collect();
         match undecided {
             Undecided::Nothing => refusal!(NoBackup, name;
-                "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file"),
+                "no snapshot of cluster {name} was found in etcd_backup_dir on its hosts, or in etcd_backup_copy_to: check these and etcd_cluster, or set etcd_snapshot to a file{renamed}"),
             Undecided::TooEarly(oldest) => refusal!(NoBackup, name, list = list;
-                "the oldest snapshot that was found in the history of cluster {name} was taken at {}: choose a later time, or set etcd_snapshot to a file; this shows all with that name: {list}; if the cluster had another name then, add -e etcd_cluster=NAME to that",
+                "the oldest snapshot that was found in the history of cluster {name} was taken at {}: choose a later time, or set etcd_snapshot to a file; this shows all with that name: {list}{renamed}",
                 oldest.entry.taken),
             Undecided::Foreign(newest) => {
                 let cause = match query.named {
@@ -86,7 +87,7 @@ impl<'a> Catalogue<'a> {
                         query.own.unwrap_or_default()
                     ),
                 };
-                self.offer(Refusal::new(Code::ForeignSnapshot, name, cause), &newest)
+                self.offer(Refusal::new(Code::ForeignSnapshot, name, cause + &renamed), &newest)
             }
             Undecided::Several(newest) => {
                 let cause = format!(

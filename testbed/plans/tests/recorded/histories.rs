@@ -149,3 +149,32 @@ fn without_hosts_the_cluster_before_a_restore_is_named() {
     assert_eq!(plan["chosen"]["path"], last);
     says(&plan["warnings"], &["-e etcd_snapshot_cluster_id=0000000b"]);
 }
+
+#[test]
+fn backups_under_an_earlier_name_are_named() {
+    let site = Site::new(Some(OWN));
+    let save_as = |name: &str, id: &str, hour: u8| {
+        let path = site.save("shared", id, hour, hour.into());
+        let renamed = path.replace("/etcd-etcd-", &format!("/etcd-{name}-"));
+        fs::rename(path, &renamed).unwrap();
+        renamed
+    };
+    let (_, newest, foreign) = (save_as("old", OWN, 1), save_as("old", OWN, 2), save_as("pg", OTHER, 3));
+    let lost = Site { run: site.run.clone(), known: json!({}) };
+    lost.restore().refused(&[Code::NoBackup], &["there are backups under the name old", &newest, &foreign]);
+    site.save("shared", OWN, 8, 8);
+    let early = site.plan("2020-01-02T05:00", json!({}));
+    let message = early.refused(&[Code::NoBackup], &["its history also has backups", &newest, "-e etcd_cluster=old"]);
+    assert!(!message.contains(&foreign), "{message}");
+    says(&site.plan("", json!({})).accepted()["table"], &[&newest]);
+}
+
+#[test]
+fn a_copy_behind_a_delete_marker_is_marked_in_the_table() {
+    let deleted = json!({
+        "place": "s3://b/etcd-etcd-0000000a-20200102T010000Z-5.db", "taken_at": "2020-01-02T01:00:00Z", "revision": 5, "size": 1,
+        "cluster_id": OWN, "deleted": true,
+    });
+    let stored = json!({ "stored": { FIRST: { "etcd": { "snapshots": [deleted], "problems": [] } } } });
+    says(&Site::new(Some(OWN)).plan("", stored).accepted()["table"], &["-5.db  (deleted; a version is left)"]);
+}
