@@ -208,6 +208,7 @@ removal:
   - name: A member is removed, with its links to the installer's certificates
     playbook: etcd-rm.yml
     args: [-l, "{{ addresses[2] }}", --skip-tags, etcd_pause]
+    says: [delete them once nothing there uses them]
     omits: [has not written]
     unaudited: the inventory still lists it
     proves: on etcd-3 sh -c 'test ! -L /etc/etcd/server.key -a ! -e /etc/etcd/server.key'

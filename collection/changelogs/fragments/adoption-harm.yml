@@ -19,3 +19,5 @@ bugfixes:
   - "etcd_recover - a member is no longer removed if it would be refused as more open than the others when it joins again."
   - "A log or a key in etcd's settings that the user etcd cannot use is refused before a takeover, and before a configuration is written."
   - "etcd_adopt - a description after a takeover names the certificates that the members' links lead to."
+  - "``-t etcd_ca_rotate`` needs ``etcd_force=in_use`` for a CA that another program has created. It locked out that program's clients."
+  - "etcd_remove - warns of the keys of another installer that stay on the host."

@@ -214,6 +214,9 @@ pub struct Trust {
     /// How far its rotation has come, if one has begun.
     #[serde(default)]
     pub rotation: Option<Rotation>,
+    /// Whether another program has created it, which may have issued certificates too.
+    #[serde(default)]
+    pub imported: bool,
 }
 
 impl Trust {

@@ -46,6 +46,12 @@ impl Authority {
         self.all.first().map(Certificate::describe).unwrap_or_default()
     }
 
+    /// Whether another program has created it, such as the installer of an adopted cluster.
+    #[must_use]
+    pub fn is_imported(&self) -> bool {
+        !self.all.first().is_some_and(crate::origin::is_signed_here)
+    }
+
     /// The fingerprints of all trusted certificates, the CA's own first.
     #[must_use]
     pub fn fingerprints(&self) -> Vec<String> {

@@ -222,6 +222,11 @@ mod tests {
     }
 
     #[test]
+    fn a_ca_shows_that_it_was_created_here() {
+        assert!(crate::origin::is_signed_here(&Certificate::all_from_pem(&sample()).unwrap()[0]));
+    }
+
+    #[test]
     fn all_certificates_of_a_file_are_read() {
         let text = format!("# a comment\n{}{}", sample(), sample());
         let all = Certificate::all_from_pem(&text).unwrap();

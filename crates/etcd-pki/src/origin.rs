@@ -39,8 +39,8 @@ pub fn are_own_client_files(certificate: &Path, key: &Path, common_name: &str) -
     }
 }
 
-/// Whether `issue::sign` has made it: by its serial number, and by an identifier of its key that other programs derive differently.
-fn is_signed_here(certificate: &Certificate) -> bool {
+/// Whether the module `issue` has made it: by its serial number, and by an identifier of its key that other programs derive differently.
+pub(crate) fn is_signed_here(certificate: &Certificate) -> bool {
     let digest = Sha256::digest(&certificate.public);
     let has_identifier = certificate.key_identifier.as_deref() == digest.get(..20);
     has_identifier && certificate.serial.len() == 32 && certificate.serial.starts_with(['4', '5', '6', '7'])

@@ -134,6 +134,7 @@ pub(super) fn read(
             trusted: authority.map(Authority::fingerprints).unwrap_or_default(),
             remaining_days: authority.map(|authority| authority.remaining_days),
             rotation: authority.and_then(|authority| authority.rotation),
+            imported: authority.is_some_and(Authority::is_imported),
         }),
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         renews_ca: authority.is_some_and(|found| authority::renews(variables, found)),

@@ -3,7 +3,7 @@
 use super::{ClusterRemoval, HostRemoval, Removal};
 use crate::files::File;
 use etcd_advice::Playbook;
-use etcd_facts::Member;
+use etcd_facts::{ClientFiles, Member};
 use std::path::Path;
 
 impl ClusterRemoval<'_> {
@@ -11,7 +11,7 @@ impl ClusterRemoval<'_> {
     pub(super) fn remark(&self, removal: &mut Removal) {
         for member in self.going() {
             let Some(going) = removal.hosts.get(&member.host) else { continue };
-            removal.remarks.extend(self.stays(member, going));
+            removal.remarks.extend(self.stays(member, going).into_iter().chain(own_keys(member, going)));
             let of_member =
                 |path: &Path| path.file_stem().is_some_and(|stem| stem == member.qualified_name(self.cluster).as_str());
             let targets = self.request.targets.iter().filter(|target| of_member(&target.path));
@@ -38,4 +38,16 @@ impl ClusterRemoval<'_> {
             remove = Playbook::Remove.run().limit(host).set("etcd_rm_data", true)
         ))
     }
+}
+
+/// The warning about a member's key that is the user's file on the host, as after a takeover.
+fn own_keys(member: &Member, going: &HostRemoval) -> Option<String> {
+    let key = &member.security.files.client_key;
+    (going.cleans && *key != ClientFiles::default().client_key).then(|| {
+        format!(
+            "{} keeps {key} and the files beside it, which are yours: delete them once nothing there uses them, because they \
+             may include the keys of other members, and that of the CA",
+            member.host
+        )
+    })
 }

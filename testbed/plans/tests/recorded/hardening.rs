@@ -139,12 +139,14 @@ fn authentication_does_not_lock_a_known_client_out() {
 fn a_rotation_needs_all_hosts_and_our_ca() {
     let run = Run::on("healthy").tags(&["etcd_ca_rotate"]);
     run.limit(&[FIRST])
+        .force("in_use")
         .converge()
         .refused(&[Code::RotationUnsafe], &["leaves out 192.0.2.12", "./etcd.yml -t etcd_ca_rotate"]);
     let command =
         json!({ "etcd_cert_method": "command", "etcd_cert_command": "sign", "etcd_ca_file": run.path("ca/ca.crt") });
     run.set(command).converge().refused(&[Code::RotationUnsafe], &["with both CAs in etcd_ca_file"]);
-    let plan = run.converge().accepted();
+    run.converge().refused(&[Code::RotationUnsafe], &["another program has created the CA", "-e etcd_force=in_use"]);
+    let plan = run.force("in_use").converge().accepted();
     assert_eq!((of(&plan["steps"], FIRST), &plan["next_round"]["number"]), (vec!["rotate_ca"], &json!(1)));
 }
 
