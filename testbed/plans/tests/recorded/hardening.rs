@@ -102,7 +102,11 @@ fn a_database_that_still_has_http_is_no_unfinished_move() {
     assert!(
         run.set(json!({ "etcd_plain_clients": true })).force("weaken").converge().accepted()["next_round"].is_null()
     );
-    run.set(json!({ "etcd_plain_clients": true })).force("weaken").tags(&["etcd_ca_rotate"]).converge().accepted();
+    run.set(json!({ "etcd_plain_clients": true }))
+        .force("weaken,in_use")
+        .tags(&["etcd_ca_rotate"])
+        .converge()
+        .accepted();
 }
 
 #[test]

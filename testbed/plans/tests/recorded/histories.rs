@@ -166,7 +166,7 @@ fn backups_under_an_earlier_name_are_named() {
     let early = site.plan("2020-01-02T05:00", json!({}));
     let message = early.refused(&[Code::NoBackup], &["its history also has backups", &newest, "-e etcd_cluster=old"]);
     assert!(!message.contains(&foreign), "{message}");
-    says(&site.plan("", json!({})).accepted()["table"], &[&newest]);
+    says(&site.plan("latest", json!({ "file": null })).accepted()["table"], &[&newest]);
 }
 
 #[test]
@@ -175,6 +175,6 @@ fn a_copy_behind_a_delete_marker_is_marked_in_the_table() {
         "place": "s3://b/etcd-etcd-0000000a-20200102T010000Z-5.db", "taken_at": "2020-01-02T01:00:00Z", "revision": 5, "size": 1,
         "cluster_id": OWN, "deleted": true,
     });
-    let stored = json!({ "stored": { FIRST: { "etcd": { "snapshots": [deleted], "problems": [] } } } });
-    says(&Site::new(Some(OWN)).plan("", stored).accepted()["table"], &["-5.db  (deleted; a version is left)"]);
+    let stored = json!({ "file": null, "stored": { FIRST: { "etcd": { "snapshots": [deleted], "problems": [] } } } });
+    says(&Site::new(Some(OWN)).plan("latest", stored).accepted()["table"], &["-5.db  (deleted; a version is left)"]);
 }

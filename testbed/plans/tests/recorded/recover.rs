@@ -57,7 +57,7 @@ fn a_member_that_could_not_join_again_is_not_removed() {
     run.set(json!({ "etcd_pki_dir": run.path("empty") }))
         .recover()
         .refused(&[Code::CaMissing], &["could not join again"]);
-    let open = run.set(json!({ "etcd_plain_clients": true })).edit(|_, facts| {
+    let open = run.edit(|_, facts| {
         if let Some(configured) = facts["host"]["configured"].get_mut("known").filter(|known| known.is_object()) {
             configured["openings"] = json!([]);
         }
