@@ -173,7 +173,7 @@ described:
   - name: Another description says that the first one is better, and names no link of the takeover
     playbook: etcd-adopt.yml
     args: [-e, "etcd_adopt_inventory={{ bed_dir }}/again.yml"]
-    says: [has this collection's unit already]
+    says: [prefer the inventory that it is run with]
     proves: on etcd-1 test ! -L "$(sed -n 's/^ *etcd_key_file. //p' {{ bed_dir }}/again.yml | head -1)"
 
 restore:
