@@ -178,7 +178,7 @@ described:
 
 restore:
   - name: It is restored, and the service that requires it goes on
-    prepare: etcdctl etcd-1 snapshot save /root/it.db
+    prepare: on etcd-1 bash -lec 'ETCDCTL_ENDPOINTS=https://{{ addresses[0] }}:2379 etcdctl snapshot save /root/it.db'
     playbook: etcd-restore.yml
     args: [-e, "etcd_snapshot={{ addresses[0] }}:/root/it.db", --skip-tags, etcd_pause]
     proves: |
