@@ -194,7 +194,7 @@ growth:
       {% if not is_plain %}
       mkdir -p files/pki/ca
       cp foreign/ca.crt foreign/ca.key files/pki/ca
-      own+=", etcd_cert_method: ca, etcd_peer_cert_file: ''"
+      own+=", etcd_cert_method: ca, etcd_peer_cert_file: '', etcd_client_cert_file: '', etcd_client_key_file: ''"
       {% endif %}
       sed -i "s|^  hosts:$|&\n    {{ addresses[3] }}: {$own}|" inventory.yml
     args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]

@@ -21,3 +21,4 @@ bugfixes:
   - "etcd_adopt - a description after a takeover names the certificates that the members' links lead to."
   - "``-t etcd_ca_rotate`` needs ``etcd_force=in_use`` for a CA that another program has created. It locked out that program's clients."
   - "etcd_remove - warns of the keys of another installer that stay on the host."
+  - "A member whose certificate is valid only for servers can be taken over, if it has another one for peers."

@@ -35,4 +35,5 @@
 
     - name: Report why it was not taken over
       ansible.builtin.fail:
-        msg: "{{ ansible_failed_result.msg | default('see above') }}"
+        # The message of a loop says only that an item has failed.
+        msg: "{{ (ansible_failed_result.results | default([]) | select('failed') | first | default(ansible_failed_result)).msg | default('see above') }}"

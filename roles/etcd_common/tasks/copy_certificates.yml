@@ -9,6 +9,7 @@
     ca_src: "{{ _etcd_copy.ca_src | default(omit) }}"
     key_src: "{{ omit if 'certificate' in _etcd_copy else _etcd_copy.key_src }}"
     link: "{{ _etcd_copy.link | default(false) }}"
+    server_only: "{{ _etcd_copy.server_only | default(false) }}"
     cert_file: "{{ _etcd_copy.cert_file }}"
     key_file: "{{ _etcd_copy.key_file }}"
     ca_file: "{{ _etcd_copy.ca_file }}"
