@@ -196,6 +196,9 @@ growth:
       cp foreign/ca.crt foreign/ca.key files/pki/ca
       own+=", etcd_cert_method: ca, etcd_peer_cert_file: '', etcd_client_cert_file: '', etcd_client_key_file: ''"
       {% endif %}
+      {% if layout == 'flags-tls' %}
+      on etcd-4 sh -c 'touch /var/log/etcd.log && {{ log_remedy }}'
+      {% endif %}
       sed -i "s|^  hosts:$|&\n    {{ addresses[3] }}: {$own}|" inventory.yml
     args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
     writer: [client]
