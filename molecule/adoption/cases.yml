@@ -21,7 +21,8 @@ log_remedy: chgrp etcd /var/log/etcd.log && chmod g+w /var/log/etcd.log
 series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
 
 steps: >-
-  {{ guest + (pod if layout == 'kubeadm' else (log if layout == 'flags-tls' else []) + owner + (v2 if layout == 'githubixx' else [])
+  {{ guest[:1] + server_only if layout == 'server-only' else
+     guest + (pod if layout == 'kubeadm' else (log if layout == 'flags-tls' else []) + owner + (v2 if layout == 'githubixx' else [])
               + upgrade + (growth + hardening if is_plain else described + restore + growth + removal)) }}
 
 guest:
@@ -82,6 +83,29 @@ pod:
     fails: true
     recap: 0
     says: [the static pod /etc/kubernetes/manifests/etcd.yaml, start the kubelet]
+
+server_only:
+  - name: The description names the certificate for peers as that of clients
+    playbook: etcd-adopt.yml
+    args: [-e, "etcd_adopt_inventory={{ bed_dir }}/adopted.yml"]
+    unaudited: &no_client the audit connects with the member's own certificate
+    proves: |
+      grep 'etcd_client_cert_file: /etc/pki/peer.pem' {{ bed_dir }}/adopted.yml
+      mv {{ bed_dir }}/adopted.yml {{ bed_dir }}/inventory.yml
+
+  - name: The members are taken over with it
+    playbook: etcd-adopt.yml
+    args: "{{ takeover }}"
+    unaudited: *no_client
+    says: [done - take over]
+    proves: |
+      {{ tools }}
+      same_members
+      [[ $(etcdctl etcd-1 get --print-value-only /app/old) == written ]]
+
+  - name: A run then changes nothing
+    unaudited: *no_client
+    recap: 0
 
 log:
   - name: A log that only root can write is refused first, with a command that helps
@@ -194,7 +218,7 @@ growth:
       {% if not is_plain %}
       mkdir -p files/pki/ca
       cp foreign/ca.crt foreign/ca.key files/pki/ca
-      own+=", etcd_cert_method: ca, etcd_peer_cert_file: '', etcd_client_cert_file: '', etcd_client_key_file: ''"
+      own+=", etcd_cert_method: ca, etcd_peer_cert_file: ''"
       {% endif %}
       {% if layout == 'flags-tls' %}
       on etcd-4 sh -c 'touch /var/log/etcd.log && {{ log_remedy }}'
