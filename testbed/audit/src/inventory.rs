@@ -62,6 +62,8 @@ pub(crate) struct Member {
     etcd_ca_file: Option<String>,
     etcd_cert_file: Option<String>,
     etcd_key_file: Option<String>,
+    etcd_client_cert_file: Option<String>,
+    etcd_client_key_file: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -126,19 +128,21 @@ impl Member {
         named.map(|(job, schedule, _)| (job, schedule)).collect()
     }
 
-    /// The options of etcdctl for its certificate. A member of another installer has only the files that the inventory names.
-    pub(crate) fn tls_options(&self, is_foreign: bool) -> Vec<String> {
-        let files = [
-            ("cacert", &self.etcd_ca_file, "/etc/etcd/ca.crt"),
-            ("cert", &self.etcd_cert_file, "/etc/etcd/server.crt"),
-            ("key", &self.etcd_key_file, "/etc/etcd/server.key"),
+    /// The CA, certificate and key with which its host connects. A member of another installer has only the files that the inventory names.
+    pub(crate) fn client_files(&self, is_foreign: bool) -> [&str; 3] {
+        let own = [
+            (&self.etcd_ca_file, "/etc/etcd/ca.crt"),
+            (&self.etcd_cert_file, "/etc/etcd/server.crt"),
+            (&self.etcd_key_file, "/etc/etcd/server.key"),
         ];
-        let files = files.into_iter().filter(|_| self.has_tls());
-        files
-            .map(|(option, named, ours)| {
-                format!("--{option}={}", named.as_deref().filter(|_| is_foreign).unwrap_or(ours))
-            })
-            .collect()
+        let [ca, cert, key] = own.map(|(named, ours)| named.as_deref().filter(|_| is_foreign).unwrap_or(ours));
+        [ca, self.etcd_client_cert_file.as_deref().unwrap_or(cert), self.etcd_client_key_file.as_deref().unwrap_or(key)]
+    }
+
+    /// The options of etcdctl for those.
+    pub(crate) fn tls_options(&self, is_foreign: bool) -> Vec<String> {
+        let files = ["cacert", "cert", "key"].into_iter().zip(self.client_files(is_foreign));
+        files.filter(|_| self.has_tls()).map(|(option, path)| format!("--{option}={path}")).collect()
     }
 
     pub(crate) fn root_password(&self) -> &str {

@@ -22,11 +22,11 @@ pub(crate) fn check(bed: &Bed, member: &Member) -> Result<()> {
     if !member.authenticates() {
         return Ok(());
     }
-    let read = |name: &str| bed.on(&member.host, &["cat", &format!("/etc/etcd/{name}")]);
     let mut options = ConnectOptions::new().with_timeout(Duration::from_secs(30));
     if member.has_tls() {
-        let tls = TlsOptions::new().ca_certificate(Certificate::from_pem(read("ca.crt")?));
-        options = options.with_tls(tls.identity(Identity::from_pem(read("server.crt")?, read("server.key")?)));
+        let [ca, cert, key] = member.client_files(bed.is_foreign).map(|path| bed.on(&member.host, &["cat", path]));
+        let tls = TlsOptions::new().ca_certificate(Certificate::from_pem(ca?));
+        options = options.with_tls(tls.identity(Identity::from_pem(cert?, key?)));
     }
     let users = member.users.iter().map(|user| (user.name.as_str(), user.password.as_str()));
     for (user, password) in users.chain([("root", member.root_password())]) {
