@@ -15,6 +15,7 @@ bugfixes:
   - role etcd_backup - ``etcd_backup_dir`` is refused as a destination. Its copy was the snapshot itself, and its retention deleted others.
   - role etcd_backup - an inventory with other names than those of the running members is refused. It had ended all their backups.
   - role etcd_backup - a run warns of each destination that gets no more copies, because the inventory no longer has it.
-  - role etcd_backup - a lower ``etcd_backup_keep`` frees a full ``etcd_backup_dir``, and a destination that is a directory. Old snapshots were only deleted after a new one.
+  - role etcd_backup - a lower ``etcd_backup_keep`` frees a full ``etcd_backup_dir``, and a destination that is a directory. Old snapshots were
+    only deleted after a new one.
   - The list of snapshots, and the refusals of ``latest`` and times, name the backups that a cluster has under an earlier name.
   - role etcd_status - a drill with ``etcd_snapshot`` counts as the last restore drill.
