@@ -19,6 +19,6 @@ bugfixes:
   - "etcd_recover - a member is no longer removed if it would be refused as more open than the others when it joins again."
   - "A log or a key in etcd's settings that the user etcd cannot use is refused before a takeover, and before a configuration is written."
   - "etcd_adopt - a description after a takeover names the certificates that the members' links lead to."
-  - "``-t etcd_ca_rotate`` needs ``etcd_force=in_use`` for a CA that another program has created. It locked out that program's clients."
+  - "``-t etcd_ca_rotate`` needs ``etcd_force=in_use`` for the CA of a cluster that was taken over. It locked out the installer's clients."
   - "etcd_remove - warns of the keys of another installer that stay on the host."
   - "A member whose certificate is valid only for servers can be taken over, if it has another one for peers."

@@ -102,7 +102,7 @@ codes! {
             "a variable in the wrong group must not open a cluster";
         ClientsLockedOut: Conflict, "enabling authentication while the cluster has clients for which the inventory has no user",
             "they would fail at once; `-e etcd_force=in_use` overrides it";
-        RotationUnsafe: Conflict, "`-t etcd_ca_rotate` without all hosts, for a CA that is not ours, or with applications that the run cannot update",
+        RotationUnsafe: Conflict, "`-t etcd_ca_rotate` without all hosts, for a CA outside of `etcd_pki_dir`, or with clients that the run cannot update",
             "those that are left out would be locked out";
         ClusterRenamed: Conflict, "another `etcd_cluster` for members that require the old name of each other",
             "they would reject the new certificates";

@@ -25,11 +25,6 @@ pub(crate) fn refusals(inventory: &Inventory, clusters: &BTreeMap<String, Cluste
         } else if cluster.members.iter().any(|member| member.authority.is_none()) {
             refusals.push(refusal!(RotationUnsafe, name, converge = Playbook::Etcd; "cluster {name} has no CA to rotate: run {converge} first"));
         }
-        let mut authorities = cluster.members.iter().filter_map(|member| member.authority.as_ref());
-        let imported = authorities.find(|authority| authority.imported && authority.rotation.is_none());
-        if let Some(authority) = imported.filter(|_| is_ours && !cluster.is_forced(Force::InUse)) {
-            refusals.push(refusal!(RotationUnsafe, name, force = Command::from(Force::InUse); "another program has created the CA of cluster {name}, {}, and clients with certificates from that program would be locked out, such as Kubespray's kube-apiserver: name them in etcd_consumers, and run {} first; once all are there: {force}", authority.description, Playbook::Etcd));
-        }
         if cluster.has_local_certificates && !cluster.is_forced(Force::InUse) {
             refusals.push(refusal!(RotationUnsafe, name, force = Command::from(Force::InUse); "applications of cluster {name} have their certificates on the controller, and would be locked out until you have distributed the new ones: give them hosts in etcd_consumers; to rotate anyway: {force}"));
         }

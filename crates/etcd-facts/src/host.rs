@@ -20,6 +20,8 @@ pub struct Host {
     /// What another installer has left, unless the host has this collection's unit.
     #[serde(deserialize_with = "Option::deserialize")]
     pub installer: Option<Installer>,
+    /// Whether its member comes from another installer, and has been taken over.
+    pub taken_over: bool,
     /// The drop-ins of the member's unit, loaded or not.
     pub drop_ins: Fact<Vec<DropIn>>,
     /// The instance that the configuration file describes. `Known(None)` if there is no file.

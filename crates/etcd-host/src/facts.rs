@@ -80,6 +80,7 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
         owners: owners::observe([inside].into_iter().chain(apart.map(Path::to_path_buf))).into(),
         data_mount: mounts::holding(wanted.data_dir).into(),
         wal_mount: apart.map(|wal| mounts::holding(wal).into()),
+        taken_over: crate::unit_file::is_taken_over(),
         paths: Paths::default(),
         firewall: None,
         untrusted: None,

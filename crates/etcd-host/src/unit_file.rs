@@ -1,7 +1,7 @@
 //! The file of the member's unit, and the executable that it starts.
 
 use crate::systemd::Unit;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The name of the unit.
 pub const NAME: &str = "etcd.service";
@@ -9,6 +9,15 @@ pub const NAME: &str = "etcd.service";
 pub const PATH: &str = "/etc/systemd/system/etcd.service";
 /// The start of its first line.
 pub const HEADER: &str = "# Managed by quorum.etcd";
+/// Where a takeover keeps its record, the new unit, and below `before` the old files with their paths.
+pub const TAKEOVER: &str = "/var/lib/etcd-takeover";
+
+/// Whether the collection's unit has replaced that of another installer.
+#[must_use]
+pub fn is_taken_over() -> bool {
+    let is_ours = std::fs::read_to_string(PATH).is_ok_and(|text| text.starts_with(HEADER));
+    is_ours && Path::new(TAKEOVER).join("before").is_dir()
+}
 
 /// The drop-ins that apply only to this unit.
 #[must_use]

@@ -2,7 +2,7 @@
 
 use crate::observed::Observed;
 use ansible_protocol::listed;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Fact, Force, Installed, Issuer, Member};
 use std::collections::BTreeMap;
 
@@ -89,6 +89,23 @@ pub(crate) fn not_of_the_members(
     Some(refusal!(ForeignCa, cluster.name, converge = Playbook::Etcd;
         "the certificates of cluster {} were issued by another CA, {}, than {} in {}, so its members would reject {clients}: put their CA there, or set etcd_pki_dir to its directory; if you are changing the CA, finish that first with {converge}",
         cluster.name, foreign.issuers(), first.authority.as_ref()?.description, first.ca_dir))
+}
+
+/// Before a rotation of a CA that another program has created. An installer has certainly issued certificates to clients with it, so that
+/// is refused. What a user has issued with their own is unknown, so that gets a warning.
+pub(crate) fn check_rotation(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, findings: &mut Findings) {
+    let mut authorities = cluster.members.iter().filter_map(|member| member.authority.as_ref());
+    let imported = authorities.find(|authority| authority.imported && authority.rotation.is_none());
+    let Some(authority) = imported.filter(|_| cluster.rotates && !cluster.is_forced(Force::InUse)) else { return };
+    let (name, description) = (&cluster.name, &authority.description);
+    if observed.values().any(|seen| seen.host.taken_over) {
+        findings.problems.push(refusal!(RotationUnsafe, name, converge = Playbook::Etcd, force = Command::from(Force::InUse);
+            "cluster {name} has the CA of its former installer, {description}, and clients with certificates from that installer would be locked out, such as Kubespray's kube-apiserver: name them in etcd_consumers, and run {converge} first; once all are there: {force}"));
+    } else {
+        findings.warnings.push(format!(
+            "another program has created the CA of cluster {name}, {description}: clients with certificates from that program need new ones after the rotation, which etcd_consumers issues"
+        ));
+    }
 }
 
 /// Whether members trust this CA by the files in the directory. `None` without a CA there, or one that cannot be used, which was

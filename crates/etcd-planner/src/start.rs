@@ -39,6 +39,7 @@ mod steps;
 mod versions;
 
 use crate::answers::Answers;
+use crate::authorities;
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
 use crate::joining::Joining;
@@ -179,6 +180,7 @@ pub(crate) fn plan(
         if !findings.problems.iter().skip(before).any(is_instance) {
             findings.problems.extend(planner.unwritable(scope));
         }
+        authorities::check_rotation(cluster, &planner.seen, findings);
         planner.check_firewalls(scope, findings);
         plan.firewalls.extend(planner.firewall_changes(scope));
         plan.refuses |= findings.problems.len() > before;

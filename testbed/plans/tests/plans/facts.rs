@@ -57,7 +57,7 @@ fn unsaid(path: &str) -> Value {
             json!({ "peer_name": null, "enables_v2": false, "openings": null })
         }
         "host" => {
-            json!({ "installer": null, "paths": { "foreign": [], "closed": [], "exposed": [] }, "firewall": null, "untrusted": null })
+            json!({ "installer": null, "taken_over": false, "paths": { "foreign": [], "closed": [], "exposed": [] }, "firewall": null, "untrusted": null })
         }
         "unit" => {
             json!({ "name": "etcd.service", "load_state": "", "active_state": "", "sub_state": "", "unit_file_state": "",

@@ -102,11 +102,7 @@ fn a_database_that_still_has_http_is_no_unfinished_move() {
     assert!(
         run.set(json!({ "etcd_plain_clients": true })).force("weaken").converge().accepted()["next_round"].is_null()
     );
-    run.set(json!({ "etcd_plain_clients": true }))
-        .force("weaken,in_use")
-        .tags(&["etcd_ca_rotate"])
-        .converge()
-        .accepted();
+    run.set(json!({ "etcd_plain_clients": true })).force("weaken").tags(&["etcd_ca_rotate"]).converge().accepted();
 }
 
 #[test]
@@ -143,15 +139,25 @@ fn authentication_does_not_lock_a_known_client_out() {
 fn a_rotation_needs_all_hosts_and_our_ca() {
     let run = Run::on("healthy").tags(&["etcd_ca_rotate"]);
     run.limit(&[FIRST])
-        .force("in_use")
         .converge()
         .refused(&[Code::RotationUnsafe], &["leaves out 192.0.2.12", "./etcd.yml -t etcd_ca_rotate"]);
     let command =
         json!({ "etcd_cert_method": "command", "etcd_cert_command": "sign", "etcd_ca_file": run.path("ca/ca.crt") });
     run.set(command).converge().refused(&[Code::RotationUnsafe], &["with both CAs in etcd_ca_file"]);
-    run.converge().refused(&[Code::RotationUnsafe], &["another program has created the CA", "-e etcd_force=in_use"]);
-    let plan = run.force("in_use").converge().accepted();
+    let plan = run.converge().accepted();
     assert_eq!((of(&plan["steps"], FIRST), &plan["next_round"]["number"]), (vec!["rotate_ca"], &json!(1)));
+}
+
+#[test]
+fn a_rotation_spares_the_clients_of_a_former_installer() {
+    // The CA of the recordings is not one that the collection has created.
+    let run = Run::on("healthy").tags(&["etcd_ca_rotate"]);
+    let warnings = run.converge().accepted()["warnings"].to_string();
+    assert!(warnings.contains("need new ones after the rotation"), "{warnings}");
+
+    let adopted = run.edit(|host, facts| facts["host"]["taken_over"] = json!(host == FIRST));
+    adopted.converge().refused(&[Code::RotationUnsafe], &["the CA of its former installer", "-e etcd_force=in_use"]);
+    assert_eq!(of(&adopted.force("in_use").converge().accepted()["steps"], FIRST), ["rotate_ca"]);
 }
 
 #[test]

@@ -10,8 +10,7 @@ use std::io;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
-/// It has the record, the new unit, and below `before` the old files with their paths.
-pub(super) const DIRECTORY: &str = "/var/lib/etcd-takeover";
+pub(super) const DIRECTORY: &str = unit_file::TAKEOVER;
 pub(super) const UNITS: &str = "/etc/systemd/system";
 /// The first line of the old unit during a takeover.
 pub(super) const INTERIM: &str = "# The unit from before a takeover by quorum.etcd, until the next run finishes that.";
