@@ -19,11 +19,12 @@ takeover: [-t, etcd_takeover]
 dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
 log_remedy: chgrp etcd /var/log/etcd.log && chmod g+w /var/log/etcd.log
 series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
+ending: "{{ rotation if layout == 'autobase' else removal }}"
 
 steps: >-
   {{ guest[:1] + server_only if layout == 'server-only' else
      guest + (pod if layout == 'kubeadm' else (log if layout == 'flags-tls' else []) + owner + (v2 if layout == 'githubixx' else [])
-              + upgrade + (growth + hardening if is_plain else described + restore + growth + removal)) }}
+              + upgrade + (growth + hardening if is_plain else described + restore + growth + ending)) }}
 
 guest:
   - name: The inventory of the hosts alone is refused, with the way to adopt them
@@ -88,7 +89,7 @@ server_only:
   - name: The description names the certificate for peers as that of clients
     playbook: etcd-adopt.yml
     args: [-e, "etcd_adopt_inventory={{ bed_dir }}/adopted.yml"]
-    unaudited: &no_client the audit connects with the member's own certificate
+    foreign: true
     proves: |
       grep 'etcd_client_cert_file: /etc/pki/peer.pem' {{ bed_dir }}/adopted.yml
       mv {{ bed_dir }}/adopted.yml {{ bed_dir }}/inventory.yml
@@ -96,7 +97,6 @@ server_only:
   - name: The members are taken over with it
     playbook: etcd-adopt.yml
     args: "{{ takeover }}"
-    unaudited: *no_client
     says: [done - take over]
     proves: |
       {{ tools }}
@@ -104,7 +104,6 @@ server_only:
       [[ $(etcdctl etcd-1 get --print-value-only /app/old) == written ]]
 
   - name: A run then changes nothing
-    unaudited: *no_client
     recap: 0
 
 log:
@@ -200,6 +199,10 @@ described:
     says: [prefer the inventory that it is run with]
     proves: on etcd-1 test ! -L "$(sed -n 's/^ *etcd_key_file. //p' {{ bed_dir }}/again.yml | head -1)"
 
+  - name: A run with that description changes nothing
+    args: [-i, "{{ bed_dir }}/again.yml"]
+    recap: 0
+
 restore:
   - name: It is restored, and the service that requires it goes on
     prepare: on etcd-1 bash -lec 'ETCDCTL_ENDPOINTS=https://{{ addresses[0] }}:2379 etcdctl snapshot save /root/it.db'
@@ -231,14 +234,40 @@ growth:
       {{ tools }}
       same_members
 
+rotation:
+  - name: With certificates of the collection, no member keeps the key that all had
+    prepare: sed -i -E '/^ +etcd_(cert_method|cert_remote_src|(ca|cert|key)_file):/d' {{ bed_dir }}/inventory.yml
+    writer: [client]
+    connects: "{{ client }}"
+    proves: |
+      shared=$(openssl pkey -pubout -in {{ pki }}/etcd.key | sed -n 2p)
+      for host in etcd-1 etcd-2 etcd-3; do
+        [[ $(on $host cat /etc/etcd/server.crt | openssl x509 -noout -pubkey | sed -n 2p) != "$shared" ]]
+      done
+
+  - name: A rotation would lock out the clients of the installer
+    args: [-t, etcd_ca_rotate]
+    fails: true
+    recap: 0
+    says: [the CA of its former installer, -e etcd_force=in_use]
+
+  - name: It is forced, and they are locked out
+    args: [-t, etcd_ca_rotate, -e, etcd_force=in_use]
+    proves: |
+      {{ tools }}
+      if as_client --command-timeout 2s --dial-timeout 2s get /app/old; then exit 1; fi
+
 removal:
   - name: A member is removed, with its links to the installer's certificates
     playbook: etcd-rm.yml
     args: [-l, "{{ addresses[2] }}", --skip-tags, etcd_pause]
     says: [delete them once nothing there uses them]
     omits: [has not written]
-    unaudited: the inventory still lists it
-    proves: on etcd-3 sh -c 'test ! -L /etc/etcd/server.key -a ! -e /etc/etcd/server.key'
+    pending: true
+    proves: |
+      on etcd-3 sh -c 'test ! -L /etc/etcd/server.key -a ! -e /etc/etcd/server.key'
+      awk -v host={{ addresses[2] }}: '!/^     / { leaves = index($0, host) } !leaves' {{ bed_dir }}/inventory.yml >{{ pki }}/staying.yml
+      mv {{ pki }}/staying.yml {{ bed_dir }}/inventory.yml
 
 hardening:
   - name: TLS alone would lock its clients out
