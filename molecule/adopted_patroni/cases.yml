@@ -74,11 +74,21 @@ steps:
   - name: After its restart, http ends
     prepare: |
       on etcd-4 systemctl restart patroni
-    restore: await on etcd-4 patronictl -c /etc/patroni/config.yml resume --wait
+    restore: await on etcd-4 timeout 20 patronictl -c /etc/patroni/config.yml resume --wait
     proves: "{{ leads }}"
 
-  - name: Authentication waits for an old Patroni
+  - name: An old Patroni could never log in to this etcd, even after a pause
+    prepare: on etcd-4 patronictl -c /etc/patroni/config.yml pause --wait
     set: {etcd_authentication: true}
+    fails: true
+    says: [Patroni 3.0.2 of pg-main cannot use etcd 3.5., upgrade it to 3.3.9 first]
+    proves: "{{ leads }}"
+
+  - name: With Debian's older etcd, authentication waits for a pause
+    prepare: |
+      all sh -c 'install /usr/bin/etcd /usr/local/bin/etcd && systemctl restart etcd'
+      on etcd-4 patronictl -c /etc/patroni/config.yml resume --wait
+    set: {etcd_version: "3.5"}
     fails: true
     says: [Patroni 3.0.2 of pg-main may log in only when it starts, patronictl pause]
     proves: "{{ leads }}"
@@ -87,6 +97,6 @@ steps:
     prepare: on etcd-4 patronictl -c /etc/patroni/config.yml pause --wait
     restore: |
       on etcd-4 systemctl restart patroni
-      await on etcd-4 patronictl -c /etc/patroni/config.yml resume --wait
+      await on etcd-4 timeout 20 patronictl -c /etc/patroni/config.yml resume --wait
     says: ["after this run, restart Patroni on each host"]
     proves: "{{ leads }}"

@@ -22,3 +22,4 @@ bugfixes:
   - "``-t etcd_ca_rotate`` needs ``etcd_force=in_use`` for the CA of a cluster that was taken over. It locked out the installer's clients."
   - "etcd_remove - warns of the keys of another installer that stay on the host."
   - "A member whose certificate is valid only for servers can be taken over, if it has another one for peers."
+  - "Authentication is refused while a Patroni runs that cannot log in to the cluster's release of etcd. After the advised restart, it never connected."

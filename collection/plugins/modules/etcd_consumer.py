@@ -238,6 +238,13 @@ options:
         from before that, so applications with a password are restarted, unless they have started since.
     type: str
     default: ""
+  etcd_version:
+    description:
+      - >
+        The newest release of etcd among the members, such as V(3.6.9). With it, the task fails before it
+        changes the file of a running Patroni that cannot log in to that release.
+    type: str
+    default: ""
   timeout:
     description:
       - How many seconds to wait until the application works after a reload or restart.
@@ -439,6 +446,10 @@ def main():
                 "no_log": True,
             },
             "restored_at": {
+                "type": "str",
+                "default": "",
+            },
+            "etcd_version": {
                 "type": "str",
                 "default": "",
             },

@@ -73,17 +73,9 @@ impl Step {
         row.map(|(.., gates)| *gates).unwrap_or_default()
     }
 
-    /// Whether the member list and leases need a login after the step, and not before. According to Patroni's releases.rst,
-    /// version 4.1.1.
+    /// Whether the member list and leases need a login after the step, and not before.
     fn begins_to_want_logins(self) -> bool {
-        let wants = |version: Version| match version.minor {
-            ..4 => false,
-            4 => version.patch >= 42,
-            5 => version.patch >= 28,
-            6 => version.patch >= 9,
-            7.. => true,
-        };
-        !wants(self.from) && wants(self.to)
+        !wants_logins(self.from) && wants_logins(self.to)
     }
 
     /// The next release of an application that works after the step with authentication, if this one does only before it.
@@ -178,6 +170,18 @@ fn after(at: Version, to: Version, releases: &Releases) -> Result<Version, NoPat
 #[must_use]
 pub fn is_newer(version: Version) -> bool {
     version.series() > KNOWN.newest
+}
+
+/// Whether the member list and leases need a login, if authentication is on. According to Patroni's releases.rst, version 4.1.1.
+#[must_use]
+pub fn wants_logins(etcd: Version) -> bool {
+    match etcd.minor {
+        ..4 => false,
+        4 => etcd.patch >= 42,
+        5 => etcd.patch >= 28,
+        6 => etcd.patch >= 9,
+        7.. => true,
+    }
 }
 
 /// The next release of Patroni that logs in to every etcd, if this one does not.

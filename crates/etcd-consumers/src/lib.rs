@@ -58,6 +58,8 @@ pub struct Params {
     certificate: Option<Object>,
     /// When the cluster was restored. Empty if it was not.
     restored_at: String,
+    /// The newest release of the members. Empty if it is unknown.
+    etcd_version: String,
     /// In seconds.
     timeout: u64,
     /// The directory for the times of the last reloads.
@@ -148,10 +150,8 @@ impl Params {
             outcome.warn(format!("Patroni of {} goes on with http, because {}", consumer.name, patroni::RESTART));
         }
         if consumer.is_patroni() && change.is_some() {
-            outcome.warnings.extend(
-                patroni::gets_login(consumer)
-                    .map_err(|problem| Failure::new(ansible_protocol::ErrorKind::Conflict, problem))?,
-            );
+            let checked = patroni::login::check(consumer, self.etcd_version.parse().ok());
+            outcome.warnings.extend(checked.map_err(|problem| Failure::new(ErrorKind::Conflict, problem))?);
         }
         let password = consumer.has_password();
         outcome.warnings.extend(change.as_ref().filter(|_| password).and_then(Change::exposure));

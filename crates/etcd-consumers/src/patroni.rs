@@ -3,6 +3,9 @@
 //! According to `patroni/dcs/etcd.py`, it reads the endpoints in its file only when it starts: a reload takes the user and the password.
 //! It asks the cluster for the members when it starts, and then with the first request after ten times its `ttl`.
 
+/// Whether its release can log in.
+pub(crate) mod login;
+
 use crate::consumer::Consumer;
 use crate::probe;
 use ansible_protocol::Object;
@@ -50,6 +53,7 @@ fn dynamic(consumer: &Consumer, file: &Value) -> Value {
     query(consumer, "/config").unwrap_or_else(|| file["bootstrap"]["dcs"].clone())
 }
 
+/// The content of its file.
 fn file(consumer: &Consumer) -> Value {
     let text = consumer.endpoints_file().and_then(|path| std::fs::read_to_string(path).ok());
     Value::Object(text.and_then(|text| parse(&text).ok()).unwrap_or_default())
@@ -59,29 +63,6 @@ fn file(consumer: &Consumer) -> Value {
 pub(crate) fn moves_to_tls(consumer: &Consumer, endpoints: &[String]) -> bool {
     let section = &file(consumer)["etcd3"];
     section.is_object() && section["protocol"] != "https" && endpoints.iter().any(|url| url.starts_with("https://"))
-}
-
-/// Checks a Patroni that works without a login, and gets one. An old one may not understand etcd's demand to log in, and then demotes
-/// PostgreSQL. Returns a warning.
-///
-/// # Errors
-///
-/// Why it is too early for that.
-pub(crate) fn gets_login(consumer: &Consumer) -> Result<Option<String>, String> {
-    let section = &file(consumer)["etcd3"];
-    let is_first = consumer.has_password() && section.is_object() && section["username"].is_null();
-    let Some(answer) = is_first.then(|| query(consumer, "/patroni")).flatten() else { return Ok(None) };
-    let release = answer["patroni"]["version"].as_str().unwrap_or_default();
-    let Some(least) = release.parse().ok().and_then(etcd_config::upgrade::newer_patroni) else { return Ok(None) };
-    let cause = format!("Patroni {release} of {} may log in only when it starts", consumer.name);
-    if answer["pause"] == true {
-        return Ok(Some(format!(
-            "{cause}: after this run, restart Patroni on each host, and only then run patronictl resume"
-        )));
-    }
-    Err(format!(
-        "{cause}, and would demote PostgreSQL once a login is required: upgrade it to {least}; or run patronictl pause, this command again, restart Patroni on each host, and run patronictl resume"
-    ))
 }
 
 /// How to restart it without a failover.

@@ -9,6 +9,7 @@ use crate::observed::{LiveMember, Observed, read};
 use ansible_protocol::Failure;
 use ending::{Ending, Leaving, Moving};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_config::version::Version;
 use etcd_facts::Cluster;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -95,6 +96,8 @@ pub(crate) struct Plan<'a> {
     serving: Vec<String>,
     /// When the cluster was restored. Empty if it was not.
     restored_at: String,
+    /// The newest release of the members. Empty if none is known.
+    etcd_version: String,
     /// Whether their users are created, and whether those of old passwords are deleted.
     creates_users: bool,
     deletes_users: bool,
@@ -193,6 +196,7 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
             endpoints: if endpoints.is_empty() { desired } else { endpoints },
             serving: serving.into_iter().cloned().collect(),
             restored_at: seen.values().find_map(restored_at).unwrap_or_default(),
+            etcd_version: newest_version(&seen).map(|version| version.to_string()).unwrap_or_default(),
             // In check mode, the cluster may not exist yet. Authentication that is off stays off.
             creates_users: !check_mode && auth != Some("off") && cluster.authenticates(),
             deletes_users: !check_mode || auth == Some("on"),
@@ -248,6 +252,10 @@ fn decide<'a>(
 /// Fails if there are problems. The run may have changed hosts by now, so each refusal says itself what is as it was.
 pub(crate) fn report(findings: &Findings) -> Result<(), Failure> {
     findings.report().map_err(|failure| Failure { msg: Refusal::join(&findings.problems), ..failure })
+}
+
+fn newest_version(seen: &BTreeMap<&str, Observed>) -> Option<Version> {
+    seen.values().filter_map(|seen| seen.version.as_deref()?.parse().ok()).max()
 }
 
 /// The time in the host's record of a restore, once its members may serve.

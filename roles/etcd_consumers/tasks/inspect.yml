@@ -7,6 +7,7 @@
     username: "{{ _etcd_consumers_users[item.name] | default('') }}"
     certificate: "{{ _etcd_consumers_own.certificates[item.number] | default(omit, true) }}"
     restored_at: "{{ _etcd_consumers_restored_at }}"
+    etcd_version: "{{ _etcd_consumers_plan.etcd_version }}"
   check_mode: true
   changed_when: false
   loop: "{{ _etcd_consumers_own.hosts if inventory_hostname == _etcd_first else [] }}"
