@@ -2,7 +2,7 @@
 
 use crate::connection::Connection;
 use ansible_protocol::{ErrorKind, Failure, clock};
-use etcd_http::{curves, trust};
+use etcd_http::{crypto, trust};
 use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
@@ -49,7 +49,7 @@ impl Tls {
 }
 
 fn config(ca: Option<&Pem>, identity: Option<&Identity>) -> Result<ClientConfig, String> {
-    let provider = Arc::new(curves::provider());
+    let provider = Arc::new(crypto::provider());
     let builder = ClientConfig::builder_with_provider(provider.clone()).with_safe_default_protocol_versions();
     let builder = builder.map_err(|error| error.to_string())?;
     let builder = match ca {
@@ -109,7 +109,7 @@ impl Identity {
         let key = PrivateKeyDer::from_pem_slice(&self.key.bytes).ok();
         let key = key.and_then(|key| provider.key_provider.load_private_key(key).ok()).ok_or_else(|| {
             format!(
-                "the client key {} is damaged, encrypted, or none of ECDSA, Ed25519 and RSA with 2048 to 4096 bits: {NAME_ANOTHER}",
+                "the client key {} is damaged, encrypted, or none of ECDSA, Ed25519 and RSA with 1024 to 8192 bits: {NAME_ANOTHER}",
                 self.key.path.display()
             )
         })?;

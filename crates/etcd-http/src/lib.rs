@@ -5,7 +5,7 @@ pub mod address;
 /// GET requests.
 mod client;
 /// Keys and signatures that ring lacks.
-pub mod curves;
+pub mod crypto;
 /// Verification of the certificates of servers.
 pub mod trust;
 

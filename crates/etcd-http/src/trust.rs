@@ -20,7 +20,7 @@ use x509_parser::parse_x509_certificate;
 pub fn verifier(roots: &[CertificateDer<'static>]) -> Result<Arc<dyn ServerCertVerifier>, Error> {
     let mut store = RootCertStore::empty();
     store.add_parsable_certificates(roots.iter().cloned());
-    let provider = Arc::new(crate::curves::provider());
+    let provider = Arc::new(crate::crypto::provider());
     let strict = WebPkiServerVerifier::builder_with_provider(Arc::new(store), provider).build();
     let strict = strict.map_err(|_| Error::InvalidCertificate(CertificateError::BadEncoding))?;
     Ok(Arc::new(Verifier { strict, roots: roots.to_vec() }))
@@ -85,7 +85,7 @@ fn has_issued(root: &CertificateDer<'_>, certificate: &X509Certificate<'_>) -> b
         root.is_ca()
             && matches!(root.name_constraints(), Ok(None))
             && root.subject() == certificate.issuer()
-            && crate::curves::has_signed(root.public_key(), certificate)
+            && crate::crypto::has_signed(root.public_key(), certificate)
     })
 }
 

@@ -103,7 +103,7 @@ impl Certificate {
             return false;
         }
         match (X509Certificate::from_der(&self.der), X509Certificate::from_der(&authority.der)) {
-            (Ok((_, own)), Ok((_, authority))) => etcd_http::curves::has_signed(authority.public_key(), &own),
+            (Ok((_, own)), Ok((_, authority))) => etcd_http::crypto::has_signed(authority.public_key(), &own),
             _ => false,
         }
     }

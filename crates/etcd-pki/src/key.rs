@@ -56,11 +56,11 @@ impl Key {
         self.0.subject_public_key_info()
     }
 
-    /// The same for a key that only etcd signs with, which may also be on the curve P-521.
+    /// The same for a key that only etcd signs with, which may also be on the curve P-521, or an RSA key of another size.
     pub(crate) fn public_from_pem(text: &str) -> Result<Vec<u8>, String> {
         Self::from_pem(text)
             .map(|key| key.public())
-            .or_else(|problem| etcd_http::curves::public_key(text).ok_or(problem))
+            .or_else(|problem| etcd_http::crypto::public_key(text).ok_or(problem))
     }
 
     /// The private key in PEM format. Only for writing it to its file.

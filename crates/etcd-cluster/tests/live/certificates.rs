@@ -67,6 +67,9 @@ fn both_clients_work(cluster: &Cluster, connection: &Connection) {
 #[test_case(P521, "-sha256", P521, "TLS1.2"; "P-521 with the default hash of openssl, and TLS 1.2")]
 #[test_case(P256, "-sha512", "ed25519", "TLS1.3"; "P-256 with SHA-512, and Ed25519")]
 #[test_case(P384, "-sha512", "rsa:2048", "TLS1.3"; "P-384 with SHA-512, and RSA")]
+#[test_case("rsa:1024", "-sha256", "rsa:1024", "TLS1.3"; "the shortest RSA")]
+#[test_case("rsa:1536", "-sha384", "rsa:1024", "TLS1.2"; "short RSA with TLS 1.2")]
+#[test_case(P256, "-sha256", "rsa:4160", "TLS1.3"; "RSA with more than 4096 bits")]
 fn keys_and_hashes(ca_key: &str, hash: &str, key: &str, newest: &str) {
     let cluster = prepared();
     request(cluster.directory(), "ca", ca_key, "-subj /CN=ca");
@@ -86,11 +89,12 @@ fn a_certificate_that_is_its_own_ca() {
     assert_eq!(observe(&other).unwrap_err().kind, ErrorKind::Tls);
 }
 
-#[test]
-fn a_signature_of_another_p521_ca_is_rejected() {
+#[test_case(P521; "P-521")]
+#[test_case("rsa:1024"; "short RSA")]
+fn a_signature_of_another_ca_is_rejected(ca_key: &str) {
     let cluster = prepared();
-    request(cluster.directory(), "ca", P521, "-subj /CN=ca");
-    request(cluster.directory(), "other", P521, "-subj /CN=ca");
+    request(cluster.directory(), "ca", ca_key, "-subj /CN=ca");
+    request(cluster.directory(), "other", ca_key, "-subj /CN=ca");
     // With `CA:TRUE`, as openssl makes it.
     request(cluster.directory(), "server", P256, &format!("{SERVER} {SIGNED}"));
     let connection = serve(&cluster, "ca.crt", "server");

@@ -3,8 +3,6 @@
 use p521::ecdsa::signature::Signer as _;
 use p521::ecdsa::signature::hazmat::PrehashVerifier;
 use p521::pkcs8::DecodePrivateKey;
-use rustls::crypto::{CryptoProvider, KeyProvider, WebPkiSupportedAlgorithms, ring};
-use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{
     AlgorithmIdentifier, InvalidSignature, PrivateKeyDer, SignatureVerificationAlgorithm, SubjectPublicKeyInfoDer,
     alg_id,
@@ -12,49 +10,27 @@ use rustls::pki_types::{
 use rustls::sign::{Signer, SigningKey, public_key_to_spki};
 use rustls::{Error, SignatureAlgorithm, SignatureScheme};
 use sha2::{Digest, Sha256, Sha384, Sha512};
-use std::sync::{Arc, LazyLock};
+use std::sync::Arc;
 use x509_parser::certificate::X509Certificate;
 use x509_parser::oid_registry::{OID_SIG_ECDSA_WITH_SHA256, OID_SIG_ECDSA_WITH_SHA384, OID_SIG_ECDSA_WITH_SHA512};
-use x509_parser::x509::SubjectPublicKeyInfo;
 
-/// ring's provider, with these keys and signatures.
-#[must_use]
-pub fn provider() -> CryptoProvider {
-    CryptoProvider { signature_verification_algorithms: *ALGORITHMS, key_provider: &Keys, ..ring::default_provider() }
-}
-
-/// Whether the certificate has a valid signature of this key.
-#[must_use]
-pub fn has_signed(key: &SubjectPublicKeyInfo<'_>, certificate: &X509Certificate<'_>) -> bool {
+/// Whether the certificate has a valid signature of this key, of one of these kinds.
+pub(super) fn has_signed(key: &[u8], certificate: &X509Certificate<'_>) -> bool {
     let (message, signature) = (certificate.tbs_certificate.as_ref(), &certificate.signature_value.data);
     let hash = Hash::of_signature(certificate);
     let mut fitting = ADDED.iter().filter(|ecdsa| Some(ecdsa.hash) == hash);
     // A key is a point on only one of the curves.
-    certificate.verify_signature(Some(key)).is_ok()
-        || fitting.any(|ecdsa| ecdsa.verify_signature(&key.subject_public_key.data, message, signature).is_ok())
+    fitting.any(|ecdsa| ecdsa.verify_signature(key, message, signature).is_ok())
 }
 
-/// The public key, as in certificates, of the first private key in a PEM string. `None` if that cannot be loaded.
-#[must_use]
-pub fn public_key(pem: &str) -> Option<Vec<u8>> {
-    let key = Keys.load_private_key(PrivateKeyDer::from_pem_slice(pem.as_bytes()).ok()?).ok()?;
-    Some(key.public_key()?.to_vec())
+/// The algorithms with the hash of a scheme, or all.
+pub(super) fn algorithms(
+    scheme: Option<SignatureScheme>,
+) -> impl Iterator<Item = &'static dyn SignatureVerificationAlgorithm> {
+    ADDED.iter().filter(move |ecdsa| scheme.is_none_or(|scheme| ecdsa.hash.scheme() == scheme)).map(Ecdsa::erased)
 }
 
-/// ring's algorithms, then ours.
-static ALGORITHMS: LazyLock<WebPkiSupportedAlgorithms> = LazyLock::new(|| {
-    let of_ring = ring::default_provider().signature_verification_algorithms;
-    let all: Vec<_> = of_ring.all.iter().copied().chain(ADDED.iter().map(Ecdsa::erased)).collect();
-    let mut mapping = Vec::new();
-    for (scheme, algorithms) in of_ring.mapping.iter().copied().chain([(P521_SCHEME, &[][..])]) {
-        // TLS 1.3 uses the first algorithm of a scheme. In TLS 1.2, a scheme names only the hash.
-        let added = ADDED.iter().filter(|ecdsa| ecdsa.hash.scheme() == scheme).map(Ecdsa::erased);
-        mapping.push((scheme, &*Vec::leak(algorithms.iter().copied().chain(added).collect())));
-    }
-    WebPkiSupportedAlgorithms { all: all.leak(), mapping: mapping.leak() }
-});
-
-const P521_SCHEME: SignatureScheme = SignatureScheme::ECDSA_NISTP521_SHA512;
+pub(super) const P521_SCHEME: SignatureScheme = SignatureScheme::ECDSA_NISTP521_SHA512;
 
 static ADDED: [Ecdsa; 5] = [
     Ecdsa { curve: Curve::P521, hash: Hash::Sha512 },
@@ -153,21 +129,14 @@ impl SignatureVerificationAlgorithm for Ecdsa {
     }
 }
 
-/// Loads the private keys of ring, and those on P-521.
-#[derive(Debug)]
-struct Keys;
-
-impl KeyProvider for Keys {
-    fn load_private_key(&self, der: PrivateKeyDer<'static>) -> Result<Arc<dyn SigningKey>, Error> {
-        ring::sign::any_supported_type(&der).or_else(|error| {
-            let secret = match &der {
-                PrivateKeyDer::Pkcs8(key) => p521::SecretKey::from_pkcs8_der(key.secret_pkcs8_der()).ok(),
-                PrivateKeyDer::Sec1(key) => p521::SecretKey::from_sec1_der(key.secret_sec1_der()).ok(),
-                _ => None,
-            };
-            Ok(Arc::new(P521Key(secret.ok_or(error)?.into())) as Arc<dyn SigningKey>)
-        })
-    }
+/// `None` unless it is a key on P-521.
+pub(super) fn load(der: &PrivateKeyDer<'_>) -> Option<Arc<dyn SigningKey>> {
+    let secret = match der {
+        PrivateKeyDer::Pkcs8(key) => p521::SecretKey::from_pkcs8_der(key.secret_pkcs8_der()).ok()?,
+        PrivateKeyDer::Sec1(key) => p521::SecretKey::from_sec1_der(key.secret_sec1_der()).ok()?,
+        _ => return None,
+    };
+    Some(Arc::new(P521Key(secret.into())))
 }
 
 #[derive(Clone, Debug)]
