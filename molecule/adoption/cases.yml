@@ -15,6 +15,8 @@ tools: |
       /etc/profile.d -type f -printf "%p %u %m " -exec sha256sum {} \; 2>/dev/null | sort'
   }
   events() { all systemctl show etcd-events --property=MainPID; }
+  # The services that depend on the member are as they were.
+  dependents() { await all sh -c 'test "$(systemctl is-active app bound behind idle | xargs)" = "active active active inactive"'; }
 takeover: [-t, etcd_takeover]
 dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
 log_remedy: chgrp etcd /var/log/etcd.log && chmod g+w /var/log/etcd.log
@@ -33,8 +35,9 @@ guest:
       rm {{ bed_dir }}/group_vars/all.yml
       members 1 2 3
       {{ root }}/testbed/layouts {{ bed }} {{ layout }}
-      all sh -c 'printf "[Unit]\nRequires=$0\n[Service]\nExecStart=/bin/sleep infinity\n" >/etc/systemd/system/app.service
-        systemctl start app' {{ {'hardened': 'etcd-member.service', 'kubeadm': 'kubelet.service'}[layout] | default('etcd.service') }}
+      all sh -c 'unit() { printf "[Unit]\n$2\n[Service]\nExecStart=/bin/sleep infinity\n" >/etc/systemd/system/$1.service; }
+        unit app Requires=$0; unit bound "BindsTo=$0\nAfter=$0"; unit behind Requires=bound.service; unit idle BindsTo=$0
+        systemctl start app behind' {{ {'hardened': 'etcd-member.service', 'kubeadm': 'kubelet.service'}[layout] | default('etcd.service') }}
       theirs >{{ pki }}/theirs
       events >{{ pki }}/events
     fails: true
@@ -134,6 +137,7 @@ owner:
       {{ tools }}
       theirs | grep -v ^/proc | diff - {{ pki }}/theirs
       as_client endpoint health
+      dependents
 
   - name: The members are taken over
     playbook: etcd-adopt.yml
@@ -146,7 +150,7 @@ owner:
       same_members
       [[ $(as_client get --print-value-only /app/old) == written ]]
       events | cmp - {{ pki }}/events
-      all systemctl is-active app
+      dependents
       # That starts the old unit's name, which must not run a second etcd, nor give the data back.
       all systemctl restart app
       all sh -c 'test "$(find /var/lib/etcd -name member -printf %u)" = etcd && ! grep -s chown /etc/systemd/system/etcd-member.service'
@@ -190,7 +194,9 @@ upgrade:
     args: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
     writer: [client]
     connects: "{{ client }}"
-    proves: all systemctl is-active app
+    proves: |
+      {{ tools }}
+      dependents
 
 described:
   - name: Another description says that the first one is better, and names no link of the takeover
@@ -204,13 +210,13 @@ described:
     recap: 0
 
 restore:
-  - name: It is restored, and the service that requires it goes on
+  - name: It is restored, and the services that depend on it run
     prepare: on etcd-1 bash -lec 'ETCDCTL_ENDPOINTS=https://{{ addresses[0] }}:2379 etcdctl snapshot save /root/it.db'
     playbook: etcd-restore.yml
     args: [-e, "etcd_snapshot={{ addresses[0] }}:/root/it.db", --skip-tags, etcd_pause]
     proves: |
       {{ tools }}
-      all systemctl is-active app
+      dependents
       as_client member list | cut -d, -f1,3 >{{ pki }}/members
 
 growth:

@@ -24,3 +24,4 @@ bugfixes:
   - "A member whose certificate is valid only for servers can be taken over, if it has another one for peers."
   - "Authentication is refused while a Patroni runs that cannot log in to the cluster's release of etcd. After the advised restart, it never connected."
   - "Status and backups work with RSA keys of 1024 to 8192 bits, as etcdctl does."
+  - "A service with ``BindsTo=etcd.service`` starts again with the member. It stayed stopped after a takeover, an upgrade or a restore."

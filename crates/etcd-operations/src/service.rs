@@ -4,6 +4,8 @@
 //! configuration, only while all other voters serve, and only after its leadership is transferred. A member that does
 //! not serve and that the others do not need is restarted without this check.
 
+/// Units that stop with the member.
+mod bound;
 /// The state `force_new_cluster`: one start with `force-new-cluster`.
 mod force_new_cluster;
 /// The state `password_reset`: root's password is set without the current one.
@@ -184,9 +186,19 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         unit = systemd::show(&params.name)?;
     }
     if params.state == State::Upgraded {
-        return block_on(upgrade::run(&params, &upgrade::Systemd(&params), context));
+        return change_release(&params, context);
     }
     converge(&params, unit, context)
+}
+
+/// After a failure, the member may serve too, with its former release.
+fn change_release(params: &Params, context: &Context) -> Result<Outcome, Failure> {
+    let result = block_on(upgrade::run(params, &upgrade::Systemd(params), context));
+    let serves = result.is_ok() && params.wait || systemd::show(&params.name).is_ok_and(|unit| unit.is_active());
+    let warnings = if serves && !context.check_mode { bound::resume(&params.name) } else { Vec::new() };
+    let mut outcome = result?;
+    outcome.warnings.extend(warnings);
+    Ok(outcome)
 }
 
 /// Brings the unit to the desired state.
@@ -371,6 +383,7 @@ async fn carry_out(
     }
     upgrade::finish(params, view.member(id));
     outcome.warnings.extend(record::write(params));
+    outcome.warnings.extend(bound::resume(&params.name));
     Ok(outcome
         .with("member", view.member_facts(id))
         .with_fields(plan.restart(view.leader == Some(id)))

@@ -1,7 +1,7 @@
 //! Stops a member, also after it has left its cluster.
 
 use crate::service::restart::{guard, hand_over, prepare};
-use crate::service::{Params, Plan, Step};
+use crate::service::{Params, Plan, Step, bound};
 use ansible_protocol::{Context, Failure};
 use etcd_host::systemd::{ALONE, Unit};
 
@@ -53,6 +53,7 @@ pub(crate) async fn carry_out(
         systemctl(&["disable", "--quiet", name])?;
     }
     if plan.has(Step::Stop) {
+        bound::remember(name, name, systemctl)?;
         // If all members stopped at the same time, each would wait for another one to take the leadership. A removed
         // member may have exited in the meantime, so `kill` may fail.
         if params.kill
@@ -105,6 +106,9 @@ mod tests {
         }
 
         fn systemctl(&mut self, arguments: &[&str]) -> Result<String, Failure> {
+            if arguments.contains(&"--property=BoundBy") {
+                return Ok("BoundBy=\n".into());
+            }
             self.calls.push(arguments[0].to_owned());
             match arguments[0] {
                 "kill" if self.kill_fails => {

@@ -10,7 +10,7 @@ mod saved;
 
 use crate::release::user;
 use crate::service::wait::{self, Run};
-use crate::service::{Params, State, record, restart, start};
+use crate::service::{Params, State, bound, record, restart, start};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
 use etcd_advice::Playbook;
 use etcd_cluster::block_on;
@@ -45,10 +45,12 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
             Some("takeover")
         }
         (State::TakeoverSettled, Some(saved)) if is_switched() => {
-            block_on(Box::pin(finish(params, &saved))).map(|()| Some("takeover"))?
+            warnings = block_on(Box::pin(finish(params, &saved)))?;
+            Some("takeover")
         }
         (State::TakeoverSettled, Some(saved)) => {
-            block_on(Box::pin(put_back(params, &saved))).map(|()| Some("put back"))?
+            warnings = block_on(Box::pin(put_back(params, &saved)))?;
+            Some("put back")
         }
         // An earlier release has left the old unit.
         (State::TakeoverSettled, None) => former::retire()?.then_some("takeover"),
@@ -86,7 +88,7 @@ async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
     let guarded = restart::prepare(params, "takeover", &mut session).await?;
     restart::hand_over(&session, &guarded).await?;
     guarded.proved()?;
-    systemctl(&["stop", systemd::ALONE, &saved.unit])?;
+    bound::stop(&params.name, &saved.unit)?;
     let mut chown = programs::command("chown");
     chown.args(["-R", "-H", &format!("{USER}:"), "--"]).args(saved::directories(params));
     let output = chown.output().map_err(|error| Failure::io("run chown", error))?;
@@ -94,12 +96,12 @@ async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
         return Err(Failure::io(format!("give the data to {USER}"), String::from_utf8_lossy(&output.stderr).trim()));
     }
     saved.install_unit()?;
-    finish(params, saved).await?;
-    Ok(guarded.warnings)
+    let warnings = finish(params, saved).await?;
+    Ok([guarded.warnings, warnings].concat())
 }
 
-/// Runs the member with the new unit, or else with the old one again.
-async fn finish(params: &Params, saved: &Saved) -> Result<(), Failure> {
+/// Runs the member with the new unit, or else with the old one again. Returns warnings.
+async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
     let started = async {
         systemctl(&["daemon-reload"])?;
         if !systemd::show(&params.name)?.is_enabled() {
@@ -107,19 +109,22 @@ async fn finish(params: &Params, saved: &Saved) -> Result<(), Failure> {
         }
         if saved.unit != unit_file::NAME {
             systemctl(&["disable", "--quiet", &saved.unit])?;
-            systemctl(&["stop", systemd::ALONE, &saved.unit])?;
+            bound::stop(&params.name, &saved.unit)?;
         }
         serve(params, &params.name).await
     };
     let Err(failure) = started.await else {
         let _ = record::write(params);
         former::retire()?;
-        return saved.close();
+        // Not earlier: they would start the old unit.
+        let warnings = bound::resume(&params.name);
+        return saved.close().map(|()| warnings);
     };
-    systemctl(&["stop", systemd::ALONE, &params.name])?;
+    bound::stop(&params.name, &params.name)?;
     let next = match put_back(params, saved).await {
-        Ok(()) => format!(
-            "it runs with its old unit and files again: correct that, and run {}",
+        Ok(warnings) => format!(
+            "{}it runs with its old unit and files again: correct that, and run {}",
+            warnings.iter().flat_map(|warning| [warning, "; "]).collect::<String>(),
             Playbook::Adopt.run().tag("etcd_takeover")
         ),
         Err(again) => {
@@ -130,15 +135,15 @@ async fn finish(params: &Params, saved: &Saved) -> Result<(), Failure> {
         .with("changed", true))
 }
 
-/// Puts the old files back, and has the member run with them.
-async fn put_back(params: &Params, saved: &Saved) -> Result<(), Failure> {
+/// Puts the old files back, and has the member run with them. Returns warnings.
+async fn put_back(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
     saved.restore_units()?;
     systemctl(&["daemon-reload"])?;
     // While that unit still gives the data back to its user.
     let served = serve(params, &saved.unit).await;
     saved.restore_files()?;
     systemctl(&["daemon-reload"])?;
-    served
+    served.map(|()| bound::resume(&params.name))
 }
 
 /// Starts the unit unless it runs, and waits until the member serves.

@@ -18,7 +18,7 @@ mod v2store;
 
 use crate::service::restart::{self, Guarded};
 use crate::service::wait::{self, Run};
-use crate::service::{Params, start};
+use crate::service::{Params, bound, start};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
 use etcd_advice::Playbook;
 use etcd_cluster::connection::Session;
@@ -66,7 +66,7 @@ impl Control for Systemd<'_> {
     async fn stop(&self) -> Result<(), Failure> {
         let name = self.0.name.clone();
         // In another thread, because this one closes the connections to the member. For an open one, etcd waits a second.
-        let stopped = tokio::task::spawn_blocking(move || systemctl(&["stop", systemd::ALONE, &name]).map(drop)).await;
+        let stopped = tokio::task::spawn_blocking(move || bound::stop(&name, &name)).await;
         stopped.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))
     }
 
