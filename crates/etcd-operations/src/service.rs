@@ -195,9 +195,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 fn change_release(params: &Params, context: &Context) -> Result<Outcome, Failure> {
     let result = block_on(upgrade::run(params, &upgrade::Systemd(params), context));
     let serves = result.is_ok() && params.wait || systemd::show(&params.name).is_ok_and(|unit| unit.is_active());
-    let warnings = if serves && !context.check_mode { bound::resume(&params.name) } else { Vec::new() };
+    let warning = if serves && !context.check_mode { bound::resume(&params.name) } else { None };
     let mut outcome = result?;
-    outcome.warnings.extend(warnings);
+    outcome.warnings.extend(warning);
     Ok(outcome)
 }
 

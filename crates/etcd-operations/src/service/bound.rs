@@ -2,72 +2,132 @@
 //!
 //! Their names wait in a file, because another task or run may start the member. After a boot, systemd decides what runs.
 
-use ansible_protocol::Failure;
-use etcd_host::files::{existing, remove, write_atomic};
+use ansible_protocol::{Failure, listed};
+use etcd_host::files::{existing, read_parsed, remove, write_atomic};
+use etcd_host::programs;
 use etcd_host::systemd::{self, systemctl};
-use std::collections::BTreeSet;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The units that stop with a unit which systemd stops by itself.
 const FOLLOWERS: &str = "--property=BoundBy,RequiredBy,RequisiteOf,ConsistsOf";
+/// How many seconds to wait for them. systemd goes on afterwards, because an application may need members that start later.
+const PATIENCE: &str = "10";
 
-/// The file for a member's unit. It is outside of that unit's runtime directory, which goes with each stop.
-fn record(member: &str) -> PathBuf {
-    Path::new("/run").join(format!("quorum-etcd.{}.bound", member.trim_end_matches(".service")))
+/// Units by name, and whether each is enabled.
+pub(super) type Units = BTreeMap<String, bool>;
+
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Record {
+    units: Units,
+    /// Whether a run has started the member since. If the operator has, the units are left to them too.
+    is_due: bool,
 }
 
-fn read(record: &Path) -> Result<BTreeSet<String>, Failure> {
-    let text = existing(std::fs::read_to_string(record))
-        .map_err(|error| Failure::io(format_args!("read {}", record.display()), error))?;
-    Ok(text.unwrap_or_default().lines().map(ToOwned::to_owned).collect())
+impl Record {
+    /// It is outside of the runtime directory of the member's unit, which goes with each stop.
+    fn path(member: &str) -> PathBuf {
+        Path::new("/run").join(format!("quorum-etcd.{}.bound", member.trim_end_matches(".service")))
+    }
+
+    fn read(member: &str) -> Result<Option<Self>, Failure> {
+        let path = Self::path(member);
+        read_parsed(&path, |text| serde_json::from_str(text))
+            .map_err(|error| Failure::io("read the bound units", format!("{error}; delete that file")))
+    }
+
+    /// Without units, there is no file.
+    fn write(&self, member: &str) -> Result<(), Failure> {
+        let path = Self::path(member);
+        let written = if self.units.is_empty() {
+            existing(remove(&path)).map(drop)
+        } else {
+            write_atomic(&path, serde_json::json!(self).to_string().as_bytes(), None, 0o644)
+        };
+        written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
+    }
 }
 
-/// Records the running units that would stop with `unit`. That is the `member`'s unit, or the one from before a takeover.
-pub(super) fn remember(
-    member: &str,
+/// The running units that would stop with this one.
+pub(super) fn observe(
     unit: &str,
     systemctl: &mut impl FnMut(&[&str]) -> Result<String, Failure>,
-) -> Result<(), Failure> {
-    let mut running = BTreeSet::new();
+) -> Result<Units, Failure> {
+    let mut running = Units::new();
     let mut candidates = names(&systemctl(&["show", unit, "--property=BoundBy"])?);
     while let Some(name) = candidates.pop() {
-        if !running.contains(&name) && systemd::show(&name)?.is_running() {
+        let candidate = systemd::show(&name)?;
+        if candidate.is_running() && running.insert(name.clone(), candidate.is_enabled()).is_none() {
             candidates.extend(names(&systemctl(&["show", &name, FOLLOWERS])?));
-            running.insert(name);
         }
     }
-    if running.is_empty() {
-        return Ok(());
+    Ok(running)
+}
+
+/// The warning for a member that stays down after the task.
+pub(super) fn warning(units: &Units) -> Option<String> {
+    let names = listed(&Vec::from_iter(units.keys().map(String::as_str)));
+    (!units.is_empty()).then(|| {
+        format!("with the member, systemd stops {names} (BindsTo=); the run that starts the member undoes that, and systemctl start does not")
+    })
+}
+
+/// Records the units before `unit` stops. That is the `member`'s unit, or the one from before a takeover.
+pub(super) fn remember(member: &str, unit: &str, mut units: Units) -> Result<(), Failure> {
+    match Record::read(member)? {
+        Some(earlier) if earlier.is_due || !systemd::show(unit)?.is_active() => units.extend(earlier.units),
+        None if units.is_empty() => return Ok(()),
+        _ => {}
     }
-    let path = record(member);
-    running.extend(read(&path)?);
-    write_atomic(&path, Vec::from_iter(running).join("\n").as_bytes(), None, 0o644)
-        .map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
+    Record { units, is_due: false }.write(member)
 }
 
 /// Stops `unit`. Those that require it keep running, and those that are bound to it are recorded.
 pub(super) fn stop(member: &str, unit: &str) -> Result<(), Failure> {
-    remember(member, unit, &mut systemctl)?;
+    remember(member, unit, observe(unit, &mut systemctl)?)?;
     systemctl(&["stop", systemd::ALONE, unit]).map(drop)
 }
 
-/// Starts the recorded units, once the member serves. Returns warnings, because the member does not depend on them.
-pub(super) fn resume(member: &str) -> Vec<String> {
-    let path = record(member);
-    let units = match read(&path) {
-        Ok(units) if units.is_empty() => return Vec::new(),
-        Ok(units) => units,
-        Err(failure) => return vec![failure.msg],
-    };
-    let mut warnings: Vec<String> = units.iter().filter_map(|unit| start(unit)).collect();
-    warnings.extend(existing(remove(&path)).err().map(|error| format!("cannot delete {}: {error}", path.display())));
-    warnings
+/// Notes that a run starts the member. A failure must not keep the member down; `resume` then names the units.
+pub(super) fn mark_due(member: &str) {
+    if let Ok(Some(record)) = Record::read(member) {
+        let _ = Record { is_due: true, ..record }.write(member);
+    }
 }
 
-/// Returns a warning. It does not wait, because an application may need members that start later.
-fn start(unit: &str) -> Option<String> {
-    let failure = systemctl(&["start", "--no-block", unit]).err()?;
-    Some(format!("{unit} has stopped with the member, and was not started again: {}", failure.msg))
+/// Starts the recorded units, once the member serves. Returns a warning, also for a failure, because the member does not depend on them.
+pub(super) fn resume(member: &str) -> Option<String> {
+    settle(member).unwrap_or_else(|failure| Some(failure.msg))
+}
+
+fn settle(member: &str) -> Result<Option<String>, Failure> {
+    let Some(record) = Record::read(member)? else { return Ok(None) };
+    let mut stopped = Vec::new();
+    for (name, was_enabled) in &record.units {
+        let unit = systemd::show(name)?;
+        // The operator may have disabled it since.
+        if !unit.is_running() && (unit.is_enabled() || !was_enabled) {
+            stopped.push(name.as_str());
+        }
+    }
+    let warning = (!stopped.is_empty()).then(|| start(&stopped, record.is_due));
+    Record::default().write(member)?;
+    Ok(warning)
+}
+
+/// Starts them if that is due, and says what has happened.
+fn start(units: &[&str], is_due: bool) -> String {
+    let cause = format!("{} had stopped with the member (BindsTo=)", listed(units));
+    let words = Vec::from_iter(units.iter().copied().map(programs::quoted)).join(" ");
+    if !is_due {
+        return format!("{cause}, which was then started outside of a run: if needed, run systemctl start {words}");
+    }
+    match programs::command("timeout").args([PATIENCE, "systemctl", "start", "--no-ask-password"]).args(units).output()
+    {
+        Ok(output) if output.status.success() => format!("{cause}, and started again"),
+        _ => format!("{cause}, and did not start again within {PATIENCE} s: see systemctl status {words}"),
+    }
 }
 
 /// The units in the output of `systemctl show`, which quotes a name with a backslash.

@@ -5,7 +5,7 @@
 //! others have a leader, only one member restarts at a time, and the others must be a quorum without it. If no member
 //! has a leader, all restart together.
 
-use crate::service::{Params, Step, own_id, restart};
+use crate::service::{Params, Step, bound, own_id, restart};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::Playbook;
 use etcd_cluster::connection::{Connection, Session};
@@ -181,11 +181,12 @@ async fn has_leader(session: &Session, urls: &[String]) -> Option<bool> {
 ///
 /// Kind `io`, with the message of systemctl.
 pub(crate) async fn start(params: &Params, unit: &Unit) -> Result<(), Failure> {
-    start_unit(&params.name, unit).await
+    start_unit(params, &params.name, unit).await
 }
 
 /// The same for any unit.
-pub(crate) async fn start_unit(name: &str, unit: &Unit) -> Result<(), Failure> {
+pub(crate) async fn start_unit(params: &Params, name: &str, unit: &Unit) -> Result<(), Failure> {
+    bound::mark_due(&params.name);
     if has_failed_before(unit) {
         systemctl(&["reset-failed", name])?;
     }

@@ -29,11 +29,13 @@ pub(crate) async fn carry_out(
 ) -> Result<Vec<String>, Failure> {
     let name = params.name.as_str();
     let asks = plan.has(Step::Stop) && !params.force;
+    let bound = if plan.has(Step::Stop) { bound::observe(name, systemctl)? } else { bound::Units::new() };
+    let mut warnings = Vec::from_iter(bound::warning(&bound));
     if context.check_mode {
         if asks {
             guard(params, &params.session()?).await?;
         }
-        return Ok(Vec::new());
+        return Ok(warnings);
     }
     // When this is dropped, at the end of the function, other runs see that this member is down.
     let guarded = if asks {
@@ -53,7 +55,7 @@ pub(crate) async fn carry_out(
         systemctl(&["disable", "--quiet", name])?;
     }
     if plan.has(Step::Stop) {
-        bound::remember(name, name, systemctl)?;
+        bound::remember(name, name, bound)?;
         // If all members stopped at the same time, each would wait for another one to take the leadership. A removed
         // member may have exited in the meantime, so `kill` may fail.
         if params.kill
@@ -68,7 +70,8 @@ pub(crate) async fn carry_out(
     if params.force && !plan.steps.is_empty() && state(systemctl)? == "failed" {
         systemctl(&["reset-failed", name])?;
     }
-    Ok(guarded.map(|guarded| guarded.warnings).unwrap_or_default())
+    warnings.extend(guarded.into_iter().flat_map(|guarded| guarded.warnings));
+    Ok(warnings)
 }
 
 #[cfg(test)]

@@ -117,7 +117,7 @@ async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
         let _ = record::write(params);
         former::retire()?;
         // Not earlier: they would start the old unit.
-        let warnings = bound::resume(&params.name);
+        let warnings = Vec::from_iter(bound::resume(&params.name));
         return saved.close().map(|()| warnings);
     };
     bound::stop(&params.name, &params.name)?;
@@ -143,7 +143,7 @@ async fn put_back(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure
     let served = serve(params, &saved.unit).await;
     saved.restore_files()?;
     systemctl(&["daemon-reload"])?;
-    served.map(|()| bound::resume(&params.name))
+    served.map(|()| Vec::from_iter(bound::resume(&params.name)))
 }
 
 /// Starts the unit unless it runs, and waits until the member serves.
@@ -151,7 +151,7 @@ async fn serve(params: &Params, name: &str) -> Result<(), Failure> {
     let unit = systemd::show(name)?;
     let starts = unit.main_pid == 0;
     if starts {
-        start::start_unit(name, &unit).await?;
+        start::start_unit(params, name, &unit).await?;
     }
     let run = if starts { Run::Replaced(&unit.invocation_id) } else { Run::Any };
     wait::until_serving(params, &params.session()?, run, &|| systemd::show(name)).await.map(drop).map_err(Into::into)
