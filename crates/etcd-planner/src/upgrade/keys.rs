@@ -18,7 +18,9 @@ pub(super) struct Keys {
 impl ClusterUpgrade<'_> {
     pub(super) fn keys(&self, host: &str, from: Version, to: Version) -> Keys {
         let Some(given) = self.request.configurations.get(host) else { return Keys::default() };
-        let (next, translated) = translate(to, given);
+        let (next, _) = translate(to, given);
+        // The file has the keys of the current version, whatever their names in the inventory are.
+        let (_, translated) = translate(to, &translate(from, given).0);
         let refused = |version: Version, config| {
             check(Some(version), config).into_iter().filter(|problem| problem.severity == Severity::Refusal)
         };

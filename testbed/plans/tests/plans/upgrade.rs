@@ -222,7 +222,9 @@ fn members_with_different_passwords_are_upgraded_together() {
 #[test]
 fn changed_keys_are_reported() {
     let configuration = json!({ HOSTS[0]: { "name": "etcd-1", "experimental-corrupt-check-time": "1h" } });
-    let plan = Scene::new(&["3.6.17"; 3], "3.7.4").ask("configurations", configuration).plan();
+    let later = Scene::new(&["3.6.17"; 3], "3.7.4").ask("configurations", configuration.clone()).plan();
+    assert_eq!(later["hosts"][HOSTS[0]]["translated"], json!([]), "the file has had the new key since 3.6");
+    let plan = Scene::new(&["3.5.36"; 3], "3.6.17").ask("configurations", configuration).plan();
     let translated = json!(["experimental-corrupt-check-time is written as corrupt-check-time"]);
     assert_eq!(plan["hosts"][HOSTS[0]]["translated"], translated);
     assert_eq!(plan["hosts"][HOSTS[1]]["translated"], json!([]));
