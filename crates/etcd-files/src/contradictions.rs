@@ -174,7 +174,7 @@ impl Found<'_> {
         if section == CLIENT && self.is_on(section, "client-cert-auth") {
             self.warn(
                 &format!("{section}.client-cert-auth"),
-                "makes etcd reject gateway requests whose certificate has a CN, such as Patroni's; trusted-ca-file alone already requires a certificate",
+                "makes etcd reject gateway requests whose certificate has a CN, such as Patroni's, if authentication is on; trusted-ca-file alone already requires a certificate",
             );
         }
     }

@@ -82,7 +82,7 @@ impl Provided {
             problems
                 .push(format!("it lacks the usage {}, and a member is both server and client", missing.join(" and ")));
         }
-        problems.extend(leaf.weakness.iter().map(|why| format!("it is too weak for current TLS: {why}")));
+        problems.extend(leaf.weakness.iter().map(|why| format!("it is too weak for current TLS: {why}; have one issued with SHA-256, for a key with ECDSA or at least 2048 bits of RSA")));
         for one in self.chain.iter().chain(issuer).filter(|one| !one.is_valid_at(now)) {
             problems.push(format!("\"{}\" is valid only from {} to {}", one.subject, one.not_before, one.not_after));
         }
