@@ -25,3 +25,6 @@ bugfixes:
   - "Authentication is refused while a Patroni runs that cannot log in to the cluster's release of etcd. After the advised restart, it never connected."
   - "Status and backups work with RSA keys of 1024 to 8192 bits, as etcdctl does."
   - "A service with ``BindsTo=etcd.service`` starts again with the member. It stayed stopped after a takeover, an upgrade or a restore."
+  - "A takeover warns that etcdctl then refuses options for endpoints and certificates in login shells, as in Kubespray's ``etcdctl.sh``."
+  - "etcd_upgrade - the plan no longer names a change of a key that the configuration file has under its new name already."
+  - "A takeover warns of the outage of a cluster with fewer than three voters."

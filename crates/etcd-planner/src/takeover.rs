@@ -9,6 +9,7 @@ use crate::observed::{Live, Observed};
 use crate::room;
 use crate::status::{ClusterStatus, size};
 use crate::steps::{Name, StepList, Task};
+use crate::waves::interruptions;
 use ansible_protocol::{Context, Failure, Object, Outcome};
 use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Instance, Member};
@@ -57,7 +58,7 @@ struct Planned<'a> {
 }
 
 pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
-    let (mut steps, mut tokens) = (StepList::default(), BTreeMap::new());
+    let (mut steps, mut tokens, mut waves) = (StepList::default(), BTreeMap::new(), BTreeMap::new());
     findings.problems.extend(hosts::one_machine(&request.observed));
     for cluster in request.clusters.values() {
         let status = ClusterStatus::new(cluster, &request.observed, findings);
@@ -91,10 +92,13 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
             }
             let why = format!("another installer has written {}", instance.unit.as_deref().unwrap_or_default());
             steps.add(Action::TakeOver { wave }, host).changes(format!("take over {}", member.name), why);
+            waves.insert(host.to_owned(), wave);
             tokens.insert(host, cluster.token.as_deref().unwrap_or(token));
         }
     }
     findings.report()?;
+    findings.warnings.extend(interruptions(&request.clusters, &waves));
+    findings.warnings.extend((!steps.is_empty()).then(|| LOGIN_SHELLS.to_owned()));
     let mut summary = steps.summary(|_| !context.check_mode);
     summary.extend(if steps.is_empty() {
         vec!["all members have this collection's unit already".to_owned()]
@@ -114,6 +118,11 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     tasks.extend(Task::printing(Name::Summarize, summary));
     Ok(Outcome::new(false).with_fields(Planned { steps: tasks, table: steps.table(), tokens }))
 }
+
+/// Commands that have worked before would otherwise fail without an explanation.
+const LOGIN_SHELLS: &str = "after a takeover, login shells on the members get endpoints and certificates from /etc/profile.d/etcdctl.sh, \
+                            and etcdctl refuses options for those: leave them out; before a script that has them, such as Kubespray's \
+                            etcdctl.sh, run in bash: unset ${!ETCDCTL_@}";
 
 /// A member with the facts of its host, and its process.
 type Running<'a, 'b> = (&'a Member, &'b Observed, &'a Instance);

@@ -64,6 +64,16 @@ fn the_written_inventory_is_accepted_for_a_takeover() {
         json!([["snapshot", [SECOND]], ["take_over", [SECOND]], ["take_over", [THIRD]], ["take_over", [FIRST]]])
     );
     assert_eq!(plan["tokens"][FIRST], "theirs");
+    says(&plan["warnings"], &["etcdctl refuses options", "unset ${!ETCDCTL_@}"]);
+}
+
+#[test]
+fn a_takeover_warns_if_a_restart_costs_the_quorum() {
+    let instances = instances(|_| ());
+    let run = described(&instances);
+    assert!(!run.take_over(&instances).accepted()["warnings"].to_string().contains("fewer than three voters"));
+    let plan = run.set_on(THIRD, json!({ "etcd_learner": true })).take_over(&instances).accepted();
+    says(&plan["warnings"], &["fewer than three voters, so it does not serve while one restarts"]);
 }
 
 /// Gives an instance TLS, with http on loopback and settings that protect it.
