@@ -24,7 +24,7 @@ series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
 ending: "{{ rotation if layout == 'autobase' else removal }}"
 
 steps: >-
-  {{ guest[:1] + server_only if layout == 'server-only' else
+  {{ guest[:1] + server_only + bound if layout == 'server-only' else
      guest + (pod if layout == 'kubeadm' else (log if layout == 'flags-tls' else []) + owner + (v2 if layout == 'githubixx' else [])
               + upgrade + (growth + hardening if is_plain else described + restore + growth + ending)) }}
 
@@ -100,14 +100,39 @@ server_only:
   - name: The members are taken over with it
     playbook: etcd-adopt.yml
     args: "{{ takeover }}"
-    says: [done - take over]
+    says: [done - take over, "unset ${!ETCDCTL_@}"]
     proves: |
       {{ tools }}
+      script='etcdctl --endpoints https://{{ addresses[0] }}:2379 --cacert /etc/etcd/ca.crt --cert $0 --key $1 get /app/old'
+      on etcd-1 bash -lc 'files="$ETCDCTL_CERT $ETCDCTL_KEY"; ! sh -c "$0" $files && unset ${!ETCDCTL_@} && sh -c "$0" $files' "$script"
       same_members
       [[ $(etcdctl etcd-1 get --print-value-only /app/old) == written ]]
 
   - name: A run then changes nothing
     recap: 0
+
+bound:
+  - name: A stop names the units that stop with the members
+    prepare: on etcd-1 sh -c 'printf "[Install]\nWantedBy=multi-user.target\n" >>/etc/systemd/system/behind.service; systemctl enable behind'
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_stop]
+    says: ["systemd stops behind.service, bound.service"]
+    unaudited: nothing runs
+
+  - name: A start spares one that was disabled since, and names one that fails
+    prepare: |
+      on etcd-1 systemctl disable behind
+      on etcd-2 sh -c 'echo ExecStartPre=/bin/false >>/etc/systemd/system/bound.service; systemctl daemon-reload'
+      on etcd-3 systemctl start --no-block etcd
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_start]
+    says: [see systemctl status behind.service bound.service]
+    proves: test "$(on etcd-1 systemctl is-active bound behind | xargs)" = "active inactive"
+
+  - name: Where the member was started by hand, a later restart starts none of them
+    set: {etcd_quota_backend_bytes: 3000000000}
+    says: [run systemctl start behind.service bound.service]
+    proves: test "$(on etcd-3 systemctl is-active bound behind | xargs)" = "inactive inactive"
 
 log:
   - name: A log that only root can write is refused first, with a command that helps
@@ -205,9 +230,15 @@ described:
     says: [prefer the inventory that it is run with]
     proves: on etcd-1 test ! -L "$(sed -n 's/^ *etcd_key_file. //p' {{ bed_dir }}/again.yml | head -1)"
 
-  - name: A run with that description changes nothing
+  - name: A run with that description only has the backups use the copies that it names
     args: [-i, "{{ bed_dir }}/again.yml"]
-    recap: 0
+    # A backup that is due writes its claim.
+    leaves: [" file /etc/etcd/backup.json ", " revision "]
+    pending: true
+
+  - name: The first description takes that back
+    leaves: [" file /etc/etcd/backup.json ", " revision "]
+    alters: [/etc/etcd/backup.json]
 
 restore:
   - name: It is restored, and the services that depend on it run
@@ -272,7 +303,7 @@ removal:
     pending: true
     proves: |
       on etcd-3 sh -c 'test ! -L /etc/etcd/server.key -a ! -e /etc/etcd/server.key'
-      awk -v host={{ addresses[2] }}: '!/^     / { leaves = index($0, host) } !leaves' {{ bed_dir }}/inventory.yml >{{ pki }}/staying.yml
+      awk -v host={{ addresses[2] }} '!/^     / { leaves = index($0, host) } !leaves' {{ bed_dir }}/inventory.yml >{{ pki }}/staying.yml
       mv {{ pki }}/staying.yml {{ bed_dir }}/inventory.yml
 
 hardening:
