@@ -29,13 +29,12 @@ pub(crate) async fn carry_out(
 ) -> Result<Vec<String>, Failure> {
     let name = params.name.as_str();
     let asks = plan.has(Step::Stop) && !params.force;
-    let bound = if plan.has(Step::Stop) { bound::observe(name, systemctl)? } else { bound::Units::new() };
-    let mut warnings = Vec::from_iter(bound::warning(&bound));
     if context.check_mode {
         if asks {
             guard(params, &params.session()?).await?;
         }
-        return Ok(warnings);
+        let units = if plan.has(Step::Stop) { bound::observe(name, systemctl)? } else { bound::Units::new() };
+        return Ok(Vec::from_iter(bound::warning(&units)));
     }
     // When this is dropped, at the end of the function, other runs see that this member is down.
     let guarded = if asks {
@@ -54,8 +53,11 @@ pub(crate) async fn carry_out(
     if plan.has(Step::Disable) {
         systemctl(&["disable", "--quiet", name])?;
     }
+    let mut warnings = Vec::new();
     if plan.has(Step::Stop) {
-        bound::remember(name, name, bound)?;
+        let units = bound::observe(name, systemctl)?;
+        warnings.extend(bound::warning(&units));
+        bound::remember(name, name, units)?;
         // If all members stopped at the same time, each would wait for another one to take the leadership. A removed
         // member may have exited in the meantime, so `kill` may fail.
         if params.kill
