@@ -37,7 +37,8 @@ pub(crate) fn third_party(crates: &[Crate]) -> Result<String> {
     for (text, titles) in texts {
         write!(all, "\n{}\n{}\n\n{}\n", "-".repeat(80), titles.join(", "), text.trim_end())?;
     }
-    Ok(all)
+    // ansible-test sanity refuses typographic quotes in every file of a collection.
+    Ok(all.replace(['\u{201c}', '\u{201d}'], "\"").replace(['\u{2018}', '\u{2019}'], "'"))
 }
 
 /// Where Rust has the licences of its standard library.
