@@ -1,7 +1,7 @@
 //! Stops a member, also after it has left its cluster.
 
 use crate::service::restart::{guard, hand_over, prepare};
-use crate::service::{Params, Plan, Step, bound};
+use crate::service::{Params, Step, bound};
 use ansible_protocol::{Context, Failure};
 use etcd_host::systemd::{ALONE, Unit};
 
@@ -23,17 +23,17 @@ pub(crate) fn steps(enabled: bool, force: bool, unit: &Unit) -> Vec<Step> {
 /// Returns the refusal of the guard, kind `conflict` if another run does not finish in time, and failures of systemctl.
 pub(crate) async fn carry_out(
     params: &Params,
-    plan: &Plan,
+    steps: &[Step],
     context: &Context,
     systemctl: &mut impl FnMut(&[&str]) -> Result<String, Failure>,
 ) -> Result<Vec<String>, Failure> {
     let name = params.name.as_str();
-    let asks = plan.has(Step::Stop) && !params.force;
+    let asks = steps.contains(&Step::Stop) && !params.force;
     if context.check_mode {
         if asks {
             guard(params, &params.session()?).await?;
         }
-        let units = if plan.has(Step::Stop) { bound::observe(name, systemctl)? } else { bound::Units::new() };
+        let units = if steps.contains(&Step::Stop) { bound::observe(name, systemctl)? } else { bound::Units::new() };
         return Ok(Vec::from_iter(bound::warning(&units)));
     }
     // When this is dropped, at the end of the function, other runs see that this member is down.
@@ -50,11 +50,11 @@ pub(crate) async fn carry_out(
         systemctl(&["show", name, "--property=ActiveState"]).map(|said| said.trim().replace("ActiveState=", ""))
     };
     // First, so that it does not start at the next boot if this run is interrupted.
-    if plan.has(Step::Disable) {
+    if steps.contains(&Step::Disable) {
         systemctl(&["disable", "--quiet", name])?;
     }
     let mut warnings = Vec::new();
-    if plan.has(Step::Stop) {
+    if steps.contains(&Step::Stop) {
         let units = bound::observe(name, systemctl)?;
         warnings.extend(bound::warning(&units));
         bound::remember(name, name, units)?;
@@ -69,7 +69,7 @@ pub(crate) async fn carry_out(
         systemctl(&["stop", ALONE, name])?;
     }
     // The unit may also fail while it stops.
-    if params.force && !plan.steps.is_empty() && state(systemctl)? == "failed" {
+    if params.force && !steps.is_empty() && state(systemctl)? == "failed" {
         systemctl(&["reset-failed", name])?;
     }
     warnings.extend(guarded.into_iter().flat_map(|guarded| guarded.warnings));
@@ -80,7 +80,6 @@ pub(crate) async fn carry_out(
 mod tests {
     use super::*;
     use crate::service::State;
-    use crate::service::start::QuorumRole;
     use ansible_protocol::ErrorKind;
     use etcd_cluster::block_on;
     use proptest::prelude::*;
@@ -151,10 +150,11 @@ mod tests {
             .unwrap();
             assert_eq!(params.state, State::Stopped);
             let context = Context { check_mode, ..Context::default() };
-            let plan =
-                Plan { steps: steps(false, true, &unit), unit, pending: Vec::new(), quorum_role: QuorumRole::Needed };
-            block_on(async { carry_out(&params, &plan, &context, &mut |words: &[&str]| self.systemctl(words)).await })?;
-            Ok(plan.steps)
+            let steps = steps(false, true, &unit);
+            block_on(async {
+                carry_out(&params, &steps, &context, &mut |words: &[&str]| self.systemctl(words)).await
+            })?;
+            Ok(steps)
         }
     }
 
