@@ -24,12 +24,14 @@ steps:
       mkdir broken etcd-v3.5.99
       printf '#!/bin/sh\necho etcd Version: 3.5.99\n' | tee etcd-v3.5.99/etcd >etcd-v3.5.99/etcdctl
       tar --create --gzip --file broken/etcd-v3.5.99-linux.tar.gz etcd-v3.5.99
+      all sh -c 'printf "[Unit]\nBindsTo=etcd.service\n[Service]\nExecStart=/bin/sleep infinity\n" >/run/systemd/system/bound.service; systemctl start bound'
     playbook: etcd-upgrade.yml
     args: [-e, "etcd_archive={{ bed_dir }}/broken/etcd-v{version}-linux.tar.gz", -e, etcd_version=3.5.99]
     writer: [etcd-1]
     fails: true
     leaves: "{{ upgraded }}"
-    says: [was not upgraded to etcd 3.5.99, and serves with etcd 3.5.16 again, correct that]
+    says: [was not upgraded to etcd 3.5.99, and serves with etcd 3.5.16 again, correct that, bound.service had stopped with the member]
+    proves: all sh -c 'systemctl is-active bound && systemctl stop bound'
 
   - name: One run goes over the newest 3.5 to 3.6
     playbook: etcd-upgrade.yml

@@ -79,12 +79,20 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 
 /// After a failure, the member may serve too, with its former release.
 fn change_release(params: &Params, context: &Context) -> Result<Outcome, Failure> {
-    let result = block_on(upgrade::run(params, &upgrade::Systemd(params), context));
+    let mut result = block_on(upgrade::run(params, &upgrade::Systemd(params), context));
+    if context.check_mode {
+        let mut outcome = result?;
+        if outcome.changed {
+            outcome.warnings.extend(bound::predict(&params.name, &mut systemctl)?);
+        }
+        return Ok(outcome);
+    }
     let serves = result.is_ok() && params.wait || systemd::show(&params.name).is_ok_and(|unit| unit.is_active());
-    let warning = if serves && !context.check_mode { bound::resume(&params.name) } else { None };
-    let mut outcome = result?;
-    outcome.warnings.extend(warning);
-    Ok(outcome)
+    if serves {
+        let (Ok(Outcome { warnings, .. }) | Err(Failure { warnings, .. })) = &mut result;
+        warnings.extend(bound::resume(&params.name));
+    }
+    result
 }
 
 /// Brings the unit to the desired state.

@@ -65,7 +65,15 @@ pub(super) fn observe(
     Ok(running)
 }
 
-/// The warning for a member that stays down after the task.
+/// The warning of check mode for a stop of this unit.
+pub(super) fn predict(
+    unit: &str,
+    systemctl: &mut impl FnMut(&[&str]) -> Result<String, Failure>,
+) -> Result<Option<String>, Failure> {
+    observe(unit, systemctl).map(|units| warning(&units))
+}
+
+/// The warning before a stop.
 pub(super) fn warning(units: &Units) -> Option<String> {
     let names = listed(&Vec::from_iter(units.keys().map(String::as_str)));
     (!units.is_empty()).then(|| {

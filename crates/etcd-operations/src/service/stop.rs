@@ -33,8 +33,8 @@ pub(crate) async fn carry_out(
         if asks {
             guard(params, &params.session()?).await?;
         }
-        let units = if steps.contains(&Step::Stop) { bound::observe(name, systemctl)? } else { bound::Units::new() };
-        return Ok(Vec::from_iter(bound::warning(&units)));
+        let warning = if steps.contains(&Step::Stop) { bound::predict(name, systemctl)? } else { None };
+        return Ok(Vec::from_iter(warning));
     }
     // When this is dropped, at the end of the function, other runs see that this member is down.
     let guarded = if asks {

@@ -30,7 +30,9 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
         return Ok(outcome(None));
     }
     if context.check_mode {
-        return Ok(outcome(Some("takeover")));
+        let stopping = if params.state == State::TakenOver { running_unit(params)? } else { None };
+        let warning = stopping.map(|unit| bound::predict(&unit, &mut systemctl)).transpose()?.flatten();
+        return Ok(Outcome { warnings: Vec::from_iter(warning), ..outcome(Some("takeover")) });
     }
     // The module of an interrupted run may still be at work.
     let _lock = saved::lock()?;
@@ -63,21 +65,26 @@ fn is_switched() -> bool {
     std::fs::read_to_string(unit_file::PATH).is_ok_and(|text| text.starts_with(unit_file::HEADER))
 }
 
-fn prepare(params: &Params) -> Result<(), Failure> {
+/// The unit that runs etcd with the member's data.
+fn running_unit(params: &Params) -> Result<Option<String>, Failure> {
     let Params { data_dir, wal_dir, config_file, runtime_dir, .. } = params;
     let wanted = Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
     let host = facts::observe(&wanted, &systemd::show(&params.name)?);
     let process = host.processes.known().into_iter().flatten().find(|process| process.place == Place::Here);
-    let Some(unit) = process.and_then(|process| process.unit.as_deref()) else {
+    Ok(process.and_then(|process| process.unit.clone()))
+}
+
+fn prepare(params: &Params) -> Result<(), Failure> {
+    let Some(unit) = running_unit(params)? else {
         return Err(Failure::new(
             ErrorKind::Conflict,
-            format!("no unit runs etcd with {}: start the member first", data_dir.display()),
+            format!("no unit runs etcd with {}: start the member first", params.data_dir.display()),
         ));
     };
     if !user::exists(USER) {
         user::create(USER).map_err(|error| Failure::io(format!("create the user {USER}"), error))?;
     }
-    Saved::create(params, &systemd::show(unit)?)?;
+    Saved::create(params, &systemd::show(&unit)?)?;
     systemctl(&["daemon-reload"]).map(drop)
 }
 
