@@ -50,6 +50,7 @@ use ansible_protocol::{Context, Failure, Object, Outcome};
 use archive::Archive;
 use etcd_advice::Findings;
 use etcd_variables::{Read, named};
+pub use identity::security::try_certificates;
 use identity::{Authorities, Inventory, environment};
 pub use options::TABLE;
 use secrets::Secrets;
@@ -181,6 +182,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         cluster.rotates = steps.rotate;
         consumers::summarize(cluster, &secrets);
         cluster.has_local_certificates |= files.monitoring.join("certificates/prometheus").join(&cluster.name).exists();
+        findings.warnings.extend(identity::security::gateway_warning(cluster).filter(|_| params.configures));
         findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
     }
     findings.problems.extend(steps.rotate.then(|| rotation::refusals(&inventory, &clusters)).into_iter().flatten());

@@ -171,12 +171,6 @@ impl Found<'_> {
                 _ => {}
             }
         }
-        if section == CLIENT && self.is_on(section, "client-cert-auth") {
-            self.warn(
-                &format!("{section}.client-cert-auth"),
-                "makes etcd reject gateway requests whose certificate has a CN, such as Patroni's, if authentication is on; trusted-ca-file alone already requires a certificate",
-            );
-        }
     }
 
     fn bootstrapping(&mut self) {

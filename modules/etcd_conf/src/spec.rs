@@ -21,6 +21,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     notes: &[
         "A symbolic link in place of a file is refused: use the path of its target.",
         "Diffs never show sensitive files, private keys, or, except for the configuration, removed files that are not readable by everyone.",
+        "With C(client-cert-auth) and authentication, etcd's gateway rejects clients whose certificate has a common name, such as Patroni.",
         "In check mode, a missing user, group or parent directory only causes a warning, because an earlier task may create it.",
     ],
     examples: r#"

@@ -3,7 +3,7 @@
 use ansible_protocol::Object;
 use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{CertMethod, ClientCertificate, ClientFiles, Cluster, Force, Member, Security};
+use etcd_facts::{CertMethod, ClientCertificate, ClientFiles, Cluster, Force, Member, Opening, Security};
 use etcd_pki::provided::{self, Sources};
 use etcd_variables::{flag, full_path, text, value_or_default};
 use serde_json::{Value, json};
@@ -84,20 +84,54 @@ pub(crate) fn incomplete(variables: &Object) -> Vec<(&'static str, String)> {
     needs.into_iter().filter_map(problem).collect()
 }
 
+/// One of the user's certificates, with what the member needs of it.
+struct Provided {
+    /// The start of the names of its variables.
+    prefix: &'static str,
+    sources: Sources,
+    /// The member's certificate, key and CA.
+    destinations: [String; 3],
+    names: Vec<String>,
+    server_only: bool,
+}
+
+/// The user's certificates for a member with these hosts in its client URL and its peer URL.
+fn provided(variables: &Object, client: String, peer: String) -> Vec<Provided> {
+    let security = read(variables);
+    let mut all = Vec::new();
+    if let Some(sources) = sources(variables, "etcd").filter(|_| security.tls && security.method == CertMethod::Files) {
+        let own = ClientFiles::default();
+        all.push(Provided {
+            prefix: "etcd",
+            sources,
+            destinations: [own.client_cert, own.client_key, own.ca_cert],
+            names: if security.peer_files || client == peer { vec![client] } else { vec![client, peer.clone()] },
+            // With other certificates for its peers and for its host, the member only serves with this one.
+            server_only: security.peer_files && security.client.is_some(),
+        });
+    }
+    if let Some(sources) = sources(variables, "etcd_peer").filter(|_| security.peer_files) {
+        let destinations = PEER_FILES.map(str::to_owned);
+        all.push(Provided { prefix: "etcd_peer", sources, destinations, names: vec![peer], server_only: false });
+    }
+    all
+}
+
+/// Why a run would refuse the certificates on this machine that a member's variables name, each after the path of the certificate.
+#[must_use]
+pub fn try_certificates(variables: &Object) -> Vec<String> {
+    let Some(client) = text(variables, "etcd_address") else { return Vec::new() };
+    let peer = text(variables, "etcd_peer_address").unwrap_or_else(|| client.clone());
+    let all = provided(variables, client, peer).into_iter();
+    all.filter_map(|one| provided::public_parts(&one.sources, &one.names, one.server_only).err()).collect()
+}
+
 /// For each certificate that is copied, the options of `etcd_cert`. Files on the controller are checked here, and others on their host.
 pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<Value>, Refusal> {
-    let security = &member.security;
     let [client, peer] = [&member.client_url, &member.peer_url].map(|url| address::host(url).unwrap_or_default());
-    let own = ClientFiles::default();
-    let mut sets = Vec::new();
-    if security.tls && security.method == CertMethod::Files {
-        let names = if security.peer_files || client == peer { vec![client] } else { vec![client, peer.clone()] };
-        sets.push(("etcd", [own.client_cert.as_str(), &own.client_key, &own.ca_cert], names));
-    }
-    sets.extend(security.peer_files.then(|| ("etcd_peer", PEER_FILES, vec![peer])));
     let mut copies = Vec::new();
-    for (prefix, [cert_file, key_file, ca_file], names) in sets {
-        let Some(sources) = sources(variables, prefix) else { continue };
+    for Provided { prefix, sources, destinations, names, server_only } in provided(variables, client, peer) {
+        let [cert_file, key_file, ca_file] = destinations;
         let mut options = json!({
             "cert_file": cert_file,
             "key_file": key_file,
@@ -107,8 +141,6 @@ pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<Value>, 
             "renew_before_days": value_or_default(variables, "etcd_cert_renew_before"),
             "key_src": sources.key,
         });
-        // With other certificates for its peers and for its host, the member only serves with this one.
-        let server_only = prefix == "etcd" && security.peer_files && security.client.is_some();
         if server_only {
             options["server_only"] = json!(true);
         }
@@ -127,6 +159,19 @@ pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<Value>, 
         copies.push(options);
     }
     Ok(copies)
+}
+
+/// The warning for a cluster whose gateway rejects most clients. It does so only with authentication.
+pub(crate) fn gateway_warning(cluster: &Cluster) -> Option<String> {
+    let mut all = cluster.members.iter().map(|member| &member.security.openings);
+    let rejects = all.any(|open| open.contains(&Opening::Gateway) && !open.contains(&Opening::NoClientCertAuth));
+    (rejects && cluster.authenticates()).then(|| {
+        format!(
+            "cluster {} has client-cert-auth and authentication, so it rejects gateway requests whose certificate has a CN, \
+             such as Patroni's; trusted-ca-file alone already requires a certificate",
+            cluster.name
+        )
+    })
 }
 
 /// Warnings about protection that is turned off.

@@ -142,10 +142,3 @@ fn old_versions_are_refused_and_newer_ones_cause_a_warning() {
     let warnings = run(options("3.9.0")).unwrap().warnings;
     assert!(warnings[0].starts_with("etcd 3.9.0 is newer than this module"), "{warnings:?}");
 }
-
-#[test]
-fn a_setting_that_breaks_gateway_clients_causes_a_warning() {
-    let tls = json!({ "cert-file": "/c", "key-file": "/k", "trusted-ca-file": "/ca", "client-cert-auth": true });
-    let warnings = with("3.6.16", json!({ "client-transport-security": tls })).unwrap();
-    assert!(warnings[0].starts_with("client-transport-security.client-cert-auth makes etcd reject gateway requests"));
-}

@@ -28,6 +28,21 @@ fn a_new_cluster_without_tls_and_authentication() {
     assert!(steps.contains("start") && !steps.contains("certificate") && !steps.contains("authenticate"), "{steps}");
 }
 
+#[test_case(true, true, true => true)]
+#[test_case(false, true, true => false)]
+#[test_case(true, false, true => false)]
+#[test_case(true, true, false => false)]
+fn a_setting_that_breaks_gateway_clients_causes_a_warning(
+    reads_names: bool,
+    authenticates: bool,
+    gateway: bool,
+) -> bool {
+    let extra =
+        json!({ "client-transport-security": { "client-cert-auth": reads_names }, "enable-grpc-gateway": gateway });
+    let run = Run::on("fresh").set(json!({ "etcd_authentication": authenticates, "etcd_config_extra": extra }));
+    run.converge().accepted()["warnings"].to_string().contains("rejects gateway requests whose certificate has a CN")
+}
+
 #[test]
 fn no_variable_weakens_a_cluster() {
     let run = Run::on("healthy");
