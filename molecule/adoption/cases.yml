@@ -17,10 +17,19 @@ tools: |
   events() { all systemctl show etcd-events --property=MainPID; }
   # The services that depend on the member are as they were.
   dependents() { await all sh -c 'test "$(systemctl is-active app bound behind idle | xargs)" = "active active active inactive"'; }
+  # Gives the first member of the layout server-only a certificate with an RSA key of this size.
+  reissue() {
+    openssl req -x509 -CA {{ pki }}/ca.crt -CAkey {{ pki }}/ca.key -newkey rsa:$1 -nodes -days 3650 -subj /CN=server \
+      -addext subjectAltName=IP:{{ addresses[0] }},IP:127.0.0.1 -addext extendedKeyUsage=serverAuth -addext basicConstraints=CA:FALSE \
+      -keyout {{ pki }}/new.key -out {{ pki }}/new.crt
+    on etcd-1 sh -c 'cat >/etc/pki/server-key.pem' <{{ pki }}/new.key
+    on etcd-1 sh -c 'cat >/etc/pki/server.pem' <{{ pki }}/new.crt
+  }
 takeover: [-t, etcd_takeover]
 dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
 log_remedy: chgrp etcd /var/log/etcd.log && chmod g+w /var/log/etcd.log
 series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
+upgrading: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
 ending: "{{ rotation if layout == 'autobase' else removal }}"
 
 steps: >-
@@ -89,9 +98,31 @@ pod:
     says: [the static pod /etc/kubernetes/manifests/etcd.yaml, start the kubelet]
 
 server_only:
+  - name: A description names a short key, and recommends no takeover
+    prepare: |
+      {{ tools }}
+      reissue 1024
+    playbook: etcd-adopt.yml
+    args: [-e, "etcd_adopt_inventory={{ bed_dir }}/adopted.yml"]
+    says: ["{{ addresses[0] }}: cannot be taken over with /etc/pki/server.pem", its RSA key has 1024 bits]
+    omits: [take them over]
+    foreign: true
+    proves: mv {{ bed_dir }}/adopted.yml {{ bed_dir }}/inventory.yml
+
+  - name: The takeover is refused, with a next step that helps
+    playbook: etcd-adopt.yml
+    args: "{{ takeover }}"
+    fails: true
+    recap: 0
+    says: [at least 2048 bits of RSA]
+    proves: |
+      {{ tools }}
+      reissue 2048
+
   - name: The description names the certificate for peers as that of clients
     playbook: etcd-adopt.yml
     args: [-e, "etcd_adopt_inventory={{ bed_dir }}/adopted.yml"]
+    says: [take them over]
     foreign: true
     proves: |
       grep 'etcd_client_cert_file: /etc/pki/peer.pem' {{ bed_dir }}/adopted.yml
@@ -132,7 +163,10 @@ bound:
   - name: Where the member was started by hand, a later restart starts none of them
     set: {etcd_quota_backend_bytes: 3000000000}
     says: [run systemctl start behind.service bound.service]
-    proves: test "$(on etcd-3 systemctl is-active bound behind | xargs)" = "inactive inactive"
+    proves: |
+      test "$(on etcd-3 systemctl is-active bound behind | xargs)" = "inactive inactive"
+      on etcd-3 systemctl start behind.service bound.service
+      test "$(on etcd-3 systemctl is-active bound behind | xargs)" = "active active"
 
 log:
   - name: A log that only root can write is refused first, with a command that helps
@@ -144,6 +178,12 @@ log:
     proves: all sh -c '{{ log_remedy }}'
 
 owner:
+  - name: Check mode names the units that would stop with the members
+    playbook: etcd-adopt.yml
+    args: "{{ takeover + dropping + ['--check'] }}"
+    says: ["systemd stops behind.service, bound.service"]
+    foreign: true
+
   - name: A member that does not come back gets its old unit and files again
     prepare: |
       {{ tools }}
@@ -209,14 +249,20 @@ v2:
     proves: all sh -c 'chown root:root /opt/etcd && chmod 755 /opt/etcd'
 
 upgrade:
-  - name: The cluster is upgraded
+  - name: Check mode of an upgrade names the units that would stop with the members
     prepare: test -d {{ bed_dir }}/releases || {{ root }}/testbed/etcd/archives {{ bed_dir }}/releases
     set:
       etcd_install_method: archive
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
       etcd_version: "{{ series }}"
     playbook: etcd-upgrade.yml
-    args: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
+    args: "{{ upgrading + ['--check'] }}"
+    says: ["systemd stops behind.service, bound.service"]
+    unaudited: the inventory has the release of the next step
+
+  - name: The cluster is upgraded
+    playbook: etcd-upgrade.yml
+    args: "{{ upgrading }}"
     writer: [client]
     connects: "{{ client }}"
     proves: |

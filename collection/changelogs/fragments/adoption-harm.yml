@@ -28,3 +28,5 @@ bugfixes:
   - "A takeover warns that etcdctl then refuses options for endpoints and certificates in login shells, as in Kubespray's ``etcdctl.sh``."
   - "etcd_upgrade - the plan no longer names a change of a key that the configuration file has under its new name already."
   - "A takeover warns of the outage of a cluster with fewer than three voters."
+  - "etcd_adopt - a description names the certificates that a takeover would refuse, and then recommends none."
+  - "Only clusters with authentication get the warning about ``client-cert-auth``. It comes from ``etcd_inventory`` instead of ``etcd_conf``."

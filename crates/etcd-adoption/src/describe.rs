@@ -107,6 +107,7 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
     let is_found = |id: &String| all().any(|instance| instance.member_id == *id);
     if all()
         .all(|instance| instance.obstacles().is_empty() && instance.members.iter().all(|listed| is_found(&listed.id)))
+        && all().all(|instance| instance.unusable.is_empty())
         && !all().all(|instance| instance.managed)
     {
         let takeover = with(Playbook::Adopt).tag("etcd_takeover");
@@ -184,8 +185,9 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
         let ignored = instance.ignored.iter().map(|name| format!("{name} is left out, because this etcd ignores it"));
         let lost = lost.into_iter().map(|what| format!("not carried over: {what}"));
         let denied = instance.denied.iter().map(|denied| format!("after a takeover, {denied}"));
+        let unusable = instance.unusable.iter().map(|problem| format!("cannot be taken over with {problem}"));
         let managed = instance.managed.then(|| MANAGED.to_owned());
-        for remark in lost.chain(ignored).chain(obstacles).chain(denied).chain(unknown).chain(managed) {
+        for remark in lost.chain(ignored).chain(obstacles).chain(unusable).chain(denied).chain(unknown).chain(managed) {
             remarks.entry(remark).or_default().push(host);
         }
     }

@@ -1,6 +1,6 @@
 //! Reads the processes that run as members. One reader covers all installers, because it never guesses where their files are.
 
-use crate::access;
+use crate::{access, variables};
 use ansible_protocol::{ErrorKind, Failure, Object};
 use etcd_cluster::block_on;
 use etcd_cluster::client::AuthState;
@@ -66,6 +66,7 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
         ignored,
         unfollowed: Vec::new(),
         denied: Vec::new(),
+        unusable: Vec::new(),
         members,
         learner: false,
         authentication: Fact::Unknown(String::new()),
@@ -77,6 +78,9 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
         name_originals(&mut instance.config);
     } else if instance.unit.is_some() {
         instance.denied = named::denied(&instance.config, &User::etcd());
+        if instance.obstacles().is_empty() {
+            instance.unusable = etcd_desired::try_certificates(&variables::of(&instance).0);
+        }
     }
     Ok(Some(instance))
 }

@@ -42,6 +42,9 @@ pub struct Instance {
     /// The files in its settings that the user etcd could not use after a takeover.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub denied: Vec<crate::Denied>,
+    /// Its certificates that a takeover would refuse, each as its path and its problems.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unusable: Vec<String>,
     /// The members of its cluster.
     pub members: Vec<Listed>,
     /// Whether it is a learner.

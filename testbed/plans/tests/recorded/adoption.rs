@@ -100,6 +100,15 @@ fn a_host_that_is_added_to_the_written_inventory_is_protected_like_the_others() 
 }
 
 #[test]
+fn no_takeover_is_recommended_that_would_refuse_a_certificate() {
+    let mut instances = instances(protect);
+    instances[SECOND]["etcd"][0]["unusable"] = json!(["/pki/crt: it is too weak"]);
+    let outcome = describe(&foreign(), &instances).accepted();
+    says(&outcome["report"], &["192.0.2.12: cannot be taken over with /pki/crt: it is too weak", "set up backups"]);
+    assert!(!outcome["report"].to_string().contains("take them over"));
+}
+
+#[test]
 fn an_inventory_that_the_playbooks_would_refuse_is_reported() {
     let mut instances = instances(|_| ());
     instances[FIRST]["etcd"][0]["config"]["election-timeout"] = json!(2000);
