@@ -111,7 +111,10 @@ impl<'a> Operator<'a> {
                 } else {
                     self.present = self.limited(&run.asked, words);
                 }
-                self.audit(false).with_context(|| format!("after:\n{}", played.text))?;
+                // The host has left its old address, and its member serves at the new one only after the next run.
+                let is_moving = sets_password && matches!(step.change, Change::Address(_));
+                let checked = if is_moving { self.site.patroni_leads() } else { self.audit(false) };
+                checked.with_context(|| format!("after:\n{}", played.text))?;
                 if step.change == (Change::Port { waits: false }) && !sets_password {
                     self.site.restart_patroni()?;
                 }
