@@ -157,7 +157,7 @@ bound:
       on etcd-3 systemctl start --no-block etcd
     playbook: etcd-maintain.yml
     args: [-t, etcd_start]
-    says: [see systemctl status behind.service bound.service]
+    says: [see systemctl status behind.service bound.service, "on {{ addresses[0] }}, bound.service had stopped"]
     proves: test "$(on etcd-1 systemctl is-active bound behind | xargs)" = "active inactive"
 
   - name: Where the member was started by hand, a later restart starts none of them

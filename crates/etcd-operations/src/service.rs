@@ -83,14 +83,14 @@ fn change_release(params: &Params, context: &Context) -> Result<Outcome, Failure
     if context.check_mode {
         let mut outcome = result?;
         if outcome.changed {
-            outcome.warnings.extend(bound::predict(&params.name, &mut systemctl)?);
+            outcome.warnings.extend(bound::predict(&params.host, &params.name, &mut systemctl)?);
         }
         return Ok(outcome);
     }
     let serves = result.is_ok() && params.wait || systemd::show(&params.name).is_ok_and(|unit| unit.is_active());
     if serves {
         let (Ok(Outcome { warnings, .. }) | Err(Failure { warnings, .. })) = &mut result;
-        warnings.extend(bound::resume(&params.name));
+        warnings.extend(bound::resume(&params.host, &params.name));
     }
     result
 }

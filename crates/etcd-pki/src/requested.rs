@@ -116,8 +116,9 @@ pub(crate) fn refuse_foreign(
 fn lost_names(leaf: &Certificate, subject: &Subject, host: &Files) -> Option<String> {
     let lost = crate::names::strings(leaf.names.difference(&subject.names));
     (!lost.is_empty() && origin::own_key(host, leaf, subject).is_none()).then(|| {
+        let owner = if subject.common_name.is_empty() { String::new() } else { format!(" of {}", subject.common_name) };
         format!(
-            "the new certificate in {} lacks these names of the old one: {}; add those by which clients reach this host to etcd_cert_names",
+            "the new certificate{owner} in {} lacks these names of the old one: {}; add those by which clients reach its host to etcd_cert_names",
             host.certificate.display(),
             lost.join(", ")
         )

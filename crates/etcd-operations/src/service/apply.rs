@@ -71,7 +71,7 @@ pub(super) async fn carry_out(
     }
     upgrade::finish(params, view.member(id));
     outcome.warnings.extend(record::write(params));
-    outcome.warnings.extend(bound::resume(&params.name));
+    outcome.warnings.extend(bound::resume(&params.host, &params.name));
     Ok(outcome
         .with("member", view.member_facts(id))
         .with_fields(plan.restart(view.leader == Some(id)))

@@ -67,17 +67,18 @@ pub(super) fn observe(
 
 /// The warning of check mode for a stop of this unit.
 pub(super) fn predict(
+    host: &str,
     unit: &str,
     systemctl: &mut impl FnMut(&[&str]) -> Result<String, Failure>,
 ) -> Result<Option<String>, Failure> {
-    observe(unit, systemctl).map(|units| warning(&units))
+    observe(unit, systemctl).map(|units| warning(host, &units))
 }
 
 /// The warning before a stop.
-pub(super) fn warning(units: &Units) -> Option<String> {
+pub(super) fn warning(host: &str, units: &Units) -> Option<String> {
     let names = listed(&Vec::from_iter(units.keys().map(String::as_str)));
     (!units.is_empty()).then(|| {
-        format!("with the member, systemd stops {names} (BindsTo=); the run that starts the member undoes that, and systemctl start does not")
+        format!("with the member on {host}, systemd stops {names} (BindsTo=); the run that starts the member undoes that, and systemctl start does not")
     })
 }
 
@@ -105,8 +106,10 @@ pub(super) fn mark_due(member: &str) {
 }
 
 /// Starts the recorded units, once the member serves. Returns a warning, also for a failure, because the member does not depend on them.
-pub(super) fn resume(member: &str) -> Option<String> {
-    settle(member).unwrap_or_else(|failure| Some(failure.msg))
+pub(super) fn resume(host: &str, member: &str) -> Option<String> {
+    let warning = settle(member).unwrap_or_else(|failure| Some(failure.msg))?;
+    // Ansible prints a warning without its host, and the same one only once.
+    Some(format!("on {host}, {warning}"))
 }
 
 fn settle(member: &str) -> Result<Option<String>, Failure> {

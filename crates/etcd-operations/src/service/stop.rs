@@ -33,7 +33,7 @@ pub(crate) async fn carry_out(
         if asks {
             guard(params, &params.session()?).await?;
         }
-        let warning = if steps.contains(&Step::Stop) { bound::predict(name, systemctl)? } else { None };
+        let warning = if steps.contains(&Step::Stop) { bound::predict(&params.host, name, systemctl)? } else { None };
         return Ok(Vec::from_iter(warning));
     }
     // When this is dropped, at the end of the function, other runs see that this member is down.
@@ -56,7 +56,7 @@ pub(crate) async fn carry_out(
     let mut warnings = Vec::new();
     if steps.contains(&Step::Stop) {
         let units = bound::observe(name, systemctl)?;
-        warnings.extend(bound::warning(&units));
+        warnings.extend(bound::warning(&params.host, &units));
         bound::remember(name, name, units)?;
         // If all members stopped at the same time, each would wait for another one to take the leadership. A removed
         // member may have exited in the meantime, so `kill` may fail.

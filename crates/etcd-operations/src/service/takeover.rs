@@ -31,7 +31,7 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
     }
     if context.check_mode {
         let stopping = if params.state == State::TakenOver { running_unit(params)? } else { None };
-        let warning = stopping.map(|unit| bound::predict(&unit, &mut systemctl)).transpose()?.flatten();
+        let warning = stopping.map(|unit| bound::predict(&params.host, &unit, &mut systemctl)).transpose()?.flatten();
         return Ok(Outcome { warnings: Vec::from_iter(warning), ..outcome(Some("takeover")) });
     }
     // The module of an interrupted run may still be at work.
@@ -124,7 +124,7 @@ async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
         let _ = record::write(params);
         former::retire()?;
         // Not earlier: they would start the old unit.
-        let warnings = Vec::from_iter(bound::resume(&params.name));
+        let warnings = Vec::from_iter(bound::resume(&params.host, &params.name));
         return saved.close().map(|()| warnings);
     };
     bound::stop(&params.name, &params.name)?;
@@ -150,7 +150,7 @@ async fn put_back(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure
     let served = serve(params, &saved.unit).await;
     saved.restore_files()?;
     systemctl(&["daemon-reload"])?;
-    served.map(|()| Vec::from_iter(bound::resume(&params.name)))
+    served.map(|()| Vec::from_iter(bound::resume(&params.host, &params.name)))
 }
 
 /// Starts the unit unless it runs, and waits until the member serves.
