@@ -223,7 +223,7 @@ fn check_version(tool: &Tool, snapshot: &Snapshot, path: &Path) -> Result<(), Fa
             let (major, minor) = cluster.series();
             let msg = format!(
                 "{} is from a cluster with etcd {major}.{minor}, and {} has version {version}, which may not be able to read \
-                 it: install etcd {major}.{minor}, or set tool to its etcdutl; nothing was changed",
+                 it: install etcd {major}.{minor}; after a downgrade, take a new backup instead; nothing was changed",
                 path.display(),
                 tool.path.display()
             );

@@ -209,7 +209,7 @@ impl ClusterRestore<'_> {
         dirs.sort();
         dirs.dedup();
         format!(
-            "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}). All its members stop; their current data is kept as {}.MEMBER_ID.{time}, or inside that directory if it cannot be renamed. \
+            "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}). All its members stop; their current data is kept as {}.MEMBER_ID.{time}, or inside that directory if it holds other files or cannot be renamed. \
  If the run is interrupted, etcd stays down on all hosts until you run the same command again, or {rollback}, which puts the previous data back",
             self.name(),
             self.cluster.hosts.join(", "),

@@ -77,7 +77,7 @@ pub(crate) fn prove(
 }
 
 impl Plan {
-    /// The message about the previous data, including data that an interrupted run has moved.
+    /// The message about the data that was replaced, including data that an interrupted run has moved.
     fn kept(&self, moved: [&BTreeMap<String, Moved>; 2]) -> String {
         let mut kept = self.asides.clone();
         // The names of data that a rollback moves contain the time of that move.
@@ -89,7 +89,8 @@ impl Plan {
         if kept.is_empty() {
             return String::new();
         }
-        format!("; the previous data is kept until you delete it: {}", kept.join(", "))
+        let data = if self.rollback { "the data of the restored cluster" } else { "the previous data" };
+        format!("; {data} is kept until you delete it: {}", kept.join(", "))
     }
 }
 

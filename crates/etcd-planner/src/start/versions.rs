@@ -65,9 +65,14 @@ impl ClusterStart<'_> {
     /// Refuses another version on a host with data, because that would be an upgrade or a downgrade.
     pub(super) fn other_versions(&self) -> impl Iterator<Item = Refusal> {
         self.outdated().filter(|(member, _)| !self.has_begun(member)).map(|(member, seen)| {
+            let [installed, requested] = [&seen.version, &member.version].map(|one| one.as_deref().unwrap_or_default());
+            let found = format!("{} has etcd {installed}, and etcd_version asks for {requested}", member.host);
+            if Version::requested(requested).is_ok_and(|requested| Some(requested) < installed.parse().ok()) {
+                return refusal!(VersionMismatch, member.host;
+                    "{found}, which is older: set etcd_version to {installed} in the inventory");
+            }
             refusal!(VersionMismatch, member.host, upgrade = Playbook::Upgrade;
-                "{} has etcd {}, and etcd_version asks for {}: upgrade its cluster with {upgrade}, if that is newer; otherwise set etcd_version to the installed version",
-                member.host, seen.version.as_deref().unwrap_or_default(), member.version.as_deref().unwrap_or_default())
+                "{found}: upgrade its cluster with {upgrade}, or set etcd_version to {installed}")
         })
     }
 

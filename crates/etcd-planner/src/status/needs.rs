@@ -285,7 +285,7 @@ impl ClusterStatus<'_> {
                 [("backup", "etcd-backup", &backups.error), ("restore drill", "etcd-drill", &backups.drill_error)]
             {
                 messages.extend(error.as_ref().map(|error| {
-                    format!("the last {what} on {host} failed ({error}): more is in its journal: journalctl -u {unit}")
+                    format!("the last {what} on {host} failed ({error}): more is in its journal: journalctl -u {unit}; systemctl start {unit} there repeats it")
                 }));
             }
         }

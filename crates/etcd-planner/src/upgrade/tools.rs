@@ -12,6 +12,10 @@ impl ClusterUpgrade<'_> {
         let Some(own) = candidate.version.filter(|_| candidate.seen.is_some_and(|seen| seen.lacks_etcdutl)) else {
             return Ok(None);
         };
+        // The remedy of that refusal brings the archives of all releases.
+        if self.without_archive().is_some() {
+            return Ok(None);
+        }
         let (host, releases) = (&candidate.member.host, &self.request.releases);
         let cause = format!(
             "{host} has no etcdutl, which has to check its data before it leaves etcd {own}, and comes from the archive of that release"

@@ -35,6 +35,8 @@ fn a_missing_etcdutl_comes_from_an_archive_of_the_present_series() {
     assert_eq!((&plan["hosts"][THIRD]["tools"], &plan["hosts"][FIRST]["tools"]), (&json!("3.5.35"), &json!(null)));
     let one = run.set(json!({ "etcd_archive": run.path("etcd-v3.6.16.tar.gz") }));
     one.upgrade().refused(&[Code::ArchiveNeeded], &["192.0.2.13 has no etcdutl", "write {version}"]);
+    let packages = run.set(json!({ "etcd_install_method": "package", "etcd_archive": "" }));
+    packages.upgrade().refused(&[Code::ArchiveNeeded], &["upgrades need release archives"]);
     fs::remove_file(run.path("etcd-v3.5.35.tar.gz")).unwrap();
     run.upgrade().refused(&[Code::ArchiveNeeded], &["before it leaves etcd 3.5.34", "put it next to"]);
 }

@@ -136,7 +136,10 @@ fn a_snapshot_of_a_newer_version_is_refused() {
             newer.series(),
             super::tool(older).display()
         );
-        let next = format!("install etcd {}, or set tool to its etcdutl; nothing was changed", newer.series());
+        let next = format!(
+            "install etcd {}; after a downgrade, take a new backup instead; nothing was changed",
+            newer.series()
+        );
         refused(&options(&cluster, member, &file), ErrorKind::VersionGate, &[&cause, &next]);
     }
 }

@@ -32,6 +32,13 @@ fn members_are_not_upgraded() {
         planned(inventory, &[(HOSTS[0], seen)])
     };
     refused(with("3.7"), &[Code::VersionMismatch], &["10.0.0.1 has etcd 3.6.14, and etcd_version asks for 3.7"]);
+    for older in ["3.5", "3.6.9"] {
+        refused(
+            with(older),
+            &[Code::VersionMismatch],
+            &["which is older: set etcd_version to 3.6.14 in the inventory"],
+        );
+    }
     assert_eq!(with("3.6").unwrap().values["hosts"][HOSTS[0]]["installs"], false);
 }
 
