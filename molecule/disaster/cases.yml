@@ -101,8 +101,17 @@ steps:
   - name: The previous data is put back
     playbook: etcd-restore.yml
     args: "{{ rollback }}"
-    says: [cluster etcd has its previous data back]
-    proves: cp {{ bed_dir }}/previous.ledger {{ bed_dir }}/etcd.ledger
+    says: [cluster etcd has its previous data back, the data of the restored cluster is kept]
+    proves: |
+      cp {{ bed_dir }}/previous.ledger {{ bed_dir }}/etcd.ledger
+      # Exactly one backup follows, also within the window of the one whose record has come back.
+      snapshots() { all find /var/backups/etcd -name 'etcd-etcd-*.db' | wc -l; }
+      before=$(snapshots)
+      all sed -i.kept '/"window"/s/3/3600/' /etc/etcd/backup.json
+      all systemctl start --no-block etcd-backup
+      all systemctl start etcd-backup
+      all mv /etc/etcd/backup.json.kept /etc/etcd/backup.json
+      [[ $(snapshots) == $((before + 1)) ]]
 
   - name: Data under a missing mount is not started
     prepare: |

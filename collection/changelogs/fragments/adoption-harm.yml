@@ -30,3 +30,5 @@ bugfixes:
   - "A takeover warns of the outage of a cluster with fewer than three voters."
   - "etcd_adopt - a description names the certificates that a takeover would refuse, and then recommends none."
   - "Only clusters with authentication get the warning about ``client-cert-auth``. It comes from ``etcd_inventory`` instead of ``etcd_conf``."
+  - "etcd_backup - a downgrade or a rollback ends ``etcd_backup_window``. The backup that has to follow them could be skipped."
+  - "etcd_restore - a rollback no longer calls the data of the restored cluster the previous data."

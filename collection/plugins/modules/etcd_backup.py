@@ -111,8 +111,8 @@ message:
   returned: O(state=taken) or O(state=drilled)
 backup:
   description: >
-    The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(taken_at),
-    C(copies), C(fingerprints), C(warnings).
+    The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(cluster_version),
+    C(taken_at), C(copies), C(fingerprints), C(warnings).
   type: dict
   returned: O(state=taken), and not in check mode
 drill:

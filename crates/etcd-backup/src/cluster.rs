@@ -12,7 +12,8 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::leader;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{block_on, hex};
-use etcd_facts::backup::Copied;
+use etcd_config::version::Version;
+use etcd_facts::backup::{Backup, Copied};
 use jiff::Timestamp;
 use serde_json::Value;
 use std::time::Duration;
@@ -44,11 +45,21 @@ pub(crate) struct Mine {
 /// # Errors
 ///
 /// When the cluster cannot be reached, has no leader, does not list this member, or no member takes the snapshot.
-pub(crate) fn turn(config: &Config, copied: &[Copied], begun: Timestamp) -> Result<Turn, Failure> {
-    block_on(await_turn(config, copied, begun))
+pub(crate) fn turn(
+    config: &Config,
+    known: Option<&Backup>,
+    copied: &[Copied],
+    begun: Timestamp,
+) -> Result<Turn, Failure> {
+    block_on(await_turn(config, known, copied, begun))
 }
 
-async fn await_turn(config: &Config, copied: &[Copied], begun: Timestamp) -> Result<Turn, Failure> {
+async fn await_turn(
+    config: &Config,
+    known: Option<&Backup>,
+    copied: &[Copied],
+    begun: Timestamp,
+) -> Result<Turn, Failure> {
     let base = Session::new(&config.connection()?)?;
     let start = Instant::now();
     let mut memory = Memory {
@@ -61,6 +72,8 @@ async fn await_turn(config: &Config, copied: &[Copied], begun: Timestamp) -> Res
         cluster_id: 0,
         trouble: String::new(),
         copied: copied.to_vec(),
+        known: known.cloned(),
+        version: None,
     };
     let mut poll = etcd_cluster::polling(POLL);
     loop {
@@ -101,9 +114,26 @@ struct Memory {
     trouble: String,
     /// What earlier runs have learnt about the destinations.
     copied: Vec<Copied>,
+    /// The last backup that they know of.
+    known: Option<Backup>,
+    /// The release of this member, if it answers.
+    version: Option<Version>,
 }
 
 impl Memory {
+    /// Whether the recorded backup is from before a downgrade, so that this member could not restore it.
+    fn precedes_downgrade(&self, record: &Value) -> bool {
+        let saved = text(record, "cluster_version").parse::<Version>().ok();
+        saved.zip(self.version).is_some_and(|(saved, running)| saved.series() > running.series())
+    }
+
+    /// Whether a rollback has brought the record back. The newest copies are then those of the abandoned cluster.
+    fn precedes_rollback(&self, record: &Value) -> bool {
+        self.known.as_ref().is_some_and(|known| {
+            known.cluster_id != text(record, "cluster_id") && known.finished_at.as_str() > text(record, "finished_at")
+        })
+    }
+
     /// Whether a failure may pass, as one during an election does.
     fn is_passing(&self, failure: &Failure, config: &Config) -> bool {
         failure.is_passing() && self.heard.elapsed() < config.grace
@@ -146,6 +176,7 @@ async fn look(session: &Session, config: &Config, memory: &mut Memory) -> Result
     let alarms = view.members.iter().filter_map(|member| member.status.as_ref()).flat_map(|status| &status.errors);
     memory.no_space = alarms.into_iter().any(|alarm| alarm.contains("NOSPACE"));
     memory.cluster_id = view.id;
+    memory.version = member.status.as_ref().and_then(|status| status.version.parse().ok());
     memory.trouble = match &member.health {
         Health::Healthy if !member.is_voter() => "it is a learner and may lag behind".to_owned(),
         // The alarm may name the wrong member, and the cluster refuses to write a claim.
@@ -166,10 +197,11 @@ fn troubles(view: &ClusterView) -> String {
 }
 
 /// Whether the backup of this record makes one of this member unnecessary, if it is recent.
-fn suffices(config: &Config, record: &Value, me: Me, begun: Timestamp, copied: &[Copied]) -> bool {
+fn suffices(config: &Config, record: &Value, me: Me, begun: Timestamp, memory: &Memory) -> bool {
     let recorded: Vec<String> = serde_json::from_value(record["fingerprints"].clone()).unwrap_or_default();
     let since = me.leads.then(|| begun.as_second().saturating_sub_unsigned(config.window.as_secs()));
-    !me.able || arrivals::are_served(config, copied, &recorded, since)
+    let is_outdated = memory.precedes_downgrade(record) || memory.precedes_rollback(record);
+    !me.able || !is_outdated && arrivals::are_served(config, &memory.copied, &recorded, since)
 }
 
 /// Reads the keys once, and returns the result if there is one already.
@@ -184,7 +216,7 @@ async fn next(
     memory.note(keys.claim.as_ref().map(|(revision, _)| *revision));
     // After a restore, the record may belong to another cluster.
     let own = |last: &Value| last["cluster_id"] == hex(memory.cluster_id);
-    let counts = |last: &Value| own(last) && suffices(config, last, me, begun, &memory.copied);
+    let counts = |last: &Value| own(last) && suffices(config, last, me, begun, memory);
     let seen = Seen {
         last: keys.last.as_ref().filter(|(_, last)| counts(last)).and_then(|(_, last)| time(last, "finished_at")),
         failed: keys.failed.as_ref().and_then(|failed| time(failed, "failed_at")),

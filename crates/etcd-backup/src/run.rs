@@ -22,7 +22,7 @@ pub(crate) fn take(config: &Config) -> Result<String, Failure> {
     let (known, copied) =
         status::backup_status(config).map(|status| (status.last, status.destinations)).unwrap_or_default();
     let begun = clock::now();
-    let (said, last) = match attempt(config, &copied, begun) {
+    let (said, last) = match attempt(config, known.as_ref(), &copied, begun) {
         Ok((said, last)) => (Ok(said), Some(last)),
         Err(failure) => (Err(failure), known),
     };
@@ -31,11 +31,17 @@ pub(crate) fn take(config: &Config) -> Result<String, Failure> {
 }
 
 /// The message, and the record of the cluster's last backup.
-fn attempt(config: &Config, copied: &[Copied], begun: Timestamp) -> Result<(String, Backup), Failure> {
-    let mine = match cluster::turn(config, copied, begun)? {
+fn attempt(
+    config: &Config,
+    known: Option<&Backup>,
+    copied: &[Copied],
+    begun: Timestamp,
+) -> Result<(String, Backup), Failure> {
+    let mine = match cluster::turn(config, known, copied, begun)? {
         Turn::Done(last) => {
             let last = read_record(last)?;
-            return Ok((format!("not this member's turn: {}", summary(&last)), last));
+            let window = format!("it counts for {} s (etcd_backup_window)", config.window.as_secs());
+            return Ok((format!("not this member's turn: {}; {window}", summary(&last)), last));
         }
         Turn::Mine(mine) => mine,
     };

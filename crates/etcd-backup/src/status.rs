@@ -197,6 +197,7 @@ mod tests {
     #[test]
     fn metrics_are_as_prometheus_reads_them() {
         let last = Backup {
+            cluster_version: None,
             cluster: "main".into(),
             cluster_id: "7".into(),
             member: "etcd-1".into(),

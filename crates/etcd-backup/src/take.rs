@@ -71,6 +71,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     Ok(Backup {
         cluster: config.cluster.clone(),
         cluster_id: hex(mine.cluster_id),
+        cluster_version: found.contents.cluster_version,
         member: config.member.clone(),
         begun_at: begun.to_string(),
         taken_at,

@@ -137,6 +137,9 @@ pub struct Backup {
     pub cluster: String,
     /// The cluster ID in hexadecimal.
     pub cluster_id: String,
+    /// The cluster version in the snapshot, such as `3.6.0`. Earlier releases have not recorded it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cluster_version: Option<String>,
     /// The member that took the snapshot.
     pub member: String,
     /// When the backup run started.

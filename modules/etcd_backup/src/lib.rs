@@ -167,6 +167,7 @@ mod tests {
     fn write(host: &TempDir, begun_at: &str, error: Option<&str>, taker: &str) {
         let text = String::new;
         let last = Backup {
+            cluster_version: None,
             cluster: "main".into(),
             cluster_id: "7".into(),
             member: taker.into(),

@@ -47,7 +47,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
 ",
     returns: &[
         Ret::new("message", "str", "What was done, and by which member.").when("O(state=taken) or O(state=drilled)"),
-        Ret::new("backup", "dict", "The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(taken_at), C(copies), C(fingerprints), C(warnings).")
+        Ret::new("backup", "dict", "The cluster's last backup: C(member), C(path), C(size), C(sha256), C(revision), C(cluster_version), C(taken_at), C(copies), C(fingerprints), C(warnings).")
             .when("O(state=taken), and not in check mode"),
         Ret::new("drill", "dict", "The last good drill on the host: C(path), C(taken_at), C(revision), C(total_keys), C(users), C(roles), C(root_password_fits), C(seconds). Null before the first one.")
             .when("O(state=drilled), and not in check mode"),

@@ -82,8 +82,8 @@ argument_specs:
         description:
           - >
             Seconds after a backup in which further runs count as the same backup, and do nothing, unless a
-            destination has changed. It must be shorter than the interval of the schedule, and longer than the
-            difference between the members' clocks.
+            destination has changed, or after a downgrade or a rollback. It must be shorter than the interval of the
+            schedule, and longer than the difference between the members' clocks.
         type: raw
         default: 300
       etcd_drill_schedule:

@@ -52,6 +52,22 @@ fn one_member_takes_it_and_all_know() {
     }
 }
 
+#[test]
+fn a_downgrade_ends_the_window() {
+    let site = Site::start(Version::V3_6, 1, Options::tls());
+    site.configure(0, &json!({ "window": 3600 }));
+    site.run(0, &[]).ok();
+    let mut record = site.status(0)["last"].take();
+    assert_eq!(record["cluster_version"], "3.6.0");
+    for (saved, count) in [(json!(null), 1), (json!("3.5.0"), 1), (json!("3.7.0"), 2)] {
+        record["cluster_version"] = saved;
+        site.cluster.etcdctl(&["put", "/quorum.etcd/backup/last", &record.to_string()]);
+        site.run(0, &[]).ok();
+        assert_eq!(site.counts(), [count], "{record}");
+    }
+    assert!(site.run(0, &[]).ok().contains("it counts for 3600 s (etcd_backup_window)"));
+}
+
 /// Ten slots one after the other, with members that begin now and then: never two, never none.
 #[test]
 fn every_scheduled_run_takes_one() {

@@ -59,6 +59,7 @@ fn with(newest: Snapshot) -> Listing {
 fn last(taken_at: &str) -> Backup {
     let of = snapshot(taken_at, 9);
     Backup {
+        cluster_version: None,
         cluster: "etcd".into(),
         cluster_id: OWN.into(),
         member: "etcd-3".into(),
