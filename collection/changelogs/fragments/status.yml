@@ -18,3 +18,4 @@ bugfixes:
   - etcd_backup - installs no timers on hosts without a member, or for a cluster that is stopped or uses http.
   - etcd_restore - refuses hosts that are configured for another address, before it replaces data. The advice for new addresses works.
   - The advised ``etcdctl snapshot save`` has one endpoint, as etcdctl requires.
+  - A cluster no longer counts as in use because a claim of this collection ended during the inspection, as one does soon after a restore.

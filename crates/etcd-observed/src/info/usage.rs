@@ -11,6 +11,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
 use etcd_facts::{Lease, Leases, Usage};
 use keys::Page;
+use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
@@ -18,27 +19,29 @@ use tokio::time::{Instant, sleep_until};
 const SAMPLE: usize = 5;
 /// How long to look for writes.
 const WINDOW: Duration = Duration::from_secs(1);
+/// The number of writes up to which each one is inspected. Claims and their records cause far fewer.
+const FEW_WRITES: u64 = 100;
+/// As a revision, it selects the newest one.
+const NEWEST: i64 = 0;
 
 /// Finds the clients of the cluster. `None` if it has no leader.
 pub(crate) async fn usage(session: &Session, view: &ClusterView) -> Result<Option<Usage>, Failure> {
     let Some(leader) = view.leader else { return Ok(None) };
     let url = view.member(leader).and_then(|member| member.reached_at().first()).unwrap_or(&view.endpoint);
     let client = session.connect(url).await?;
-    let before = own_keys(&client).await?;
+    let earlier_leases = client.leases().await?;
+    let before = own_keys(&client, NEWEST).await?;
     let until = Instant::now() + WINDOW;
-    let leases = leases(&client, before.kvs()).await?;
     let watchers = watchers(session, view).await;
     // Without the metric, the first page has the number.
     let indexed = client.indexed_keys().await.ok();
     let found = keys::find(indexed, async |from, to| page(&client, from, to).await).await?;
     sleep_until(until).await;
-    let after = own_keys(&client).await?;
-    let revision = |answer: &GetResponse| answer.header().map_or(0, ResponseHeader::revision);
-    let own_writes = after.kvs().iter().filter(|key| key.mod_revision() > revision(&before)).count();
+    let after = own_keys(&client, NEWEST).await?;
     Ok(Some(Usage {
-        leases,
+        leases: leases(&client, earlier_leases, after.kvs()).await?,
         watchers,
-        writes: revision(&after).abs_diff(revision(&before)).saturating_sub(own_writes as u64),
+        writes: writes(&client, &before, revision(&after)).await,
         clients: found.clients.into_iter().collect(),
         keys: found.total.saturating_sub(before.kvs().len() as u64),
         complete: found.complete,
@@ -46,15 +49,44 @@ pub(crate) async fn usage(session: &Session, view: &ClusterView) -> Result<Optio
     }))
 }
 
-async fn own_keys(client: &MemberClient) -> Result<GetResponse, Failure> {
-    let below = async |mut etcd: Client| etcd.get(PREFIX, Some(GetOptions::new().with_prefix())).await;
+async fn own_keys(client: &MemberClient, at: i64) -> Result<GetResponse, Failure> {
+    let options = GetOptions::new().with_prefix().with_revision(at);
+    let below = async |mut etcd: Client| etcd.get(PREFIX, Some(options.clone())).await;
     client.call("look through this collection's own keys", below).await
 }
 
-/// The leases of other clients. Those of this collection's own keys are ignored, because a restore may have brought them back.
-async fn leases(client: &MemberClient, own: &[KeyValue]) -> Result<Leases, Failure> {
+fn revision(answer: &GetResponse) -> i64 {
+    answer.header().map_or(0, ResponseHeader::revision)
+}
+
+fn modifications(answer: &GetResponse) -> Vec<i64> {
+    answer.kvs().iter().map(KeyValue::mod_revision).collect()
+}
+
+/// The revisions up to `last` that have changed none of this collection's own keys. Each is read, because a claim that has ended
+/// leaves no key, and a watch would count as a client in the inspections of other hosts.
+async fn writes(client: &MemberClient, before: &GetResponse, last: i64) -> u64 {
+    let mut writes = last.abs_diff(revision(before));
+    if writes > FEW_WRITES {
+        return writes;
+    }
+    let mut previous = modifications(before);
+    for at in revision(before) + 1..=last {
+        // After a compaction, the rest count as those of clients.
+        let Ok(own) = own_keys(client, at).await else { break };
+        let current = modifications(&own);
+        writes -= u64::from(current != previous);
+        previous = current;
+    }
+    writes
+}
+
+/// The leases of other clients. Those of this collection's `own` keys are ignored. A claim has its lease before its key, so only
+/// leases count that existed `earlier` too.
+async fn leases(client: &MemberClient, earlier: Vec<i64>, own: &[KeyValue]) -> Result<Leases, Failure> {
+    let earlier = BTreeSet::from_iter(earlier);
     let mut leases = client.leases().await?;
-    leases.retain(|id| own.iter().all(|key| key.lease() != *id));
+    leases.retain(|id| earlier.contains(id) && own.iter().all(|key| key.lease() != *id));
     let mut sample = Vec::new();
     for id in leases.iter().copied().take(SAMPLE) {
         let ask = async |mut etcd: Client| etcd.lease_time_to_live(id, None).await;

@@ -3,10 +3,12 @@
 use super::{observe, options, revisions};
 use ansible_protocol::{ErrorKind, Module, read_arguments};
 use etcd_client::{Client, Txn, TxnOp};
+use etcd_cluster::claim::{claim, give_back};
 use etcd_cluster::connection::Session;
 use etcd_info::EtcdInfo;
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use serde_json::{Value, json};
+use std::time::Duration;
 
 /// What is said of the cluster's usage, asked of one member's host as root where there is a root.
 #[track_caller]
@@ -93,6 +95,39 @@ fn what_this_collection_keeps_in_a_cluster_is_no_use_of_it() {
         lease("/quorum.etcd.");
         let seen = usage(&cluster, 0, &json!({}));
         assert_eq!((&seen["leases"]["count"], &seen["keys"]), (&json!(2), &json!(2)), "{version:?}");
+    }
+}
+
+/// The usage that is observed while claims of this key begin and end.
+fn usage_during_claims(cluster: &Cluster, key: &str, most: usize) -> Value {
+    let mut options = options(cluster, 0);
+    options["usage"] = true.into();
+    let session = Session::new(&serde_json::from_value(options.clone()).unwrap()).unwrap();
+    std::thread::scope(|scope| {
+        let inspecting = scope.spawn(|| super::facts(&options)["cluster"]["usage"].clone());
+        etcd_cluster::block_on(async {
+            let client = session.connect_any().await?;
+            for _ in (0..most).take_while(|_| !inspecting.is_finished()) {
+                let claimed = claim(&client, "claim", Duration::from_secs(600), (key, String::new()), &[]).await?;
+                std::thread::sleep(Duration::from_millis(50));
+                give_back(&client, claimed.unwrap().lease).await?;
+            }
+            Ok(())
+        })
+        .unwrap();
+        inspecting.join().unwrap()
+    })
+}
+
+/// Backups and turns come at any time, and a claim that a restore has brought back expires.
+#[test]
+fn claims_that_begin_and_end_count_only_if_they_are_a_clients() {
+    for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
+        let cluster = Cluster::start(version, 1, Options::default());
+        let own = usage_during_claims(&cluster, "/quorum.etcd/backup/claim", 50);
+        assert_eq!((&own["writes"], &own["leases"]["count"]), (&json!(0), &json!(0)), "{version:?}");
+        let other = usage_during_claims(&cluster, "/application/lock", usize::MAX);
+        assert!(other["writes"].as_u64().unwrap() > 0, "{version:?} {other}");
     }
 }
 
