@@ -144,6 +144,11 @@ impl<A: Copy + Ord> StepList<A> {
 }
 
 impl<A> Task<A> {
+    /// A step of the run as a whole, such as the next plan.
+    pub(crate) fn of_run(action: A) -> Self {
+        Self { name: Name::Action(action), hosts: Vec::new(), lines: Vec::new() }
+    }
+
     /// `None` without lines.
     pub(crate) fn printing(name: Name<A>, lines: Vec<String>) -> Option<Self> {
         (!lines.is_empty()).then(|| Self { name, hosts: Vec::new(), lines })

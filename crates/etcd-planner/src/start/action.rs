@@ -87,4 +87,6 @@ pub(crate) enum Action {
     RefreshConsumers,
     /// Take the rotation of the CA one step further.
     RotateCa,
+    /// Read the inventory, inspect and plan again.
+    NextRound,
 }

@@ -36,7 +36,9 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     }
     findings.only_warn();
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
-    tasks.extend(Task::printing(Name::Summarize, plan.summary));
+    tasks.extend(plan.next_round.is_some().then(|| Task::of_run(Action::NextRound)));
+    // A recovery has a report of its own.
+    tasks.extend(Task::printing(Name::Summarize, plan.summary).filter(|_| !start.recovers));
     let prepares = (start.starts || !steps.known) && !safe || plan.installs && steps.install;
     Ok(Outcome::new(false).with_fields(Started {
         steps: tasks,

@@ -101,7 +101,8 @@ fn a_move_to_tls_begins_with_certificates_alone() {
     plain().set(json!({ "etcd_tls": false })).converge().accepted();
     let run = plain().set(json!({ "etcd_plain_clients": true }));
     let first = run.converge().accepted();
-    assert_eq!((&first["steps"], &first["next_round"]["plain_peers"]), (&json!([]), &json!(HOSTS)));
+    assert_eq!(first["steps"], json!([{ "name": "next_round", "hosts": [] }]));
+    assert_eq!(first["next_round"]["plain_peers"], json!(HOSTS));
     let second = run.with(json!({ "plain_peers": HOSTS })).converge().accepted();
     assert_eq!(of(&second["steps"], FIRST), ["request_certificate", "install_certificate"]);
     assert_eq!(second["next_round"]["plain_peers"], json!(HOSTS));
