@@ -1,5 +1,5 @@
 ---
-# Inspect, plan, act. Each step of the plan is a file in this directory.
+# Inspect, plan, act. Each step of the plan is a file in this directory, or in that of etcd_common.
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -84,20 +84,7 @@
         - register
 
     - name: Carry out the plan
-      ansible.builtin.include_tasks:
-        file: "{{ _etcd_step.name }}.yml"
-        apply:
-          tags: [always]
-      loop: "{{ _etcd_plan.steps }}"
-      loop_control:
-        loop_var: _etcd_step
-        label: "{{ _etcd_step.name }}"
-      tags: [always]
-
-    - name: Continue with the next round
-      ansible.builtin.include_tasks:
-        file: round.yml
-        apply:
-          tags: [always]
-      when: _etcd_continues
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
+      vars:
+        _etcd_steps: "{{ _etcd_plan.steps }}"
       tags: [always]

@@ -11,10 +11,6 @@
   register: _etcd_waves
 
 - name: Restart in waves, one member of each cluster at a time
-  ansible.builtin.include_tasks: "{{ _etcd_wave.name }}.yml"
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
   vars:
-    _etcd_step: "{{ _etcd_wave }}"
-  loop: "{{ _etcd_waves.steps }}"
-  loop_control:
-    loop_var: _etcd_wave
-    label: "{{ _etcd_wave.name }}"
+    _etcd_steps: "{{ _etcd_waves.steps }}"

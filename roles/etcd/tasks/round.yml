@@ -19,7 +19,3 @@
 
 - name: Plan the round, and carry it out
   ansible.builtin.import_tasks: plan_again.yml
-
-- name: Continue with the next round
-  ansible.builtin.include_tasks: round.yml
-  when: _etcd_continues

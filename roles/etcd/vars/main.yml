@@ -9,11 +9,7 @@ _etcd_this: "{{ _etcd_plan.hosts[inventory_hostname] }}"
 _etcd_asks: false
 # Whether the run ends with a summary. Role etcd_recover has a report of its own.
 _etcd_summarizes: true
-# Whether another round follows. Not after a host has failed.
-_etcd_continues: "{{ _etcd_plan.next_round is mapping and ansible_play_hosts | length == ansible_play_hosts_all | length }}"
 
-# The host that takes a step for its cluster: the first one that has the step, and has not failed.
-_etcd_delegate: "{{ _etcd_step.hosts | select('in', _etcd_peers.hosts) | select('in', ansible_play_batch) | first | default('') }}"
 # The host that queries the cluster for a joining host: the joining host itself, which in check mode has no certificate yet.
 _etcd_join_delegate: "{{ _etcd_plan.delegates[_etcd_parsed_cluster] if ansible_check_mode else omit }}"
 # What earlier steps would have changed.

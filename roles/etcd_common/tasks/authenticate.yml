@@ -12,5 +12,6 @@
     # Each user's password takes etcd some 50 ms to check or to set.
     timeout: "{{ _etcd_parsed_timeout | int + _etcd_parsed_users | length }}"
     predicted_new: "{{ _etcd_this.founds | default(false) }}"
+  when: inventory_hostname == _etcd_delegate
   register: _etcd_authenticated  # noqa: var-naming[no-role-prefix]
   any_errors_fatal: true

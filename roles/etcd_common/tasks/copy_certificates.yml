@@ -20,4 +20,5 @@
   loop_control:
     loop_var: _etcd_copy
     label: "{{ _etcd_copy.cert_file }}"
+  when: _etcd_takes_step
   register: _etcd_copied  # noqa: var-naming[no-role-prefix]

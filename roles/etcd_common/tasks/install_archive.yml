@@ -7,12 +7,14 @@
     state: "{{ _etcd_release_state }}"
   check_mode: true
   changed_when: false
+  when: _etcd_takes_step
   register: _etcd_release  # noqa: var-naming[no-role-prefix]
 
 - name: Install the release
+  when: _etcd_takes_step
   block:
     - name: Fetch the archive
-      ansible.builtin.include_tasks: fetch_archive.yml
+      ansible.builtin.include_tasks: ../../etcd_common/tasks/fetch_archive.yml
       when: _etcd_release.release.unpacks and _etcd_archive.url != '' and _etcd_archive.path is not exists and not ansible_check_mode
 
     - name: Send the archive

@@ -13,7 +13,7 @@
     ca_key: "{{ lookup('ansible.builtin.file', _etcd_certificate.ca_dir ~ '/ca.key') if _etcd_member.ca_vaulted else omit }}"
     sign_command: "{{ _etcd_certificate.sign_command | default(omit) }}"
     validity_days: "{{ _etcd_certificate.validity_days }}"
-  when: _etcd_request.csr is truthy
+  when: _etcd_takes_step and _etcd_request.csr is truthy
   delegate_to: localhost
   connection: local
   become: false
@@ -34,5 +34,5 @@
     ca_file: "{{ _etcd_certificate.ca_file | default(omit) }}"
     owner: "{{ _etcd_certificate.owner | default(omit) }}"
     group: "{{ _etcd_certificate.group | default(omit) }}"
-  when: _etcd_request.needed | length > 0
+  when: _etcd_takes_step and _etcd_request.needed | length > 0
   register: _etcd_certified  # noqa: var-naming[no-role-prefix]

@@ -9,4 +9,5 @@
   delegate_to: localhost
   connection: local
   become: false
+  when: _etcd_takes_step
   register: _etcd_renewed  # noqa: var-naming[no-role-prefix]

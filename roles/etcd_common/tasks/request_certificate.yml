@@ -18,4 +18,5 @@
     owner: "{{ _etcd_certificate.owner | default(omit) }}"
     group: "{{ _etcd_certificate.group | default(omit) }}"
     create_directory: "{{ _etcd_certificate.create_directory | default(omit) }}"
+  when: _etcd_takes_step
   register: _etcd_request  # noqa: var-naming[no-role-prefix]

@@ -2,6 +2,8 @@
 # For the users of applications. With a previous password, it changes that of root too.
 - name: Authenticate
   ansible.builtin.import_tasks: authenticate.yml
+  vars:
+    _etcd_delegate: "{{ inventory_hostname }}"
   when: _etcd_member.authentication
 
 - name: Write the new root password

@@ -1,6 +1,6 @@
 ---
 - name: Clean up the host
-  when: inventory_hostname in _etcd_remove_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   tags: [etcd_data]
   block:
     - name: Remove the timer that exports metrics, and its metrics

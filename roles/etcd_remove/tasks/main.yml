@@ -1,5 +1,5 @@
 ---
-# Each step of the plan is a file in this directory. Its tasks keep their tags, so that only a run that selects them removes anything.
+# The tasks of the steps keep their tags, so that only a run that selects them removes anything.
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -58,12 +58,9 @@
       tags: [etcd_pause]
 
     - name: Carry out the plan
-      ansible.builtin.include_tasks: "{{ _etcd_remove_step.name }}.yml"
-      loop: "{{ _etcd_remove_plan.steps }}"
-      loop_control:
-        loop_var: _etcd_remove_step
-        label: "{{ _etcd_remove_step.name }}"
-      tags: [always]
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
+      vars:
+        _etcd_steps: "{{ _etcd_remove_plan.steps }}"
 
     - name: Show the result
       ansible.builtin.debug:

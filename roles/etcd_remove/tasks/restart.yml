@@ -5,6 +5,6 @@
     state: restarted
     restart_when: always
     enabled: true
-  when: inventory_hostname in _etcd_remove_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   any_errors_fatal: true
   tags: [etcd_leave]

@@ -7,5 +7,5 @@
     apply:
       any_errors_fatal: true
       tags: [etcd_leave]
-  when: inventory_hostname in _etcd_remove_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   tags: [etcd_leave]

@@ -12,13 +12,14 @@ pub(crate) fn of<'a>(steps: &'a Value, host: &str) -> Vec<&'a str> {
     in_role("etcd", steps, host)
 }
 
-/// The names of a host's steps. The role has a file for each step.
+/// The names of a host's steps. The role or `etcd_common` has a file for each step.
 fn in_role<'a>(role: &str, steps: &'a Value, host: &str) -> Vec<&'a str> {
-    let tasks = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles").join(role).join("tasks");
+    let roles = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles");
+    let tasks = [role, "etcd_common"].map(|role| roles.join(role).join("tasks"));
     let mut names = Vec::new();
     for step in steps.as_array().unwrap() {
         let name = step["name"].as_str().unwrap();
-        assert!(tasks.join(name).with_extension("yml").is_file(), "{name}");
+        assert!(tasks.iter().any(|dir| dir.join(name).with_extension("yml").is_file()), "{name}");
         names.extend(step["hosts"].as_array().unwrap().contains(&json!(host)).then_some(name));
     }
     names

@@ -3,5 +3,5 @@
   ansible.builtin.debug:
     msg: "{{ _etcd_step.lines }}"
   # After a failure, not all of it is true.
-  when: _etcd_summarizes and ansible_play_hosts | length == ansible_play_hosts_all | length
+  when: ansible_play_hosts | length == ansible_play_hosts_all | length
   run_once: true

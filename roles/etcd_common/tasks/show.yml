@@ -1,6 +1,6 @@
 ---
 - name: Show the {{ 'plan' if ansible_check_mode else 'next step' }}
   ansible.builtin.debug:
-    msg: "{{ _etcd_remove_step.lines }}"
+    msg: "{{ _etcd_step.lines }}"
   run_once: true
   tags: [always]

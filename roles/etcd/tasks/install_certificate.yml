@@ -1,8 +1,0 @@
----
-- name: Install the certificate
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: install_certificate.yml
-    rolespec_validate: false
-    public: false
-  when: inventory_hostname in _etcd_step.hosts
