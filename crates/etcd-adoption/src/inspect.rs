@@ -11,6 +11,7 @@ use etcd_facts::{Fact, Holds, Installer, Instance, Listed};
 use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
 use etcd_host::{programs, systemd, unit_file};
+use etcd_snapshots::member;
 use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -29,7 +30,7 @@ pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
 
 /// `None` for a process that has no data of a member yet.
 fn instance(running: Running) -> Result<Option<Instance>, Failure> {
-    let Running { process, mut environment, directory, config, members } = running;
+    let Running { process, mut environment, directory, config, data_dir, wal_dir } = running;
     let Holds::Member { member_id, cluster_id } = process.holds else { return Ok(None) };
     let executable = PathBuf::from(format!("/proc/{}/exe", process.pid));
     let version = programs::etcd_version(&executable);
@@ -51,6 +52,7 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
     make_absolute(&mut config, &directory);
     let unit = process.unit.as_deref().map(systemd::show).transpose()?;
     let text = unit.as_ref().and_then(|unit| std::fs::read_to_string(&unit.fragment_path).ok());
+    let members = member::listed(&data_dir, wal_dir.as_deref());
     let mut instance = Instance {
         static_pod: process.unit.is_none() && matches!(installer::kubernetes(), Some(Installer::StaticPod { .. })),
         managed: text.is_some_and(|text| text.starts_with(unit_file::HEADER)),
@@ -67,7 +69,7 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
         unfollowed: Vec::new(),
         denied: Vec::new(),
         unusable: Vec::new(),
-        members,
+        members: members.and_then(|members| members.known().cloned()).unwrap_or_default(),
         learner: false,
         authentication: Fact::Unknown(String::new()),
         access: Default::default(),

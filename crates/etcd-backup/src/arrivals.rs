@@ -9,7 +9,7 @@ use crate::remote;
 use crate::status::seconds;
 use ansible_protocol::{Failure, clock};
 use etcd_facts::backup::{Backup, Copied};
-use etcd_stores::{Client, fingerprint};
+use etcd_snapshots::stores::{Client, fingerprint};
 use etcd_variables::{Destination, Place};
 use std::sync::mpsc;
 use std::thread;

@@ -6,6 +6,7 @@ use ansible_protocol::{Default, Failure, Kind, ModuleSpec, Object, Opt, Rule, Su
 use etcd_cluster::connection::Connection;
 use etcd_host::running;
 use etcd_snapshots::series::{Retention, Series};
+use etcd_snapshots::stores;
 use etcd_variables::{Destination, Place};
 use secrecy::SecretString;
 use serde_json::Value;
@@ -203,12 +204,12 @@ impl Config {
     }
 
     /// The keys for object stores.
-    pub(crate) fn credentials(&self) -> Result<Vec<etcd_stores::Credentials>, Failure> {
-        etcd_stores::Credentials::read(Path::new(&text(&self.given, "credentials_file").unwrap_or_default()))
+    pub(crate) fn credentials(&self) -> Result<Vec<stores::Credentials>, Failure> {
+        stores::Credentials::read(Path::new(&text(&self.given, "credentials_file").unwrap_or_default()))
     }
 
     /// Those that a destination may need. A file that is invalid concerns only buckets.
-    pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<etcd_stores::Credentials>, Failure> {
+    pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<stores::Credentials>, Failure> {
         if matches!(destination.place, Place::Bucket(_)) { self.credentials() } else { Ok(Vec::new()) }
     }
 

@@ -6,6 +6,7 @@ use ansible_protocol::{ErrorKind, Failure};
 use etcd_host::mounts::is_mount_point;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::{Part, sweep};
+use etcd_snapshots::stores;
 use etcd_variables::Place;
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
@@ -46,7 +47,7 @@ pub(crate) fn copy(
     let part = Part::create(dir, taken.name).map_err(failed)?;
     transfer(taken.path, part.file()).and_then(|()| part.complete(0o600)).map_err(failed)?;
     stored::evict(part.path());
-    let found = etcd_stores::digest(part.path()).map_err(failed)?;
+    let found = stores::digest(part.path()).map_err(failed)?;
     if found.sha256 != taken.sha256 {
         let msg = format!("the copy in {name} differs: its SHA-256 is {}; check that disk", found.sha256);
         return Err(Failure::new(ErrorKind::Io, msg));

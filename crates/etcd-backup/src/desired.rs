@@ -9,7 +9,7 @@ use crate::status::backup_status;
 use crate::untried::{copy_in, probe};
 use ansible_protocol::Failure;
 use etcd_advice::{Findings, refusal};
-use etcd_stores::{Client, Credentials};
+use etcd_snapshots::stores::{Client, Credentials};
 use etcd_variables::{Bucket, Destination, Place};
 use serde_json::Value;
 use std::path::Path;
@@ -38,7 +38,7 @@ impl DesiredCopies {
         }
         let copy_to = Destination::together(destinations);
         for Destination { place, packing, .. } in &copy_to {
-            let problem = etcd_stores::check_recipients(packing).err();
+            let problem = etcd_snapshots::stores::check_recipients(packing).err();
             problems.extend(problem.map(|problem| format!("cannot encrypt for {place}: {problem}")));
         }
         let credentials = Credentials::parse(credentials.as_bytes());
@@ -50,6 +50,18 @@ impl DesiredCopies {
         problems.dedup();
         refuse(problems)?;
         Ok(Self { copy_to, credentials: credentials.unwrap_or_default(), timeout })
+    }
+
+    /// Checks the destinations before they replace those in the file `config`. Returns warnings about dropped ones.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`Self::check_apart_from`] for `dir`, and of [`Self::check_against`].
+    pub fn check(&self, dir: Option<&Path>, config: &Path) -> Result<Vec<String>, Failure> {
+        dir.iter().try_for_each(|dir| self.check_apart_from(dir))?;
+        let Ok(installed) = Config::read(config) else { return Ok(Vec::new()) };
+        self.check_against(&installed)?;
+        Ok(self.dropped_from(&installed))
     }
 
     /// Refuses a destination that is this directory of the member's own snapshots.

@@ -8,7 +8,7 @@ use etcd_facts::backup::Copied;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::Part;
 use etcd_snapshots::series::Retention;
-use etcd_stores::{Client, check_recipients, fingerprint, pack};
+use etcd_snapshots::stores::{Client, check_recipients, fingerprint, pack};
 use etcd_variables::{Bucket, Destination, Packing, Place};
 use std::panic::resume_unwind;
 use std::sync::mpsc;

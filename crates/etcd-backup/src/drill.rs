@@ -21,7 +21,7 @@ use ansible_protocol::{ErrorKind, Failure};
 use compare::differences;
 use etcd_facts::backup::Drill;
 use etcd_history::Lineage;
-use etcd_host::snapshot::Fingerprint;
+use etcd_snapshots::database::Fingerprint;
 pub use known::drill_status;
 pub(crate) use known::not_started;
 use nix::unistd::User;

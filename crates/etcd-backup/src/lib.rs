@@ -14,7 +14,7 @@
 //!
 //! With `--drill` it takes no backup, but checks that the newest one on this host can be restored ([`drill`]).
 //!
-//! The Ansible module `etcd_backup` starts the program's services, and reads their status here.
+//! The Ansible module `etcd_backup` starts the program's services, and reads their status ([`module`]).
 
 /// What is known about the copies in each destination.
 mod arrivals;
@@ -36,6 +36,8 @@ mod drill;
 mod expiry;
 /// The keys through which the members agree.
 mod keys;
+/// The work of the Ansible module.
+pub mod module;
 /// Copies to another host.
 mod remote;
 /// Where runs report their results.
@@ -69,7 +71,6 @@ use std::io::Write;
 use std::path::Path;
 use std::process::ExitCode;
 pub use stored::list;
-pub use untried::check_destinations;
 
 /// The program's name, on which the multi-call executable dispatches.
 pub const NAME: &str = "etcd-backup";

@@ -4,7 +4,7 @@ use crate::config::Config;
 use crate::taken::Taken;
 use ansible_protocol::Failure;
 use etcd_host::programs::quoted;
-use etcd_stores::ssh::call;
+use etcd_snapshots::stores::ssh::call;
 use std::fs::File;
 use std::path::Path;
 use std::process::Stdio;

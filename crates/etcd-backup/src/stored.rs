@@ -9,7 +9,7 @@ use etcd_history::{Histories, Lineage, Saved};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::settings;
 use etcd_host::files::existing;
-use etcd_host::snapshot::{self, Snapshot};
+use etcd_snapshots::database::{self, Snapshot};
 use etcd_snapshots::origin;
 use jiff::Timestamp;
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
@@ -24,7 +24,7 @@ use std::path::{Path, PathBuf};
 /// Kind `conflict` if it is damaged, `io` if it cannot be read.
 pub(crate) fn verify(path: &Path) -> Result<Snapshot, Failure> {
     evict(path);
-    snapshot::verify(path, false)
+    database::verify(path, false)
 }
 
 /// Drops a synced file from the page cache.

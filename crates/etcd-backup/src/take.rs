@@ -9,9 +9,10 @@ use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::{block_on, hex};
 use etcd_facts::backup::Backup;
 use etcd_host::files;
-use etcd_host::snapshot::Snapshot;
+use etcd_snapshots::database::Snapshot;
 use etcd_snapshots::origin;
 use etcd_snapshots::series::Series;
+use etcd_snapshots::stores;
 use jiff::Timestamp;
 use secrecy::ExposeSecret;
 use serde_json::{Value, json};
@@ -82,7 +83,7 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         revision: found.contents.revision,
         verified: true,
         copies,
-        fingerprints: config.copy_to.iter().map(etcd_stores::fingerprint).collect(),
+        fingerprints: config.copy_to.iter().map(stores::fingerprint).collect(),
         warnings,
     })
 }

@@ -4,7 +4,7 @@ use crate::config::Config;
 use crate::{copy, remote};
 use ansible_protocol::Failure;
 use etcd_facts::backup::Backup;
-use etcd_stores::{Client, Credentials, fingerprint};
+use etcd_snapshots::stores::{Client, Credentials, fingerprint};
 use etcd_variables::{Destination, Place};
 use std::time::{Duration, Instant};
 
@@ -13,7 +13,7 @@ use std::time::{Duration, Instant};
 /// # Errors
 ///
 /// Fails for a destination that the `last` backup was not copied to either.
-pub fn check_destinations(config: &Config, last: Option<&Backup>) -> Result<Vec<String>, Failure> {
+pub(crate) fn check_destinations(config: &Config, last: Option<&Backup>) -> Result<Vec<String>, Failure> {
     let mut warnings = Vec::new();
     for destination in &config.copy_to {
         let copy = last.and_then(|last| copy_in(last, destination));
@@ -50,7 +50,7 @@ pub(crate) fn probe(
     keys: &[Credentials],
     timeout: Duration,
 ) -> Result<Option<Vec<String>>, Failure> {
-    etcd_stores::check_recipients(&destination.packing).map_err(Failure::invalid_option)?;
+    etcd_snapshots::stores::check_recipients(&destination.packing).map_err(Failure::invalid_option)?;
     let until = Instant::now() + timeout;
     match &destination.place {
         Place::Directory { path, anywhere } => copy::check(path, *anywhere).map(|()| None),

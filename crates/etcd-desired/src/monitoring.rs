@@ -3,8 +3,8 @@
 use crate::identity::{Host, Inventory};
 use ansible_protocol::{Object, listed};
 use etcd_advice::{Findings, refusal};
-use etcd_alerts::Settings;
 use etcd_facts::{Cluster, Member, Monitored};
+use etcd_monitoring::alerts::Settings;
 use etcd_variables::{text, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -59,8 +59,9 @@ pub(crate) fn of(
             }
         }
         let mut invalid = |problem: String| problems.push(refusal!(InvalidVariable, name; "{problem}"));
-        let overrides =
-            etcd_alerts::overrides(value_or_default(own, "etcd_monitor_alerts").as_object().unwrap_or(&none));
+        let overrides = etcd_monitoring::alerts::overrides(
+            value_or_default(own, "etcd_monitor_alerts").as_object().unwrap_or(&none),
+        );
         for problem in overrides.as_ref().err().into_iter().flatten() {
             invalid(format!("etcd_monitor_alerts of cluster {name} {problem}"));
         }

@@ -70,6 +70,6 @@ pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried};
-pub use snapshot::{Restored, SavedMember, Snapshot};
+pub use snapshot::{MAX_BUMP, Restored, SavedMember, Snapshot};
 pub use space::Space;
 pub use timer::{Job, Obstacle, Timer};

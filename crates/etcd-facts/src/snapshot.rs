@@ -3,6 +3,9 @@
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
+/// The maximum by which a restore may raise revisions: more than any cluster has written, and far below the limit of 64 bits.
+pub const MAX_BUMP: u64 = 1 << 60;
+
 /// A verified snapshot.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Snapshot {

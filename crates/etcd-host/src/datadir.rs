@@ -6,7 +6,7 @@ mod force_new_cluster;
 mod log;
 
 pub use force_new_cluster::{is_marked_force_new_cluster, mark_force_new_cluster, unmark_force_new_cluster};
-pub use log::{applied, log_end};
+pub use log::wal_end;
 
 use log::{Entry, Metadata, Snapshot, read_record, segments};
 use prost::Message;

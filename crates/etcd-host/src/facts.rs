@@ -17,10 +17,9 @@ mod processes;
 pub mod settings;
 
 use crate::datadir::{self, DataDir};
-use crate::snapshot::{self, SavedMember};
 use crate::systemd::Unit;
 use crate::{files, mounts};
-use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Listed, Machine, Paths};
+use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Machine, Paths};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
@@ -63,13 +62,14 @@ pub struct Wanted<'a> {
     pub runtime_dir: &'a Path,
 }
 
-/// Observes the host, except for its paths, firewall and fapolicyd. Runs other programs only if it finds an etcd process that does not belong to `unit`.
+/// Observes the host, except for its member list, paths, firewall and fapolicyd. Runs other programs only if it finds
+/// an etcd process that does not belong to `unit`.
 #[must_use]
 pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
     let inside = wanted.data_dir.join("member");
     let apart = wanted.wal_dir.filter(|wal| !wal.starts_with(&inside));
     Host {
-        members: listed(wanted),
+        members: None,
         uid: nix::unistd::geteuid().as_raw(),
         machine: machine(),
         addresses: addresses::observe().into(),
@@ -98,8 +98,10 @@ pub struct Running {
     pub directory: PathBuf,
     /// The content of its configuration file, if it has one.
     pub config: Option<Result<String, String>>,
-    /// The member list in its database.
-    pub members: Vec<Listed>,
+    /// The path by which the host reaches its data directory, also in a container.
+    pub data_dir: PathBuf,
+    /// The same for a separate WAL directory.
+    pub wal_dir: Option<PathBuf>,
 }
 
 /// All processes that run as etcd members.
@@ -109,28 +111,6 @@ pub struct Running {
 /// Fails if `/proc` cannot be read.
 pub fn running() -> std::io::Result<Vec<Running>> {
     processes::running()
-}
-
-/// The member list in the member's database.
-fn listed(wanted: &Wanted<'_>) -> Option<Fact<Vec<Listed>>> {
-    let DataDir::Member(identity) = datadir::observe(wanted.data_dir, wanted.wal_dir) else { return None };
-    let db = wanted.data_dir.join("member/snap/db");
-    let file = files::existing(std::fs::File::open(&db)).transpose()?;
-    let failed = |problem: &dyn std::fmt::Display| format!("{}: {problem}", db.display());
-    let members = file.map_err(|error| failed(&error));
-    let members = members.and_then(|file| snapshot::read_members(&file).map_err(|damage| failed(&damage)));
-    match members {
-        Err(reason) => Some(Fact::Unknown(reason)),
-        Ok(members) => {
-            let knows_itself = members.iter().any(|member| member.id == identity.member_id);
-            let listed = |member: SavedMember| Listed {
-                id: etcd_cluster::hex(member.id),
-                name: member.name,
-                peer_urls: member.peer_urls,
-            };
-            knows_itself.then(|| Fact::Known(members.into_iter().map(listed).collect()))
-        }
-    }
 }
 
 fn configured(path: &Path) -> Fact<Option<Configured>> {

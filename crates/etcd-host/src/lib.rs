@@ -1,4 +1,4 @@
-//! A host and its member: files, data directories, snapshots, mounts, processes and systemd.
+//! A host and its member: files, data directories, mounts, processes and systemd.
 
 /// Who can pass or change the directories on the way to a path.
 pub mod access;
@@ -32,8 +32,6 @@ pub mod programs;
 pub mod release;
 /// Changes that a restart would apply.
 pub mod running;
-/// Reading and verifying snapshot files.
-pub mod snapshot;
 /// Free space.
 pub mod space;
 /// Diagnosis of members that do not start.

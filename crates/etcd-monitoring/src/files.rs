@@ -52,7 +52,7 @@ pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome, Failu
         files.extend(left.iter().map(|path| json!({ "path": path, "state": "absent" })));
     }
     // Its difference would fill many screens.
-    files.push(own(&dashboard(params), json!({ "content": etcd_alerts::DASHBOARD, "sensitive": true })));
+    files.push(own(&dashboard(params), json!({ "content": crate::alerts::DASHBOARD, "sensitive": true })));
     if has_grafana(params) {
         let content = format!(
             "# Managed by quorum.etcd: the next run overwrites changes.\napiVersion: 1\nproviders:\n  - name: quorum.etcd\n    type: file\n    options: {{path: {}}}\n",

@@ -4,6 +4,8 @@
 //! The user's configuration file gets marked entries, and is otherwise kept byte for byte. Nothing is replaced before the server's own
 //! validator has accepted it.
 
+/// The alerting rules and the dashboard.
+pub mod alerts;
 /// What the servers report about targets and rules.
 mod api;
 /// Our entries in the user's configuration file.
@@ -152,7 +154,7 @@ mod tests {
 
     /// Writes the files of a cluster with these members to the directory, and returns its configuration.
     fn written(dir: &Path, name: &str, members: &[&str], more: &Value) -> Result<Value, Failure> {
-        let alerts = etcd_alerts::Settings::new(&Object::new(), BTreeMap::new());
+        let alerts = crate::alerts::Settings::new(&Object::new(), BTreeMap::new());
         let mut cluster = json!({ "members": members, "has_group": true, "tls": false, "interval": 15, "node_exporter_port": 9100, "alerts": alerts });
         cluster.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
         let target =

@@ -1,5 +1,6 @@
 //! What one server needs: certificates, entries in its configuration, files of rules, and then a reload.
 
+use crate::alerts::Scope;
 use crate::api::Expected;
 use crate::entries::{self, Entry};
 use crate::files::{self, own};
@@ -8,7 +9,6 @@ use crate::server::Server;
 use crate::{Params, validate};
 use ansible_protocol::{Context, Diff, Failure, Object, Outcome, clock};
 use etcd_advice::{Findings, Refusal, refusal};
-use etcd_alerts::Scope;
 use etcd_facts::Monitored;
 use etcd_files::Policy;
 use etcd_host::files::{existing, parent, remove, sync_dir, write_atomic};
@@ -61,7 +61,7 @@ impl<'a> Plan<'a> {
             let settings = serde_json::from_value(cluster.alerts.clone()).map_err(
                 |error| refusal!(InvalidVariable, name; "the alerts of cluster {name} cannot be read: {error}"),
             )?;
-            let text = etcd_alerts::rules(
+            let text = crate::alerts::rules(
                 Scope::Cluster { name, has_group: cluster.has_group, interval: cluster.interval },
                 &settings,
             );

@@ -1,9 +1,9 @@
 //! Paths, directories and free space on the host.
 
+use crate::database::is_other_file;
 use crate::series::{Entry, Series};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_host::files::{is_missing, parent, sync_dir};
-use etcd_host::snapshot::is_other_file;
 use etcd_host::space::FileSystem;
 pub(crate) use etcd_host::space::nearest;
 use std::fs::DirBuilder;

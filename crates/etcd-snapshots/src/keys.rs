@@ -1,8 +1,8 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
+use crate::database::{self, Keys, Stored};
 use crate::params::Params;
 use ansible_protocol::{Failure, Outcome};
-use etcd_host::snapshot::{self, Keys, Stored};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs::File;
@@ -10,8 +10,8 @@ use std::path::Path;
 
 /// Verifies a file, and reads its keys with this prefix. Returns its revision too.
 pub(crate) fn read(path: &Path, prefix: &str, without_hash: bool) -> Result<(i64, Keys), Failure> {
-    let revision = snapshot::verify(path, without_hash)?.contents.revision;
-    let keys = File::open(path).map_err(Into::into).and_then(|file| snapshot::read_keys(&file, prefix.as_bytes()));
+    let revision = database::verify(path, without_hash)?.contents.revision;
+    let keys = File::open(path).map_err(Into::into).and_then(|file| database::read_keys(&file, prefix.as_bytes()));
     Ok((revision, keys.map_err(|damage| Failure::io(format_args!("read {}", path.display()), damage))?))
 }
 

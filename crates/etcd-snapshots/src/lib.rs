@@ -6,10 +6,14 @@
 
 /// Chooses the member to save from.
 mod choose;
+/// Reads and verifies the database in a snapshot or a data directory.
+pub mod database;
 /// Paths, directories and free space on the host.
 pub mod disk;
 /// The keys of files.
 mod keys;
+/// The facts in the database of a member.
+pub mod member;
 /// The options.
 mod options;
 /// Where the data of a cluster or a snapshot came from.
@@ -26,14 +30,16 @@ mod restore;
 mod save;
 /// The member to save from, with a connection.
 mod source;
+/// Copies in object stores and on other hosts.
+pub mod stores;
 
 pub use etcd_history::series;
 pub use params::Params;
 
+use crate::database::{SavedMember, Snapshot};
 use crate::params::State;
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::{block_on, hex};
-use etcd_host::snapshot::{self, SavedMember, Snapshot};
 pub use options::TABLE;
 use serde_json::json;
 use std::path::Path;
@@ -64,7 +70,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 
 fn verify(params: &Params) -> Result<Outcome, Failure> {
     let path = params.file();
-    let found = snapshot::verify(path, params.without_hash)?;
+    let found = database::verify(path, params.without_hash)?;
     let mut outcome = Outcome::new(false);
     describe(path, &found, origin::saved(path)?.ids(), &mut outcome);
     Ok(outcome)

@@ -3,6 +3,7 @@
 //! A restore gives a cluster a new ID, and a snapshot has none. So each backup first makes sure that the cluster has its ID in a key.
 //! A cluster that finds another one there was restored from that, by whatever tool.
 
+use crate::database::{self, Damage};
 use ansible_protocol::Failure;
 use etcd_advice::{Findings, refusal};
 use etcd_client::{Client, GetOptions, ResponseHeader};
@@ -12,7 +13,6 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, hex};
 use etcd_facts::Force;
 use etcd_history::Lineage;
-use etcd_host::snapshot::{self, Damage};
 use serde::Deserialize;
 use std::fs::File;
 use std::path::Path;
@@ -48,7 +48,7 @@ pub fn last_restore() -> Lineage {
 
 /// The lineage in the keys of a snapshot. Empty if its cluster has never had a backup.
 pub(crate) fn saved(path: &Path) -> Result<Lineage, Failure> {
-    let keys = File::open(path).map_err(Damage::from).and_then(|file| snapshot::read_keys(&file, BACKUPS.as_bytes()));
+    let keys = File::open(path).map_err(Damage::from).and_then(|file| database::read_keys(&file, BACKUPS.as_bytes()));
     let keys = keys.map_err(|damage| Failure::io(format_args!("read {}", path.display()), damage))?;
     let [history, last] = [HISTORY, LAST].map(|name| keys.get(format!("{BACKUPS}{name}").as_bytes()));
     let [history, last] =
@@ -91,7 +91,7 @@ pub async fn record(client: &MemberClient, accepts_writes: bool) -> Result<Linea
 /// The refusal, and those of reading the file and the cluster.
 pub fn refuse_foreign(connection: &Connection, path: &Path, origin: &str) -> Result<(), Failure> {
     // The caller verifies the file, and has the better message for a damaged one.
-    let Ok(snapshot) = snapshot::verify(path, true) else { return Ok(()) };
+    let Ok(snapshot) = database::verify(path, true) else { return Ok(()) };
     let saved = Lineage::of_path(origin).then(&saved(path)?);
     let (own, members) = block_on(async {
         let client = Session::new(connection)?.connect_any().await?;

@@ -7,13 +7,13 @@ mod room;
 /// Writes the keys.
 mod write;
 
+use crate::database::{Keys, Stored};
 use crate::keys::{self, Difference, differences, shown};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome, listed};
 use cluster::Live;
 use etcd_advice::{Findings, Playbook};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
-use etcd_host::snapshot::{Keys, Stored};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;

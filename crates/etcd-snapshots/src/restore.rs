@@ -16,6 +16,7 @@ mod tool;
 /// The checked options.
 mod wanted;
 
+use crate::database::{self, Contents, Damage, SavedMember, Snapshot};
 use crate::params::Params;
 use ansible_protocol::clock;
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
@@ -24,7 +25,6 @@ use etcd_cluster::membership::parse_id;
 use etcd_config::version::Version;
 use etcd_facts::Restored;
 use etcd_host::datadir::{self, DataDir};
-use etcd_host::snapshot::{self, Contents, Damage, SavedMember, Snapshot};
 use etcd_host::storage::{self, Asked, Guard, Plan, Seen, State, Step};
 use place::Target;
 use serde::Deserialize;
@@ -43,7 +43,7 @@ pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Fai
     let path = params.file();
     let (snapshot, comes) = match context.check_mode.then(|| predicted_snapshot(params)).flatten() {
         Some(snapshot) if !path.exists() => (snapshot, true),
-        _ => (snapshot::verify(path, params.without_hash)?, false),
+        _ => (database::verify(path, params.without_hash)?, false),
     };
     let seen = Seen::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
@@ -171,9 +171,9 @@ fn is_there(wanted: &Wanted, seen: &Seen) -> Result<bool, Failure> {
 /// higher after that.
 fn check_origin(params: &Params, wanted: &Wanted, seen: &Seen, snapshot: &Snapshot) -> Result<(), Failure> {
     let wal = seen.wal.as_ref().map(|wal| wal.path.as_path());
-    let started = datadir::log_end(&wanted.data_dir, wal).is_none_or(|end| end.term > 1);
+    let started = datadir::wal_end(&wanted.data_dir, wal).is_none_or(|end| end.term > 1);
     let database = wanted.data_dir.join("member/snap/db");
-    let revision = File::open(&database).map_err(Damage::from).and_then(|file| snapshot::read_revision(&file));
+    let revision = File::open(&database).map_err(Damage::from).and_then(|file| database::read_revision(&file));
     let saved = snapshot.contents.revision;
     // If the tool is gone, assumes that it could raise revisions, like most versions.
     let bump = || Tool::of(params).map_or(wanted.bump, |tool| tool.bump(wanted));

@@ -1,5 +1,6 @@
 //! The state `saved`: saves the database of a member to a file.
 
+use crate::database::{Contents, Damage, read_contents};
 use crate::disk;
 use crate::params::{Params, Place, Wanted};
 use crate::part::{Part, sweep};
@@ -11,7 +12,6 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Sink, Streamed, stream};
 use etcd_host::files::{parent, sync_dir};
-use etcd_host::snapshot::{Contents, Damage, read_contents};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::io::{self, Write};

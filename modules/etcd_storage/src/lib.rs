@@ -3,4 +3,6 @@
 /// The option table and documentation.
 mod spec;
 
-ansible_protocol::module!(EtcdStorage, spec::SPEC, etcd_stores::Params, etcd_stores::run);
+use etcd_snapshots::stores;
+
+ansible_protocol::module!(EtcdStorage, spec::SPEC, stores::Params, stores::run);

@@ -23,7 +23,7 @@ pub(super) fn files() -> Result<Vec<(PathBuf, String)>> {
         ("tags", "xtask/src/docs/tags.rs", tags()),
         ("refusals", "crates/etcd-advice/src/code.rs", refusals()),
         ("overrides", "crates/etcd-facts/src/force.rs", overrides()),
-        ("thresholds", "crates/etcd-alerts/src/alerts.yml", thresholds()),
+        ("thresholds", "crates/etcd-monitoring/src/alerts/alerts.yml", thresholds()),
     ];
     let pages = pages.map(|(name, source, part)| (format!("docs/reference/{name}.md"), source, part));
     let readmes = ROLES.map(|role| (format!("roles/{}/README.md", role.name), VARIABLES_SOURCE, variables(&role)));
@@ -99,7 +99,7 @@ fn overrides() -> String {
 }
 
 fn thresholds() -> String {
-    let rows = etcd_alerts::alerts().into_iter().map(|alert| {
+    let rows = etcd_monitoring::alerts::alerts().into_iter().map(|alert| {
         let link = format!("[{}](../guides/alerts.md#{})", alert.name, alert.name.to_lowercase());
         let threshold = alert.threshold.map(|number| format!("{number} {}", alert.unit));
         [link, alert.severity, alert.duration.unwrap_or_default(), threshold.unwrap_or_default()]

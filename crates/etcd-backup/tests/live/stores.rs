@@ -63,9 +63,9 @@ impl Offsite {
     }
 
     /// Unpacks a file without the collection. Returns the verified snapshot.
-    fn by_hand(&self, packed: &Path) -> etcd_host::snapshot::Snapshot {
+    fn by_hand(&self, packed: &Path) -> etcd_snapshots::database::Snapshot {
         shell(r#"age -d -i "$1" <"$2" | zstd -d >"$3""#, &[&self.path("identity"), packed, &self.path("plain.db")]);
-        etcd_host::snapshot::verify(&self.path("plain.db"), false).unwrap()
+        etcd_snapshots::database::verify(&self.path("plain.db"), false).unwrap()
     }
 
     fn download(&self, name: &str) -> PathBuf {
@@ -89,7 +89,7 @@ impl Offsite {
             "credentials": keys(Store::SECRET), "identity": fs::read_to_string(self.path("identity")).unwrap(),
             "max_size": 1 << 30, "without_hash": false, "timeout": 60,
         });
-        etcd_stores::run(serde_json::from_value(options).unwrap(), &Context::default())
+        etcd_snapshots::stores::run(serde_json::from_value(options).unwrap(), &Context::default())
     }
 
     /// Puts empty objects there with the names of a cluster's snapshots, one for each hour before 2020.

@@ -5,17 +5,16 @@
 //! is `Metadata { 1: node id, 2: cluster id }`, type 2 a raft `Entry { 2: term, 3: index }`, type 3 the raft `HardState
 //! { 3: commit }`, and type 5 the `Snapshot { 1: index }` that the log continues from.
 
-use crate::snapshot;
 use etcd_facts::Log;
 use prost::Message;
 use std::fs::File;
 use std::io::{BufReader, ErrorKind, Read};
 use std::path::{Path, PathBuf};
 
-/// The position of the member's log. `None` if there is no readable log. Segments are read up to their end or the first
-/// damage, also while etcd writes to them.
+/// The position of the member's log, without `applied`. `None` if there is no readable log. Segments are read up to
+/// their end or the first damage, also while etcd writes to them.
 #[must_use]
-pub fn log_end(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Log> {
+pub fn wal_end(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Log> {
     let wal = wal_dir.map_or_else(|| data_dir.join("member/wal"), Path::to_path_buf);
     let (mut end, mut commit) = (None, None);
     for segment in segments(&wal).ok()?.iter().rev() {
@@ -28,13 +27,7 @@ pub fn log_end(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Log> {
         }
     }
     let (term, index) = end?;
-    Some(Log { term, index, commit, applied: applied(&data_dir.join("member/snap/db")) })
-}
-
-/// The index of the last log entry that was applied to the database. `None` if it cannot be read.
-#[must_use]
-pub fn applied(db: &Path) -> Option<u64> {
-    snapshot::read_applied(&File::open(db).ok()?).ok().flatten()
+    Some(Log { term, index, commit, applied: None })
 }
 
 type Place = (u64, u64);

@@ -1,6 +1,6 @@
 //! Finds all processes that run as etcd members, however they were started.
 
-use super::{Running, Wanted, holds, listed, settings};
+use super::{Running, Wanted, holds, settings};
 use crate::beside;
 use crate::systemd::{self, Unit};
 use etcd_facts::{EtcdProcess, Fact, Place, Settings};
@@ -41,13 +41,12 @@ pub(super) fn running() -> io::Result<Vec<Running>> {
         };
         let wal_dir =
             found.settings.known().and_then(|settings| settings.wal_dir.as_deref()).map(|wal| process.inside(wal));
-        let members =
-            listed(&Wanted { data_dir: &process.inside(&found.data_dir), wal_dir: wal_dir.as_deref(), ..none });
         Running {
             environment: process.environment(),
             directory: std::fs::read_link(process.path("cwd")).unwrap_or_default(),
             config: found.config_file.as_ref().map(read),
-            members: members.and_then(|members| members.known().cloned()).unwrap_or_default(),
+            data_dir: process.inside(&found.data_dir),
+            wal_dir,
             process: found,
         }
     };

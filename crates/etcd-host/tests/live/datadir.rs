@@ -4,6 +4,7 @@ use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::ClusterView;
 use etcd_host::datadir::{self, DataDir, Identity};
+use etcd_snapshots::member;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::json;
 
@@ -113,8 +114,8 @@ fn a_killed_member_may_have_applied_more_than_its_log_has_as_committed() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::default());
         let member = cluster.member(cluster.follower());
-        let end = || datadir::log_end(&member.data_dir(), None).unwrap();
-        let written = || datadir::applied(&member.data_dir().join("member/snap/db")) >= Some(end().index);
+        let end = || member::log_end(&member.data_dir(), None).unwrap();
+        let written = || member::applied(&member.data_dir().join("member/snap/db")) >= Some(end().index);
         let killed_after = |number: usize| {
             if member.pid().is_none() {
                 member.start();

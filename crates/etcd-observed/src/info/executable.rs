@@ -3,7 +3,8 @@
 use crate::info::Params;
 use etcd_facts::UnitEtcd;
 use etcd_host::systemd::Unit;
-use etcd_host::{programs, snapshot, unit_file};
+use etcd_host::{programs, unit_file};
+use etcd_snapshots::database;
 use std::fs::File;
 use std::path::Path;
 
@@ -22,7 +23,7 @@ pub(crate) fn of_unit(params: &Params, unit: &Unit, binary: Option<&Path>, runni
     Some(UnitEtcd {
         version: programs::etcd_version(&started).map(|version| version.to_string()),
         running: running.map(ToOwned::to_owned),
-        cluster: database.and_then(|database| snapshot::read_cluster_version(&database).ok()?),
+        cluster: database.and_then(|database| database::read_cluster_version(&database).ok()?),
         binary: started,
     })
 }

@@ -15,6 +15,7 @@ use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Files, Started};
 use etcd_host::systemd::{self, Unit};
 use etcd_host::{access, fapolicyd, firewall, mark, mounts, programs};
+use etcd_snapshots::member;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;
@@ -50,7 +51,7 @@ pub(crate) fn observe(params: &Params) -> Host {
     let pending = running::pending(&files, &unit);
     let certificate = etcd_pki::ca::installed(&params.cert_file, &params.ca_file);
     let restore = noted(&params.restore_file);
-    let log = params.log.then(|| datadir::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
+    let log = params.log.then(|| member::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
     let left_wal = datadir::left_log(&params.data_dir, params.wal_dir.as_deref());
     let force_new_cluster = datadir::is_marked_force_new_cluster(&params.data_dir);
     let unmounted = [Some(&params.data_dir), params.wal_dir.as_ref()].into_iter().flatten();
@@ -64,6 +65,7 @@ pub(crate) fn observe(params: &Params) -> Host {
     // It takes long, and the timer for metrics asks each minute.
     let firewall = if params.probe.is_empty() { None } else { firewall::observe() };
     let facts = etcd_facts::Host {
+        members: member::listed(&params.data_dir, params.wal_dir.as_deref()),
         firewall,
         paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
         untrusted: fapolicyd::observe(binary.as_deref()),

@@ -7,9 +7,9 @@ use crate::observed::Observed;
 use crate::{moved, own};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::hex;
+use etcd_facts::MAX_BUMP;
 use etcd_facts::Member;
 use etcd_host::datadir;
-use etcd_host::snapshot::MAX_BUMP;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 

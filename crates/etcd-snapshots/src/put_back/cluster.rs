@@ -1,12 +1,12 @@
 //! The cluster that keys go back into: its members, their limits, and its keys, page by page.
 
+use crate::database::{Keys, Stored};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{Client, GetOptions, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::ClusterView;
-use etcd_host::snapshot::{Keys, Stored};
 use std::time::Duration;
 use tokio::time::Instant;
 

@@ -3,9 +3,9 @@
 use crate::params::Params;
 use ansible_protocol::Failure;
 use etcd_cluster::hex;
+use etcd_facts::MAX_BUMP;
 use etcd_host::datadir::{Identity, founding_cluster_id, founding_member_id};
 use etcd_host::files::resolve_owner;
-use etcd_host::snapshot::MAX_BUMP;
 use std::path::PathBuf;
 
 /// The member to restore.

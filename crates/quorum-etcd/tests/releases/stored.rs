@@ -154,7 +154,7 @@ fn every_other_file_loads() {
                 let options = json(&file).as_object().unwrap().clone();
                 read_arguments(&etcd_maintenance::EtcdMaintenance::SPEC, options).0.unwrap();
             }
-            "backup-credentials.json" => assert_eq!(etcd_stores::Credentials::read(&file).unwrap().len(), 1),
+            "backup-credentials.json" => assert_eq!(etcd_snapshots::stores::Credentials::read(&file).unwrap().len(), 1),
             "backup.json" | "status.json" | "drill.json" => {}
             name if name.starts_with("etcd-etcd-") => {}
             // Its reader is private, and so is the test: crates/etcd-planner/src/restoring/note.rs.

@@ -1,7 +1,7 @@
 //! Facts of healthy and unhealthy clusters.
 
 use super::{healthy, member, observe};
-use etcd_host::datadir;
+use etcd_snapshots::member;
 use etcd_testbed::{Cluster, Options, Pki, Version, wait_for};
 use serde_json::{Value, json};
 use std::process::Command;
@@ -235,9 +235,9 @@ fn a_member_that_is_behind_is_told_by_its_revision() {
         cluster.member(behind).stop();
         // A database that says it has applied what it has not.
         let db = cluster.member(behind).data_dir().join("member/snap/db");
-        let applied = datadir::applied(&db).unwrap();
+        let applied = member::applied(&db).unwrap();
         copy(&old, &db);
-        let before = datadir::applied(&db).unwrap();
+        let before = member::applied(&db).unwrap();
         let mut bytes = std::fs::read(&db).unwrap();
         let (name, was) = (b"consistent_index", before.to_be_bytes());
         let needle: Vec<u8> = name.iter().chain(&was).copied().collect();

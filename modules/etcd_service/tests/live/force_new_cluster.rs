@@ -2,6 +2,7 @@
 
 use super::run;
 use etcd_host::datadir;
+use etcd_snapshots::member;
 use etcd_testbed::{Cluster, Member, Options, Version, wait_for};
 use serde_json::json;
 
@@ -81,14 +82,14 @@ fn a_surviving_member_that_was_killed_loses_no_writes() {
             cluster.etcdctl(&["put", &format!("/kept/{number}"), "value"]);
         }
         let db = survivor.data_dir().join("member/snap/db");
-        let end = || datadir::log_end(&survivor.data_dir(), None).unwrap();
+        let end = || member::log_end(&survivor.data_dir(), None).unwrap();
         let killed_after = |number: usize| {
             if survivor.pid().is_none() {
                 cluster.members().iter().for_each(Member::spawn);
                 cluster.wait_healthy();
             }
             cluster.etcdctl(&["put", "last", &number.to_string()]);
-            wait_for("the database to be written", || datadir::applied(&db) >= Some(end().index));
+            wait_for("the database to be written", || member::applied(&db) >= Some(end().index));
             cluster.members().iter().for_each(Member::kill);
             end()
         };

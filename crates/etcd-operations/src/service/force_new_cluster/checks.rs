@@ -6,8 +6,8 @@ use etcd_advice::Playbook;
 use etcd_config::version::Version;
 use etcd_facts::Force;
 use etcd_facts::Log;
-use etcd_host::datadir;
 use etcd_host::programs;
+use etcd_snapshots::member;
 use std::path::{Path, PathBuf};
 
 /// The directory for the host's own units and their drop-ins.
@@ -44,7 +44,7 @@ fn fenced_in(units: &Path, unit: &str) -> Option<PathBuf> {
 ///
 /// Kind `conflict`, with another way that loses nothing.
 pub(super) fn no_loss(params: &Params) -> Result<(), Failure> {
-    let end = datadir::log_end(&params.data_dir, params.wal_dir.as_deref());
+    let end = member::log_end(&params.data_dir, params.wal_dir.as_deref());
     let version = programs::etcd(&params.binary).and_then(|binary| programs::etcd_version(&binary));
     let Some(loss) = end.and_then(|end| loss(end, version)) else { return Ok(()) };
     let (host, data_dir) = (&params.host, params.data_dir.display());

@@ -6,7 +6,7 @@ use ansible_protocol::Failure;
 use etcd_advice::Playbook;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
-use etcd_host::snapshot;
+use etcd_snapshots::database;
 use std::fs::File;
 
 impl<C: Control> Upgrade<'_, C> {
@@ -73,7 +73,7 @@ impl<C: Control> Upgrade<'_, C> {
     /// from an upgrade that was interrupted long ago. The only member of a cluster can only be asked through its data.
     async fn outgrown(&self, from: Version) -> Option<Version> {
         let database = File::open(self.params.data_dir.join("member/snap/db")).ok();
-        let own = database.and_then(|database| snapshot::read_cluster_version(&database).ok()?);
+        let own = database.and_then(|database| database::read_cluster_version(&database).ok()?);
         let own = own.and_then(|version| version.parse::<Version>().ok());
         let mut used: Vec<Version> = own.into_iter().collect();
         if let Ok(session) = self.params.session() {

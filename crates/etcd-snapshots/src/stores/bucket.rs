@@ -1,7 +1,7 @@
 //! A client of an object store, for code that does not run in an async runtime.
 
-use crate::Credentials;
-use crate::transport::{METADATA_SERVICE, Transport};
+use super::credentials::Credentials;
+use super::transport::{METADATA_SERVICE, Transport, deepest};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_variables::Bucket;
 use futures_util::{StreamExt, TryStreamExt};
@@ -24,12 +24,12 @@ const RETRY: RetryConfig = RetryConfig {
 
 /// A prefix in a bucket.
 pub struct Client {
-    pub(crate) store: AmazonS3,
-    pub(crate) transport: Transport,
-    pub(crate) runtime: Runtime,
-    pub(crate) bucket: Bucket,
+    pub(super) store: AmazonS3,
+    pub(super) transport: Transport,
+    pub(super) runtime: Runtime,
+    pub(super) bucket: Bucket,
     /// Whether the store has given an upload the ID of a version.
-    pub(crate) got_version: AtomicBool,
+    pub(super) got_version: AtomicBool,
     /// Some stores repeat it in their errors.
     access_key_id: Option<String>,
     /// When all calls must have ended.
@@ -104,7 +104,7 @@ impl Client {
         })
     }
 
-    pub(crate) fn key(&self, name: &str) -> Key {
+    pub(super) fn key(&self, name: &str) -> Key {
         Key::from(format!("{}/{name}", self.bucket.prefix))
     }
 
@@ -115,7 +115,7 @@ impl Client {
     }
 
     /// Waits for a call. `what` is followed by the prefix in its failure.
-    pub(crate) fn call<T>(
+    pub(super) fn call<T>(
         &self,
         what: &str,
         call: impl Future<Output = object_store::Result<T>>,
@@ -149,7 +149,7 @@ impl Client {
     }
 
     /// The content of an object, or of one of its versions, as it arrives.
-    pub(crate) fn open(&self, name: &str, version: Option<&str>) -> Result<impl Read + '_, Failure> {
+    pub(super) fn open(&self, name: &str, version: Option<&str>) -> Result<impl Read + '_, Failure> {
         let (key, options) =
             (self.key(name), GetOptions { version: version.map(str::to_owned), ..GetOptions::default() });
         let mut stream = self.call(&format!("read {name} in"), self.store.get_opts(&key, options))?.into_stream();
@@ -162,7 +162,7 @@ impl Client {
     }
 
     /// The code and the message of the store, or why it was not reached. The rest of its answer may have keys and signed requests.
-    pub(crate) fn cause(&self, error: &object_store::Error) -> String {
+    pub(super) fn cause(&self, error: &object_store::Error) -> String {
         let text = error.to_string();
         let element = |name: &str| Some(text.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
         let Some(code) = element("Code") else {
@@ -208,13 +208,6 @@ fn next_step(cause: &str) -> &'static str {
     } else {
         "set ca in its destination to the store's certificate, or to that of its CA"
     }
-}
-
-pub(crate) fn deepest(mut error: &dyn Error) -> String {
-    while let Some(source) = error.source() {
-        error = source;
-    }
-    error.to_string()
 }
 
 /// Reads what a function returns piece by piece.

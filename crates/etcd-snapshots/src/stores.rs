@@ -2,6 +2,8 @@
 
 /// A client of an object store.
 mod bucket;
+/// The option `copy_to`.
+mod copy_to;
 /// The keys for object stores.
 mod credentials;
 /// Finds snapshots by their names.
@@ -26,10 +28,8 @@ mod versioning;
 use ansible_protocol::{Context, Failure, Outcome};
 pub use bucket::Client;
 pub use credentials::Credentials;
-use etcd_variables::Destination;
 pub use pack::{Digest, check_recipients, digest, fingerprint, pack};
 use serde::Deserialize;
-use serde_json::Value;
 use std::path::PathBuf;
 
 /// The parameters, with a variant for each `state`.
@@ -67,11 +67,4 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Retrieved(request) => request.run(context),
         Params::Unpacked(request) => request.run(context),
     }
-}
-
-fn destinations(copy_to: &[Value]) -> Result<Vec<Destination>, Failure> {
-    let read = |item| {
-        Destination::read(item).map_err(|problem| Failure::invalid_option(format!("etcd_backup_copy_to {problem}")))
-    };
-    copy_to.iter().map(read).collect::<Result<_, _>>().map(Destination::together)
 }

@@ -1,11 +1,12 @@
 //! The state `retrieved`: gets a copy back from an SSH destination, which only the members reach.
 
-use crate::ssh;
+use super::pack::digest;
+use super::ssh;
+use crate::disk;
+use crate::part::{Part, sweep};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_host::files::parent;
 use etcd_host::programs::quoted;
-use etcd_snapshots::disk;
-use etcd_snapshots::part::{Part, sweep};
 use serde::Deserialize;
 use std::path::PathBuf;
 use std::process::Stdio;
@@ -20,7 +21,7 @@ pub struct Request {
 }
 
 impl Request {
-    pub(crate) fn run(&self, context: &Context) -> Result<Outcome, Failure> {
+    pub(super) fn run(&self, context: &Context) -> Result<Outcome, Failure> {
         let (src, directory) = (&self.src, parent(&self.dest));
         let Some((host, path)) = src.split_once(":/") else {
             return Err(Failure::invalid_option(format!("src must be [USER@]HOST:/FILE, got {src}")));
@@ -38,8 +39,7 @@ impl Request {
         let file = part.file().try_clone().map_err(|error| self.failure(error))?;
         ssh::call_into(until, host, &format!("cat {path}"), Stdio::null(), file.into())
             .map_err(|error| self.failure(error))?;
-        let digest =
-            part.complete(0o600).and_then(|()| crate::digest(part.path())).map_err(|error| self.failure(error))?;
+        let digest = part.complete(0o600).and_then(|()| digest(part.path())).map_err(|error| self.failure(error))?;
         part.replace(&self.dest).map_err(|error| self.failure(error))?;
         Ok(Outcome::new(true).with("size", digest.size).with("sha256", digest.sha256))
     }

@@ -1,8 +1,8 @@
 //! Reads the B+ trees of a bbolt database, and checks them: each page has the expected ID and type, occurs only once,
 //! and all keys are in order. With damaged pages, reading still terminates, and stays within the database.
 
-use super::Damage;
 use super::bolt::{Bolt, PAGE_HEADER, number16, number32, number64};
+use super::damage::Damage;
 
 const BRANCH: u16 = 0x01;
 const LEAF: u16 = 0x02;

@@ -1,8 +1,8 @@
 //! Verifies that a file is a complete and undamaged snapshot.
 
 use super::bolt::Bolt;
-use super::contents::{SavedMember, applied, cluster_version, members};
-use super::{Contents, Damage};
+use super::contents::{Contents, SavedMember, applied, cluster_version, members};
+use super::damage::Damage;
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_cluster::snapshot::{SEAL_LENGTH, Seal};
 use serde::Serialize;

@@ -1,6 +1,6 @@
 //! Reads `etcd_monitor_alerts`.
 
-use crate::{Alert, alerts};
+use super::table::{Alert, alerts};
 use ansible_protocol::{Object, boolean, nearest};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

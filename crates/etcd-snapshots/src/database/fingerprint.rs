@@ -5,9 +5,9 @@
 //! newest record of each key counts, and no deletions; if no key is left, all records count. From 3.4.34 and 3.5.16 on,
 //! deletions at the compacted revision never count. Earlier versions delete them, so the hash is the same.
 
-use super::Damage;
 use super::bolt::Bolt;
 use super::contents::{Compaction, Contents, Record, compaction, key_value};
+use super::damage::Damage;
 use super::tree::Walk;
 use etcd_client::PermissionType;
 use prost::Message;

@@ -3,8 +3,8 @@
 //! The bucket `key` contains a record for each change of a key. Its name is the revision: 8 bytes, `_`, 8 bytes for the
 //! position in the transaction, and `t` for a deletion (tombstone). Its value is an `mvccpb.KeyValue`.
 
-use super::Damage;
 use super::bolt::Bolt;
+use super::damage::Damage;
 use super::tree::{Bucket, Walk};
 use etcd_cluster::membership::parse_id;
 use serde_json::Value;

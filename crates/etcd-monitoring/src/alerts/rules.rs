@@ -1,6 +1,7 @@
 //! Renders the alerts as a file of rules, for one cluster or for all.
 
-use crate::{Alert, Override, alerts};
+use super::overrides::Override;
+use super::table::{Alert, alerts};
 use ansible_protocol::Object;
 use etcd_variables::text_or_default;
 use serde::{Deserialize, Serialize};
@@ -132,7 +133,7 @@ fn quoted(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::overrides;
+    use crate::alerts::overrides;
     use serde_json::json;
 
     fn rendered(has_group: bool, variables: &Value, changes: &Value) -> BTreeMap<String, Value> {

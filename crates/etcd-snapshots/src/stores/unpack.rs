@@ -1,12 +1,15 @@
 //! The state `unpacked`: downloads, decrypts and decompresses a snapshot. Its content decides how, not its name.
 
-use crate::pack::BUFFER;
-use crate::{Client, Credentials, destinations};
+use super::bucket::Client;
+use super::copy_to::destinations;
+use super::credentials::Credentials;
+use super::pack::{BUFFER, digest};
+use crate::database;
+use crate::disk;
+use crate::part::{Part, sweep};
 use age::DecryptError;
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome, clock};
-use etcd_host::{files, snapshot};
-use etcd_snapshots::disk;
-use etcd_snapshots::part::{Part, sweep};
+use etcd_host::files;
 use etcd_variables::{Bucket, Place};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -32,7 +35,7 @@ pub struct Request {
 }
 
 impl Request {
-    pub(crate) fn run(&self, context: &Context) -> Result<Outcome, Failure> {
+    pub(super) fn run(&self, context: &Context) -> Result<Outcome, Failure> {
         if context.check_mode {
             return Ok(Outcome::new(true));
         }
@@ -120,11 +123,11 @@ impl Request {
         }
         output.flush().and_then(|()| part.complete(0o600)).map_err(unwritable)?;
         drop(output);
-        let found = snapshot::verify(part.path(), self.without_hash).map_err(|mut failure| {
+        let found = database::verify(part.path(), self.without_hash).map_err(|mut failure| {
             failure.msg = failure.msg.replace(&*part.path().to_string_lossy(), origin);
             failure
         })?;
-        let changed = !crate::digest(&self.dest).is_ok_and(|present| present.sha256 == found.sha256);
+        let changed = !digest(&self.dest).is_ok_and(|present| present.sha256 == found.sha256);
         if changed {
             disk::check_file(&self.dest)?;
             part.replace(&self.dest).map_err(unwritable)?;
@@ -192,10 +195,10 @@ mod tests {
         std::fs::write(&file, &content).unwrap();
         let (packing, mut output) = (Packing { compresses, recipients: vec![key.to_public().to_string()] }, Vec::new());
         let digest =
-            crate::pack(file.path(), &crate::digest(file.path()).unwrap().sha256, &packing, &mut output).unwrap();
+            crate::stores::pack(file.path(), &digest(file.path()).unwrap().sha256, &packing, &mut output).unwrap();
         assert_eq!(digest.size, output.len() as u64);
         assert!(
-            crate::pack(file.path(), "other", &packing, &mut Vec::new())
+            crate::stores::pack(file.path(), "other", &packing, &mut Vec::new())
                 .unwrap_err()
                 .to_string()
                 .contains("has changed")

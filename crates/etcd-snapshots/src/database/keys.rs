@@ -1,7 +1,7 @@
 //! Reads the keys of a snapshot, as of its revision.
 
-use super::Damage;
 use super::contents::{Record, key_value};
+use super::damage::Damage;
 use super::tree::Walk;
 use std::collections::BTreeMap;
 use std::fs::File;

@@ -1,6 +1,7 @@
 //! Streams a snapshot into a bucket while it is packed. A store shows an object only once it is complete.
 
-use crate::{Client, Digest};
+use super::bucket::Client;
+use super::pack::Digest;
 use ansible_protocol::{ErrorKind, Failure};
 use futures_util::{StreamExt, TryStreamExt, stream};
 use object_store::{ObjectStoreExt, PutResult};

@@ -14,7 +14,7 @@ pub fn call(until: Instant, host: &str, script: &str, input: Stdio) -> Result<St
 }
 
 /// The same, with the output going elsewhere.
-pub(crate) fn call_into(
+pub(super) fn call_into(
     until: Instant,
     host: &str,
     script: &str,

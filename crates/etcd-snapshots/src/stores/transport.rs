@@ -3,7 +3,6 @@
 //! `object_store` has one limit for all failures. But a busy store is worth all the time that there is, a wrong address is not, and a
 //! certificate does not get better.
 
-use crate::bucket::deepest;
 use etcd_variables::Bucket;
 use object_store::ClientOptions;
 use object_store::client::{
@@ -11,6 +10,7 @@ use object_store::client::{
 };
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
+use std::error::Error;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -20,11 +20,11 @@ const SILENCE: Duration = Duration::from_secs(180);
 /// A repeated request has the same signature, which stores accept for 15 minutes.
 const SIGNATURE: Duration = Duration::from_secs(600);
 /// Asked directly, and only with `instance_credentials`.
-pub(crate) const METADATA_SERVICE: &str = "169.254.169.254";
+pub(super) const METADATA_SERVICE: &str = "169.254.169.254";
 
 /// Sends requests. The client of `object_store` itself would take a proxy from the environment.
 #[derive(Clone, Debug)]
-pub(crate) struct Transport {
+pub(super) struct Transport {
     http: HttpClient,
     /// The time limit of all calls.
     limit: Duration,
@@ -71,7 +71,7 @@ impl Fault {
 }
 
 impl Transport {
-    pub(crate) fn new(bucket: &Bucket, limit: Duration) -> Result<Self, String> {
+    pub(super) fn new(bucket: &Bucket, limit: Duration) -> Result<Self, String> {
         // It fails only if there is one already.
         let _ = rustls::crypto::ring::default_provider().install_default();
         let mut builder = reqwest::Client::builder()
@@ -97,7 +97,7 @@ impl Transport {
     }
 
     /// Why the last request has failed, unless one has succeeded since.
-    pub(crate) fn last_fault(&self) -> Option<String> {
+    pub(super) fn last_fault(&self) -> Option<String> {
         self.history().failing.as_ref().map(|(_, cause)| cause.clone())
     }
 
@@ -152,6 +152,13 @@ impl HttpConnector for Transport {
     fn connect(&self, _: &ClientOptions) -> object_store::Result<HttpClient> {
         Ok(HttpClient::new(self.clone()))
     }
+}
+
+pub(super) fn deepest(mut error: &dyn Error) -> String {
+    while let Some(source) = error.source() {
+        error = source;
+    }
+    error.to_string()
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 //! The layout is defined in bbolt's `internal/common`. Numbers are little-endian, as on every platform that etcd
 //! supports except s390x.
 
-use super::Damage;
+use super::damage::Damage;
 use std::fs::File;
 use std::io;
 use std::os::unix::fs::FileExt;

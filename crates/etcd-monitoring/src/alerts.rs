@@ -6,10 +6,12 @@ mod overrides;
 mod rules;
 /// The table of alerts.
 mod table;
+#[cfg(test)]
+mod tests;
 
 pub use overrides::{Override, overrides};
 pub use rules::{Scope, Settings, rules};
 pub use table::{Alert, alerts};
 
 /// The dashboard, in JSON. `xtask/dashboard.py` generates it.
-pub const DASHBOARD: &str = include_str!("dashboard.json");
+pub const DASHBOARD: &str = include_str!("alerts/dashboard.json");

@@ -2,7 +2,7 @@
 //!
 //! `object_store` knows no versions, and fails a whole listing for one key that is no path, such as `PREFIX//x`.
 
-use crate::Client;
+use super::bucket::Client;
 use ansible_protocol::{ErrorKind, Failure};
 use object_store::aws::AwsAuthorizer;
 use object_store::client::{HttpRequest, HttpRequestBody, HttpService};
@@ -27,12 +27,12 @@ struct Page {
 /// An object, or a version of it.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default, rename_all = "PascalCase")]
-pub(crate) struct Object {
+pub(super) struct Object {
     /// In a listing that is complete, without the prefix.
     key: String,
     size: u64,
-    pub(crate) version_id: String,
-    pub(crate) last_modified: String,
+    pub(super) version_id: String,
+    pub(super) last_modified: String,
     is_latest: bool,
 }
 
@@ -68,7 +68,7 @@ impl Page {
 }
 
 /// The document, or the failure with which the store has rejected the request.
-pub(crate) type Answer<T> = Result<T, Failure>;
+pub(super) type Answer<T> = Result<T, Failure>;
 
 impl Client {
     /// The names and sizes of all objects directly below the prefix that can be read, each with whether it is deleted: a version of it
@@ -96,14 +96,14 @@ impl Client {
     }
 
     /// The versions of an object that were deleted or overwritten, newest first.
-    pub(crate) fn earlier_versions(&self, name: &str) -> Result<Vec<Object>, Failure> {
+    pub(super) fn earlier_versions(&self, name: &str) -> Result<Vec<Object>, Failure> {
         let mut versions = self.objects(("versions", ""), name)?.unwrap_or_default();
         versions.retain(|version| version.key == name && !version.is_latest);
         Ok(versions)
     }
 
     /// What the keys of all objects begin with.
-    pub(crate) fn prefix(&self) -> String {
+    pub(super) fn prefix(&self) -> String {
         if self.bucket.prefix.is_empty() { String::new() } else { format!("{}/", self.bucket.prefix) }
     }
 
@@ -127,7 +127,7 @@ impl Client {
     }
 
     /// Reads a document about the bucket. It fails if the store gives no answer that counts.
-    pub(crate) fn ask<T: DeserializeOwned>(&self, query: &[(&str, &str)]) -> Result<Answer<T>, Failure> {
+    pub(super) fn ask<T: DeserializeOwned>(&self, query: &[(&str, &str)]) -> Result<Answer<T>, Failure> {
         let (status, body) = self.call("list", self.get(query))?;
         let cause = match status {
             200 => match quick_xml::de::from_str(&body) {

@@ -1,6 +1,6 @@
 //! Finds out whether deleting an object frees its space. In a bucket with versions, only a lifecycle rule does that.
 
-use crate::Client;
+use super::bucket::Client;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
 

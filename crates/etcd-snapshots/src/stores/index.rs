@@ -1,13 +1,16 @@
 //! Finds the snapshots of a cluster by their names, also those of earlier clusters with its name. Reads none of them.
 
-use crate::{Client, Credentials, destinations, ssh};
+use super::bucket::Client;
+use super::copy_to::destinations;
+use super::credentials::Credentials;
+use super::ssh;
+use crate::origin;
 use ansible_protocol::Failure;
 use etcd_facts::backup::{Index, Indexed};
 use etcd_history::Lineage;
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::files::existing;
 use etcd_host::programs::quoted;
-use etcd_snapshots::origin;
 use etcd_variables::Place;
 use serde::Deserialize;
 use serde_json::Value;
@@ -32,7 +35,7 @@ pub struct Request {
 type Listing = Result<Vec<(String, u64, bool)>, Failure>;
 
 impl Request {
-    pub(crate) fn on_host(&self) -> Result<Index, Failure> {
+    pub(super) fn on_host(&self) -> Result<Index, Failure> {
         let own = self.dirs.iter().map(|path| Place::Directory { path: path.clone(), anywhere: true });
         let places = own.chain(destinations(&self.copy_to)?.into_iter().map(|destination| destination.place));
         let index = self.index(places, |place| match place {
@@ -56,7 +59,7 @@ impl Request {
         status["last"]["path"].as_str().map(str::to_owned)
     }
 
-    pub(crate) fn in_buckets(&self) -> Result<Index, Failure> {
+    pub(super) fn in_buckets(&self) -> Result<Index, Failure> {
         let places = destinations(&self.copy_to)?.into_iter().map(|destination| destination.place);
         Ok(self.index(places, |place| match place {
             Place::Bucket(bucket) => {

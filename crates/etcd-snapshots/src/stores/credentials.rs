@@ -12,9 +12,9 @@ use std::path::Path;
 pub struct Credentials {
     /// The destination, or the start of those that it applies to.
     path: Option<String>,
-    pub(crate) access_key_id: String,
-    pub(crate) secret_access_key: SecretString,
-    pub(crate) session_token: Option<SecretString>,
+    pub(super) access_key_id: String,
+    pub(super) secret_access_key: SecretString,
+    pub(super) session_token: Option<SecretString>,
 }
 
 impl Credentials {
@@ -44,7 +44,7 @@ impl Credentials {
     }
 
     /// Fails for keys that no request can carry.
-    pub(crate) fn check(&self) -> Result<(), &'static str> {
+    pub(super) fn check(&self) -> Result<(), &'static str> {
         let token = self.session_token.as_ref().map_or("", ExposeSecret::expose_secret);
         if self.access_key_id.trim().is_empty() || self.secret_access_key.expose_secret().trim().is_empty() {
             Err("its access_key_id or secret_access_key in etcd_backup_credentials is empty")
@@ -67,7 +67,7 @@ impl Credentials {
     }
 
     /// Those with the longest path that the bucket begins with. They take precedence over `instance_credentials`.
-    pub(crate) fn of<'a>(all: &'a [Self], bucket: &Bucket) -> Option<&'a Self> {
+    pub(super) fn of<'a>(all: &'a [Self], bucket: &Bucket) -> Option<&'a Self> {
         let address = bucket.to_string();
         let applies = |one: &&Self| {
             // An empty variable, as on a machine with a role of its own.
@@ -103,7 +103,7 @@ mod tests {
         let keys = Credentials::parse(keys.to_string().as_bytes()).unwrap();
         let mut copy_to = vec![serde_json::json!({ "path": "s3://a/etcd", "instance_credentials": true })];
         copy_to.extend(has_other.then(|| "s3://b".into()));
-        let place = crate::destinations(&copy_to).unwrap().remove(0).place;
+        let place = crate::stores::copy_to::destinations(&copy_to).unwrap().remove(0).place;
         let etcd_variables::Place::Bucket(bucket) = place else { panic!("{place} is no bucket") };
         assert_eq!(Credentials::of(&keys, &bucket).is_some(), wins);
     }

@@ -1,0 +1,24 @@
+//! Reads etcd's bbolt database. A snapshot file is such a database, followed by its SHA-256.
+
+#[doc(hidden)] // Public for tests/live.
+pub mod bolt;
+#[doc(hidden)] // Public for tests/live.
+pub mod contents;
+mod damage;
+mod fingerprint;
+mod keys;
+#[cfg(test)]
+mod tests;
+#[doc(hidden)] // Public for tests/live.
+pub mod tree;
+/// Verification of snapshot files.
+mod verify;
+
+pub use contents::{Contents, SavedMember};
+pub use damage::Damage;
+pub use fingerprint::{Access, Fingerprint, Permission};
+pub use keys::{Keys, Stored, read_keys};
+pub use verify::{
+    Snapshot, Trouble, is_other_file, read_applied, read_cluster_version, read_contents, read_members, read_revision,
+    verify,
+};

@@ -1,0 +1,43 @@
+//! The facts in the database of a member.
+
+use crate::database::{self, SavedMember};
+use etcd_facts::{Fact, Listed, Log};
+use etcd_host::datadir::{self, DataDir};
+use etcd_host::files;
+use std::fs::File;
+use std::path::Path;
+
+/// The position of the member's log, and how much of it was applied. `None` if there is no readable log.
+#[must_use]
+pub fn log_end(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Log> {
+    datadir::wal_end(data_dir, wal_dir).map(|end| Log { applied: applied(&data_dir.join("member/snap/db")), ..end })
+}
+
+/// The index of the last log entry that was applied to the database. `None` if it cannot be read.
+#[must_use]
+pub fn applied(db: &Path) -> Option<u64> {
+    database::read_applied(&File::open(db).ok()?).ok().flatten()
+}
+
+/// The member list in the member's database.
+#[must_use]
+pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed>>> {
+    let DataDir::Member(identity) = datadir::observe(data_dir, wal_dir) else { return None };
+    let db = data_dir.join("member/snap/db");
+    let file = files::existing(File::open(&db)).transpose()?;
+    let failed = |problem: &dyn std::fmt::Display| format!("{}: {problem}", db.display());
+    let members = file.map_err(|error| failed(&error));
+    let members = members.and_then(|file| database::read_members(&file).map_err(|damage| failed(&damage)));
+    match members {
+        Err(reason) => Some(Fact::Unknown(reason)),
+        Ok(members) => {
+            let knows_itself = members.iter().any(|member| member.id == identity.member_id);
+            let listed = |member: SavedMember| Listed {
+                id: etcd_cluster::hex(member.id),
+                name: member.name,
+                peer_urls: member.peer_urls,
+            };
+            knows_itself.then(|| Fact::Known(members.into_iter().map(listed).collect()))
+        }
+    }
+}
