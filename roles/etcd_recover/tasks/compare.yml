@@ -20,3 +20,6 @@
   vars:
     _etcd_recover_last: "{{ _etcd_recover_all }}"
     _etcd_recover_reads: {observed: _etcd_info, compared: _etcd_recover_compared}
+
+- name: Carry out that plan
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml

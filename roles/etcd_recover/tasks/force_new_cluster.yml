@@ -3,11 +3,11 @@
   quorum.etcd.etcd_service:
     state: force_new_cluster
     binary: "{{ _etcd_parsed_binary }}"
-  when: inventory_hostname in _etcd_recover_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   any_errors_fatal: true
 
 - name: Start the remaining member
   quorum.etcd.etcd_service:
     state: started
-  when: inventory_hostname in _etcd_recover_step.hosts and not ansible_check_mode
+  when: inventory_hostname in _etcd_step.hosts and not ansible_check_mode
   any_errors_fatal: true

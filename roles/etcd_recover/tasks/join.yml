@@ -9,7 +9,7 @@
 - name: Let it join the existing cluster
   ansible.builtin.set_fact:
     etcd_init: existing  # noqa: var-naming[no-role-prefix]
-  when: inventory_hostname in _etcd_recover_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
 
 - name: Create the member
   ansible.builtin.include_role:
@@ -19,4 +19,4 @@
     # Only this host's variables say that it joins, not those of the play.
     _etcd_play: []
     _etcd_summarizes: false
-  when: inventory_hostname in _etcd_recover_step.hosts
+  when: inventory_hostname in _etcd_step.hosts

@@ -15,14 +15,3 @@
   ansible.builtin.import_tasks: plan.yml
   vars:
     _etcd_recover_reads: {observed: _etcd_info, started: _etcd_recover_started}
-
-# Even if all members serve, their data may differ.
-- name: Compare the members' data
-  ansible.builtin.include_tasks: compare.yml
-  when: _etcd_recover_all.compare | length > 0
-
-- name: Report problems and planned repairs
-  ansible.builtin.debug:
-    msg: "{{ _etcd_recover_plan.report }}"
-  run_once: true
-  when: _etcd_recover_plan.report | length > 0

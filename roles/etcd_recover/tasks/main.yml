@@ -1,5 +1,5 @@
 ---
-# Inspects, reports, repairs, and inspects again, until it can repair no more. Each step of a plan is a file in this directory.
+# Inspects, reports, repairs, and inspects again, until it can repair no more.
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -39,25 +39,13 @@
     quorum.etcd.etcd_maintenance:
       <<: *elsewhere
       timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
+  vars:
+    _etcd_steps: "{{ _etcd_recover_plan.steps }}"
+    _etcd_leaving: "{{ _etcd_recover_all.leaving }}"
   block:
     - name: Plan the repairs
       ansible.builtin.import_tasks: look.yml
 
     - name: Repair the clusters
-      ansible.builtin.include_tasks: pass.yml
-      when: _etcd_recover_plan.steps is truthy
-
-    - name: Restore the snapshot
-      ansible.builtin.include_role:
-        name: quorum.etcd.etcd_restore
-        rolespec_validate: false
-      vars:
-        # Unreachable hosts have no facts.
-        _etcd_recovers: "{{ _etcd_recover_all.complete }}"
-      when: _etcd_recover_all.restore != ''
-
-    - name: Report what is left to do
-      ansible.builtin.fail:
-        msg: "{{ _etcd_recover_plan.remains }}"
-      when: _etcd_recover_plan.remains != ''
-      run_once: true
+      ansible.builtin.include_tasks: ../../etcd_common/tasks/steps.yml
+      when: _etcd_steps is truthy

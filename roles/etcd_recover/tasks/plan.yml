@@ -13,3 +13,9 @@
   become: false
   run_once: true
   register: _etcd_recover_plan
+
+- name: Report problems and planned repairs
+  ansible.builtin.debug:
+    msg: "{{ _etcd_recover_plan.report }}"
+  run_once: true
+  when: _etcd_recover_plan.report | length > 0

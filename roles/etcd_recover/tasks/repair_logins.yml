@@ -15,7 +15,7 @@
     # Each member checks each user's password.
     timeout: "{{ _etcd_parsed_timeout | int + 2 * _etcd_authentication.users | length }}"
     repair: true
-  when: inventory_hostname in _etcd_recover_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   # The next pass reports what is left, and makes the other repairs.
   ignore_errors: true
   register: _etcd_recover_logins

@@ -1,6 +1,6 @@
 ---
 - name: Reset the password of root
-  when: inventory_hostname in _etcd_recover_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   any_errors_fatal: true
   block:
     # Without a login, it cannot check the other members. The plan has done that.
@@ -25,4 +25,4 @@
     tasks_from: write_password.yml
     rolespec_validate: false
     public: false
-  when: inventory_hostname in _etcd_recover_step.hosts
+  when: inventory_hostname in _etcd_step.hosts

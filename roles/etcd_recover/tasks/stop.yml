@@ -4,6 +4,6 @@
     state: stopped
     enabled: false
     force: true
-  when: inventory_hostname in _etcd_recover_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   any_errors_fatal: true
   register: _etcd_recover_stopped

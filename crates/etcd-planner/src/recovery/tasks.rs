@@ -12,6 +12,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
 pub(super) enum Action {
+    /// Compare the members' data, which may differ even if all serve, and plan with the result.
+    Compare,
     /// Before the first change of the run.
     Pause,
     RepairLogins,
@@ -29,6 +31,11 @@ pub(super) enum Action {
     Join,
     /// In check mode the member is still in the list, and its data still exists, so role `etcd` would predict something else.
     PredictJoin,
+    /// Inspect, and plan the next pass.
+    PlanAgain,
+    Restore,
+    /// Fail with the problems that only the user can solve.
+    GiveUp,
 }
 
 /// The result of `state=recover`.
@@ -58,7 +65,7 @@ pub(crate) fn run(asked: &Input, context: &Context, findings: &mut Findings) -> 
         steps.add_all(Action::Pause, &asked.request.hosts);
     }
     Ok(Outcome::new(false).with_fields(Planned {
-        steps: steps.tasks(context.check_mode),
+        steps: recovery.tasks(&steps, context.check_mode),
         hosts: recovery.hosts(asked),
         report: recovery.report(asked),
         remains: Refusal::join(&recovery.left),
@@ -113,6 +120,21 @@ impl Recovery {
             steps.add(Action::Leave, &leaving.delegate).rows([Row::new(&leaving.label, "leave the cluster", "")]);
         }
         steps
+    }
+
+    /// The repairs, and what follows them: another pass, or the end of the run.
+    fn tasks(&self, repairs: &StepList<Action>, check_mode: bool) -> Vec<Task<Action>> {
+        if !self.compare.is_empty() {
+            return vec![Task::of_run(Action::Compare)];
+        }
+        let mut tasks = repairs.tasks(check_mode);
+        if repairs.is_empty() || check_mode {
+            tasks.extend((!self.restore.is_empty()).then(|| Task::of_run(Action::Restore)));
+            tasks.extend((!self.left.is_empty()).then(|| Task::of_run(Action::GiveUp)));
+        } else {
+            tasks.push(Task::of_run(Action::PlanAgain));
+        }
+        tasks
     }
 
     fn hosts<'a>(&'a self, asked: &'a Input) -> BTreeMap<&'a str, Host<'a>> {

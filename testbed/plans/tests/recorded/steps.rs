@@ -153,7 +153,7 @@ fn a_member_without_data_leaves_before_it_joins() {
     let steps = &Run::on("data_lost").recover().accepted()["steps"];
     in_role("etcd_recover", steps, THIRD);
     let names: Vec<&Value> = steps.as_array().unwrap().iter().map(|step| &step["name"]).collect();
-    assert_eq!(names, ["pause", "stop", "leave", "join"]);
+    assert_eq!(names, ["pause", "stop", "leave", "join", "plan_again"]);
     assert_eq!(Run::on("healthy").recover().accepted()["steps"], json!([]));
 }
 
