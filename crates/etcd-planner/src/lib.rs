@@ -79,6 +79,7 @@ use etcd_advice::{Findings, Invocation, Refusal};
 use etcd_report::text as report;
 pub use params::Params;
 use params::Restored;
+use restoring::Progress;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
@@ -105,12 +106,12 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Restore(restore) => {
             let plan = restoring::plan(restore, &mut findings);
             findings.report()?;
-            plan.outcome(context)
+            plan.outcome(Progress::Inspected, context)
         }
         Params::RestoreReady(ready) => {
             let plan = restoring::ready(ready.restore, &ready.predicted, &ready.returned, &ready.sent);
             findings.warnings.extend(plan.announcement(!ready.sent.is_empty()));
-            plan.outcome(context)
+            plan.outcome(if ready.sent.is_empty() { Progress::Predicted } else { Progress::Sent }, context)
         }
         Params::Restored(restored) => {
             let Restored { clusters, observed, restore, returned, emptied } = restored;

@@ -30,10 +30,11 @@ pub(crate) use proof::{Moved, prove};
 pub(crate) use ready::{Replies, ready};
 pub(crate) use request::Input;
 use request::Request;
+pub(crate) use tasks::Progress;
 
 use crate::hosts::{self, Purpose};
 use crate::observed::{Live, Observed, read};
-use etcd_facts::{Cluster, SavedMember};
+use etcd_facts::{Cluster, DataState, Fact, SavedMember};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -100,6 +101,12 @@ pub(crate) struct Plan {
     notes: BTreeMap<String, Note>,
     /// Hosts that had no data before the restore, and must have none after a rollback.
     empty: Vec<String>,
+    /// Hosts without data that are configured to create a cluster.
+    #[serde(default)]
+    prepared: Vec<String>,
+    /// Whether the inventory has a previous password of root, which the snapshot may have.
+    #[serde(default)]
+    changes_password: bool,
     /// The new paths of the previous data.
     asides: Vec<String>,
     snapshot: Option<Snapshot>,
@@ -157,6 +164,19 @@ pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
 impl ClusterRestore<'_> {
     fn name(&self) -> &str {
         &self.cluster.name
+    }
+
+    /// The hosts without data that are configured to create a cluster.
+    fn prepared(&self) -> Vec<String> {
+        let hosts = self.seen.iter().filter(|(_, seen)| {
+            seen.data.state != DataState::Member
+                && seen
+                    .configured
+                    .as_ref()
+                    .and_then(Fact::known)
+                    .is_some_and(|file| file.initial_cluster_state.as_deref() == Some("new"))
+        });
+        hosts.map(|(host, _)| (*host).to_owned()).collect()
     }
 
     /// The view of a host that knows the leader.

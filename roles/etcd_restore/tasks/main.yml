@@ -86,22 +86,28 @@
           restore_record: /var/lib/etcd-restore/restore.json
           owner: etcd
           group: etcd
+      vars:
+        # One phase at a time, because the advice after a failure depends on it.
+        _etcd_steps: "{{ _etcd_restore_plan.steps | selectattr('phase', 'eq', _etcd_restore_phase) }}"
       tags: [etcd_restore, etcd_rollback]
       block:
         - name: Prepare all hosts
-          ansible.builtin.import_tasks: prepare.yml
+          ansible.builtin.include_tasks: ../../etcd_common/tasks/steps.yml
+          vars:
+            _etcd_restore_phase: preparing
 
         - name: Pause before the first change
           ansible.builtin.pause:
             seconds: 3
-          when: "'stop' in _etcd_restore_steps and not ansible_check_mode"
+          when: _etcd_restore_all.moves and not ansible_check_mode
           tags: [etcd_pause]
 
         - name: Replace the data
-          when: "'stop' in _etcd_restore_steps"
           block:
             - name: Replace the data
-              ansible.builtin.import_tasks: replace.yml
+              ansible.builtin.include_tasks: ../../etcd_common/tasks/steps.yml
+              vars:
+                _etcd_restore_phase: replacing
           rescue:
             - name: Report the next step
               ansible.builtin.fail:
@@ -111,7 +117,9 @@
         - name: Start the cluster
           block:
             - name: Start the cluster
-              ansible.builtin.import_tasks: start.yml
+              ansible.builtin.include_tasks: ../../etcd_common/tasks/steps.yml
+              vars:
+                _etcd_restore_phase: starting
           rescue:
             - name: Report the next step
               ansible.builtin.fail:

@@ -37,3 +37,6 @@
   become: false
   run_once: true
   register: _etcd_restore_plan
+
+- name: Carry out that plan
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml

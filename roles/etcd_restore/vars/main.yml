@@ -3,8 +3,8 @@
 
 # The first tasks register this variable. A run that skips those tasks ends with this message.
 _etcd_restore_plan: "{{ undef(hint=_etcd_not_inspected) }}"
-# The names of this host's steps.
-_etcd_restore_steps: "{{ _etcd_restore_plan.steps | selectattr('hosts', 'contains', inventory_hostname) | map(attribute='name') }}"
+# The result of stopping the members, if the run does that.
+_etcd_restore_stopped: {}
 # The values for the steps on the cluster, and on this host.
 _etcd_restore_all: "{{ _etcd_restore_plan.restore }}"
 _etcd_restore_this: "{{ _etcd_restore_plan.hosts[inventory_hostname] }}"

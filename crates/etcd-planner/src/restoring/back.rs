@@ -61,6 +61,8 @@ impl ClusterRestore<'_> {
             moves,
             served: false,
             sends: false,
+            prepared: self.prepared(),
+            changes_password: self.cluster.changes_password,
             refused: String::new(),
             hosts: self.cluster.hosts.clone(),
             notes,

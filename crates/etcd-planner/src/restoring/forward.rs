@@ -93,6 +93,8 @@ impl ClusterRestore<'_> {
             moves,
             served: self.live().is_some_and(|live| live.id == cluster_id),
             sends: false,
+            prepared: self.prepared(),
+            changes_password: self.cluster.changes_password,
             refused: String::new(),
             hosts: self.cluster.hosts.clone(),
             source: self.source(),

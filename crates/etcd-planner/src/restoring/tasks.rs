@@ -1,5 +1,6 @@
 //! The steps on each host in the format of the role, and the messages for failures.
 
+use self::Step::{Preparing, Replacing, Starting};
 use super::Plan;
 use super::note::{Note, Phase};
 use crate::files::{File, MEMBER_RECORD};
@@ -13,35 +14,63 @@ const NOTE: &str = "/var/lib/etcd-restore/restore.json";
 /// While this drop-in exists, the unit does not start, neither at boot nor manually nor by another run.
 const FENCE: &str = "/etc/systemd/system/etcd.service.d/restore.conf";
 
-/// What a step does. The role has them in this order, in blocks that report a failure by its phase.
+/// A step in its phase. The advice after a failure depends on the phase.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "phase", rename_all = "snake_case")]
+enum Step {
+    Preparing(Action),
+    Replacing(Action),
+    Starting(Action),
+}
+
+/// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
 enum Action {
-    /// Copy the snapshot to the host.
+    /// Try the restore or the rollback in check mode, and plan with the result.
+    Predict,
+    /// Copy the snapshot to the host, and plan with the result.
     Send,
     /// End the run, because a host is not ready.
     GiveUp,
-    /// Keep a record of each phase.
+    /// Record the restore, and prevent etcd from starting.
     Record,
     Stop,
+    /// Configure a host that was prepared for the restore as a member of an existing cluster.
+    FinishBootstrap,
     Restore,
     /// Rename the restored data of a host that had none before.
     Empty,
     /// Put the previous data back.
     RollBack,
+    AllowStart,
     Start,
+    SetPassword,
+    Verify,
+    /// Complete the record.
+    Finish,
+    RemoveCopy,
+    Report,
+}
+
+/// What the run has done before a plan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Progress {
+    Inspected,
+    Predicted,
+    Sent,
 }
 
 /// The result of `state=restore` and `state=restore_ready`.
 #[derive(Serialize)]
 struct Planned<'a> {
-    steps: Vec<Task<Action>>,
+    steps: Vec<Task<Step>>,
     restore: &'a Plan,
     hosts: BTreeMap<&'a str, Host<'a>>,
     failing: Failing,
 }
 
-/// The plan for one host. The role does not read the booleans of its steps, which earlier releases returned.
+/// The plan for one host. The role does not read `empties`, `starts` and `noted`, which earlier releases returned.
 #[derive(Debug, Serialize)]
 pub(crate) struct Host<'a> {
     /// Whether the snapshot replaces its data.
@@ -78,9 +107,9 @@ pub(crate) struct Failing {
 }
 
 impl Plan {
-    pub(crate) fn outcome(&self, context: &Context) -> Outcome {
-        let steps = self.steps();
-        let delegate = self.hosts.iter().find(|host| steps.has(Action::Start, host));
+    pub(crate) fn outcome(&self, progress: Progress, context: &Context) -> Outcome {
+        let steps = self.steps(progress, context.check_mode);
+        let delegate = self.hosts.iter().find(|host| steps.has(Starting(Action::Start), host));
         let hosts = self.hosts.iter().map(|host| (host.as_str(), self.host(host, &steps, delegate == Some(host))));
         Outcome::new(false).with_fields(Planned {
             steps: steps.tasks(context.check_mode),
@@ -90,33 +119,41 @@ impl Plan {
         })
     }
 
-    fn steps(&self) -> StepList<Action> {
+    fn steps(&self, progress: Progress, check_mode: bool) -> StepList<Step> {
         let mut steps = StepList::default();
         for host in &self.hosts {
             let (noted, has_data) = (self.notes.contains_key(host), !self.empty.contains(host));
             let all = [
-                (Action::Send, self.sends),
-                (Action::GiveUp, !self.refused.is_empty()),
-                (Action::Record, noted),
-                (Action::Stop, self.moves),
-                (Action::Restore, self.moves && !self.rollback),
-                (Action::Empty, self.moves && !has_data),
-                (Action::RollBack, self.moves && self.rollback && noted && has_data),
-                (Action::Start, has_data),
+                (Preparing(Action::Predict), self.moves && progress == Progress::Inspected),
+                (Preparing(Action::Send), self.sends && progress == Progress::Predicted),
+                (Preparing(Action::GiveUp), !self.refused.is_empty()),
+                (Replacing(Action::Record), self.moves && noted),
+                (Replacing(Action::Stop), self.moves),
+                (Replacing(Action::FinishBootstrap), self.moves && self.prepared.contains(host)),
+                (Replacing(Action::Restore), self.moves && !self.rollback),
+                (Replacing(Action::Empty), self.moves && self.rollback && !has_data),
+                (Replacing(Action::RollBack), self.moves && self.rollback && noted && has_data),
+                (Starting(Action::AllowStart), true),
+                (Starting(Action::Start), has_data),
+                (Starting(Action::SetPassword), self.changes_password && !check_mode),
+                (Starting(Action::Verify), !check_mode),
+                (Starting(Action::Finish), noted),
+                (Starting(Action::RemoveCopy), true),
+                (Starting(Action::Report), !check_mode),
             ];
             all.into_iter().filter(|(_, due)| *due).for_each(|(action, _)| _ = steps.add(action, host));
         }
         steps
     }
 
-    fn host(&self, host: &str, steps: &StepList<Action>, is_delegate: bool) -> Host<'_> {
+    fn host(&self, host: &str, steps: &StepList<Step>, is_delegate: bool) -> Host<'_> {
         let note = self.notes.get(host);
         Host {
-            restores: steps.has(Action::Restore, host),
-            returns: steps.has(Action::RollBack, host),
-            empties: steps.has(Action::Empty, host),
-            starts: steps.has(Action::Start, host),
-            noted: steps.has(Action::Record, host),
+            restores: steps.has(Replacing(Action::Restore), host),
+            returns: steps.has(Replacing(Action::RollBack), host),
+            empties: steps.has(Replacing(Action::Empty), host),
+            starts: steps.has(Starting(Action::Start), host),
+            noted: note.is_some(),
             time: note.map(|note| note.time.as_str()),
             former_member_id: note.and_then(|note| note.former_member_id.as_deref()),
             hash: is_delegate,

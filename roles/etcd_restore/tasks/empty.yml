@@ -6,10 +6,4 @@
     force: true
     predicted: ["{{ _etcd_restore_stopped }}"]
   register: _etcd_restore_emptied
-  when: "'empty' in _etcd_restore_steps"
-
-- name: Put the previous data back
-  quorum.etcd.etcd_data:
-    predicted: ["{{ _etcd_restore_stopped }}"]
-  register: _etcd_restore_returned
-  when: "'roll_back' in _etcd_restore_steps"
+  when: inventory_hostname in _etcd_step.hosts

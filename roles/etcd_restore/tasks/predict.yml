@@ -1,5 +1,5 @@
 ---
-# The members still serve. No task here ends the run: give_up.yml reports the failures of all hosts together. Each host checks its space
+# The members still serve. No prediction ends the run: give_up.yml reports the failures of all hosts together. Each host checks its space
 # and its tool before the snapshot is sent to any of them.
 - name: Predict the restore
   quorum.etcd.etcd_snapshot:
@@ -9,7 +9,7 @@
   changed_when: false
   ignore_errors: true
   register: _etcd_restore_predicted
-  when: "'restore' in _etcd_restore_steps"
+  when: _etcd_restore_this.restores
 
 - name: Predict the rollback
   quorum.etcd.etcd_data:
@@ -18,7 +18,7 @@
   changed_when: false
   ignore_errors: true
   register: _etcd_restore_returns
-  when: "'roll_back' in _etcd_restore_steps"
+  when: _etcd_restore_this.returns
 
 - name: Check what the hosts have predicted
   quorum.etcd.etcd_plan:
@@ -31,13 +31,5 @@
   run_once: true
   register: _etcd_restore_plan
 
-- name: Copy the snapshot to all hosts
-  ansible.builtin.include_tasks:
-    file: send.yml
-    apply:
-      tags: [etcd_restore, etcd_rollback]
-  when: "'send' in _etcd_restore_steps"
-
-- name: End the run if a host is not ready
-  ansible.builtin.include_tasks: give_up.yml
-  when: "'give_up' in _etcd_restore_steps"
+- name: Carry out that plan
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
