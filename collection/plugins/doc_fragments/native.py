@@ -32,5 +32,6 @@ notes:
     directory of the user it runs as, and verified before each use.
   - >
     Refusals and failures carry C(error.kind): V(unreachable), V(tls), V(auth), V(no_leader),
-    V(quorum_risk), V(conflict), V(version_gate), V(invalid_option), V(io), V(timeout) or V(internal).
+    V(quorum_risk), V(conflict), V(version_gate), V(invalid_option), V(io), V(timeout) or V(internal). A refusal
+    also returns C(refusals), each with a stable C(code), its C(message) and its C(remedies).
 """

@@ -1,7 +1,7 @@
 //! The command line. Ansible calls `MODULE ARGUMENT-FILE` (as a binary module), and the collection's action plugin calls
 //! `quorum-etcd MODULE -`, with the arguments on standard input. Users can do both.
 
-use crate::task::{self, Hooks};
+use crate::task::{self, Prepare};
 use crate::{Entry, ErrorKind, Failure, Masker, Object, Outcome, args, doc, read_arguments};
 use clap::error::ErrorKind as Usage;
 use clap::{Arg, Command, value_parser};
@@ -16,7 +16,7 @@ use std::sync::{Mutex, PoisonError};
 static MASKER: Mutex<Option<Masker>> = Mutex::new(None);
 
 /// Runs the multi-call executable. The module is the name of the executable's file, or the first argument.
-pub fn main(executable: &'static str, version: &'static str, modules: &'static [Entry], hooks: Hooks) -> ExitCode {
+pub fn main(executable: &'static str, version: &'static str, modules: &'static [Entry], prepare: Prepare) -> ExitCode {
     std::panic::set_hook(Box::new(|info| {
         // The panic decides the exit code.
         let _ = print(panic_failure(&info.to_string()).into_object());
@@ -24,11 +24,11 @@ pub fn main(executable: &'static str, version: &'static str, modules: &'static [
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let find = |name: &OsStr| modules.iter().find(|entry| name == entry.spec.name);
     if let Some(entry) = words.first().and_then(|word| find(module_of(word)?)) {
-        return run_words(entry, version, words, modules, hooks);
+        return run_words(entry, version, words, modules, prepare);
     }
     if let Some(entry) = words.get(1).and_then(|name| find(name)) {
         words.remove(0);
-        return run_words(entry, version, words, modules, hooks);
+        return run_words(entry, version, words, modules, prepare);
     }
     overview(executable, version, modules, &words)
 }
@@ -78,7 +78,13 @@ fn usage(error: &clap::Error) -> ExitCode {
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))
 }
 
-fn run_words(entry: &Entry, version: &'static str, words: Vec<OsString>, modules: &[Entry], hooks: Hooks) -> ExitCode {
+fn run_words(
+    entry: &Entry,
+    version: &'static str,
+    words: Vec<OsString>,
+    modules: &[Entry],
+    prepare: Prepare,
+) -> ExitCode {
     let command = Command::new(entry.spec.name)
         .version(version)
         .about(entry.spec.summary)
@@ -97,14 +103,9 @@ fn run_words(entry: &Entry, version: &'static str, words: Vec<OsString>, modules
     };
     let source = matches.get_one::<PathBuf>("arguments").map_or(Path::new("-"), PathBuf::as_path);
     let object = read_json(source).and_then(|mut given| {
-        (hooks.prepare)(&given);
+        prepare(entry.spec, &given);
         task::drop_defaults_of_others(entry.spec, modules, &mut given);
-        let is_alone = task::is_outside_of_roles(&given);
-        let mut object = run(entry, given)?;
-        if is_alone {
-            task::reword_messages(entry.spec, hooks, &mut object);
-        }
-        Ok(object)
+        run(entry, given)
     });
     let object = object.unwrap_or_else(Failure::into_object);
     let failed = object.contains_key("failed");

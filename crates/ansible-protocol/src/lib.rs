@@ -44,7 +44,7 @@ pub use mask::Masker;
 pub use preview::Preview;
 pub use result::{Diff, ErrorKind, Failure, Outcome};
 pub use table::{Context, Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
-pub use task::Hooks;
+pub use task::Prepare;
 
 /// The JSON object type of arguments and results.
 pub type Object = serde_json::Map<String, serde_json::Value>;

@@ -58,6 +58,15 @@ impl Failure {
         Self { kind, msg: msg.into(), details: Box::default(), warnings: Vec::new() }
     }
 
+    /// One failure with the messages of all. Its kind and details are those of the first that `decides`, or else of the last.
+    pub fn joined(failures: Vec<Self>, decides: impl Fn(ErrorKind) -> bool) -> Self {
+        let msg = failures.iter().map(|failure| failure.msg.as_str()).collect::<Vec<_>>().join("; ");
+        match failures.into_iter().reduce(|first, next| if decides(first.kind) { first } else { next }) {
+            Some(decisive) => Self { msg, ..decisive },
+            None => Self::new(ErrorKind::Unreachable, msg),
+        }
+    }
+
     /// Wrong options.
     pub fn invalid_option(msg: impl Into<String>) -> Self {
         Self::new(ErrorKind::InvalidOption, msg)

@@ -106,7 +106,7 @@ pub fn native_fragment() -> String {
         },
         "notes": [
             "Runs as a static native executable: the host needs no Python. The executable is kept in the home directory of the user it runs as, and verified before each use.",
-            "Refusals and failures carry C(error.kind): V(unreachable), V(tls), V(auth), V(no_leader), V(quorum_risk), V(conflict), V(version_gate), V(invalid_option), V(io), V(timeout) or V(internal).",
+            "Refusals and failures carry C(error.kind): V(unreachable), V(tls), V(auth), V(no_leader), V(quorum_risk), V(conflict), V(version_gate), V(invalid_option), V(io), V(timeout) or V(internal). A refusal also returns C(refusals), each with a stable C(code), its C(message) and its C(remedies).",
         ],
     });
     format!(

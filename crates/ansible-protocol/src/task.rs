@@ -1,17 +1,10 @@
-//! What depends on the task that calls a module: the defaults of its action group, and whether it belongs to a role of the collection.
-//! The action plugin reports both.
+//! What depends on the task that calls a module: the defaults of its action group, which the action plugin reports.
 
 use crate::{Entry, ModuleSpec, Object};
 use serde_json::Value;
 
-/// What the collection adds to each call.
-#[derive(Clone, Copy, Debug)]
-pub struct Hooks {
-    /// Gets the arguments, including those that start with `_ansible_`, before the module runs.
-    pub prepare: fn(&Object),
-    /// Adapts a message of this module to a task outside of the collection's roles.
-    pub reword: fn(&ModuleSpec, &str) -> String,
-}
+/// Gets the module and its arguments, including those that start with `_ansible_`, before the module runs.
+pub type Prepare = fn(&ModuleSpec, &Object);
 
 /// Removes the group's defaults that are for its other modules. Ansible passes all of them to each module. One that no module has stays,
 /// and is reported as unknown.
@@ -22,25 +15,6 @@ pub(crate) fn drop_defaults_of_others(spec: &ModuleSpec, modules: &[Entry], give
             |spec: &ModuleSpec| spec.all_options().any(|option| option.name == name || option.aliases.contains(&name));
         if spec.is_in_group() && !has(spec) && modules.iter().any(|other| other.spec.is_in_group() && has(other.spec)) {
             given.shift_remove(name);
-        }
-    }
-}
-
-pub(crate) fn is_outside_of_roles(given: &Object) -> bool {
-    given.get("_ansible_in_role") == Some(&Value::Bool(false))
-}
-
-/// Rewrites the message and the warnings of a result.
-pub(crate) fn reword_messages(spec: &ModuleSpec, hooks: Hooks, result: &mut Object) {
-    for (_, value) in result.iter_mut().filter(|(name, _)| ["msg", "warnings"].contains(&name.as_str())) {
-        let messages = match value {
-            Value::Array(items) => items.as_mut_slice(),
-            one => std::slice::from_mut(one),
-        };
-        for message in messages {
-            if let Value::String(text) = message {
-                *text = (hooks.reword)(spec, text);
-            }
         }
     }
 }

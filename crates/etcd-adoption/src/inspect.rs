@@ -1,7 +1,8 @@
 //! Reads the processes that run as members. One reader covers all installers, because it never guesses where their files are.
 
 use crate::{access, variables};
-use ansible_protocol::{ErrorKind, Failure, Object};
+use ansible_protocol::{Failure, Object};
+use etcd_advice::refused;
 use etcd_cluster::block_on;
 use etcd_cluster::client::AuthState;
 use etcd_cluster::view::ClusterView;
@@ -22,7 +23,7 @@ const STREAMS: [&str; 4] = ["default", "stderr", "stdout", "systemd/journal"];
 
 pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
     if std::fs::metadata("/proc/self").is_ok_and(|own| own.uid() != 0) {
-        return Err(Failure::new(ErrorKind::Conflict, "only root can read the settings of a process: use become"));
+        return Err(refused!(NotRoot; "only root can read the settings of a process: use become"));
     }
     let running = facts::running().map_err(|error| Failure::io("list the processes", error))?;
     running.into_iter().filter_map(|running| instance(running).transpose()).collect()

@@ -66,7 +66,7 @@ codes! {
             "etcd would refuse, or the cluster would lose its quorum";
         PreflightFailed: Conflict, "with `etcd_preflight: refuse`, a host of a new member with a slow disk, blocked ports or too low limits",
             "the cluster would lose its leader again and again, or never get one";
-        SeveralLearners: Conflict, "two permanent learners (`etcd_learner`)",
+        SeveralLearners: Conflict, "two permanent learners (`etcd_learner`), or a new member while another one is still a learner",
             "etcd accepts only one learner at a time";
         PartialClean: Conflict, "`etcd_clean: true` for only some hosts of a cluster, some clusters of the run, or some of the tags",
             "a cluster is replaced as a whole, and other clusters are not touched";
@@ -260,7 +260,7 @@ codes! {
     "Removing" {
         RemoveSafeguard: InvalidOption, "`etcd_safeguard: true` on any host of the run",
             "the host is protected; `-e etcd_safeguard=false` overrides it";
-        QuorumLoss: QuorumRisk, "too few of the remaining voters would serve",
+        QuorumLoss: QuorumRisk, "too few voters would serve after a member leaves or joins",
             "the cluster would lose its quorum for good; nothing overrides it";
         VoterDown: QuorumRisk, "another voter is down",
             "the cluster could not lose one more; `-e etcd_force=remove` overrides it";
@@ -404,5 +404,41 @@ codes! {
             "the member would start the old one again";
         AlreadyNewer: Conflict, "a member with a newer release than the requested one",
             "another run has upgraded it since the upgrade was planned";
+    }
+    "While a module acts" {
+        OtherRun: Conflict, "data, a release or a cluster on which another run, backup or drill is working",
+            "both would change the same thing; run it again when the other one has ended";
+        StillRunning: Conflict, "changing data or removing a release that is in use",
+            "the process would lose its files; the message names what to stop";
+        UnusablePath: Conflict, "a path with the wrong kind of file, such as a symbolic link or a mount point instead of a directory",
+            "what is there may belong to something else";
+        MemberNotSetUp: Conflict, "a host without the data, the unit or the configuration of its member",
+            "the change starts from them";
+        MemberMismatch: Conflict, "a name, an ID or peer URLs that match several members, another member or another cluster",
+            "the wrong member would be changed";
+        MemberNotReady: Conflict, "a member that is needed, and has never started, is not in sync, or does not answer as itself",
+            "its data and its answers may not be those of the cluster";
+        LearnerUrls: VersionGate, "other peer URLs for a learner, with an etcd before 3.5.31 and 3.6.12",
+            "etcd might promote it";
+        RestartUnsafe: QuorumRisk, "a restart with the alarm CORRUPT, while the state of the members is unknown, or without a turn",
+            "the cluster could lose its quorum; `-e etcd_force=restart` overrides it";
+        ReleaseMissing: Conflict, "a requested release that neither the host nor its packages have",
+            "the member would run another one";
+        V2Store: VersionGate, "an upgrade to 3.6 of a member that serves the v2 API, has data in the v2 store, or cannot be checked for it",
+            "etcd 3.6 would not start; `-e etcd_force=v2_store` deletes the keys";
+        LoadUnsafe: Conflict, "a write test in a cluster that is unhealthy or short of space",
+            "it could stop the writes of clients";
+        TokenReused: Conflict, "a restore with the token of the saved cluster, or of other data on the host",
+            "members with different data would have the same IDs";
+        KeysNotFound: Conflict, "putting keys back from a source that has none with the prefix, or from a revision that the cluster does not have",
+            "the source may be from after the loss";
+        KeyTooLarge: Conflict, "putting back a key that is larger than the requests that members accept",
+            "all other keys are written; the message names a `max-request-bytes` that is enough";
+        BackupNotTaken: Conflict, "a backup that no member takes or finishes, or whose record cannot be read",
+            "there may be no new snapshot";
+        EtcdRejected: Conflict, "a request that etcd itself rejects",
+            "the message has its reason";
+        VerificationFailed: Conflict, "a change or a drill whose result is not the requested one",
+            "a run succeeds only if its result works; the message says what differs";
     }
 }

@@ -1,6 +1,6 @@
 //! A command that a message suggests, as data. This is the only place that writes one.
 
-use crate::Invocation;
+use crate::{Invocation, setting};
 use etcd_facts::Force;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
@@ -79,10 +79,10 @@ impl Command {
         Self { member: Some(address.to_string()), ..Self::default() }
     }
 
-    /// Whether the text contains a command that runs a playbook or script, in any form.
+    /// The user's last command with a higher timeout.
     #[must_use]
-    pub fn occurs_in(text: &str) -> bool {
-        ["./etcd", "ansible-playbook quorum.etcd.", "/etcd-rm"].iter().any(|part| text.contains(part))
+    pub fn wait_longer() -> Self {
+        Self::again().set("etcd_timeout", "SECONDS")
     }
 
     /// Limits it to these hosts or groups, separated by commas.
@@ -118,9 +118,21 @@ impl Command {
         self
     }
 
-    /// The command line, which can be pasted into a shell.
+    /// The options that a task outside of the roles sets instead, if this only adds to the user's last command.
+    fn as_options(&self, invocation: &Invocation) -> Option<String> {
+        let variables = self.variables.iter();
+        let variables = variables.filter_map(|(name, value)| setting::for_variable(name, value.as_str()?, invocation));
+        let forces = self.force.iter().filter_map(|force| setting::for_force(*force, invocation));
+        let options: Vec<String> = variables.chain(forces).collect();
+        (self.playbook.is_none() && self.member.is_none() && !options.is_empty()).then(|| options.join(" and "))
+    }
+
+    /// The command line, which can be pasted into a shell; or the options for the user's own task.
     #[must_use]
     pub fn render(&self, invocation: &Invocation) -> String {
+        if let Some(options) = self.as_options(invocation) {
+            return options;
+        }
         let mut words = Vec::new();
         if let Some(address) = &self.member {
             let scripts = match &invocation.scripts {
@@ -215,7 +227,8 @@ mod tests {
         let command = Command::remove_member("fd00::1");
         assert_eq!(command.render(&Invocation::default()), "bin/etcd-rm fd00::1");
         assert_eq!(command.render(&Invocation::unknown()), format!("{USUAL_SCRIPTS}/etcd-rm fd00::1"));
-        let installed = Invocation { installed: true, inventories: vec!["prod".into()], scripts: Some("/a b".into()) };
+        let installed =
+            Invocation { inventories: vec!["prod".into()], scripts: Some("/a b".into()), ..Invocation::unknown() };
         assert_eq!(command.render(&installed), "'/a b'/etcd-rm fd00::1 -i prod");
     }
 

@@ -1,5 +1,6 @@
-//! How the user has started the run, which decides how a suggested command is written.
+//! How the user has started the run, which decides how a suggested command or setting is written.
 
+use ansible_protocol::{ModuleSpec, Object};
 use etcd_facts::Cluster;
 use serde::Deserialize;
 use std::cell::RefCell;
@@ -28,6 +29,9 @@ pub struct Invocation {
     pub inventories: Vec<String>,
     /// The directory `scripts` of the installed collection, if it is known.
     pub scripts: Option<String>,
+    /// The options of the module, for a task on which the variables of the roles have no effect. Otherwise none.
+    #[serde(skip)]
+    pub options: Vec<&'static str>,
 }
 
 impl Invocation {
@@ -35,6 +39,17 @@ impl Invocation {
     #[must_use]
     pub fn unknown() -> Self {
         Self { installed: true, ..Self::default() }
+    }
+
+    /// That of a task with these arguments. The action plugin reports how the run was started; a call by hand does not.
+    #[must_use]
+    pub fn of_task(module: &ModuleSpec, given: &Object) -> Self {
+        let reported = given.get("_ansible_command_line").and_then(|value| Self::deserialize(value).ok());
+        let run = reported.unwrap_or_else(Self::unknown);
+        let options: Vec<_> = module.all_options().map(|option| option.name).collect();
+        let is_outside_of_roles = given.get("_ansible_in_role").is_some_and(|in_role| in_role == false);
+        // Clusters come from an inventory, and so from variables.
+        if is_outside_of_roles && !options.contains(&"clusters") { Self { options, ..run } } else { run }
     }
 
     /// Makes it that of this process. Only the first call before any message counts.

@@ -8,8 +8,11 @@ mod command;
 mod invocation;
 /// Refusals as values, and their report.
 mod refusal;
+/// Variables and options in messages.
+mod setting;
 
 pub use code::Code;
 pub use command::{Command, Playbook};
 pub use invocation::Invocation;
 pub use refusal::{Findings, Refusal};
+pub use setting::Setting;

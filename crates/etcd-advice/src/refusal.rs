@@ -29,6 +29,18 @@ macro_rules! refusal {
     }};
 }
 
+/// Like [`refusal!`], as the failure of a module. It has no subject, because it concerns the task's own host.
+/// `CaExpired as Conflict` keeps the kind of error that this module has always returned, where the code has another one.
+#[macro_export]
+macro_rules! refused {
+    ($code:ident as $kind:ident $($rest:tt)+) => {
+        ::ansible_protocol::Failure { kind: ::ansible_protocol::ErrorKind::$kind, ..$crate::refused!($code $($rest)+) }
+    };
+    ($code:ident $($rest:tt)+) => {
+        ::ansible_protocol::Failure::from($crate::refusal!($code, "" $($rest)+))
+    };
+}
+
 impl Refusal {
     /// One without remedies, for a code or a message that is computed.
     pub fn new(code: Code, subject: impl Into<String>, message: String) -> Self {
@@ -74,6 +86,12 @@ impl Refusal {
 impl Display for Refusal {
     fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
         formatter.write_str(&self.message)
+    }
+}
+
+impl From<Refusal> for Failure {
+    fn from(refusal: Refusal) -> Self {
+        Self::new(refusal.code.kind(), &refusal.message).with("refusals", [refusal])
     }
 }
 

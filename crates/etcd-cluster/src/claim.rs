@@ -1,7 +1,8 @@
 //! The keys that this collection writes to clusters. A claim is such a key with a lease, so that it expires after its writer has died.
 
 use crate::client::MemberClient;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_client::{Compare, CompareOp, PutOptions, ResponseHeader, Txn, TxnOp, TxnResponse};
 use std::time::Duration;
 use tonic::Code;
@@ -72,9 +73,7 @@ pub async fn keep_alive(client: &MemberClient, lease: i64) -> Result<(), Failure
     let what = "keep a lease alive";
     match client.ask(what, async |mut etcd| etcd.lease_keep_alive(lease).await).await? {
         Ok(_) => Ok(()),
-        Err(status) if status.code() == Code::NotFound => {
-            Err(Failure::new(ErrorKind::Conflict, "the claim has expired"))
-        }
+        Err(status) if status.code() == Code::NotFound => Err(refused!(EtcdRejected; "the claim has expired")),
         Err(status) => Err(client.refused(what, &status)),
     }
 }

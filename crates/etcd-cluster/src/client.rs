@@ -17,6 +17,7 @@ use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, normalise};
 use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, status_of, wants_login};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Setting;
 use etcd_client::{Channel, Client, ConnectOptions, Error, GetOptions, MemberListResponse};
 use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
@@ -89,17 +90,14 @@ impl Session {
     /// Fails if no endpoint answers. The message contains the cause for each endpoint, and the kind is that of the last one.
     pub async fn connect_any(&self) -> Result<MemberClient, Failure> {
         let mut causes = Vec::new();
-        let mut kind = ErrorKind::Unreachable;
+
         for endpoint in self.endpoints() {
             match self.connect(endpoint).await {
                 Ok(client) => return Ok(client),
-                Err(failure) => {
-                    kind = failure.kind;
-                    causes.push(failure.msg);
-                }
+                Err(failure) => causes.push(failure),
             }
         }
-        Err(Failure::new(kind, causes.join("; ")))
+        Err(Failure::joined(causes, |_| false))
     }
 }
 
@@ -246,7 +244,7 @@ impl MemberClient {
     /// authentication is disabled.
     pub async fn log_in(&self) -> Result<(), Failure> {
         let Some(login) = &self.login else {
-            let msg = format!("{} requires a user and password: set etcd_root_password", self.endpoint);
+            let msg = format!("{} requires a user and password: set {login}", self.endpoint, login = Setting::Login);
             return Err(Failure::new(ErrorKind::Auth, msg));
         };
         let what = format!("log in as {}", login.user);

@@ -2,7 +2,7 @@
 
 use crate::password;
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, Setting, refused};
 use etcd_client::Error;
 use tonic::{Code, Status};
 
@@ -53,28 +53,28 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
     if has("no password user") {
         return password::none(endpoint, what);
     }
-    let auth_is_off =
-        format!("; authentication is off on this cluster: enable it with {}", Playbook::Etcd.run().tag("etcd_auth"));
-    let (kind, hint) = if has("authentication is not enabled") {
-        (ErrorKind::Conflict, auth_is_off.as_str())
+    let cause = format!("cannot {what} on {endpoint}: {message}");
+    if has("authentication is not enabled") {
+        refused!(EtcdRejected, enable = Playbook::Etcd.run().tag("etcd_auth");
+            "{cause}; authentication is off on this cluster: enable it with {enable}")
     } else if has("invalid user ID or password") {
-        (ErrorKind::Auth, "; the password differs from the cluster's: correct etcd_root_password")
+        let password = Setting::RootPassword;
+        Failure::new(ErrorKind::Auth, format!("{cause}; the password differs from the cluster's: correct {password}"))
     } else if wants_login(status) || status.code() == Code::Unauthenticated {
-        (ErrorKind::Auth, "; set etcd_root_password")
+        Failure::new(ErrorKind::Auth, format!("{cause}; set {}", Setting::Login))
     } else if is_permission_denied(status) {
-        (ErrorKind::Auth, "; log in as a user whose role permits it, such as root")
+        Failure::new(ErrorKind::Auth, format!("{cause}; log in as a user whose role permits it, such as root"))
     } else if has("no leader") || has("leader changed") {
-        (ErrorKind::NoLeader, "; the cluster has no leader: start its other members")
+        Failure::new(ErrorKind::NoLeader, format!("{cause}; the cluster has no leader: start its other members"))
     } else if has("unhealthy cluster") || has("not enough started members") || has("re-configuration failed") {
-        (ErrorKind::QuorumRisk, "")
+        refused!(QuorumLoss; "{cause}")
     } else if has("request timed out") || status.code() == Code::DeadlineExceeded {
-        (ErrorKind::Timeout, "; the cluster may have no leader, or slow disks")
+        Failure::new(ErrorKind::Timeout, format!("{cause}; the cluster may have no leader, or slow disks"))
     } else if is_transport(status) {
-        return transport_failure(endpoint, None, status).context(format!("cannot {what}"));
+        transport_failure(endpoint, None, status).context(format!("cannot {what}"))
     } else {
-        (ErrorKind::Conflict, "")
-    };
-    Failure::new(kind, format!("cannot {what} on {endpoint}: {message}{hint}"))
+        refused!(EtcdRejected; "{cause}")
+    }
 }
 
 fn is_transport(status: &Status) -> bool {

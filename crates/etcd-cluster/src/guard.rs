@@ -1,8 +1,7 @@
 //! Rules that protect the quorum. They are pure functions of a [`ClusterView`].
 
 use crate::view::{ClusterView, MemberView};
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, Refusal, refusal};
 
 /// The quorum of a cluster with this number of voters.
 #[must_use]
@@ -17,14 +16,12 @@ pub fn quorum(voters: usize) -> usize {
 /// # Errors
 ///
 /// Fails with kind `quorum_risk`. The message names the alarm, or each member that is down and why.
-pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Failure> {
+pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Refusal> {
     if let Some(alarm) = view.corruption() {
         let who = view.label(id);
-        let msg = format!(
-            "member {who} is not restarted: {alarm}; run {} first, which finds out whose data is right, then run the same command again",
-            Playbook::Recover
-        );
-        return Err(Failure::new(ErrorKind::QuorumRisk, msg));
+        return Err(refusal!(RestartUnsafe, "", recover = Playbook::Recover;
+            "member {who} is not restarted: {alarm}; run {recover} first, which finds out whose data is right, then \
+             run the same command again"));
     }
     let down: Vec<&MemberView> =
         view.voters().filter(|member| member.id != id && !member.health.is_healthy()).collect();
@@ -34,17 +31,11 @@ pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Failure> {
     let who = view.label(id);
     let reasons: Vec<String> = down.iter().map(|member| member.trouble()).collect();
     let voters = view.voters().count();
-    Err(Failure::new(
-        ErrorKind::QuorumRisk,
-        format!(
-            "member {who} is not restarted: {}; {} of {voters} voters would serve, and the quorum is {}: bring {} back first, \
-             then run the same command again",
-            reasons.join("; "),
-            voters.saturating_sub(down.len() + 1),
-            quorum(voters),
-            if down.len() == 1 { "it" } else { "them" },
-        ),
-    ))
+    let them = if down.len() == 1 { "it" } else { "them" };
+    Err(refusal!(RestartVoterDown, "";
+        "member {who} is not restarted: {}; {} of {voters} voters would serve, and the quorum is {}: bring {them} back \
+         first, then run the same command again",
+        reasons.join("; "), voters.saturating_sub(down.len() + 1), quorum(voters)))
 }
 
 /// The best member to transfer the leadership to: a healthy voter that no `CORRUPT` alarm names, with the highest applied index.
@@ -61,6 +52,7 @@ mod tests {
     use super::*;
     use crate::view::Health;
     use crate::view::Status;
+    use ansible_protocol::ErrorKind;
     use proptest::prelude::*;
 
     fn view(members: Vec<(bool, bool)>) -> ClusterView {
@@ -90,8 +82,8 @@ mod tests {
             let voters = view.voters().count();
             match may_restart(&view, id) {
                 Ok(()) => prop_assert!(voters < 3 || others >= quorum(voters)),
-                Err(failure) => {
-                    prop_assert_eq!(failure.kind, ErrorKind::QuorumRisk);
+                Err(refusal) => {
+                    prop_assert_eq!(refusal.code.kind(), ErrorKind::QuorumRisk);
                     prop_assert!(view.voters().any(|member| member.id != id && !member.health.is_healthy()));
                 }
             }
@@ -121,22 +113,22 @@ mod tests {
     fn while_data_differs_no_member_restarts_and_others_may_lead() {
         let named = alarmed("memberID:3 alarm:CORRUPT ");
         assert_eq!(
-            may_restart(&named, 1).unwrap_err().msg,
+            may_restart(&named, 1).unwrap_err().message,
             "member etcd-1 (1) is not restarted: cluster 1 has the alarm CORRUPT, of etcd-3 (3); run ./etcd-recover.yml \
              first, which finds out whose data is right, then run the same command again"
         );
         assert_eq!((successor(&named, 1), successor(&named, 2)), (Some(2), Some(1)));
         let nobody = alarmed("alarm:CORRUPT");
-        assert!(may_restart(&nobody, 1).unwrap_err().msg.contains("which names no member"));
+        assert!(may_restart(&nobody, 1).unwrap_err().message.contains("which names no member"));
         assert_eq!(successor(&nobody, 1), Some(3));
         assert!(may_restart(&alarmed("memberID:3 alarm:NOSPACE"), 1).is_ok());
     }
 
     #[test]
     fn the_refusal_names_members_that_are_down_and_the_next_step() {
-        let failure = may_restart(&view(vec![(false, true), (false, false), (false, true)]), 1).unwrap_err();
+        let refusal = may_restart(&view(vec![(false, true), (false, false), (false, true)]), 1).unwrap_err();
         assert_eq!(
-            failure.msg,
+            refusal.message,
             "member etcd-1 (1) is not restarted: etcd-2 (2) is down (x); 1 of 3 voters would serve, and the quorum is 2: \
              bring it back first, then run the same command again"
         );

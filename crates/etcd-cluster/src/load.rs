@@ -7,8 +7,8 @@ use crate::client::MemberClient;
 use crate::connection::Session;
 use crate::view::{self, ClusterView, MemberView, Status};
 use crate::{alarms, block_on, claim, leader};
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use ansible_protocol::Failure;
+use etcd_advice::{Command, Playbook, Refusal, refusal, refused};
 use etcd_client::Txn;
 use etcd_facts::perf::Load;
 use serde::Deserialize;
@@ -88,20 +88,21 @@ async fn write_for(session: &Session, size: Size, seconds: u64, free: u64) -> Re
     let led = Box::pin(leader::find(session)).await?;
     let (clients, rate) = size.rate();
     let bytes = u64::from(rate) * seconds * WRITE;
+    if let Some(problem) = problem(&led.view, client.quota().await?, bytes) {
+        return Err(problem.into());
+    }
     // The log takes as much again.
-    let problem = problem(&led.view, client.quota().await?, bytes).or_else(|| {
-        let narrow = free < 4 * bytes;
-        narrow.then(|| format!("only {} MB are free on the disk of its leader, and etcd stops when a disk is full: write less with -e etcd_perf_load=s", free / 1_000_000))
-    });
-    if let Some(problem) = problem {
-        return Err(Failure::new(ErrorKind::Conflict, problem));
+    if free < 4 * bytes {
+        return Err(refused!(LoadUnsafe, less = smallest_load();
+            "only {} MB are free on the disk of its leader, and etcd stops when a disk is full: write less with {less}",
+            free / 1_000_000));
     }
     // The lease is not renewed, so the keys are deleted soon after an interruption.
     let lasts = Duration::from_secs(seconds + 10);
     let key = format!("{}perf", claim::PREFIX);
     let claimed = claim::claim(&client, "begin to write", lasts, (&key, String::new()), &[(&key, 0)]).await?;
     let Some(claim) = claimed else {
-        return Err(Failure::new(ErrorKind::Conflict, "another run is writing to it: wait a minute, and run it again"));
+        return Err(refused!(OtherRun; "another run is writing to it: wait a minute, and run it again"));
     };
     let (sender, mut written) = unbounded_channel();
     let period = Duration::from_secs(1) * clients / rate;
@@ -163,31 +164,30 @@ async fn write_often(
 }
 
 /// Why a cluster does not get a load that takes this many bytes of its database.
-fn problem(view: &ClusterView, quota: u64, bytes: u64) -> Option<String> {
+fn problem(view: &ClusterView, quota: u64, bytes: u64) -> Option<Refusal> {
     if view.leader.is_none() {
-        return Some(format!("it has no leader: run {} to find the cause", Playbook::Recover));
+        return Some(refusal!(NoLeader, "", recover = Playbook::Recover;
+            "it has no leader: run {recover} to find the cause"));
     }
     if let Some(member) = view.members.iter().find(|member| !member.health.is_healthy()) {
-        return Some(format!(
-            "{} does not serve: bring it back first; {status} says how",
-            member.label(),
-            status = Playbook::Status
-        ));
+        return Some(refusal!(LoadUnsafe, "", status = Playbook::Status;
+            "{} does not serve: bring it back first; {status} says how", member.label()));
     }
     if let Some(alarm) = view.alarms().first() {
-        return Some(format!(
-            "it has the alarm {}: end it first with {recover}",
-            alarm.kind,
-            recover = Playbook::Recover
-        ));
+        return Some(refusal!(Alarm, "", recover = Playbook::Recover;
+            "it has the alarm {}: end it first with {recover}", alarm.kind));
     }
     let size = |member: &MemberView| u64::try_from(member.status.as_ref()?.db_size).ok();
     let full = view.members.iter().filter_map(size).max().unwrap_or(0) + bytes;
     (quota > 0 && full > quota / 2).then(|| {
-        format!(
-            "its database would take {} % of its quota, and more than half is refused: write less with -e etcd_perf_load=s, or defragment it first with {maintain}",
-            full.saturating_mul(100) / quota, maintain = Playbook::Maintain)
+        refusal!(LoadUnsafe, "", less = smallest_load(), maintain = Playbook::Maintain;
+            "its database would take {} % of its quota, and more than half is refused: write less with {less}, or \
+             defragment it first with {maintain}", full.saturating_mul(100) / quota)
     })
+}
+
+fn smallest_load() -> Command {
+    Command::again().set("etcd_perf_load", "s")
 }
 
 /// Why the load has to stop.
@@ -271,7 +271,8 @@ mod tests {
     fn only_healthy_clusters_get_a_load(view: &ClusterView, quota: u64, wanted: Option<&str>) {
         let problem = problem(view, quota, 20 * MB);
         assert!(
-            problem.is_some() == wanted.is_some() && problem.iter().all(|problem| problem.contains(wanted.unwrap()))
+            problem.is_some() == wanted.is_some()
+                && problem.iter().all(|problem| problem.message.contains(wanted.unwrap()))
         );
     }
 

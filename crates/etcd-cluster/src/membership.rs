@@ -19,7 +19,8 @@ pub use etcd_http::address;
 
 use crate::view::{ClusterView, MemberView};
 use crate::{guard, hex};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_config::version::Version;
 use etcd_facts::{Live, LiveMember};
 
@@ -165,8 +166,8 @@ impl Roster {
         let found: Vec<&Peer> = self.peers.iter().filter(|peer| peer.is_called(identity)).collect();
         if found.len() > 1 {
             let labels: Vec<&str> = found.iter().map(|peer| peer.label.as_str()).collect();
-            let msg = format!("\"{identity}\" could be any of {}; use its ID instead", labels.join(", "));
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+            return Err(refused!(MemberMismatch;
+                "\"{identity}\" could be any of {}; use its ID instead", labels.join(", ")));
         }
         Ok(found.first().copied())
     }

@@ -6,8 +6,8 @@
 use crate::client::MemberClient;
 use crate::connection::Session;
 use crate::view;
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use ansible_protocol::Failure;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_client::ResponseHeader;
 use etcd_config::version::Version;
 use etcd_facts::Force;
@@ -23,13 +23,11 @@ pub fn loses_passwords(version: Version) -> bool {
 
 /// The reason and the next step if a password cannot be set. `old` and `new` name members or hosts.
 #[must_use]
-pub fn refusal(old: &[String], new: &[String], newest: Version) -> String {
-    format!(
-        "no password can be set while etcd 3.4 ({}) and a newer etcd ({}) run together, because members with 3.4 would accept an empty password instead: first upgrade all members with {upgrade}",
-        old.join(", "),
-        new.join(", "),
-        upgrade = Playbook::Upgrade.run().set("etcd_version", newest.to_string()).force(Force::Outage)
-    )
+pub fn refusal(old: &[String], new: &[String], newest: Version) -> Refusal {
+    let upgrade = Playbook::Upgrade.run().set("etcd_version", newest.to_string()).force(Force::Outage);
+    refusal!(MixedPasswords, "", upgrade = upgrade;
+        "no password can be set while etcd 3.4 ({}) and a newer etcd ({}) run together, because members with 3.4 would \
+         accept an empty password instead: first upgrade all members with {upgrade}", old.join(", "), new.join(", "))
 }
 
 /// A cluster that has members with 3.4 and with a newer release.
@@ -81,7 +79,7 @@ pub async fn mixed(session: &Session, client: &MemberClient) -> Result<Option<Mi
     if agreed.map_or(newest.series() == HASHES.series(), |version| version.series() == (3, 4)) {
         old.extend(silent);
     }
-    let failure = Failure::new(ErrorKind::Conflict, refusal(&old, &new, newest));
+    let failure = refusal(&old, &new, newest).into();
     Ok((!old.is_empty() && !new.is_empty()).then_some(Mixed { old_voter, failure }))
 }
 

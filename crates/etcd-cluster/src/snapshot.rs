@@ -7,6 +7,7 @@ pub use seal::{SEAL_LENGTH, Seal};
 use crate::client::MemberClient;
 use crate::errors::{etcd_failure, status_of};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_client::Client;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -128,24 +129,18 @@ impl Receipt {
             return Err(self.cut_short(endpoint));
         }
         if !self.hash.fits(&self.seal) {
-            let msg = format!(
-                "the snapshot from {endpoint} does not match its SHA-256: its {} bytes were changed on the way, or the member has faulty \
-                 memory; take it again, from another member",
-                self.total
-            );
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+            return Err(refused!(InvalidSnapshot;
+                "the snapshot from {endpoint} does not match its SHA-256: its {} bytes were changed on the way, or \
+                 the member has faulty memory; take it again, from another member", self.total));
         }
         self.hash.update(&self.seal);
         Ok(Streamed { size: self.total + SEAL_LENGTH as u64, sha256: self.hash.hex() })
     }
 
     fn cut_short(&self, endpoint: &str) -> Failure {
-        let msg = format!(
-            "{endpoint} ended the snapshot after {} of {} bytes, perhaps because it cannot read its own database: check its \
-             log, and take the snapshot from another member",
-            self.got, self.total
-        );
-        Failure::new(ErrorKind::Conflict, msg)
+        refused!(InvalidSnapshot;
+            "{endpoint} ended the snapshot after {} of {} bytes, perhaps because it cannot read its own database: \
+             check its log, and take the snapshot from another member", self.got, self.total)
     }
 
     fn late(&self, endpoint: &str, patience: Patience) -> Failure {

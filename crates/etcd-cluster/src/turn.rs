@@ -9,6 +9,7 @@ use crate::client::MemberClient;
 use crate::connection::Session;
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
@@ -154,7 +155,7 @@ async fn attempt(session: &Session, purpose: Purpose<'_>) -> Result<Tried, Failu
             Err(failure) if takes_no_claims(&failure) => return Err(failure),
             Err(failure) => {
                 trouble = Some(match trouble {
-                    Some(before) => Failure::new(failure.kind, format!("{}; {}", before.msg, failure.msg)),
+                    Some(before) => Failure::joined(vec![before, failure], |_| false),
                     None => failure,
                 });
             }
@@ -253,21 +254,11 @@ fn waited_in_vain(purpose: Purpose<'_>, holder: &Value, waited: Duration) -> Fai
         Some(text) if !text.is_empty() => text.to_owned(),
         _ => otherwise.to_owned(),
     };
-    let msg = format!(
-        "the {} of {} has waited {} s for its turn, because one member of a cluster goes down at a time, and since {} a run on {} has \
-         been doing the {} of {}: the member was not changed; run the same command again once that run has ended; the turn of a run that died expires \
-         within {} s (key {})",
-        purpose.operation,
-        purpose.member,
-        waited.as_secs(),
-        text("since", "an unknown time"),
-        text("host", "an unknown host"),
-        text("operation", "change"),
-        text("member", "another member"),
-        LASTS.as_secs(),
-        key(),
-    );
-    Failure::new(ErrorKind::Conflict, msg).with("holder", holder)
+    refused!(TurnTaken;
+        "the {} of {} has waited {} s for its turn, because one member of a cluster goes down at a time, and since \
+         {} a run on {} has been doing the {} of {}: the member was not changed; run the same command again once \
+         that run has ended; the turn of a run that died expires within {} s (key {})",
+        purpose.operation, purpose.member, waited.as_secs(), text("since", "an unknown time"), text("host", "an unknown host"), text("operation", "change"), text("member", "another member"), LASTS.as_secs(), key()).with("holder", holder)
 }
 
 #[cfg(test)]

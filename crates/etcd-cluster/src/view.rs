@@ -9,6 +9,7 @@ use crate::connection::Session;
 use crate::errors::is_refused_by_learner;
 use crate::hex;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_client::{Member, MemberListResponse, ResponseHeader};
 use etcd_facts::{Live, LiveMember, Trouble};
 use std::collections::BTreeMap;
@@ -273,7 +274,7 @@ pub fn wants_new_login(trouble: &str) -> bool {
 
 async fn list_from_any(session: &Session) -> Result<(MemberClient, MemberListResponse), Failure> {
     let mut causes = Vec::new();
-    let mut kind = None;
+
     let mut stale = None;
     for endpoint in session.endpoints() {
         let attempt = async {
@@ -298,20 +299,15 @@ async fn list_from_any(session: &Session) -> Result<(MemberClient, MemberListRes
         };
         match attempt.await {
             Ok(found) => return Ok(found),
-            Err(failure) => {
-                kind = Some(graver(kind, failure.kind));
-                causes.push(failure.msg);
-            }
+            Err(failure) => causes.push(failure),
         }
     }
-    stale.ok_or_else(|| Failure::new(kind.unwrap_or(ErrorKind::Unreachable), causes.join("; ")))
+    stale.ok_or_else(|| Failure::joined(causes, shuts_out))
 }
 
-/// Combines the kinds of several errors: the last one counts, but `auth` and `tls` take precedence, because a cluster
-/// that rejects this client must not look like one that is down.
-fn graver(before: Option<ErrorKind>, now: ErrorKind) -> ErrorKind {
-    let shut_out = |kind: &ErrorKind| matches!(kind, ErrorKind::Auth | ErrorKind::Tls);
-    before.filter(shut_out).unwrap_or(now)
+/// These kinds take precedence, because a cluster that rejects this client must not look like one that is down.
+fn shuts_out(kind: ErrorKind) -> bool {
+    matches!(kind, ErrorKind::Auth | ErrorKind::Tls)
 }
 
 async fn observe_member(session: &Session, mut view: MemberView) -> MemberView {
@@ -332,7 +328,7 @@ async fn check(session: &Session, member: &MemberView) -> (Health, Option<Status
             Ok(found) => return found,
             Err(failure) => {
                 let before = trouble.as_ref().map(|trouble| trouble.kind);
-                if graver(before, failure.kind) == failure.kind {
+                if before.is_none_or(|kind| !shuts_out(kind) || kind == failure.kind) {
                     trouble = Some(failure);
                 }
             }
@@ -355,7 +351,7 @@ async fn check_at(session: &Session, member: &MemberView, url: &str) -> Result<(
     };
     let (id, status) = status;
     if id != member.id {
-        return Err(Failure::new(ErrorKind::Conflict, format!("{url} belongs to another member ({})", hex(id))));
+        return Err(refused!(MemberNotReady; "{url} belongs to another member ({})", hex(id)));
     }
     Ok((serving(&client, &status, read), Some(status)))
 }

@@ -32,6 +32,7 @@ pub mod username;
 use ansible_protocol::clock::read_compact;
 use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
 pub use consumer::{CONSUMER, Consumer, State, User, certificate_options, read};
+use etcd_advice::refused;
 use etcd_host::files;
 use file::Change;
 use format::Values;
@@ -129,7 +130,7 @@ impl Params {
                 let files =
                     consumer.certificate_files().zip(options.get("ca_certificate").and_then(|own| own.as_str()));
                 if let Some(problem) = files.and_then(|(files, own)| ownership::foreign_authority(&files, own)) {
-                    return Err(Failure::new(ErrorKind::Conflict, problem));
+                    return Err(refused!(ForeignCa; "{problem}"));
                 }
                 let found = etcd_pki::preview(options)?;
                 let needed = found.values["needed"].as_array().is_some_and(|needed| !needed.is_empty());
@@ -151,7 +152,7 @@ impl Params {
         }
         if consumer.is_patroni() && change.is_some() {
             let checked = patroni::login::check(consumer, self.etcd_version.parse().ok());
-            outcome.warnings.extend(checked.map_err(|problem| Failure::new(ErrorKind::Conflict, problem))?);
+            outcome.warnings.extend(checked.map_err(|problem| refused!(ConsumerTooOld; "{problem}"))?);
         }
         let password = consumer.has_password();
         outcome.warnings.extend(change.as_ref().filter(|_| password).and_then(Change::exposure));

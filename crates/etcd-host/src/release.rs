@@ -5,6 +5,7 @@
 
 use crate::files::{existing, parent, sync_dir, write_atomic};
 use crate::{mark, programs};
+use etcd_advice::Command;
 use etcd_config::upgrade;
 use etcd_config::version::{KNOWN, Version};
 use nix::errno::Errno;
@@ -174,10 +175,11 @@ pub fn url(architecture: &str) -> String {
 
 /// The options of a playbook that install the newest known release from its official archive.
 #[must_use]
-pub fn options(architecture: &str) -> String {
+pub fn options(architecture: &str) -> Command {
     let newest = upgrade::Releases::known().newest(KNOWN.newest);
     let version = newest.map_or_else(|| "VERSION".to_owned(), |version| version.to_string());
-    format!("-e etcd_install_method=archive -e etcd_archive={} -e etcd_version={version}", url(architecture))
+    let command = Command::again().set("etcd_install_method", "archive");
+    command.set("etcd_archive", url(architecture)).set("etcd_version", version)
 }
 
 /// Creates a directory and its parents, regardless of the umask. Returns those that were missing, parents first.

@@ -4,7 +4,8 @@
 //! [`etcd_host::storage`] plans and applies the steps.
 
 use ansible_protocol::clock;
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Outcome};
+use etcd_advice::refused;
 use etcd_cluster::hex;
 use etcd_cluster::membership::parse_id;
 use etcd_host::datadir::DataDir;
@@ -86,8 +87,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Ok(_guard) => {
             if planned(&Seen::observe(&params.data_dir, params.wal_dir.as_deref())?)?.steps != plan.steps {
                 let data_dir = seen.data.path.display();
-                let msg = format!("{data_dir} has just been changed by another run: run it again");
-                return Err(Failure::new(ErrorKind::Conflict, msg));
+                return Err(refused!(OtherRun; "{data_dir} has just been changed by another run: run it again"));
             }
             storage::apply(&plan.steps)?;
         }
@@ -114,9 +114,8 @@ fn unused(params: &Params, seen: &Seen) -> Result<Guard, Failure> {
         && unit.is_running()
     {
         let name = &unit.name;
-        let msg =
-            format!("cannot change {data_dir}: {name} is {}; stop it first: systemctl stop {name}", unit.active_state);
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+        return Err(refused!(StillRunning;
+            "cannot change {data_dir}: {name} is {}; stop it first: systemctl stop {name}", unit.active_state));
     }
     Guard::take(seen)
 }

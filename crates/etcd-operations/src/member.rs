@@ -16,7 +16,7 @@ mod plan;
 mod plan_tests;
 /// etcd's refusals to change the member list.
 #[doc(hidden)] // Public for tests/live.
-pub mod refusal;
+pub mod rejection;
 /// The result.
 mod report;
 
@@ -26,6 +26,7 @@ use crate::member::apply::{Work, leaderless};
 use crate::member::params::{Desired, State};
 use crate::member::plan::Step;
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_advice::refused;
 use etcd_cluster::connection::Session;
 use etcd_cluster::leader::Led;
 use etcd_cluster::turn::{self, Asked, Purpose};
@@ -111,15 +112,9 @@ fn unknown(failure: Failure, desired: &Desired) -> Failure {
 
 fn check_cluster(view: &ClusterView, desired: &Desired) -> Result<(), Failure> {
     match desired.cluster_id {
-        Some(id) if id != view.id => {
-            let msg = format!(
+        Some(id) if id != view.id => Err(refused!(MemberMismatch;
                 "{} belongs to cluster {}, not to {}; nothing was done; correct endpoints or cluster_id",
-                view.endpoint,
-                hex(view.id),
-                hex(id)
-            );
-            Err(Failure::new(ErrorKind::Conflict, msg))
-        }
+                view.endpoint, hex(view.id), hex(id))),
         _ => Ok(()),
     }
 }

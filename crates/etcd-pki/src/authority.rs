@@ -4,7 +4,7 @@ use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::{chain, issue, pem, renewal, rotation};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, refused};
 use etcd_facts::Force;
 use etcd_host::files;
 use jiff::Timestamp;
@@ -59,9 +59,8 @@ pub(crate) fn ensure(request: &Request<'_>, context: &Context) -> Result<Outcome
         let current = |found: Authority| refuse_expired(dir, &found.certificate, request.now);
         problems.extend(found.and_then(|found| found.filter(|_| !request.renews).map_or(Ok(()), current)).err());
     }
-    if let Some(first) = problems.first() {
-        let all: Vec<&str> = problems.iter().map(|problem| problem.msg.as_str()).collect();
-        return Err(Failure::new(first.kind, all.join("; ")));
+    if !problems.is_empty() {
+        return Err(Failure::joined(problems, |_| true));
     }
     let mut outcome = Outcome::default();
     let mut authorities = Object::new();
@@ -129,8 +128,7 @@ fn renew(dir: &Path, request: &Request<'_>, context: &Context) -> Result<Option<
     let due = |found: &Authority| found.certificate.remaining_days(request.now) < ENDS_SOON_DAYS;
     let Some(old) = load(dir, request.key, request.now)?.filter(due) else { return Ok(None) };
     let path = dir.join(CERTIFICATE);
-    let failed =
-        |problem: String| Failure::new(ErrorKind::Conflict, format!("cannot renew {}: {problem}", path.display()));
+    let failed = |problem: String| refused!(CaUnsuitable as Conflict; "cannot renew {}: {problem}", path.display());
     let key =
         old.key.as_ref().ok_or_else(|| failed(format!("{KEY} is encrypted with ansible-vault; pass it as ca_key")))?;
     let new = renewal::renew(&old.certificate, key, request.now, request.days).map_err(failed)?;
@@ -153,11 +151,9 @@ pub(crate) fn refuse_expired(dir: &Path, certificate: &Certificate, now: Timesta
         format!("have \"{}\" issue it again for the same key, put that there, and run", certificate.issuer)
     };
     let (dir, end) = (dir.display(), certificate.not_after);
-    let msg = format!(
-        "cannot use the CA in {dir}: {CERTIFICATE} expired at {end}, so members accept no new connections; {next} {}",
-        Playbook::Etcd.run().force(Force::RenewCa).force(Force::Restart)
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+    Err(refused!(CaExpired as Conflict, apply = Playbook::Etcd.run().force(Force::RenewCa).force(Force::Restart);
+        "cannot use the CA in {dir}: {CERTIFICATE} expired at {end}, so members accept no new connections; {next} \
+         {apply}"))
 }
 
 /// Loads the CA, even if it has expired. The key is read from the directory, unless it is passed.
@@ -253,14 +249,9 @@ fn load(dir: &Path, key: Option<&str>, now: Timestamp) -> Result<Option<Authorit
         return Ok(None);
     }
     let refuse = |problem| {
-        Failure::new(
-            ErrorKind::Conflict,
-            format!(
-                "cannot use the CA in {}: {problem}; an existing CA is never replaced automatically: \
-                 put a usable {KEY} and {CERTIFICATE} there",
-                dir.display()
-            ),
-        )
+        refused!(CaUnsuitable as Conflict;
+            "cannot use the CA in {}: {problem}; an existing CA is never replaced automatically: put a usable {KEY} \
+             and {CERTIFICATE} there", dir.display())
     };
     let Some(authority) = load_pair(dir, key).map_err(refuse)? else { return Ok(None) };
     let certificate = &authority.certificate;

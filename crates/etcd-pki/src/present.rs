@@ -6,7 +6,7 @@ use crate::disk::{self, Files};
 use crate::pem;
 use crate::requested::{refuse_foreign, remove_pending_key};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, refused};
 use etcd_host::files;
 use jiff::Timestamp;
 use std::path::PathBuf;
@@ -130,15 +130,9 @@ fn key_write(chain: &[Certificate], host: &Files, context: &Context) -> Result<O
     }
     let check = if context.check_mode { " (check mode creates none)" } else { "" };
     let (key, pending) = (host.key.display(), host.pending_key());
-    Err(Failure::new(
-        ErrorKind::Conflict,
-        format!(
-            "cannot install the certificate: neither {key} nor {} contains its private key{check}; \
-             run {renew} again",
-            pending.display(),
-            renew = Playbook::Etcd.run().tag("etcd_cert")
-        ),
-    ))
+    Err(refused!(CertificateFailed, renew = Playbook::Etcd.run().tag("etcd_cert");
+        "cannot install the certificate: neither {key} nor {} contains its private key{check}; run {renew} again",
+        pending.display()))
 }
 
 fn certificate_write(text: &str, chain: &[Certificate], host: &Files, observed: &Observed) -> Option<Write> {

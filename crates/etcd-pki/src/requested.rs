@@ -8,7 +8,7 @@ use crate::issue::{self, Subject};
 use crate::key::Key;
 use crate::{origin, pem};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, refused};
 use etcd_facts::Force;
 use etcd_host::files;
 use jiff::Timestamp;
@@ -101,15 +101,11 @@ pub(crate) fn refuse_foreign(
         None => "the controller has no CA, so a new one would be created".to_owned(),
     };
     let path = host.certificate.display();
-    Err(Failure::new(
-        ErrorKind::Conflict,
-        format!(
-            "cannot replace the certificate in {path}: it is valid and was issued by {issuer}, but {given}; \
-             members that trust different CAs reject each other: put the old ca.key and ca.crt into the CA directory, \
-             or rotate the CA by listing both certificates in ca.crt, the signing one first; or, while all members are \
-             down, replace all certificates with -e etcd_force=foreign_ca"
-        ),
-    ))
+    Err(refused!(ForeignCa, replace = Force::ForeignCa;
+        "cannot replace the certificate in {path}: it is valid and was issued by {issuer}, but {given}; members that \
+         trust different CAs reject each other: put the old ca.key and ca.crt into the CA directory, or rotate the \
+         CA by listing both certificates in ca.crt, the signing one first; or, while all members are down, replace \
+         all certificates with {replace}"))
 }
 
 /// Warns if the certificate of another issuer has names that its successor lacks. Clients may connect by them.

@@ -7,7 +7,8 @@ use crate::authority::{self, CERTIFICATE, KEY, Request};
 use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::{issue, pem};
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_advice::refused;
 use etcd_facts::Rotation;
 use etcd_host::files;
 use std::fs::DirBuilder;
@@ -52,16 +53,11 @@ pub(crate) fn advance(request: &Request<'_>, context: &Context) -> Result<Outcom
     let mut due = Vec::new();
     for dir in &request.dirs {
         let found = authority::open(dir, None, request.now)?;
-        let found = found.ok_or_else(|| {
-            Failure::new(ErrorKind::Conflict, format!("there is no CA in {} to rotate", dir.display()))
-        })?;
+        let found = found.ok_or_else(|| refused!(CaMissing; "there is no CA in {} to rotate", dir.display()))?;
         if !found.certificate.is_signed_by(&found.certificate) {
-            let msg = format!(
-                "the CA in {} was issued by \"{}\", and a new one would not be: have a new one issued, and change over by hand",
-                dir.display(),
-                found.certificate.issuer
-            );
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+            return Err(refused!(RotationUnsafe;
+                "the CA in {} was issued by \"{}\", and a new one would not be: have a new one issued, and change \
+                 over by hand", dir.display(), found.certificate.issuer));
         }
         due.push((progress(dir, &found.all), dir, found));
     }

@@ -5,7 +5,7 @@ use crate::chain;
 use crate::issue::{self, Subject};
 use crate::names::Name;
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, refused};
 use jiff::Timestamp;
 use std::net::IpAddr;
 use std::path::Path;
@@ -14,11 +14,9 @@ use std::path::Path;
 pub(crate) fn refuse_peer_addresses(subject: &Subject, peers: &[IpAddr]) -> Result<(), Failure> {
     let foreign = peers.iter().find(|peer| subject.names.contains(&Name::Ip(**peer)));
     foreign.map_or(Ok(()), |peer| {
-        let msg = format!(
+        Err(refused!(CertificateFailed;
             "cannot sign the request for \"{}\": it contains {peer}, which is the address of another member",
-            subject.common_name
-        );
-        Err(Failure::new(ErrorKind::Conflict, msg))
+            subject.common_name))
     })
 }
 
@@ -40,22 +38,16 @@ pub(crate) fn run(
         (_, Some(found)) if context.check_mode && now > found.certificate.not_after => return predicted(),
         (None, _) => return Err(Failure::invalid_option("csr is required when state is signed")),
         (Some(_), None) => {
-            let msg = format!(
-                "cannot sign: there is no CA in {}; run {renew} to create one",
-                dir.display(),
-                renew = Playbook::Etcd.run().tag("etcd_cert")
-            );
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+            return Err(refused!(CaMissing, renew = Playbook::Etcd.run().tag("etcd_cert");
+                "cannot sign: there is no CA in {}; run {renew} to create one", dir.display()));
         }
         (Some(csr), Some(authority)) => (csr, authority),
     };
     authority::refuse_expired(dir, &authority.certificate, now)?;
     let Some(key) = &authority.key else {
-        let msg = format!(
-            "cannot sign: {} is encrypted with ansible-vault; pass the vault password, for example with --ask-vault-pass, or decrypt the file with ansible-vault decrypt",
-            dir.join("ca.key").display()
-        );
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+        return Err(refused!(CaUnsuitable as Conflict;
+            "cannot sign: {} is encrypted with ansible-vault; pass the vault password, for example with \
+             --ask-vault-pass, or decrypt the file with ansible-vault decrypt", dir.join("ca.key").display()));
     };
     let excluded: Vec<String> = (subject.names.iter())
         .filter_map(|name| Some(format!("{name} is excluded by the {}", chain::excludes(&authority.all, name)?)))

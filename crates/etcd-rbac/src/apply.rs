@@ -4,6 +4,7 @@ use crate::model::{Credential, Desired, LoginMethod, ROOT, Step};
 use crate::observe::{check, roles_of};
 use crate::range::{Access, Range};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_client::{Client, Permission, PermissionType, RoleRevokePermissionOptions, UserAddOptions};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
@@ -86,7 +87,7 @@ pub(crate) async fn guard(
     if steps.iter().any(sets_password)
         && let Some(Mixed { failure, .. }) = series::mixed(session, client).await?
     {
-        return Err(Failure::new(failure.kind, format!("{}; no user or role was changed", failure.msg)));
+        return Err(Failure { msg: format!("{failure}; no user or role was changed"), ..failure });
     }
     Ok(())
 }
@@ -221,9 +222,7 @@ async fn verify_login(client: &mut MemberClient, desired: &Desired, name: &str) 
 }
 
 fn login_failed(client: &MemberClient, name: &str) -> Failure {
-    let msg = format!(
-        "{name} cannot log in on {} with the password that was just set; another run may have changed it: run it again",
-        client.endpoint()
-    );
-    Failure::new(ErrorKind::Conflict, msg)
+    refused!(VerificationFailed;
+        "{name} cannot log in on {} with the password that was just set; another run may have changed it: run it \
+         again", client.endpoint())
 }

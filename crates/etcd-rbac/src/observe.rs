@@ -4,7 +4,7 @@ use crate::model::{Credential, Current, Desired, LoginMethod, ROOT, User, new_ro
 use crate::params::Params;
 use crate::range::{Access, Range};
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, Setting};
 use etcd_client::{Permission, PermissionType};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
@@ -39,7 +39,7 @@ pub(crate) async fn find(session: &Session) -> Result<MemberClient, Failure> {
 
 async fn first_that_serves(session: &Session) -> Result<MemberClient, Failure> {
     let mut causes = Vec::new();
-    let mut kind = None;
+
     for endpoint in session.endpoints() {
         let attempt = async {
             let client = session.connect(endpoint).await?;
@@ -53,17 +53,14 @@ async fn first_that_serves(session: &Session) -> Result<MemberClient, Failure> {
         };
         match attempt.await {
             Ok(client) => return Ok(client),
-            Err(failure) => {
-                // A missing leader is a better explanation than another member that is down.
-                kind = kind.filter(|kind| *kind == ErrorKind::NoLeader).or(Some(failure.kind));
-                causes.push(failure.msg);
-            }
+            Err(failure) => causes.push(failure),
         }
     }
-    let kind = kind.unwrap_or(ErrorKind::Unreachable);
-    let next = if kind == ErrorKind::NoLeader { "; start the cluster's other members first" } else { "" };
-    let causes = causes.join("; ");
-    Err(Failure::new(kind, format!("cannot read the state of authentication: {causes}{next}; nothing was changed")))
+    // A missing leader is a better explanation than another member that is down.
+    let failure = Failure::joined(causes, |kind| kind == ErrorKind::NoLeader);
+    let next = if failure.kind == ErrorKind::NoLeader { "; start the cluster's other members first" } else { "" };
+    let msg = format!("cannot read the state of authentication: {failure}{next}; nothing was changed");
+    Err(Failure { msg, ..failure })
 }
 
 /// Logs in as root or as `login_user`, if authentication is enabled. Returns none if it is disabled.
@@ -167,21 +164,22 @@ async fn log_in(client: &mut MemberClient, params: &Params) -> Result<Credential
 
 fn refusal(endpoint: &str, params: &Params) -> String {
     let start = format!("authentication is enabled on {endpoint}, and");
+    let (password, previous) = (Setting::RootPassword, Setting::PreviousPassword);
     match (params.admin(), params.root_password()) {
         (Some(user), _) => format!(
             "{start} {user} cannot log in with login_password; nothing was changed; correct login_password, or log in \
              as root with root_password"
         ),
-        (None, None) => format!("{start} no password is set; nothing was changed; set etcd_root_password"),
+        (None, None) => format!("{start} no password is set; nothing was changed; set {password}"),
         (None, Some(_)) => {
             let tried = match params.previous_passwords().len() {
-                0 => "etcd_root_password".to_owned(),
-                1 => "etcd_root_password or etcd_root_password_previous".to_owned(),
-                count => format!("etcd_root_password or any of the {count} previous passwords"),
+                0 => password.to_string(),
+                1 => format!("{password} or {previous}"),
+                count => format!("{password} or any of the {count} previous passwords"),
             };
             format!(
-                "{start} root cannot log in with {tried}; nothing was changed; correct etcd_root_password, or set \
-                 etcd_root_password_previous to the current password to have it changed; if that is lost: {}",
+                "{start} root cannot log in with {tried}; nothing was changed; correct {password}, or set \
+                 {previous} to the current password to have it changed; if that is lost: {}",
                 Playbook::Recover.run().force(Force::RootPassword)
             )
         }

@@ -3,7 +3,8 @@
 use crate::model::{Desired, LoginMethod, ROOT, Step};
 use crate::params::Params;
 use crate::{apply, consumers, observe};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::Session;
 use etcd_cluster::series::{self, Mixed};
@@ -46,8 +47,11 @@ pub(crate) async fn repair(
     applied.map_err(|failure| crate::partly_applied(failure, &actions))?;
     for (name, password) in damaged {
         if is_damaged(&voters, name, password).await? {
-            let msg = format!("the password of {name} was set, and still differs between the members");
-            return Err(crate::partly_applied(Failure::new(ErrorKind::Conflict, msg), &actions));
+            return Err(crate::partly_applied(
+                refused!(VerificationFailed;
+                "the password of {name} was set, and still differs between the members"),
+                &actions,
+            ));
         }
     }
     Ok(actions)

@@ -56,7 +56,12 @@ impl Installation {
 
     /// How the user runs playbooks, for the commands in messages.
     pub(crate) fn invocation(&self, request: &Request) -> Invocation {
-        Invocation { installed: !self.is_here(), inventories: request.inventories.clone(), scripts: None }
+        Invocation {
+            installed: !self.is_here(),
+            inventories: request.inventories.clone(),
+            scripts: None,
+            options: Vec::new(),
+        }
     }
 
     /// The call that shows the inventory as JSON.

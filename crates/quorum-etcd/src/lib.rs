@@ -1,7 +1,5 @@
 //! The modules of the collection.
 
-/// Adapts advice to the caller.
-pub mod advice;
 /// The deprecated options of `etcd_inventory`.
 mod deprecated;
 

@@ -1,7 +1,7 @@
 //! The multi-call executable: dispatches on the name of the module, script or program. After the last module of a removal, it deletes itself.
 
 use etcd_advice::Invocation;
-use quorum_etcd::{MODULES, advice};
+use quorum_etcd::MODULES;
 use std::ffi::OsStr;
 use std::path::Path;
 use std::process::ExitCode;
@@ -29,7 +29,9 @@ fn main() -> ExitCode {
         }
         Some(name) if etcd_scripts::SCRIPTS.contains(&name) => etcd_scripts::main(name, words),
         _ => {
-            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, advice::HOOKS);
+            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, |module, given| {
+                Invocation::of_task(module, given).set();
+            });
             if std::env::var_os("QUORUM_ETCD_UNINSTALL").is_some() {
                 uninstall();
             }

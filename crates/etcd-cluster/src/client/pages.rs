@@ -2,6 +2,7 @@
 
 use super::MemberClient;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_config::version::Version;
 use http_body_util::BodyExt;
 use prost::bytes::Bytes;
@@ -55,7 +56,7 @@ impl MemberClient {
             return Ok(());
         }
         let reason = health["reason"].as_str().filter(|reason| !reason.is_empty()).unwrap_or("no reason given");
-        Err(Failure::new(ErrorKind::Conflict, format!("{} is not healthy: {reason}", self.endpoint)))
+        Err(refused!(MemberNotReady; "{} is not healthy: {reason}", self.endpoint))
     }
 
     /// The effective database quota in bytes; 0 if there is none. It comes from the metrics, because the status

@@ -2,9 +2,10 @@
 
 use super::{Peer, Roster, Standing};
 use crate::{guard, hex};
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::{Command, Playbook};
+use ansible_protocol::Failure;
+use etcd_advice::{Command, Playbook, refused};
 use etcd_config::version::Version;
+use etcd_facts::Force;
 
 impl Roster {
     /// Checks whether a member can be added.
@@ -20,20 +21,14 @@ impl Roster {
         if let (true, Some(other)) = (learner, self.peers.iter().find(|peer| !peer.voter)) {
             let state =
                 if other.standing == Standing::Unstarted { "has not started yet" } else { "is still a learner" };
-            return Err(Failure::new(
-                ErrorKind::Conflict,
-                format!(
-                    "a learner cannot be added, because {} {state}, and etcd allows one learner at a time: wait until it is \
-                     promoted, or remove it: {}",
-                    other.label,
-                    Command::remove_member(other.address())
-                ),
-            ));
+            return Err(refused!(SeveralLearners, remove = Command::remove_member(other.address());
+                "a learner cannot be added, because {} {state}, and etcd allows one learner at a time: wait until it \
+                 is promoted, or remove it: {remove}", other.label));
         }
         if !learner && voters == 1 {
-            let msg = "a voter is not added to a cluster of one member, because the cluster would have no quorum until the new one has \
-                       started: add it as a learner, and promote it later";
-            return Err(Failure::new(ErrorKind::QuorumRisk, msg));
+            return Err(refused!(QuorumLoss;
+                "a voter is not added to a cluster of one member, because the cluster would have no quorum until the \
+                 new one has started: add it as a learner, and promote it later"));
         }
         let serving = self.serving().count();
         let wants_all = !self.counts_a_quorum_of_peers();
@@ -59,11 +54,11 @@ impl Roster {
         let peer = self.known(id)?;
         let what = format!("member {} cannot be promoted", peer.label);
         if peer.voter {
-            return Err(Failure::new(ErrorKind::Conflict, format!("{what}: it is a voter already")));
+            return Err(refused!(MemberMismatch; "{what}: it is a voter already"));
         }
         if peer.standing == Standing::Unstarted {
-            let msg = format!("{what}: it has never started; start etcd there, then run the same command again");
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+            return Err(refused!(MemberNotReady;
+                "{what}: it has never started; start etcd there, then run the same command again"));
         }
         self.decides(&what)?;
         let voters = self.voters().count() + 1;
@@ -89,11 +84,9 @@ impl Roster {
             return Ok(());
         }
         let version = self.version.map_or_else(|| "of unknown version".to_owned(), |version| version.to_string());
-        let msg = format!(
-            "{what}, because it is a learner, and etcd {version} might promote it (fixed in 3.5.31, 3.6.12 and 3.7): promote it first, or \
-             remove it and let it join again"
-        );
-        Err(Failure::new(ErrorKind::VersionGate, msg))
+        Err(refused!(LearnerUrls;
+            "{what}, because it is a learner, and etcd {version} might promote it (fixed in 3.5.31, 3.6.12 and 3.7): \
+             promote it first, or remove it and let it join again"))
     }
 
     /// Checks whether this member can be removed, and all remaining voters serve.
@@ -117,12 +110,9 @@ impl Roster {
         let peer = self.known(id)?;
         let what = format!("cannot remove member {}", peer.label);
         if peer.voter && self.voters().count() == 1 {
-            let msg = format!(
-                "{what}: it is the only voter, and its removal would delete the cluster with its data; to remove the whole \
-                 cluster: {}",
-                Playbook::Remove
-            );
-            return Err(Failure::new(ErrorKind::QuorumRisk, msg));
+            return Err(refused!(LastMember, remove = Playbook::Remove;
+                "{what}: it is the only voter, and its removal would delete the cluster with its data; to remove the \
+                 whole cluster: {remove}"));
         }
         self.decides(&what)?;
         if !peer.voter {
@@ -144,16 +134,10 @@ impl Roster {
         let down: Vec<&Peer> = self.voters().filter(|peer| !peer.serves() && !going.contains(&peer.id)).collect();
         let Some(first) = down.first() else { return Ok(()) };
         let troubles: Vec<String> = down.iter().map(|peer| peer.trouble()).collect();
-        let msg = format!(
-            "cannot remove member {}: {}, and the cluster could not lose another member during the removal: {}, or remove that one \
-             first: {}; to remove {} anyway: -e etcd_force=remove",
-            target.label,
-            troubles.join("; "),
-            way_back(first),
-            Command::remove_member(first.address()),
-            target.label,
-        );
-        Err(Failure::new(ErrorKind::QuorumRisk, msg))
+        Err(refused!(VoterDown, remove = Command::remove_member(first.address()), force = Force::Remove;
+            "cannot remove member {}: {}, and the cluster could not lose another member during the removal: {}, or \
+             remove that one first: {remove}; to remove {} anyway: {force}",
+            target.label, troubles.join("; "), way_back(first), target.label))
     }
 
     /// Checks whether the cluster has a quorum and a leader.
@@ -178,14 +162,13 @@ impl Roster {
             [..] => "bring them back first, then run the same command again".to_owned(),
         };
         let troubles = troubles.iter().fold(String::new(), |text, trouble| format!("{text}; {trouble}"));
-        Failure::new(ErrorKind::QuorumRisk, format!("{why}{troubles}; {way}"))
+        refused!(QuorumLoss; "{why}{troubles}; {way}")
     }
 
     fn known(&self, id: u64) -> Result<&Peer, Failure> {
         self.peer(id).ok_or_else(|| {
             let labels: Vec<&str> = self.peers.iter().map(|peer| peer.label.as_str()).collect();
-            let msg = format!("there is no member {}; the members are {}", hex(id), labels.join(", "));
-            Failure::new(ErrorKind::Conflict, msg)
+            refused!(NoSuchMember; "there is no member {}; the members are {}", hex(id), labels.join(", "))
         })
     }
 

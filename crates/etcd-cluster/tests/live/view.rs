@@ -45,7 +45,7 @@ fn one_member_is_down_even_the_first_one() {
     assert_eq!(plain(reason), "https://HOST does not answer: Connection refused (os error 111)");
     assert!(view.members[1..].iter().all(|member| member.health.is_healthy()), "{view:?}");
     let refusal = guard::may_restart(&view, view.members[1].id).unwrap_err();
-    assert_eq!(refusal.kind, ErrorKind::QuorumRisk);
+    assert_eq!(refusal.code.kind(), ErrorKind::QuorumRisk);
     assert!(guard::may_restart(&view, view.members[0].id).is_ok());
 }
 

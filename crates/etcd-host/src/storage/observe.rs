@@ -3,7 +3,8 @@
 use crate::datadir::{self, DataDir};
 use crate::files::parent;
 use crate::mounts::is_mount_point;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use std::collections::BTreeSet;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -86,11 +87,8 @@ impl Place {
             found => found.map_err(failed)?,
         };
         let refused = |what: &str| {
-            let msg = format!(
-                "{option} {} {what}: nothing was changed; use the path of the directory itself",
-                given.display()
-            );
-            Err(Failure::new(ErrorKind::Conflict, msg))
+            Err(refused!(UnusablePath;
+                "{option} {} {what}: nothing was changed; use the path of the directory itself", given.display()))
         };
         // The link's owner could point it at any directory.
         if found.is_symlink() && found.uid() != 0 && found.uid() != nix::unistd::geteuid().as_raw() {
@@ -127,8 +125,7 @@ fn names(directory: &Path) -> io::Result<BTreeSet<String>> {
 fn refuse_ways_out(directory: &Path) -> Result<(), Failure> {
     let failed = |error: io::Error| Failure::io(format_args!("inspect {}", directory.display()), error);
     let refused = |what: &str| {
-        let msg = format!("{} {what}: nothing was changed; correct that first", directory.display());
-        Err(Failure::new(ErrorKind::Conflict, msg))
+        Err(refused!(UnusablePath; "{} {what}: nothing was changed; correct that first", directory.display()))
     };
     if directory.is_symlink() {
         return refused("is a symbolic link");

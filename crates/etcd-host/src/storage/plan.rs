@@ -2,8 +2,8 @@
 
 use super::observe::{Place, Seen};
 use crate::datadir::{DataDir, Identity};
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use ansible_protocol::Failure;
+use etcd_advice::{Playbook, refused};
 use etcd_cluster::hex;
 use serde::Deserialize;
 use std::collections::BTreeSet;
@@ -113,29 +113,23 @@ pub fn plan(asked: &Asked, seen: &Seen, now: &str) -> Result<Plan, Failure> {
 /// Checks the owner of the data.
 fn proved(asked: &Asked, seen: &Seen) -> Result<Option<Identity>, Failure> {
     let data_dir = seen.data.path.display();
-    let refused = |what: String| Err(Failure::new(ErrorKind::Conflict, what));
     let identity = match &seen.identity {
         DataDir::Member(identity) => *identity,
         DataDir::Absent => return Ok(None),
         DataDir::Unreadable { .. } if asked.force => return Ok(None),
         DataDir::Unreadable { reason } => {
-            return refused(format!(
-                "{data_dir} was not changed, because the owner of its data is unknown: {reason}; if its log is in another directory, \
-                 set wal-dir in etcd_config_extra; to remove everything else: {}",
-                Playbook::Remove.run().set("etcd_rm_data", false)
-            ));
+            return Err(refused!(UnreadableData, remove = Playbook::Remove.run().set("etcd_rm_data", false);
+                "{data_dir} was not changed, because the owner of its data is unknown: {reason}; if its log is in \
+                 another directory, set wal-dir in etcd_config_extra; to remove everything else: {remove}"));
         }
     };
     for (what, wanted, found) in
         [("member", asked.member_id, identity.member_id), ("cluster", asked.cluster_id, identity.cluster_id)]
     {
         if let Some(wanted) = wanted.filter(|wanted| *wanted != found) {
-            return refused(format!(
-                "{data_dir} was not changed: it holds data of {what} {}, not of {what} {}; to delete it anyway, \
-                 pass the ID of its owner",
-                hex(found),
-                hex(wanted)
-            ));
+            return Err(refused!(ForeignData;
+                "{data_dir} was not changed: it holds data of {what} {}, not of {what} {}; to delete it anyway, pass \
+                 the ID of its owner", hex(found), hex(wanted)));
         }
     }
     Ok(Some(identity))

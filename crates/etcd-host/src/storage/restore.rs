@@ -3,7 +3,8 @@
 use super::observe::{Place, Seen};
 use super::plan::{Asked, MEMBER, Plan, State, Step, plan, with_suffix};
 use crate::datadir::DataDir;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_cluster::hex;
 use std::path::PathBuf;
 
@@ -44,7 +45,7 @@ pub fn restore(former: &Former, seen: &Seen, now: &str) -> Result<Plan, Failure>
     let whole = sibling(data, &suffix);
     let inside = format!("{MEMBER}.{suffix}");
     let data_dir = data.path.display();
-    let conflict = |what: String| Err(Failure::new(ErrorKind::Conflict, format!("{data_dir} was not changed: {what}")));
+    let conflict = |what: String| Err(refused!(RollbackImpossible; "{data_dir} was not changed: {what}"));
     let kept = whole.is_some() || data.names.contains(&inside);
     match (kept, former.is_there(seen) && data.names.contains(MEMBER)) {
         (false, true) => return Ok(Plan::default()),
@@ -113,12 +114,9 @@ fn come_back(planned: &mut Plan, place: &Place, from: PathBuf) -> Result<(), Fai
         _ => false,
     });
     if place.exists && !frees {
-        let msg = format!(
+        return Err(refused!(UnusablePath;
             "{} is not empty and cannot be moved, so {} cannot replace it: move it away first; nothing was changed",
-            place.path.display(),
-            from.display()
-        );
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+            place.path.display(), from.display()));
     }
     planned.steps.push(Step::Move { from, to: place.path.clone() });
     Ok(())

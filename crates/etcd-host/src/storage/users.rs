@@ -4,7 +4,8 @@ use super::observe::Seen;
 use super::processes::processes_with;
 use super::work::refuse_restore_at_work;
 use crate::files::{is_missing, open_unfollowed};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use nix::errno::Errno;
 use nix::fcntl::{Flock, FlockArg};
 use std::collections::BTreeSet;
@@ -33,8 +34,8 @@ impl Guard {
         let files = BTreeSet::from_iter([Some(member.clone()), wal].into_iter().flatten().flat_map(files));
         let users = processes_with(&files);
         let refused = |who: &str| {
-            let msg = format!("{data_dir} was not changed: {who}; stop that first, then run the same command again");
-            Err(Failure::new(ErrorKind::Conflict, msg))
+            Err(refused!(StillRunning;
+                "{data_dir} was not changed: {who}; stop that first, then run the same command again"))
         };
         if !users.is_empty() {
             return refused(&format!("it is in use by {}", users.join(", ")));

@@ -4,7 +4,8 @@
 use super::observe::{Place, Seen};
 use super::processes::processes_with;
 use crate::files::parent;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use std::collections::BTreeSet;
 use std::fs::{File, TryLockError};
 use std::os::unix::fs::MetadataExt;
@@ -49,11 +50,8 @@ pub fn refuse_restore_at_work(seen: &Seen) -> Result<(), Failure> {
     let Some((metadata, path)) = at_work.next() else { return Ok(()) };
     let who = processes_with(&BTreeSet::from_iter([(metadata.dev(), metadata.ino())]));
     let who = if who.is_empty() { "a process that is not visible from here".to_owned() } else { who.join(", ") };
-    let msg = format!(
-        "{} was not changed: a restore into it is still running in {}, perhaps of an interrupted run: {who}; wait until that \
-         has ended, or stop it, then run the same command again",
-        seen.data.path.display(),
-        path.display()
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+    Err(refused!(RestoreRunning;
+        "{} was not changed: a restore into it is still running in {}, perhaps of an interrupted run: {who}; wait \
+         until that has ended, or stop it, then run the same command again",
+        seen.data.path.display(), path.display()))
 }

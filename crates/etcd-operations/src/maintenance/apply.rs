@@ -4,7 +4,7 @@ use crate::maintenance::plan::{self, Alarm, Wanted};
 use crate::maintenance::room::Disks;
 use crate::maintenance::{compaction, find_leader};
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions};
 use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
@@ -140,8 +140,8 @@ impl<'a> Work<'a> {
         }
         let member = self.view.members.iter().find(|member| hex(member.id) == self.wanted.leader);
         let Some(member) = member.filter(|member| !member.is_learner && member.health.is_healthy()) else {
-            let msg = format!("{} cannot lead, because it is no voting member that serves", self.wanted.leader);
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+            return Err(refused!(LeaderUnavailable;
+                "{} cannot lead, because it is no voting member that serves", self.wanted.leader));
         };
         Ok(Some(member.id).filter(|id| self.view.leader != Some(*id)))
     }
@@ -297,8 +297,8 @@ impl<'a> Work<'a> {
         if self.wanted.disarm.is_empty() || self.raised().await?.is_empty() {
             return Ok(());
         }
-        let msg = format!("the alarm was raised again at once: check the members with {}", Playbook::Recover);
-        Err(Failure::new(ErrorKind::Conflict, msg))
+        Err(refused!(VerificationFailed, recover = Playbook::Recover;
+            "the alarm was raised again at once: check the members with {recover}"))
     }
 
     async fn quotas(&self) -> Quotas {

@@ -3,7 +3,8 @@
 //! A transaction can delete a key and put it again. A compaction at exactly that revision drops the new value, but leaves it in the
 //! index: the next read ends etcd, which then restarts without the key (etcd#22376). All other revisions are safe, also later ones.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_client::{Client, Error, Event, EventType, GetOptions, WatchOptions};
 use etcd_cluster::client::MemberClient;
 use std::collections::BTreeSet;
@@ -78,11 +79,9 @@ async fn hazards(client: &MemberClient, mut oldest: i64, newest: i64) -> Result<
             Watched::Read(hazards) => return Ok((oldest, hazards)),
             Watched::Compacted(revision) => oldest = revision + 1,
             Watched::Ended(reason) => {
-                let msg = format!(
-                    "cannot compact, because {} does not show its newest changes, at which a compaction may lose keys: {reason}",
-                    client.endpoint()
-                );
-                return Err(Failure::new(ErrorKind::Conflict, msg));
+                return Err(refused!(EtcdRejected;
+                    "cannot compact, because {} does not show its newest changes, at which a compaction may lose \
+                     keys: {reason}", client.endpoint()));
             }
         }
     }

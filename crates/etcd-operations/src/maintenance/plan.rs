@@ -1,7 +1,7 @@
 //! Decides what is allowed, and in which order. Pure.
 
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use ansible_protocol::Failure;
+use etcd_advice::{Playbook, refused};
 use etcd_client::AlarmType;
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, MemberView};
@@ -90,17 +90,19 @@ pub(crate) fn larger(view: &ClusterView, is_selected: impl Fn(&MemberView) -> bo
 pub(crate) fn may_begin(view: &ClusterView, backup: Option<&str>) -> Result<(), Failure> {
     let statuses = view.members.iter().filter_map(|member| member.status.as_ref());
     let versions: BTreeSet<&str> = statuses.map(|status| status.version.as_str()).collect();
-    let reason = if let Some(alarm) = view.alarms().first() {
-        format!("it has the alarm {}: {recover} repairs it", alarm.kind, recover = Playbook::Recover)
-    } else if versions.len() > 1 {
+    let what = "cannot defragment the cluster";
+    if let Some(alarm) = view.alarms().first() {
+        return Err(refused!(Alarm, recover = Playbook::Recover;
+            "{what}, because it has the alarm {}: {recover} repairs it", alarm.kind));
+    }
+    if versions.len() > 1 {
         let versions = Vec::from_iter(versions).join(" and ");
-        format!("its members have etcd {versions}: finish the upgrade first with {}", Playbook::Upgrade)
-    } else if let Some(member) = backup {
-        format!("{member} takes a backup, which would be interrupted: run it again when that has ended")
-    } else {
-        return Ok(());
-    };
-    Err(Failure::new(ErrorKind::Conflict, format!("cannot defragment the cluster, because {reason}")))
+        return Err(refused!(UpgradeUnfinished, upgrade = Playbook::Upgrade;
+            "{what}, because its members have etcd {versions}: finish the upgrade first with {upgrade}"));
+    }
+    let Some(member) = backup else { return Ok(()) };
+    Err(refused!(OtherRun;
+        "{what}, because {member} takes a backup, which would be interrupted: run it again when that has ended"))
 }
 
 /// Checks that all members serve, so that this one can be defragmented.
@@ -115,11 +117,9 @@ pub(crate) fn may_pause(view: &ClusterView, id: u64) -> Result<(), Failure> {
         return Ok(());
     }
     let who = view.label(id);
-    let msg = format!(
-        "cannot defragment {who}, because it does not answer requests meanwhile, and all others must serve: {}; bring all members back first, then run it again",
-        down.join("; ")
-    );
-    Err(Failure::new(ErrorKind::QuorumRisk, msg))
+    Err(refused!(DefragUnsafe;
+        "cannot defragment {who}, because it does not answer requests meanwhile, and all others must serve: {}; \
+         bring all members back first, then run it again", down.join("; ")))
 }
 
 /// Checks that all databases are smaller than their quotas. Otherwise the next write would raise the alarm again.
@@ -139,13 +139,9 @@ pub(crate) fn has_room(view: &ClusterView, quotas: &Quotas) -> Result<(), Failur
     if full.is_empty() {
         return Ok(());
     }
-    let msg = format!(
+    Err(refused!(QuotaExceeded, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
         "cannot disarm NOSPACE, because databases are larger than the quota that the members run with: {}; raise \
-         etcd_quota_backend_bytes and apply it with {apply}, or delete keys, then run it again",
-        full.join("; "),
-        apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch")
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+         etcd_quota_backend_bytes and apply it with {apply}, or delete keys, then run it again", full.join("; ")))
 }
 
 /// A warning if a database has used more than 80 % of its quota.
@@ -163,6 +159,7 @@ pub(crate) fn nearly_full(view: &ClusterView, quotas: &Quotas) -> Option<String>
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ansible_protocol::ErrorKind;
     use etcd_cluster::view::Health;
     use etcd_cluster::view::Status;
     use proptest::prelude::*;

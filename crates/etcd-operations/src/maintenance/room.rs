@@ -2,6 +2,7 @@
 
 use crate::maintenance::plan::Wanted;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_facts::{Settings, Space};
@@ -31,11 +32,9 @@ impl<'a> Disks<'a> {
             }
         });
         if wanted.only_local && local.as_ref().is_none_or(|(id, _)| view.member(*id).is_none()) {
-            let msg = format!(
-                "{} names no data directory of a member of this cluster: correct config_file, or run it on the host of a member",
-                wanted.config_file.display()
-            );
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+            return Err(refused!(MemberNotSetUp;
+                "{} names no data directory of a member of this cluster: correct config_file, or run it on the host \
+                 of a member", wanted.config_file.display()));
         }
         let only_voter = view.voters().map(|member| member.id).next().filter(|_| view.voters().count() == 1);
         Ok(Self { wanted, local, only_voter })

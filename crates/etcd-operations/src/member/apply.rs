@@ -4,8 +4,9 @@
 use crate::member::calls::{self, Answer};
 use crate::member::params::Desired;
 use crate::member::plan::{self, Step};
-use crate::member::refusal::Refusal;
+use crate::member::rejection::Rejection;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Setting;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
@@ -41,7 +42,7 @@ enum Trouble {
     /// It depends on other tasks, or on time.
     Awaited,
     /// etcd refused it, maybe only for now.
-    Refused(Refusal, String),
+    Refused(Rejection, String),
     /// The answer was lost, so it may have succeeded.
     Lost(Failure),
 }
@@ -86,12 +87,12 @@ impl<'a> Work<'a> {
                     last = None;
                 }
                 Err(trouble) => {
-                    if let (Trouble::Refused(refusal, endpoint), Some((before, Trouble::Refused(again, _)))) =
+                    if let (Trouble::Refused(rejection, endpoint), Some((before, Trouble::Refused(again, _)))) =
                         (&trouble, &last)
-                        && (step, refusal) == (*before, again)
-                        && !is_temporary(step, *refusal)
+                        && (step, rejection) == (*before, again)
+                        && !is_temporary(step, *rejection)
                     {
-                        return Err(refusal.explain(&what(&led.view, step, self.desired), endpoint));
+                        return Err(rejection.explain(&what(&led.view, step, self.desired), endpoint));
                     }
                     if Instant::now() >= self.patience {
                         return Err(Box::pin(self.give_up(&led.view, step, trouble)).await);
@@ -135,10 +136,10 @@ impl<'a> Work<'a> {
         };
         match answer {
             Ok(Ok(())) => Ok(Ok(())),
-            Ok(Err(refusal)) => Ok(Err(Trouble::Refused(refusal, client.endpoint().to_owned()))),
+            Ok(Err(rejection)) => Ok(Err(Trouble::Refused(rejection, client.endpoint().to_owned()))),
             // The leader has changed without our request.
-            Err(failure) if Refusal::of(&failure.msg) == Some(Refusal::NotLeader) => {
-                Ok(Err(Trouble::Refused(Refusal::NotLeader, client.endpoint().to_owned())))
+            Err(failure) if Rejection::of(&failure.msg) == Some(Rejection::NotLeader) => {
+                Ok(Err(Trouble::Refused(Rejection::NotLeader, client.endpoint().to_owned())))
             }
             Err(failure) if failure.is_passing() => Ok(Err(Trouble::Lost(failure))),
             Err(failure) => Err(failure),
@@ -171,9 +172,9 @@ impl<'a> Work<'a> {
                 );
                 Failure::new(ErrorKind::Timeout, msg)
             }
-            (Step::Promote(id), Trouble::Refused(Refusal::NotInSync, _)) => behind(view, id, seconds),
-            (_, Trouble::Refused(refusal, endpoint)) => {
-                refusal.explain(&what(view, step, self.desired), &endpoint).context(format!("after {seconds} s"))
+            (Step::Promote(id), Trouble::Refused(Rejection::NotInSync, _)) => behind(view, id, seconds),
+            (_, Trouble::Refused(rejection, endpoint)) => {
+                rejection.explain(&what(view, step, self.desired), &endpoint).context(format!("after {seconds} s"))
             }
             (_, Trouble::Lost(failure)) => failure,
             (Step::AwaitServing(id), Trouble::Awaited) => not_serving(view, id, seconds),
@@ -193,7 +194,7 @@ impl<'a> Work<'a> {
                 return Ok(false);
             }
             let what = what(&led.view, Step::Remove(id), self.desired);
-            calls::remove(client, &what, id).await?.map_err(|refusal| refusal.explain(&what, client.endpoint()))?;
+            calls::remove(client, &what, id).await?.map_err(|rejection| rejection.explain(&what, client.endpoint()))?;
             Ok(true)
         };
         let rest = match out.await {
@@ -209,14 +210,16 @@ impl<'a> Work<'a> {
     }
 }
 
-/// Whether a retry may succeed after a refusal.
-fn is_temporary(step: Step, refusal: Refusal) -> bool {
-    match refusal {
+/// Whether a retry may succeed after a rejection.
+fn is_temporary(step: Step, rejection: Rejection) -> bool {
+    match rejection {
         // etcd counts peers as connected only after a while, and learners catch up.
-        Refusal::Unhealthy | Refusal::NotInSync | Refusal::NotLeader => true,
+        Rejection::Unhealthy | Rejection::NotInSync | Rejection::NotLeader => true,
         // An ID is a hash of the peer URLs and the current second, and a removed one cannot be used again.
-        Refusal::NotFound | Refusal::IdExists => step == Step::Announce,
-        Refusal::TooManyLearners | Refusal::NotLearner | Refusal::NotEnoughStarted | Refusal::PeerUrlExists => false,
+        Rejection::NotFound | Rejection::IdExists => step == Step::Announce,
+        Rejection::TooManyLearners | Rejection::NotLearner | Rejection::NotEnoughStarted | Rejection::PeerUrlExists => {
+            false
+        }
     }
 }
 
@@ -254,10 +257,11 @@ pub(crate) fn behind(view: &ClusterView, id: u64, seconds: u64) -> Failure {
     let shown = |index: Option<u64>| index.map_or_else(|| "unknown".to_owned(), |index| index.to_string());
     let msg = format!(
         "learner {} is not in sync with its leader after {seconds} s: it has log entry {} of {}; it stays a learner and \
-         keeps catching up; run it again, with a higher etcd_timeout",
+         keeps catching up; run it again, with a higher {timeout}",
         view.label(id),
         shown(index(id)),
         shown(view.leader.and_then(index)),
+        timeout = Setting::Timeout
     );
     Failure::new(ErrorKind::Timeout, msg)
 }

@@ -1,12 +1,12 @@
 //! The calls that change the member list. Refusals of etcd are distinguished from failures.
 
-use crate::member::refusal::Refusal;
+use crate::member::rejection::Rejection;
 use ansible_protocol::Failure;
 use etcd_client::{Client, Error, MemberAddOptions};
 use etcd_cluster::client::MemberClient;
 
-/// Success, or a refusal of etcd.
-pub type Answer = Result<Result<(), Refusal>, Failure>;
+/// Success, or a rejection of etcd.
+pub type Answer = Result<Result<(), Rejection>, Failure>;
 
 pub async fn add(client: &MemberClient, what: &str, urls: &[String], is_learner: bool) -> Answer {
     let voter = MemberAddOptions::new();
@@ -31,8 +31,8 @@ where
     A: Future<Output = Result<T, Error>>,
 {
     let Err(status) = Box::pin(client.ask(what, call)).await? else { return Ok(Ok(())) };
-    match Refusal::of(status.message()) {
-        Some(refusal) => Ok(Err(refusal)),
+    match Rejection::of(status.message()) {
+        Some(rejection) => Ok(Err(rejection)),
         None => Err(client.refused(what, &status)),
     }
 }

@@ -1,8 +1,8 @@
 //! The steps from the current state to the desired one.
 
 use crate::member::params::{Desired, State};
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::{Command, Playbook};
+use ansible_protocol::Failure;
+use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::membership::{Roster, address};
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{guard, hex};
@@ -48,17 +48,13 @@ impl Step {
 ///
 /// Kind `conflict` if several members match, or if name, peer URLs and ID belong to different members.
 pub(crate) fn target<'a>(view: &'a ClusterView, desired: &Desired) -> Result<Option<&'a MemberView>, Failure> {
-    let conflict = |msg: String| Err(Failure::new(ErrorKind::Conflict, msg));
     let named = |member: &MemberView| !member.name.is_empty() && Some(&member.name) == desired.name.as_ref();
     let shares = |member: &MemberView| address::share_url(&member.peer_urls, &desired.peer_urls);
     if let Some(id) = desired.id {
         let Some(member) = view.member(id) else { return Ok(None) };
         if let Some(name) = desired.name.as_ref().filter(|name| !member.name.is_empty() && **name != member.name) {
-            return conflict(format!(
-                "ID {} belongs to {}, not to {name}: correct id or name",
-                hex(id),
-                member.label()
-            ));
+            return Err(refused!(MemberMismatch;
+                "ID {} belongs to {}, not to {name}: correct id or name", hex(id), member.label()));
         }
         return Ok(Some(member));
     }
@@ -69,39 +65,26 @@ pub(crate) fn target<'a>(view: &'a ClusterView, desired: &Desired) -> Result<Opt
         }
         let labels: Vec<String> =
             found.iter().map(|member| format!("{} at {}", member.label(), member.peer_urls.join(","))).collect();
-        let msg = format!(
+        return Err(refused!(MemberMismatch;
             "{} matches several members, {}: set id, or remove the wrong ones",
-            desired.label(),
-            labels.join(" and ")
-        );
-        return conflict(msg);
+            desired.label(), labels.join(" and ")));
     };
     if let Some(name) = desired.name.as_ref().filter(|_| !named(member) && !member.name.is_empty()) {
         let peer = etcd_cluster::membership::Peer::from(*member);
-        return conflict(format!(
-            "the peer URL {} belongs to {}, not to {name}: correct name or peer_urls, or remove that member first: {}",
-            member.peer_urls.join(","),
-            member.label(),
-            Command::remove_member(peer.address())
-        ));
+        return Err(refused!(MemberMismatch, remove = Command::remove_member(peer.address());
+            "the peer URL {} belongs to {}, not to {name}: correct name or peer_urls, or remove that member first: \
+             {remove}", member.peer_urls.join(","), member.label()));
     }
     let elsewhere = !desired.peer_urls.is_empty() && !shares(member);
     if elsewhere && desired.state == State::Announced && member.health != Health::Unstarted {
-        return conflict(format!(
-            "{} is at {}, not at {}, and has data there, so another host cannot replace it; if it is lost, remove it first: {}",
-            member.label(),
-            member.peer_urls.join(","),
-            desired.peer_urls.join(","),
-            Playbook::Remove.run().set("etcd_rm_members", [hex(member.id)]),
-        ));
+        return Err(refused!(NameTaken, remove = Playbook::Remove.run().set("etcd_rm_members", [hex(member.id)]);
+            "{} is at {}, not at {}, and has data there, so another host cannot replace it; if it is lost, remove it \
+             first: {remove}", member.label(), member.peer_urls.join(","), desired.peer_urls.join(",")));
     }
     if elsewhere && (member.health.is_healthy() || desired.state == State::Absent) {
-        return conflict(format!(
+        return Err(refused!(MemberMismatch;
             "{} is at {}, not at {}: use another name, correct peer_urls, or set id if this is the right member",
-            member.label(),
-            member.peer_urls.join(","),
-            desired.peer_urls.join(",")
-        ));
+            member.label(), member.peer_urls.join(","), desired.peer_urls.join(",")));
     }
     Ok(Some(member))
 }
@@ -127,9 +110,8 @@ pub(crate) fn next(view: &ClusterView, desired: &Desired) -> Result<Step, Failur
         }
         (_, None) => {
             if let Some(id) = desired.id {
-                let msg =
-                    format!("cluster {} has no member {}: etcd assigns new IDs, so omit id", hex(view.id), hex(id));
-                return Err(Failure::new(ErrorKind::Conflict, msg));
+                return Err(refused!(NoSuchMember;
+                    "cluster {} has no member {}: etcd assigns new IDs, so omit id", hex(view.id), hex(id)));
             }
             if desired.peer_urls.is_empty() {
                 let msg = format!("{} is not a member yet: set peer_urls to add it", desired.label());

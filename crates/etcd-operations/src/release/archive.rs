@@ -3,7 +3,8 @@
 use crate::release::elf;
 use crate::release::observe::Executables;
 use crate::release::params::Asked;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::{Code, Refusal, Setting};
 use etcd_config::version::Version;
 use etcd_host::files::sync_dir;
 use etcd_host::programs;
@@ -76,13 +77,14 @@ pub(crate) fn unpack(path: &Path, sha256: Option<&str>, into: &Path) -> Result<R
     let file = open(path, sha256)?;
     let executables = extract(file, into).map_err(|error| explain(&error))?;
     if let Some(missing) = ["etcd", "etcdctl"].into_iter().find(|name| !executables.contains(name)) {
-        let next = "set etcd_archive to a release archive";
+        let next = format!("set {} to a release archive", Setting::Archive);
         return Err(refusal(format!("the archive has no {missing} in its top directory: {next}")));
     }
     let mismatch = executables.iter().find_map(|name| Some((name, elf::mismatch(&into.join(name))?)));
     if let Some((name, (theirs, ours))) = mismatch {
         return Err(refusal(format!(
-            "the archive has {name} for {theirs}, and this host is {ours}: set etcd_archive to the archive for {ours}"
+            "the archive has {name} for {theirs}, and this host is {ours}: set {archive} to the archive for {ours}",
+            archive = Setting::Archive
         )));
     }
     let etcd = into.join("etcd");
@@ -91,8 +93,9 @@ pub(crate) fn unpack(path: &Path, sha256: Option<&str>, into: &Path) -> Result<R
         let cause = ended.map_or_else(|error| error.to_string(), |output| output.status.to_string());
         refusal(format!(
             "the archive's etcd does not report its version ({cause}): allow programs on the file system of {}, or \
-             correct etcd_archive",
-            into.display()
+             correct {archive}",
+            into.display(),
+            archive = Setting::Archive
         ))
     })?;
     Ok(Release { version, executables })
@@ -164,7 +167,7 @@ fn explain(error: &io::Error) -> Failure {
         io::ErrorKind::ReadOnlyFilesystem => "remount that file system read-write, and run again",
         io::ErrorKind::PermissionDenied => "run as root (become: true)",
         _ => {
-            let next = "fetch it again, or set etcd_archive to a release archive (.tar.gz)";
+            let next = format!("fetch it again, or set {} to a release archive (.tar.gz)", Setting::Archive);
             return refusal(format!("the archive is damaged ({error}): {next}"));
         }
     };
@@ -172,7 +175,7 @@ fn explain(error: &io::Error) -> Failure {
 }
 
 fn refusal(cause: String) -> Failure {
-    Failure::new(ErrorKind::Conflict, format!("nothing was installed: {cause}"))
+    Failure::from(Refusal::new(Code::InvalidArchive, "", cause)).context("nothing was installed")
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Why a package manager has failed, from its output, and what to do then.
 
 use ansible_protocol::Failure;
+use etcd_advice::Setting;
 use etcd_host::release;
 
 /// The cause of a failure.
@@ -72,8 +73,9 @@ impl Complaint {
     pub(crate) fn failure(&self, program: &str, packages: &str) -> Failure {
         let unhold = format!("release the packages: apt-mark unhold {packages}");
         let sources = format!(
-            "set etcd_packages to packages that the host's sources have, or install an official release with {}",
-            release::options(release::ARCHITECTURE)
+            "set {packages} to packages that the host's sources have, or install an official release with {}",
+            release::options(release::ARCHITECTURE),
+            packages = Setting::Packages
         );
         let next = match self.cause {
             Cause::Locked => "wait until the other process has ended, and run again",
@@ -83,7 +85,7 @@ impl Complaint {
             Cause::Other => "correct that on the host",
         };
         let line = &self.line;
-        let msg = format!("{program} reports: {line}; {next}, or set etcd_install_method to archive");
+        let msg = format!("{program} reports: {line}; {next}, or set {method}", method = Setting::ArchiveMethod);
         Failure::io(format_args!("install {packages}"), msg)
     }
 }

@@ -1,6 +1,7 @@
 //! What differs between distributions: the names of etcd's packages, and the release that they have.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_config::version::{KNOWN, Version};
 use etcd_host::release;
 
@@ -28,11 +29,10 @@ pub(crate) fn offered(simulation: &str) -> Option<Version> {
 /// Refuses a release that is too old. `subject` is the start of the message.
 pub(crate) fn refuse_old(subject: &str, version: Option<Version>) -> Result<(), Failure> {
     let Some(version) = version.filter(|version| version.series() < KNOWN.oldest) else { return Ok(()) };
-    let ((major, minor), options) = (KNOWN.oldest, release::options(release::ARCHITECTURE));
-    let msg = format!(
-        "{subject} etcd {version}, and members need {major}.{minor} or newer: install an official release with {options}, or better put these variables into the inventory"
-    );
-    Err(Failure::new(ErrorKind::VersionGate, msg))
+    let (major, minor) = KNOWN.oldest;
+    Err(refused!(VersionTooOld as VersionGate, options = release::options(release::ARCHITECTURE);
+        "{subject} etcd {version}, and members need {major}.{minor} or newer: install an official release with \
+         {options}, or better put these variables into the inventory"))
 }
 
 #[cfg(test)]

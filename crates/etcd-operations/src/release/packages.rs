@@ -6,6 +6,7 @@ use crate::release::report::{Installed, outcome};
 use crate::release::steps::Step;
 use crate::release::{distribution, user};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_advice::{Setting, refused};
 use etcd_config::version::Version;
 use etcd_host::release::PROGRAMS;
 use etcd_host::systemd::{self, systemctl};
@@ -31,8 +32,10 @@ const ENVIRONMENT: [(&str, &str); 3] =
 /// Installs those of the packages that are missing.
 pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Result<Outcome, Failure> {
     let manager = Manager::find().ok_or_else(|| {
-        let msg = "this host has none of apt-get, dnf and zypper: set etcd_install_method to archive, and etcd_archive \
-                   to a release archive";
+        let msg = format!(
+            "this host has none of apt-get, dnf and zypper: set {} to a release archive",
+            Setting::MethodAndArchive
+        );
         Failure::new(ErrorKind::Io, msg)
     })?;
     let mut missing = distribution::packages(names, manager.packages(), |name| manager.has(name));
@@ -72,19 +75,21 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
 /// Refuses packages without etcd, with one that is too old, or with another version than the requested one.
 fn check(etcd: Option<&Path>, version: Option<Version>, params: &Params) -> Result<(), Failure> {
     distribution::refuse_old("the packages have", version)?;
-    let next = "set etcd_packages to packages of that version, or set etcd_install_method to archive";
+    let next = format!("set {} to packages of that version, or set {}", Setting::Packages, Setting::ArchiveMethod);
     let problem = match (etcd.zip(version), params.version) {
         (None, _) => format!(
-            "the packages are installed, and there is still no {}: set etcd_packages to packages that have it, or \
-             correct etcd_binary",
-            params.binary
+            "the packages are installed, and there is still no {}: set {packages} to packages that have it, or \
+             correct {binary}",
+            params.binary,
+            packages = Setting::Packages,
+            binary = Setting::Binary
         ),
         (Some((path, found)), Some(asked)) if !asked.fits(found) => {
-            format!("{} is etcd {found}, and etcd_version asks for {asked}: {next}", path.display())
+            format!("{} is etcd {found}, and {} asks for {asked}: {next}", path.display(), Setting::Version)
         }
         _ => return Ok(()),
     };
-    Err(Failure::new(ErrorKind::Conflict, problem))
+    Err(refused!(ReleaseMissing; "{problem}"))
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

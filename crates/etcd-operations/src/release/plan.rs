@@ -4,7 +4,8 @@ use crate::release::archive::Release;
 use crate::release::observe::{Entry, Executables, Observed};
 use crate::release::params::{Asked, Params, State};
 use crate::release::steps::Step;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::{Setting, refused};
 use etcd_config::version::Version;
 use etcd_host::access;
 use etcd_host::release::{CURRENT, PROGRAMS};
@@ -37,17 +38,16 @@ pub(crate) fn plan(params: &Params, observed: &Observed, unpacked: Option<&Relea
     if let Some((asked, release)) = params.version.zip(unpacked)
         && !asked.fits(release.version)
     {
-        return Err(refusal(format!(
-            "nothing was installed: the archive has etcd {}, and etcd_version asks for {asked}: set etcd_archive to an \
-             archive of that version, or correct etcd_version",
-            release.version
-        )));
+        return Err(refused!(InvalidArchive;
+            "nothing was installed: the archive has etcd {}, and {version} asks for {asked}: set {archive} to an \
+             archive of that version, or correct {version}",
+            release.version, version = Setting::Version, archive = Setting::Archive));
     }
     if params.state == State::Absent {
         return remove(params, observed);
     }
     if let Some(exposed) = access::exposed_refusal("this host", &Vec::from_iter(&observed.exposed)) {
-        return Err(refusal(format!("nothing was installed: {exposed}")).with("refusals", [exposed]));
+        return Err(Failure::from(exposed).context("nothing was installed"));
     }
     let mut plan = Plan::default();
     if params.state == State::Present && !observed.has_user {
@@ -78,7 +78,8 @@ impl Plan {
         } else {
             let asked = params.version.map(|asked| asked.to_string()).unwrap_or_default();
             let directory = params.directory.display();
-            return Err(refusal(format!("{directory} has no etcd {asked}: set etcd_archive to its release archive")));
+            return Err(refused!(ReleaseMissing;
+                "{directory} has no etcd {asked}: set {archive} to its release archive", archive = Setting::Archive));
         }
         self.steps.push(Step::Unpack(self.version));
         Ok(())
@@ -126,18 +127,18 @@ fn expected(version: Option<Version>) -> Executables {
 fn check_places(params: &Params, observed: &Observed) -> Result<(), Failure> {
     let current = params.directory.join(CURRENT);
     if matches!(observed.at_current, Entry::File | Entry::Other) {
-        return Err(refusal(format!("{} must be a symbolic link: move what is there away", current.display())));
+        return Err(refused!(UnusablePath; "{} must be a symbolic link: move what is there away", current.display()));
     }
     if let Some((name, _)) = observed.links.iter().find(|(_, entry)| **entry == Entry::Other) {
         let path = params.bin_dir.join(name);
-        return Err(refusal(format!("{} must be a file or a link: move what is there away", path.display())));
+        return Err(refused!(UnusablePath; "{} must be a file or a link: move what is there away", path.display()));
     }
     let own = params.bin_dir.join("etcd");
     if observed.used != own && !observed.used.starts_with(&current) {
         let (used, own) = (observed.used.display(), own.display());
-        return Err(refusal(format!(
-            "nothing was installed: members would use {used} instead of {own}: set etcd_binary to {own}"
-        )));
+        return Err(refused!(BinaryNotLinked;
+            "nothing was installed: members would use {used} instead of {own}: set {binary} to {own}",
+            binary = Setting::Binary));
     }
     Ok(())
 }
@@ -148,19 +149,15 @@ fn remove(params: &Params, observed: &Observed) -> Result<Plan, Failure> {
         return Ok(plan);
     };
     if observed.current == Some(version) {
-        let msg = format!("etcd {version} was not removed: it is the current release; install another one first");
-        return Err(refusal(msg));
+        return Err(refused!(StillRunning;
+            "etcd {version} was not removed: it is the current release; install another one first"));
     }
     if !observed.users.is_empty() {
         let users = observed.users.join(", ");
-        return Err(refusal(format!("etcd {version} was not removed: it is in use by {users}; stop that first")));
+        return Err(refused!(StillRunning; "etcd {version} was not removed: it is in use by {users}; stop that first"));
     }
     plan.steps.push(Step::Remove(version));
     Ok(plan)
-}
-
-fn refusal(msg: String) -> Failure {
-    Failure::new(ErrorKind::Conflict, msg)
 }
 
 #[cfg(test)]

@@ -6,9 +6,11 @@ use super::step::Step;
 use super::wait::{self, Run};
 use super::{bound, record, restart, start, stop, upgrade};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_advice::Command;
 use etcd_cluster::connection::Session;
 use etcd_cluster::turn::{Asked, Turn};
 use etcd_cluster::view::ClusterView;
+use etcd_facts::Force;
 use etcd_host::datadir;
 use etcd_host::systemd::{self, systemctl};
 
@@ -103,11 +105,10 @@ fn held_back(plan: &Plan, failure: Failure) -> Failure {
     if plan.pending.is_empty() || failure.kind == ErrorKind::Auth {
         return failure;
     }
+    let (pending, anyway) = (plan.pending.join(", "), Command::from(Force::Restart));
     let msg = format!(
-        "{}; it has not applied {} yet, but is not restarted automatically, because others may need it for their quorum; to \
-         restart it anyway: -e etcd_force=restart",
-        failure.msg,
-        plan.pending.join(", ")
+        "{failure}; it has not applied {pending} yet, but is not restarted automatically, because others may need it \
+         for their quorum; to restart it anyway: {anyway}"
     );
     Failure { msg, ..failure }
 }

@@ -11,7 +11,7 @@ mod checks;
 use crate::service::transient::{self, Transient};
 use crate::service::{Params, Step, predicted};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client, Member};
 use etcd_cluster::connection::Session;
 use etcd_cluster::{block_on, hex, view};
@@ -31,11 +31,9 @@ use tokio::time::Instant;
 /// message if it does not start.
 pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Outcome, Failure> {
     let DataDir::Member(identity) = datadir::observe(&params.data_dir, params.wal_dir.as_deref()) else {
-        let msg = format!(
+        return Err(refused!(SurvivorUnusable;
             "{} contains no data of a member: choose another host with -e etcd_recover_from",
-            params.data_dir.display()
-        );
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+            params.data_dir.display()));
     };
     checks::no_restore(&unit.name)?;
     let etcd = programs::etcd(&params.binary).ok_or_else(|| {
@@ -63,8 +61,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     }
     if unit.is_running() {
         let name = &unit.name;
-        let msg = format!("{name} is {}: stop it first: systemctl stop {name}", unit.active_state);
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+        return Err(refused!(StillRunning; "{name} is {}: stop it first: systemctl stop {name}", unit.active_state));
     }
     let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
     datadir::mark_force_new_cluster(&params.data_dir).map_err(marking)?;

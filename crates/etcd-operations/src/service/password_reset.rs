@@ -7,6 +7,7 @@
 use crate::service::Params;
 use crate::service::transient::Transient;
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use etcd_advice::refused;
 use etcd_client::Client;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Session};
@@ -33,8 +34,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
         return Err(Failure::invalid_option(format!("root's new password {problem}")));
     }
     let DataDir::Member(_) = datadir::observe(&params.data_dir, params.wal_dir.as_deref()) else {
-        let msg = format!("{} contains no data of a member", params.data_dir.display());
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+        return Err(refused!(MemberNotSetUp; "{} contains no data of a member", params.data_dir.display()));
     };
     let etcd = programs::etcd(&params.binary)
         .ok_or_else(|| Failure::new(ErrorKind::Io, format!("{} is not installed: install it", params.binary)))?;
@@ -43,8 +43,8 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
         return Ok(outcome);
     }
     if unit.is_running() {
-        let msg = format!("{0} is {1}: stop it first: systemctl stop {0}", unit.name, unit.active_state);
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+        return Err(refused!(StillRunning;
+            "{0} is {1}: stop it first: systemctl stop {0}", unit.name, unit.active_state));
     }
     let mut transient = Transient::start(params, &etcd, "reset", |_, _| ())?;
     let result = block_on(async {
@@ -72,7 +72,7 @@ async fn until_serving(transient: &mut Transient, session: &Session) -> Result<M
             let said = transient.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
             let msg =
                 format!("root's password was not reset, because the member does not serve: {}{said}", failure.msg);
-            return Err(Failure::new(failure.kind, msg));
+            return Err(Failure { msg, ..failure });
         }
         sleep(Duration::from_millis(100)).await;
     }
@@ -92,5 +92,5 @@ async fn set_password(params: &Params, client: &MemberClient, password: &SecretS
         PasswordCheck::NoPassword => "it was created without one, and logs in only by certificate",
         PasswordCheck::Wrong => "another run may have changed it",
     };
-    Err(Failure::new(ErrorKind::Conflict, format!("root cannot log in with the password that was just set: {cause}")))
+    Err(refused!(VerificationFailed; "root cannot log in with the password that was just set: {cause}"))
 }

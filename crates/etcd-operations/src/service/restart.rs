@@ -1,11 +1,13 @@
 //! Restarts one member while the cluster keeps serving.
 
 use crate::service::{Params, own_id};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::{refusal, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::turn::{self, Asked, Purpose, Turn};
 use etcd_cluster::view::{self, ClusterView};
 use etcd_cluster::{guard, hex, leader};
+use etcd_facts::Force;
 use etcd_host::systemd::{self, Unit, systemctl};
 use nix::errno::Errno;
 use nix::sys::signal::{Signal, kill};
@@ -46,12 +48,10 @@ pub(crate) async fn prepare(params: &Params, operation: &str, session: &mut Sess
             Ok(Guarded { warnings: vec![warning], ..guarded })
         }
         Asked::Untaken { reason, .. } => {
-            let msg = format!(
-                "{} is not taken down, because other runs cannot be prevented from doing the same to another member: {}; to continue \
-                 anyway: -e etcd_force=restart",
-                params.host, reason.msg
-            );
-            Err(Failure { msg, ..reason })
+            let failure = refused!(RestartUnsafe, anyway = Force::Restart;
+                "{} is not taken down, because other runs cannot be prevented from doing the same to another member: \
+                 {reason}; to continue anyway: {anyway}", params.host);
+            Err(Failure { kind: reason.kind, ..failure })
         }
     }
 }
@@ -89,27 +89,15 @@ pub async fn guard(params: &Params, session: &Session) -> Result<Guarded, Failur
     let observed = ClusterView::observe(session).await;
     let verdict = match (&observed, id) {
         (Ok(view), Some(id)) => guard::may_restart(view, id),
-        (Ok(view), None) => {
-            let msg = format!(
+        (Ok(view), None) => Err(refusal!(RestartUnsafe, "";
                 "it is unknown which member of cluster {} runs here: {} contains no data",
-                hex(view.id),
-                params.data_dir.display()
-            );
-            Err(Failure::new(ErrorKind::QuorumRisk, msg))
-        }
-        (Err(failure), _) => {
-            let msg = format!(
+                hex(view.id), params.data_dir.display())),
+        (Err(failure), _) => Err(refusal!(RestartUnsafe, "";
                 "{} is not restarted, because the state of the cluster's members is unknown: {}",
-                params.name, failure.msg
-            );
-            Err(Failure::new(ErrorKind::QuorumRisk, msg))
-        }
+                params.name, failure.msg)),
     };
     match verdict {
-        Err(failure) if !params.force => {
-            let msg = format!("{}; to restart anyway: -e etcd_force=restart", failure.msg);
-            Err(Failure { msg, ..failure })
-        }
+        Err(refusal) if !params.force => Err(refusal.or("to restart anyway:", Force::Restart).into()),
         verdict => Ok(Guarded { view: observed.ok(), id, forced: verdict.is_err(), turn: None, warnings: Vec::new() }),
     }
 }

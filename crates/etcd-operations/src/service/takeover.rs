@@ -11,8 +11,8 @@ mod saved;
 use crate::release::user;
 use crate::service::wait::{self, Run};
 use crate::service::{Params, State, bound, record, restart, start};
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
-use etcd_advice::Playbook;
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_advice::{Playbook, refused};
 use etcd_cluster::block_on;
 use etcd_facts::{Place, Restart};
 use etcd_host::facts::{self, Wanted};
@@ -76,10 +76,8 @@ fn running_unit(params: &Params) -> Result<Option<String>, Failure> {
 
 fn prepare(params: &Params) -> Result<(), Failure> {
     let Some(unit) = running_unit(params)? else {
-        return Err(Failure::new(
-            ErrorKind::Conflict,
-            format!("no unit runs etcd with {}: start the member first", params.data_dir.display()),
-        ));
+        return Err(refused!(TakeoverImpossible;
+            "no unit runs etcd with {}: start the member first", params.data_dir.display()));
     };
     if !user::exists(USER) {
         user::create(USER).map_err(|error| Failure::io(format!("create the user {USER}"), error))?;
@@ -138,8 +136,8 @@ async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
             format!("it does not serve with its old unit either ({}): see journalctl -u {}", again.msg, saved.unit)
         }
     };
-    Err(Failure::new(failure.kind, format!("{} was not taken over: {}; {next}", params.host, failure.msg))
-        .with("changed", true))
+    let msg = format!("{} was not taken over: {failure}; {next}", params.host);
+    Err(Failure { msg, ..failure }.with("changed", true))
 }
 
 /// Puts the old files back, and has the member run with them. Returns warnings.

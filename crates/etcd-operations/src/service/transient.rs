@@ -2,6 +2,7 @@
 
 use crate::service::Params;
 use ansible_protocol::{ErrorKind, Failure, Object};
+use etcd_advice::refused;
 use etcd_cluster::connection::Connection;
 use etcd_config::file;
 use etcd_host::beside::{self, Beside};
@@ -39,7 +40,7 @@ impl Transient {
         let text = std::fs::read_to_string(&params.config_file)
             .map_err(io(format!("read {}", params.config_file.display())))?;
         let mut config = file::parse(&text)
-            .map_err(|error| Failure::new(ErrorKind::Conflict, format!("{}: {error}", params.config_file.display())))?;
+            .map_err(|error| refused!(MemberNotSetUp; "{}: {error}", params.config_file.display()))?;
         let [client, other] = beside::free_ports().map_err(io("find a free port".into()))?;
         let url = listen_locally(&mut config, client);
         let (certificate, key) = (directory.join(CERTIFICATE), directory.join(KEY));

@@ -19,8 +19,8 @@ mod v2store;
 use crate::service::restart::{self, Guarded};
 use crate::service::wait::{self, Run};
 use crate::service::{Params, bound, start};
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
-use etcd_advice::Playbook;
+use ansible_protocol::{Context, Diff, Failure, Outcome};
+use etcd_advice::{Command, Playbook, Setting, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
@@ -101,18 +101,15 @@ impl Found {
     fn refuse_unplanned(&self, params: &Params, to: Version) -> Result<(), Failure> {
         let host = &params.host;
         let newest = self.serves.max(self.installed).filter(|_| !params.downgrade);
-        let msg = if let Some(newer) = newest.filter(|found| *found > to) {
-            format!(
-                "{host} has etcd {newer}, which is newer than {to}: set etcd_version to {newer} or a newer version, then run the same command again"
-            )
-        } else if let Some(far) = self.installed.filter(|found| !found.is_beside(to)) {
-            format!(
-                "{host} has etcd {far}, and not the version that was planned for, from which it could get {to}: another run has changed it since; run the same command again"
-            )
-        } else {
-            return Ok(());
-        };
-        Err(Failure::new(ErrorKind::Conflict, msg))
+        if let Some(newer) = newest.filter(|found| *found > to) {
+            return Err(refused!(AlreadyNewer;
+                "{host} has etcd {newer}, which is newer than {to}: set {} to {newer} or a newer version, then run the \
+                 same command again", Setting::Version));
+        }
+        let Some(far) = self.installed.filter(|found| !found.is_beside(to)) else { return Ok(()) };
+        Err(refused!(OtherRun;
+            "{host} has etcd {far}, and not the version that was planned for, from which it could get {to}: another \
+             run has changed it since; run the same command again"))
     }
 
     /// Whether the new release is already starting, which may take long.
@@ -214,11 +211,9 @@ async fn lock(params: &Params, session: &Session) -> Result<Option<Flock<File>>,
         poll.tick().await;
         match params.releases().lock() {
             Ok(None) if Instant::now() >= session.deadline() => {
-                let msg = format!(
-                    "another run still changes the release of {}, and may continue after its controller was killed: run the same command again; to wait longer: -e etcd_timeout=SECONDS",
-                    params.host
-                );
-                return Err(Failure::new(ErrorKind::Conflict, msg));
+                return Err(refused!(OtherRun, longer = Command::wait_longer();
+                    "another run still changes the release of {}, and may continue after its controller was killed: \
+                     run the same command again; to wait longer: {longer}", params.host));
             }
             Ok(None) => {}
             Ok(lock) => return Ok(lock),
@@ -288,8 +283,8 @@ impl<'a, C: Control> Upgrade<'a, C> {
             }
             Some(from)
         } else {
-            let msg = format!("{directory} has no etcd {to}: run {}, which installs it there first", Playbook::Upgrade);
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+            return Err(refused!(ReleaseMissing, upgrade = Playbook::Upgrade;
+                "{directory} has no etcd {to}: run {upgrade}, which installs it there first"));
         };
         let upgrade = Self { params, control, releases, from, to, package };
         if params.check_v2_store {
@@ -373,8 +368,7 @@ impl<'a, C: Control> Upgrade<'a, C> {
             return Ok((view, id));
         }
         let found = found.map_or_else(|| "an unknown version".to_owned(), |found| format!("etcd {found}"));
-        let msg = format!("{} starts {found} instead of etcd {version}", self.params.name);
-        Err(Failure::new(ErrorKind::Conflict, msg))
+        Err(refused!(VerificationFailed; "{} starts {found} instead of etcd {version}", self.params.name))
     }
 
     /// The program of the old release that checks the data.
@@ -405,13 +399,9 @@ impl Params {
         if used == own || used.starts_with(self.release_dir.join(CURRENT)) {
             return Ok(used);
         }
-        let msg = format!(
-            "etcd_binary of {} is {}, which an upgrade does not change: set it to {} for the upgrade and after it",
-            self.host,
-            used.display(),
-            own.display()
-        );
-        Err(Failure::new(ErrorKind::Conflict, msg))
+        Err(refused!(BinaryNotLinked;
+            "{binary} of {} is {}, which an upgrade does not change: set it to {} for the upgrade and after it",
+            self.host, used.display(), own.display(), binary = Setting::Binary))
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::service::{Params, State, own_id, start};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::{Command, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, ClusterView, Health};
 use etcd_facts::Tried;
@@ -175,10 +176,7 @@ async fn attempt(
         Some(Health::Unstarted) => {
             Err(Failure::new(ErrorKind::NoLeader, format!("{endpoint} has not joined its cluster yet")))
         }
-        None => Err(Failure::new(
-            ErrorKind::Conflict,
-            format!("the member on {endpoint} is not in the member list of its cluster"),
-        )),
+        None => Err(refused!(RemovedMember; "the member on {endpoint} is not in the member list of its cluster")),
     }
 }
 
@@ -188,14 +186,15 @@ fn too_late(params: &Params, unit: &Unit, trouble: Failure) -> Failure {
     if let Some(stage) = startup::loading(&unit.sub_state, &lines) {
         let seconds = params.connection.timeout;
         let msg = format!(
-            "{name} is {state}: {stage}, which takes longer than {seconds} s; it continues by itself, and the next run waits for it again; to wait longer: -e etcd_timeout=SECONDS"
+            "{name} is {state}: {stage}, which takes longer than {seconds} s; it continues by itself, and the next run waits for it again; to wait longer: {longer}",
+            longer = Command::wait_longer()
         );
-        return tried(ErrorKind::Timeout, msg, false, true);
+        return tried(Failure::new(ErrorKind::Timeout, msg), false, true);
     }
     let cause = format!("{}{}", trouble.msg, cause_in_log(&lines, &params.host, params.state));
     let msg = format!("{name} is {state} but the member does not serve in time: {cause}");
     let kind = if trouble.kind == ErrorKind::Unreachable { ErrorKind::Timeout } else { trouble.kind };
-    tried(kind, msg, startup::is_damaged(&lines), false)
+    tried(Failure { kind, msg, ..trouble }, startup::is_damaged(&lines), false)
 }
 
 fn failed(params: &Params, unit: &Unit) -> Failure {
@@ -203,12 +202,13 @@ fn failed(params: &Params, unit: &Unit) -> Failure {
     let lines = systemd::journal_of_run(name, &unit.invocation_id, LINES);
     let cause = cause_in_log(&lines, &params.host, params.state);
     let msg = format!("{name} does not stay up (systemd: {state}){cause}; see journalctl -u {name}");
-    tried(ErrorKind::Io, msg, startup::is_damaged(&lines), false)
+    tried(Failure::new(ErrorKind::Io, msg), startup::is_damaged(&lines), false)
 }
 
 /// The failure of a start, with what decides whether the member can be kept.
-fn tried(kind: ErrorKind, msg: String, damaged: bool, loading: bool) -> Failure {
-    Failure::new(kind, msg.clone()).with_fields(Tried { failed: true, msg, damaged, loading })
+fn tried(failure: Failure, damaged: bool, loading: bool) -> Failure {
+    let msg = failure.msg.clone();
+    failure.with_fields(Tried { failed: true, msg, damaged, loading })
 }
 
 /// The cause according to the unit's log: an explanation of a known problem, otherwise the most severe message.

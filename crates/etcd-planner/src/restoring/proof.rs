@@ -3,8 +3,8 @@
 use super::{Plan, Snapshot};
 use crate::answers::Answers;
 use crate::observed::{Contents, Live, Observed, read};
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::{Findings, Playbook};
+use ansible_protocol::Failure;
+use etcd_advice::{Findings, Playbook, refusal};
 use etcd_facts::{Cluster, Force, Member};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -65,15 +65,15 @@ pub(crate) fn prove(
         return Ok(Proof { message: format!("{}{}", planner.message(), plan.kept(moved)), password });
     }
     let name = &cluster.name;
-    let next = if plan.rollback {
-        format!("; to find out what is wrong with a member: {recover}", recover = Playbook::Recover)
+    let (purpose, remedy) = if plan.rollback {
+        ("to find out what is wrong with a member:", Playbook::Recover.run())
     } else {
-        format!("; to put the previous data back: {rollback}", rollback = Playbook::Restore.run().tag("etcd_rollback"))
+        ("to put the previous data back:", Playbook::Restore.run().tag("etcd_rollback"))
     };
-    let msg = format!("cluster {name} did not reach the requested state: {}{next}", planner.problems.join("; "));
-    let mut failure = Failure::new(ErrorKind::Conflict, msg).with("problems", &planner.problems);
-    failure.warnings.clone_from(&findings.warnings);
-    Err(failure)
+    let problems = planner.problems.join("; ");
+    let refusal = refusal!(VerificationFailed, name; "cluster {name} did not reach the requested state: {problems}");
+    let failure = Failure::from(refusal.or(purpose, remedy)).with("problems", &planner.problems);
+    Err(Failure { warnings: findings.warnings.clone(), ..failure })
 }
 
 impl Plan {

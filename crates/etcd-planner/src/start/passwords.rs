@@ -6,7 +6,7 @@ use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::series;
 use etcd_config::version::Version;
-use etcd_facts::{Fact, Force};
+use etcd_facts::Fact;
 
 /// The changes of `etcd_auth` that send a password, by their first words.
 const WITH_PASSWORD: [&str; 3] = ["add user ", "recreate user ", "set the password of "];
@@ -53,9 +53,8 @@ impl ClusterStart<'_> {
                 "cluster {name} cannot be created with etcd 3.4 on {} and {newest} on {}, because members with 3.4 would accept an empty password: install the same release on all hosts, or set etcd_version",
                 old.join(", "), new.join(", "))
         } else {
-            let upgrade = Playbook::Upgrade.run().set("etcd_version", newest.to_string()).force(Force::Outage);
-            refusal!(MixedPasswords, name; "in cluster {name}, {}", series::refusal(&old, &new, newest))
-                .suggesting([upgrade])
+            let mixed = series::refusal(&old, &new, newest);
+            refusal!(MixedPasswords, name; "in cluster {name}, {mixed}").suggesting(mixed.remedies)
         })
     }
 }

@@ -1,6 +1,9 @@
 //! Suggested commands can be pasted, wherever the user runs the playbooks.
 
 use crate::support::{call, quorum_etcd};
+use etcd_advice::{Command, Invocation, Playbook, Setting};
+use etcd_facts::Force;
+use quorum_etcd::MODULES;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -35,6 +38,58 @@ fn a_program_on_a_host_names_the_playbook_of_the_collection() {
     let output = quorum_etcd([etcd_check::NAME, "--config-file", path.to_str().unwrap()]).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert!(text.contains("run ansible-playbook quorum.etcd.etcd, which"), "{text}");
+}
+
+fn own_task(module: &str) -> Invocation {
+    let entry = MODULES.iter().find(|entry| entry.spec.name == module).unwrap();
+    Invocation::of_task(entry.spec, json!({ "_ansible_in_role": false }).as_object().unwrap())
+}
+
+#[test_case("etcd_member", Setting::Login, "login_user and login_password")]
+#[test_case("etcd_info", Setting::RootPassword, "login_password")]
+#[test_case("etcd_auth", Setting::RootPassword, "root_password")]
+#[test_case("etcd_auth", Setting::PreviousPassword, "previous_passwords")]
+#[test_case("etcd_conf", Setting::Binary, "etcd_binary")]
+#[test_case("etcd_plan", Setting::RootPassword, "etcd_root_password")]
+fn a_module_names_its_own_options(module: &str, setting: Setting, wanted: &str) {
+    assert_eq!(setting.render(&own_task(module)), wanted);
+}
+
+#[test_case("etcd_service", Force::Restart.into(), "set force: true")]
+#[test_case("etcd_member", Force::Remove.into(), "set force: true")]
+#[test_case("etcd_service", Force::V2Store.into(), "set delete_v2_store: true")]
+#[test_case("etcd_snapshot", Force::Unhashed.into(), "without_hash: true")]
+#[test_case("etcd_cert", Force::ForeignCa.into(), "replace_foreign: true")]
+#[test_case("etcd_service", Command::wait_longer(), "set timeout")]
+#[test_case("etcd_perf", Command::again().set("etcd_perf_load", "s"), "load: s")]
+#[test_case("etcd_plan", Force::Restart.into(), "-e etcd_force=restart")]
+#[test_case(
+    "etcd_service",
+    Playbook::Upgrade.run().set("etcd_version", "3.5"),
+    "ansible-playbook quorum.etcd.etcd_upgrade -e etcd_version=3.5"
+)]
+fn a_remedy_names_options_unless_it_runs_a_playbook(module: &str, remedy: Command, wanted: &str) {
+    assert_eq!(remedy.render(&own_task(module)), wanted);
+}
+
+#[test]
+fn each_option_exists() {
+    for (name, _) in Setting::WORDS.iter().flat_map(|(_, options)| *options) {
+        assert!(MODULES.iter().flat_map(|entry| entry.spec.all_options()).any(|option| option.name == *name), "{name}");
+    }
+}
+
+#[test_case(true, "etcd_archive")]
+#[test_case(false, "archive")]
+fn a_module_refuses_with_a_code_and_keeps_the_users_text(in_role: bool, setting: &str) {
+    let directory = tempfile::tempdir().unwrap();
+    let path = format!("{}/etcd_version", directory.path().display());
+    let options = json!({ "state": "staged", "directory": path, "version": "3.5.21", "_ansible_in_role": in_role });
+    let result = call("etcd_release", &options);
+    let message = format!("{path} has no etcd 3.5.21: set {setting} to its release archive");
+    assert_eq!((&result["msg"], &result["error"]), (&json!(message), &json!({ "kind": "conflict" })));
+    let refusal = json!({ "code": "release_missing", "subject": "", "remedies": [], "message": message });
+    assert_eq!(result["refusals"], json!([refusal]));
 }
 
 /// Where commands are written, and documentation.

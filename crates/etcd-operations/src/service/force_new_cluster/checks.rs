@@ -1,8 +1,8 @@
 //! Checks whether `force-new-cluster` would lose data, which etcd does not report.
 
 use crate::service::Params;
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use ansible_protocol::Failure;
+use etcd_advice::{Playbook, refused};
 use etcd_config::version::Version;
 use etcd_facts::Force;
 use etcd_facts::Log;
@@ -20,14 +20,10 @@ const UNITS: &str = "/etc/systemd/system";
 /// Kind `conflict`, with the next step.
 pub(super) fn no_restore(unit: &str) -> Result<(), Failure> {
     fenced_in(Path::new(UNITS), unit).map_or(Ok(()), |fence| {
-        let msg = format!(
-            "a restore is in progress on this host, and {} keeps {unit} from starting: first finish it with {restore}, or \
-             undo it with {rollback}",
-            fence.display(),
-            restore = Playbook::Restore,
-            rollback = Playbook::Restore.run().tag("etcd_rollback")
-        );
-        Err(Failure::new(ErrorKind::Conflict, msg))
+        let rollback = Playbook::Restore.run().tag("etcd_rollback");
+        Err(refused!(RestoreInterrupted, restore = Playbook::Restore, rollback = rollback;
+            "a restore is in progress on this host, and {} keeps {unit} from starting: first finish it with \
+             {restore}, or undo it with {rollback}", fence.display()))
     })
 }
 
@@ -48,15 +44,10 @@ pub(super) fn no_loss(params: &Params) -> Result<(), Failure> {
     let version = programs::etcd(&params.binary).and_then(|binary| programs::etcd_version(&binary));
     let Some(loss) = end.and_then(|end| loss(end, version)) else { return Ok(()) };
     let (host, data_dir) = (&params.host, params.data_dir.display());
-    let msg = format!(
+    let restore = Playbook::Recover.run().set("etcd_snapshot", format!("{host}:{data_dir}/member/snap/db"));
+    Err(refused!(AppliedEntriesLost, recover = restore.force(Force::Unhashed);
         "cannot use force-new-cluster on {data_dir}: {loss}; restore its database instead, which is complete: \
-         {}",
-        Playbook::Recover
-            .run()
-            .set("etcd_snapshot", format!("{host}:{data_dir}/member/snap/db"))
-            .force(Force::Unhashed)
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+         {recover}"))
 }
 
 /// Describes the loss; none if nothing would be lost, or the database does not report its last applied entry.

@@ -2,6 +2,7 @@
 
 use super::{POLL, older, reported};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Command;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, status};
 use etcd_cluster::{downgrade, leader};
@@ -42,7 +43,8 @@ pub(super) async fn until_agreed(
             if Instant::now() >= session.deadline() {
                 let (major, minor) = version.series();
                 let msg = format!(
-                    "all members have etcd {major}.{minor}, but {state}: run the same command again; to wait longer: -e etcd_timeout=SECONDS"
+                    "all members have etcd {major}.{minor}, but {state}: run the same command again; to wait longer: {longer}",
+                    longer = Command::wait_longer()
                 );
                 return Err(Failure::new(ErrorKind::Timeout, msg).with("changed", true));
             }

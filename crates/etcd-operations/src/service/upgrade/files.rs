@@ -1,7 +1,7 @@
 //! The files that change with the release: the member's configuration, and the command in its unit.
 
-use ansible_protocol::{ErrorKind, Failure, Object};
-use etcd_advice::Playbook;
+use ansible_protocol::{Failure, Object};
+use etcd_advice::{Playbook, refused};
 use etcd_config::catalogue::{Severity, check, normalise, translate};
 use etcd_config::file;
 use etcd_config::version::Version;
@@ -28,12 +28,8 @@ impl UnitFile {
         let command = text.lines().find_map(|line| line.strip_prefix(COMMAND));
         let etcd = command.and_then(|command| command.split_whitespace().next()).map(PathBuf::from);
         let etcd = etcd.ok_or_else(|| {
-            let msg = format!(
-                "{} starts no etcd: write it again with {write}",
-                path.display(),
-                write = Playbook::Etcd.run().tag("etcd_conf")
-            );
-            Failure::new(ErrorKind::Conflict, msg)
+            refused!(MemberNotSetUp, write = Playbook::Etcd.run().tag("etcd_conf");
+                "{} starts no etcd: write it again with {write}", path.display())
         })?;
         Ok(Self { path, text, etcd })
     }
@@ -61,12 +57,8 @@ impl<'a> Configuration<'a> {
     pub(super) fn of(path: &'a Path, version: Version) -> Result<Self, Failure> {
         let text = read(path)?;
         let failed = |problem: &dyn std::fmt::Display| {
-            let msg = format!(
-                "{} is {problem}: write it again with {write}",
-                path.display(),
-                write = Playbook::Etcd.run().tag("etcd_conf")
-            );
-            Failure::new(ErrorKind::Conflict, msg)
+            refused!(MemberNotSetUp, write = Playbook::Etcd.run().tag("etcd_conf");
+                "{} is {problem}: write it again with {write}", path.display())
         };
         let (config, changes) = translate(version, &file::parse(&text).map_err(|error| failed(&error))?);
         if changes.is_empty() {

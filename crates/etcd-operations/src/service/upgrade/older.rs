@@ -3,7 +3,7 @@
 
 use super::{POLL, reported};
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
@@ -22,8 +22,9 @@ pub(super) async fn prepare(session: &Session, view: &ClusterView, to: Version) 
     while let Some(member) = unprepared(session, view, to).await? {
         if Instant::now() >= session.deadline() {
             let msg = format!(
-                "{member} has not converted its data for etcd {to} yet: run the same command again; to wait longer: -e etcd_timeout=SECONDS; to keep the present release instead, set etcd_version to it, and run {}",
-                Playbook::Upgrade
+                "{member} has not converted its data for etcd {to} yet: run the same command again; to wait longer: {longer}; to keep the present release instead, set etcd_version to it, and run {}",
+                Playbook::Upgrade,
+                longer = Command::wait_longer()
             );
             return Err(Failure::new(ErrorKind::Timeout, msg).with("changed", true));
         }
@@ -50,13 +51,11 @@ async fn unprepared(session: &Session, view: &ClusterView, to: Version) -> Resul
         if status(&voter).await?.1.downgrade_to.is_none() {
             // etcd waits for the versions of all members.
             if let Some(down) = view.members.iter().find(|member| reported(member).is_none()) {
-                let msg = format!(
-                    "{} is down, and etcd prepares a downgrade only while all members serve: bring it back with the present release first: set etcd_version to that, and run {upgrade}; if it never comes back, remove it: {remove}",
-                    down.label(),
-                    upgrade = Playbook::Upgrade,
-                    remove = Playbook::Remove.run().limit("HOST")
-                );
-                return Err(Failure::new(ErrorKind::Conflict, msg));
+                let remove = Playbook::Remove.run().limit("HOST");
+                return Err(refused!(UpgradeUnhealthy, upgrade = Playbook::Upgrade, remove = remove;
+                    "{} is down, and etcd prepares a downgrade only while all members serve: bring it back with the \
+                     present release first: set etcd_version to that, and run {upgrade}; if it never comes back, \
+                     remove it: {remove}", down.label()));
             }
             downgrade::begin(&voter, to).await?;
         }

@@ -4,8 +4,8 @@
 use super::reported;
 use crate::service::transient::Transient;
 use crate::service::{Params, own_id};
-use ansible_protocol::{ErrorKind, Failure, clock};
-use etcd_advice::Playbook;
+use ansible_protocol::{Failure, clock};
+use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::{ClusterView, status};
@@ -25,12 +25,9 @@ pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> 
     if etcdutl.is_some_and(Path::is_file) {
         return Ok(());
     }
-    let msg = format!(
-        "cannot check whether {} has data of the v2 store, with which etcd {to} does not start: its etcd has no etcdutl; {upgrade} takes it from a release archive of etcd 3.5, which must have it",
-        params.host,
-        upgrade = Playbook::Upgrade
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+    Err(refused!(V2Store as Conflict, upgrade = Playbook::Upgrade;
+        "cannot check whether {} has data of the v2 store, with which etcd {to} does not start: its etcd has no \
+         etcdutl; {upgrade} takes it from a release archive of etcd 3.5, which must have it", params.host))
 }
 
 /// Refuses a member that still serves the v2 API. What its clients write stops members with etcd 3.6 for good.
@@ -42,12 +39,9 @@ pub(super) fn refuse_server(params: &Params, to: Version) -> Result<(), Failure>
     if config.get("enable-v2") != Some(&json!(true)) {
         return Ok(());
     }
-    let msg = format!(
-        "{} still serves the v2 API, and members with etcd {to} would stop at what its clients write: remove enable-v2 from etcd_config_extra, run {apply}, then upgrade",
-        params.host,
-        apply = Playbook::Etcd
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+    Err(refused!(V2Store as Conflict, apply = Playbook::Etcd;
+        "{} still serves the v2 API, and members with etcd {to} would stop at what its clients write: remove \
+         enable-v2 from etcd_config_extra, run {apply}, then upgrade", params.host))
 }
 
 /// Refuses data with such content. The member must be stopped.
@@ -138,8 +132,7 @@ fn content(said: &str) -> Result<Content, Failure> {
     if stored || said.contains("content in WAL") {
         return Ok(Content { said, stored });
     }
-    let msg = format!("its data could not be checked for content of the v2 store (etcdutl: {said})");
-    Err(Failure::new(ErrorKind::VersionGate, msg))
+    Err(refused!(V2Store; "its data could not be checked for content of the v2 store (etcdutl: {said})"))
 }
 
 /// Copies the v2 store and the log to a new directory beside the data. An etcd 3.5 can start with them.
@@ -180,10 +173,9 @@ async fn rewrite(
         };
         if etcd.etcd.ended().is_some() || Instant::now() >= session.deadline() {
             let said = etcd.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
-            let msg = format!(
-                "its data has content of the v2 store, which could not be removed: {trouble}{said}; if the data takes long to load: -e etcd_timeout=SECONDS"
-            );
-            break Err(Failure::new(ErrorKind::VersionGate, msg));
+            break Err(refused!(V2Store, longer = etcd_advice::Command::wait_longer();
+                "its data has content of the v2 store, which could not be removed: {trouble}{said}; if the data \
+                 takes long to load: {longer}"));
         }
     };
     etcd.etcd.stop();
@@ -258,8 +250,7 @@ fn run(command: &mut Command, what: &str) -> Result<String, Failure> {
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
-    let msg = format!("cannot {what}: etcdctl: {}", String::from_utf8_lossy(&output.stderr).trim());
-    Err(Failure::new(ErrorKind::VersionGate, msg))
+    Err(refused!(V2Store; "cannot {what}: etcdctl: {}", String::from_utf8_lossy(&output.stderr).trim()))
 }
 
 /// The index of the last entry in the newest raft snapshot, which is the second number in the name of its file.
@@ -272,25 +263,25 @@ fn newest_snapshot(data_dir: &Path) -> Option<u64> {
 /// The message about content that remains, and how to remove it.
 fn refusal(content: &Content, obstacle: Option<Obstacle>, to: Version) -> Failure {
     let Content { said, stored } = content;
-    let (apply, downgrade) = (Playbook::Etcd, Playbook::Upgrade.run().force(Force::Downgrade));
-    let remedy = match obstacle {
-        Some(Obstacle::Stopped) => format!("start the cluster with {apply}, then upgrade it without etcd_force=outage"),
-        Some(Obstacle::Learner) => format!("promote the member first: set etcd_learner to false, and run {apply}"),
-        Some(Obstacle::Newer) if *stored => {
-            format!("another member would stop if it was deleted now: go back to the old version first, with {downgrade}")
-        }
-        Some(Obstacle::NotAllowed) if *stored => "to delete it, in the whole cluster: -e etcd_force=v2_store".to_owned(),
-        None if *stored => {
-            "its keys were deleted, so it has users or roles of the v2 API: remove them with ETCDCTL_API=2 etcdctl user remove, and role remove".to_owned()
-        }
-        _ => {
-            format!("to remove it from the log, set snapshot-count to 1 in etcd_config_extra, run {apply}, unset it again, and run {apply}")
-        }
-    };
-    let msg = format!(
-        "etcd {to} would not start with its data, which has content of the v2 store (etcdutl: {said}); {remedy}; https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/ has more"
-    );
-    Failure::new(ErrorKind::VersionGate, msg)
+    let cause = format!("etcd {to} would not start with its data, which has content of the v2 store (etcdutl: {said})");
+    let more = "https://etcd.io/docs/v3.6/upgrades/upgrade_3_6/ has more";
+    match obstacle {
+        Some(Obstacle::Stopped) => refused!(V2Store, apply = Playbook::Etcd;
+            "{cause}; start the cluster with {apply}, then upgrade it without etcd_force=outage; {more}"),
+        Some(Obstacle::Learner) => refused!(V2Store, apply = Playbook::Etcd;
+            "{cause}; promote the member first: set etcd_learner to false, and run {apply}; {more}"),
+        Some(Obstacle::Newer) if *stored => refused!(V2Store, back = Playbook::Upgrade.run().force(Force::Downgrade);
+            "{cause}; another member would stop if it was deleted now: go back to the old version first, with {back}; \
+             {more}"),
+        Some(Obstacle::NotAllowed) if *stored => refused!(V2Store, force = Force::V2Store;
+            "{cause}; to delete it, in the whole cluster: {force}; {more}"),
+        None if *stored => refused!(V2Store;
+            "{cause}; its keys were deleted, so it has users or roles of the v2 API: remove them with ETCDCTL_API=2 \
+             etcdctl user remove, and role remove; {more}"),
+        _ => refused!(V2Store, apply = Playbook::Etcd;
+            "{cause}; to remove it from the log, set snapshot-count to 1 in etcd_config_extra, run {apply}, unset it \
+             again, and run {apply}; {more}"),
+    }
 }
 
 #[cfg(test)]

@@ -1,0 +1,85 @@
+//! What a message asks the user to set: a variable of the roles, or, in a task outside of them, the option of its module.
+
+use crate::Invocation;
+use etcd_facts::Force;
+use std::fmt::{self, Display, Formatter};
+
+/// An option, and the words for a module that has it.
+type Wording = (&'static str, &'static str);
+
+macro_rules! settings {
+    ($($name:ident: $variable:literal, $options:expr;)*) => {
+        /// A setting that a message of a module names. Advice to run a playbook names the variable itself.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Setting {
+            $(#[doc = concat!("`", $variable, "`")] $name,)*
+        }
+
+        impl Setting {
+            /// The words for the roles and those for modules, in the order of the variants. The first option that fits counts.
+            pub const WORDS: &[(&str, &[Wording])] = &[$(($variable, &$options),)*];
+        }
+    };
+}
+
+settings! {
+    RootPassword: "etcd_root_password", [option("root_password"), option("login_password")];
+    Login: "etcd_root_password", [option("root_password"), ("login_user", "login_user and login_password")];
+    PreviousPassword: "etcd_root_password_previous", [option("previous_passwords")];
+    Timeout: "etcd_timeout", [option("timeout")];
+    PerfLoad: "etcd_perf_load", [option("load")];
+    Archive: "etcd_archive", [option("archive")];
+    ArchiveMethod: "etcd_install_method to archive", [("archive", "archive instead of packages")];
+    MethodAndArchive: "etcd_install_method to archive, and etcd_archive", [option("archive")];
+    Packages: "etcd_packages", [option("packages")];
+    Binary: "etcd_binary", [option("binary")];
+    Version: "etcd_version", [option("version")];
+    RestoreBump: "etcd_restore_bump", [option("bump_revision")];
+    Config: "etcd_config_extra, or in the variable that sets it", [("config_file", "config")];
+    HeartbeatInterval: "etcd_heartbeat_interval", [("config_state", "heartbeat-interval")];
+    ElectionTimeout: "etcd_election_timeout", [("config_state", "election-timeout")];
+    Quota: "etcd_quota_backend_bytes", [("config_state", "quota-backend-bytes")];
+}
+
+const fn option(name: &'static str) -> Wording {
+    (name, name)
+}
+
+impl Setting {
+    /// Its name for this caller.
+    #[must_use]
+    pub fn render(self, invocation: &Invocation) -> &'static str {
+        let (variable, options) = Self::WORDS[self as usize];
+        choose(options, invocation).unwrap_or(variable)
+    }
+}
+
+impl Display for Setting {
+    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
+        formatter.write_str(self.render(Invocation::current()))
+    }
+}
+
+/// What the task sets instead of `-e variable=value`, if its module has an option for that.
+pub(crate) fn for_variable(variable: &str, value: &str, invocation: &Invocation) -> Option<String> {
+    let (_, options) = Setting::WORDS.iter().find(|(name, _)| *name == variable)?;
+    let option = choose(options, invocation)?;
+    let is_placeholder = value.chars().all(char::is_uppercase);
+    Some(if is_placeholder { format!("set {option}") } else { format!("{option}: {value}") })
+}
+
+/// What the task sets instead of `-e etcd_force=…`, if its module has an option for that.
+pub(crate) fn for_force(force: Force, invocation: &Invocation) -> Option<String> {
+    let wording = match force {
+        Force::Restart | Force::Remove => ("force", "set force: true"),
+        Force::V2Store => ("delete_v2_store", "set delete_v2_store: true"),
+        Force::Unhashed => ("without_hash", "without_hash: true"),
+        Force::ForeignCa => ("replace_foreign", "replace_foreign: true"),
+        _ => return None,
+    };
+    choose(&[wording], invocation).map(String::from)
+}
+
+fn choose(options: &[Wording], invocation: &Invocation) -> Option<&'static str> {
+    options.iter().find(|(option, _)| invocation.options.contains(option)).map(|(_, words)| *words)
+}
