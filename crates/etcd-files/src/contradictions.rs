@@ -5,7 +5,7 @@
 use crate::url::Url;
 use crate::values::{text, urls};
 use ansible_protocol::Object;
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, Setting};
 use etcd_config::catalogue::{Kind, Problem, coerce};
 use serde_json::Value;
 use std::path::Path;
@@ -190,13 +190,17 @@ impl Found<'_> {
         let heartbeat = self.number("heartbeat-interval").unwrap_or(HEARTBEAT);
         let election = self.number("election-timeout").unwrap_or(ELECTION);
         if heartbeat == 0 {
-            self.refuse("heartbeat-interval", "must be more than 0 ms: correct etcd_heartbeat_interval");
+            self.refuse(
+                "heartbeat-interval",
+                format!("must be more than 0 ms: correct {}", Setting::HeartbeatInterval),
+            );
         }
         if election > LONGEST_ELECTION {
             self.refuse(
                 "election-timeout",
                 format_args!(
-                    "is {election} ms, but etcd accepts at most {LONGEST_ELECTION}: lower etcd_election_timeout"
+                    "is {election} ms, but etcd accepts at most {LONGEST_ELECTION}: lower {limit}",
+                    limit = Setting::ElectionTimeout
                 ),
             );
         } else if election < heartbeat.saturating_mul(5) {
@@ -205,7 +209,9 @@ impl Found<'_> {
                 "election-timeout",
                 format_args!(
                     "is {election} ms, but must be at least five times heartbeat-interval ({heartbeat} ms): set \
-                     etcd_election_timeout to {least} or more, or lower etcd_heartbeat_interval"
+                     {limit} to {least} or more, or lower {interval}",
+                    interval = Setting::HeartbeatInterval,
+                    limit = Setting::ElectionTimeout
                 ),
             );
         }
@@ -226,8 +232,10 @@ impl Found<'_> {
             }
         }
         if let Some(quota) = self.number("quota-backend-bytes").filter(|quota| *quota < 0) {
-            let what =
-                format!("is {quota}, which removes the size limit of the database: correct etcd_quota_backend_bytes");
+            let what = format!(
+                "is {quota}, which removes the size limit of the database: correct {setting}",
+                setting = Setting::Quota
+            );
             self.refuse("quota-backend-bytes", what);
         }
         let Some(retention) = text(self.config, "auto-compaction-retention") else { return };

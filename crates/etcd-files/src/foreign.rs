@@ -3,7 +3,7 @@
 use crate::apply::Backups;
 use crate::disk::{Disk, Entry};
 use crate::params::{Attributes, Wanted, WantedFile};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
 use etcd_facts::{ForeignFile, Found, Part};
 use etcd_host::{access, mark};
 use serde::{Deserialize, Serialize};
@@ -124,5 +124,5 @@ pub(crate) fn refuse_exposed(desired: &Wanted) -> Result<(), Failure> {
 
 fn refused(refusal: Option<etcd_advice::Refusal>) -> Result<(), Failure> {
     let Some(refusal) = refusal else { return Ok(()) };
-    Err(Failure::new(ErrorKind::Conflict, format!("nothing was written: {refusal}")).with("refusals", [refusal]))
+    Err(Failure::from(refusal).context("nothing was written"))
 }

@@ -1,6 +1,7 @@
 //! Determines the version of etcd that will read the configuration.
 
-use ansible_protocol::{Context, ErrorKind, Failure};
+use ansible_protocol::{Context, Failure};
+use etcd_advice::{Setting, refused};
 use etcd_config::version::{KNOWN, Version};
 use etcd_host::programs;
 use std::process::Stdio;
@@ -17,11 +18,14 @@ pub(crate) fn determine(
     warnings: &mut Vec<String>,
 ) -> Result<Option<Version>, Failure> {
     let version = match given.map(str::trim).filter(|text| !text.is_empty()) {
-        Some(text) => Some(Version::requested(text).map_err(|error| Failure::invalid_option(format!("version {error}")))?),
+        Some(text) => {
+            Some(Version::requested(text).map_err(|error| Failure::invalid_option(format!("version {error}")))?)
+        }
         None => ask(binary).unwrap_or_else(|error| {
             if context.verbosity > 0 {
                 warnings.push(format!(
-                    "the version of etcd is unknown, so the keys of all versions are accepted: {error}; set etcd_version"
+                    "the version of etcd is unknown, so the keys of all versions are accepted: {error}; set {version}",
+                    version = Setting::Version
                 ));
             }
             None
@@ -30,10 +34,9 @@ pub(crate) fn determine(
     let Some(version) = version else { return Ok(None) };
     let ((major, oldest), (_, newest)) = (KNOWN.oldest, KNOWN.newest);
     if version.series() < KNOWN.oldest {
-        let msg = format!(
-            "etcd {version} is too old: this module knows the keys of etcd {major}.{oldest} to {major}.{newest}; upgrade etcd"
-        );
-        return Err(Failure::new(ErrorKind::VersionGate, msg));
+        return Err(refused!(VersionTooOld as VersionGate;
+            "etcd {version} is too old: this module knows the keys of etcd {major}.{oldest} to {major}.{newest}; \
+             upgrade etcd"));
     }
     if version.series() > KNOWN.newest {
         warnings.push(format!(
@@ -54,6 +57,7 @@ fn ask(binary: &str) -> Result<Option<Version>, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ansible_protocol::ErrorKind;
 
     fn determined(given: Option<&str>, binary: &str, verbosity: u8) -> (Result<Option<Version>, Failure>, Vec<String>) {
         let mut warnings = Vec::new();

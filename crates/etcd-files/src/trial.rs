@@ -8,7 +8,7 @@
 use crate::url::Url;
 use crate::values::{text, urls};
 use ansible_protocol::{ErrorKind, Failure, Object};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, Setting};
 use etcd_config::file;
 use etcd_host::access::{User, named};
 use etcd_host::beside::{self, Beside};
@@ -84,8 +84,9 @@ pub(crate) fn run(config: &Object, changed: &[String], binary: &str) -> Result<O
     };
     let Some(problem) = problem else { return Ok(None) };
     let msg = format!(
-        "nothing was written: {problem}; this run changes {}: correct that in etcd_config_extra, or in the variable that sets it",
-        changed.join(", ")
+        "nothing was written: {problem}; this run changes {}: correct that in {config}",
+        changed.join(", "),
+        config = Setting::Config
     );
     Err(Failure::new(ErrorKind::InvalidOption, msg).with("problems", [problem]))
 }

@@ -3,7 +3,7 @@
 use crate::settings::Settings;
 use crate::{memory, node_exporter};
 use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
-use etcd_advice::{Findings, Refusal, refusal};
+use etcd_advice::{Findings, Refusal, refusal, refused};
 use etcd_files::Policy;
 use etcd_host::mark;
 use etcd_host::systemd::{self, systemctl};
@@ -126,13 +126,9 @@ fn export(settings: &Settings, node_exporter: Option<&str>) -> Result<(), Failur
     if served.contains("\netcd_status_last_run_timestamp_seconds{") {
         return Ok(());
     }
-    Err(Failure::new(
-        ErrorKind::Conflict,
-        format!(
-            "node_exporter at {address} does not serve {}: let it read that directory, or set etcd_backup_metrics_dir to the one that it reads",
-            settings.file().display()
-        ),
-    ))
+    Err(refused!(NodeExporterMissing;
+        "node_exporter at {address} does not serve {}: let it read that directory, or set etcd_backup_metrics_dir to \
+         the one that it reads", settings.file().display()))
 }
 
 /// The settings go last, because only they know where the metrics are.

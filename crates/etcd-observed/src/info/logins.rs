@@ -1,6 +1,7 @@
 //! Checks whom the host's own member lets in.
 
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::Setting;
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Login, Session};
 use etcd_cluster::view::ClusterView;
@@ -82,7 +83,8 @@ pub(crate) async fn check_password(
     }
     let urls = rejecting.join(", ");
     let msg = format!(
-        "cannot log in as {user} on {urls}; the password differs from the cluster's: correct etcd_root_password"
+        "cannot log in as {user} on {urls}; the password differs from the cluster's: correct {password}",
+        password = Setting::RootPassword
     );
     Err(Failure::new(ErrorKind::Auth, msg))
 }
