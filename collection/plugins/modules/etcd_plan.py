@@ -687,9 +687,10 @@ refusals:
     What is refused: for each problem its stable C(code), its C(subject) (a cluster, hosts, or empty),
     its C(message), and the C(remedies) that this suggests. A remedy has a C(playbook) (null for the same
     command again), C(limit), C(tags), C(variables) and C(force). If O(state=recover) or
-    O(state=consumers) succeeds, the problems that it cannot repair.
+    O(state=consumers) succeeds, the problems that it cannot repair; with O(state=restore_ready), why the restore does
+    not begin.
   type: list
-  returned: when refused, and with O(state=recover) or O(state=consumers)
+  returned: when refused, and with O(state=recover), O(state=restore_ready) or O(state=consumers)
   elements: str
 advice:
   description: The same for what is allowed, but not advisable.

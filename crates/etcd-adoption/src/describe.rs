@@ -2,7 +2,7 @@
 
 use crate::{shared, variables};
 use ansible_protocol::{Context, Diff, Failure, Object, Outcome, listed};
-use etcd_advice::{Command, Findings, Playbook, refusal};
+use etcd_advice::{Command, Findings, Playbook, Progress, refusal};
 use etcd_config::file::to_yaml;
 use etcd_facts::{Force, Installer, Instance};
 use etcd_host::files;
@@ -39,7 +39,7 @@ type Members<'a> = BTreeMap<&'a str, &'a Instance>;
 pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failure> {
     let mut remarks = Vec::new();
     let clusters = clusters(request, &mut remarks);
-    let mut findings = Findings::default();
+    let mut findings = Findings::new(Progress::Unchanged);
     if clusters.is_empty() {
         let is_k3s = request.observed.values().any(|host| matches!(host.installer, Some(Installer::K3s { .. })));
         let next =

@@ -436,7 +436,7 @@ codes! {
             "all other keys are written; the message names a `max-request-bytes` that is enough";
         BackupNotTaken: Conflict, "a backup that no member takes or finishes, or whose record cannot be read",
             "there may be no new snapshot";
-        EtcdRejected: Conflict, "a request that etcd itself rejects",
+        RequestRejected: Conflict, "a request that etcd itself rejects",
             "the message has its reason";
         VerificationFailed: Conflict, "a change or a drill whose result is not the requested one",
             "a run succeeds only if its result works; the message says what differs";

@@ -6,6 +6,8 @@ mod code;
 mod command;
 /// How the user has started the run.
 mod invocation;
+/// What a run has changed before a refusal.
+mod progress;
 /// Refusals as values, and their report.
 mod refusal;
 /// Variables and options in messages.
@@ -14,5 +16,6 @@ mod setting;
 pub use code::Code;
 pub use command::{Command, Playbook};
 pub use invocation::Invocation;
+pub use progress::Progress;
 pub use refusal::{Findings, Refusal};
 pub use setting::Setting;

@@ -1,6 +1,6 @@
 //! Refusals as values, and the failure that reports those of many hosts in one message.
 
-use crate::{Code, Command};
+use crate::{Code, Command, Progress};
 use ansible_protocol::{ErrorKind, Failure};
 use serde::{Serialize, Serializer};
 use std::fmt::{self, Display, Formatter};
@@ -108,9 +108,17 @@ pub struct Findings {
     pub problems: Vec<Refusal>,
     /// Sentences without a period, for what is allowed but not advisable.
     pub warnings: Vec<String>,
+    /// What the run has changed so far.
+    pub progress: Progress,
 }
 
 impl Findings {
+    /// None yet, in a run that has come this far.
+    #[must_use]
+    pub fn new(progress: Progress) -> Self {
+        Self { progress, ..Self::default() }
+    }
+
     /// Adds these as problems, or else as warnings.
     pub fn refuse_if(&mut self, refuses: bool, refusals: impl IntoIterator<Item = Refusal>) {
         if refuses {
@@ -131,15 +139,6 @@ impl Findings {
     ///
     /// All problems in one message, and the warnings. The kind is `quorum_risk` if any problem has it, or else that of the first.
     pub fn report(&self) -> Result<(), Failure> {
-        self.report_after(None)
-    }
-
-    /// Like [`Self::report`] in a run that may have changed hosts. `done` is a sentence that says so, and how to go on.
-    ///
-    /// # Errors
-    ///
-    /// The same.
-    pub fn report_after(&self, done: Option<&str>) -> Result<(), Failure> {
         let kinds = self.problems.iter().map(|refusal| refusal.code.kind());
         let Some(kind) = kinds.min_by_key(|kind| *kind != ErrorKind::QuorumRisk) else { return Ok(()) };
         let count = self.problems.len();
@@ -147,11 +146,13 @@ impl Findings {
         let problems = Refusal::join(&self.problems);
         // The last one may end with a question: did you mean log-level?
         let end = if problems.ends_with('?') { "" } else { "." };
-        let failure = Failure::new(
-            kind,
-            format!("{intro}{problems}{end} {}", done.unwrap_or("Nothing was changed on any host.")),
-        );
-        let failure = failure.with("problems", Refusal::messages(&self.problems)).with("refusals", &self.problems);
+        let msg = match self.progress.sentence() {
+            Some(progress) => format!("{intro}{problems}{end} {progress}"),
+            None => problems,
+        };
+        let failure = Failure::new(kind, msg)
+            .with("problems", Refusal::messages(&self.problems))
+            .with("refusals", &self.problems);
         Err(Failure { warnings: self.warnings.clone(), ..failure })
     }
 }
@@ -167,7 +168,7 @@ mod tests {
     fn a_failure_has_the_refusals_as_data_and_the_kind_of_the_worst() {
         let lost =
             refusal!(DataLost, "a", recover = Playbook::Recover.run().limit("a"); "{} is empty: {recover}", "/d");
-        let mut findings = Findings { problems: vec![lost], ..Findings::default() };
+        let mut findings = Findings { problems: vec![lost], ..Findings::new(Progress::Unchanged) };
         let failure = findings.report().unwrap_err();
         let message = "/d is empty: ./etcd-recover.yml -l a";
         let remedy = json!({ "playbook": "etcd_recover", "limit": "a", "tags": [], "variables": {}, "force": [] });
@@ -180,5 +181,11 @@ mod tests {
         let problems = format!("2 problems: {message}; b is down; anyway: -e etcd_force=remove");
         assert_eq!(failure.msg, format!("{problems}. Nothing was changed on any host."));
         assert_eq!(failure.kind, ErrorKind::QuorumRisk);
+    }
+
+    #[test]
+    fn a_module_that_does_not_know_the_run_speaks_only_of_its_task() {
+        let findings = Findings { problems: vec![refusal!(NoSpace, "a"; "a is full")], ..Findings::default() };
+        assert_eq!(findings.report().unwrap_err().msg, "a is full. Nothing was changed by this task.");
     }
 }

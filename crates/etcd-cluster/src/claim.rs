@@ -73,7 +73,7 @@ pub async fn keep_alive(client: &MemberClient, lease: i64) -> Result<(), Failure
     let what = "keep a lease alive";
     match client.ask(what, async |mut etcd| etcd.lease_keep_alive(lease).await).await? {
         Ok(_) => Ok(()),
-        Err(status) if status.code() == Code::NotFound => Err(refused!(EtcdRejected; "the claim has expired")),
+        Err(status) if status.code() == Code::NotFound => Err(refused!(RequestRejected; "the claim has expired")),
         Err(status) => Err(client.refused(what, &status)),
     }
 }

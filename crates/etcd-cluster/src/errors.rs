@@ -55,7 +55,7 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
     }
     let cause = format!("cannot {what} on {endpoint}: {message}");
     if has("authentication is not enabled") {
-        refused!(EtcdRejected, enable = Playbook::Etcd.run().tag("etcd_auth");
+        refused!(RequestRejected, enable = Playbook::Etcd.run().tag("etcd_auth");
             "{cause}; authentication is off on this cluster: enable it with {enable}")
     } else if has("invalid user ID or password") {
         let password = Setting::RootPassword;
@@ -73,7 +73,7 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
     } else if is_transport(status) {
         transport_failure(endpoint, None, status).context(format!("cannot {what}"))
     } else {
-        refused!(EtcdRejected; "{cause}")
+        refused!(RequestRejected; "{cause}")
     }
 }
 

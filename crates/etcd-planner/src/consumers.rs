@@ -6,7 +6,6 @@ mod ending;
 use crate::answers::Answers;
 use crate::authorities;
 use crate::observed::{LiveMember, Observed, read};
-use ansible_protocol::Failure;
 use ending::{Ending, Leaving, Moving};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
@@ -247,11 +246,6 @@ fn decide<'a>(
         return untold;
     }
     untold.or(unsigned).or_else(|| ending.leave(plan))
-}
-
-/// Fails if there are problems. The run may have changed hosts by now, so each refusal says itself what is as it was.
-pub(crate) fn report(findings: &Findings) -> Result<(), Failure> {
-    findings.report().map_err(|failure| Failure { msg: Refusal::join(&findings.problems), ..failure })
 }
 
 fn newest_version(seen: &BTreeMap<&str, Observed>) -> Option<Version> {

@@ -87,7 +87,7 @@ use restoring::Progress;
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let mut findings = Findings::default();
+    let mut findings = Findings::new(params.progress());
     Invocation::concerns(params.clusters().into_iter().flat_map(|clusters| clusters.values()));
     let outcome = match params {
         Params::Start(start) => start::run(&start, context, &mut findings)?,
@@ -109,9 +109,10 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             plan.outcome(Progress::Inspected, context)
         }
         Params::RestoreReady(ready) => {
-            let plan = restoring::ready(ready.restore, &ready.predicted, &ready.returned, &ready.sent);
+            let (plan, refusal) = restoring::ready(ready.restore, &ready.predicted, &ready.returned, &ready.sent);
             findings.warnings.extend(plan.announcement(!ready.sent.is_empty()));
-            plan.outcome(if ready.sent.is_empty() { Progress::Predicted } else { Progress::Sent }, context)
+            let progress = if ready.sent.is_empty() { Progress::Predicted } else { Progress::Sent };
+            plan.outcome(progress, context).with("refusals", refusal.as_slice())
         }
         Params::Restored(restored) => {
             let Restored { clusters, observed, restore, returned, emptied } = restored;
@@ -153,7 +154,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Consumers(request) => {
             let plans = consumers::plan(&request, context.check_mode, &mut findings);
-            consumers::report(&findings)?;
+            findings.report()?;
             let refusals: Vec<&Refusal> = plans.values().flat_map(|plan| &plan.refusals).collect();
             Outcome::new(false).with("refusals", refusals).with("consumers", &plans)
         }

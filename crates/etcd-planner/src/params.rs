@@ -6,6 +6,7 @@ use crate::{
     restoring, status, takeover, upgrade,
 };
 use ansible_protocol::Object;
+use etcd_advice::Progress;
 use etcd_facts::{Cluster, Steps};
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
@@ -58,6 +59,18 @@ pub enum Params {
 }
 
 impl Params {
+    /// What the run has changed before this plan.
+    pub(crate) fn progress(&self) -> Progress {
+        match self {
+            Self::Start(start) if start.recovers => Progress::Rejoining,
+            Self::Start(start) if start.round > 0 => Progress::LaterRound,
+            Self::Recover(recovery) if recovery.has_repaired() => Progress::Repaired,
+            Self::Upgrade(upgrade) if upgrade.has_begun() => Progress::Upgraded,
+            Self::Consumers(_) => Progress::PerRefusal,
+            _ => Progress::Unchanged,
+        }
+    }
+
     /// The clusters of the run.
     pub(crate) fn clusters(&self) -> Option<&Clusters> {
         match self {

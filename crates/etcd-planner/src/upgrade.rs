@@ -51,6 +51,13 @@ pub struct Request {
     previous: Option<Previous>,
 }
 
+impl Request {
+    /// Whether the run is past its first step.
+    pub(crate) fn has_begun(&self) -> bool {
+        self.previous.is_some()
+    }
+}
+
 /// What a plan says about the next call.
 #[derive(Clone, Copy, Debug, Deserialize)]
 struct Previous {
@@ -176,7 +183,7 @@ struct ClusterUpgrade<'a> {
 /// Plans `state=upgrade`.
 pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
     let upgrade = plan(request, context.check_mode, findings);
-    request.check(findings)?;
+    findings.report()?;
     // After its last step, a run only checks the clusters.
     let acts = request.previous.is_none_or(|previous| previous.again) && !upgrade.steps.is_empty();
     let remains = upgrade.resumes || upgrade.clusters.values().any(|cluster| !cluster.remaining.is_empty());
@@ -228,15 +235,6 @@ impl Upgrade {
             format!("cluster {name} has etcd {}", versions.collect::<Vec<_>>().join("; "))
         };
         self.clusters.iter().map(line).collect()
-    }
-}
-
-impl Request {
-    /// Fails if there are problems. After the first step, the message does not claim that nothing was changed.
-    fn check(&self, findings: &Findings) -> Result<(), Failure> {
-        let done =
-            "Members were upgraded before that, and keep their versions: run the same command again to continue.";
-        findings.report_after(self.previous.map(|_| done))
     }
 }
 

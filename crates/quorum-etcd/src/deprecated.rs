@@ -1,9 +1,8 @@
 //! The module `etcd_inventory` with the options of release 0.1, in which it also planned. They are deprecated: this file translates
 //! them to calls of `etcd_plan`, and the results back. Neither module knows about it.
 
-use ansible_protocol::{
-    Context, Default, Entry, ErrorKind, Failure, Kind, Module, ModuleSpec, Object, Opt, Outcome, Ret, Rule,
-};
+use ansible_protocol::{Context, Default, Entry, Failure, Kind, Module, ModuleSpec, Object, Opt, Outcome, Ret, Rule};
+use etcd_advice::refused;
 use etcd_inventory::EtcdInventory;
 use etcd_plan::EtcdPlan;
 use serde_json::{Value, json};
@@ -285,7 +284,9 @@ impl Planner<'_> {
         let outcome = self.run("restore_ready", json!({ "restore": self.old["restored"], "predicted": predicted }))?;
         match outcome.values.get("restore").and_then(|restore| restore["refused"].as_str()) {
             None | Some("") => Ok(outcome),
-            Some(refused) => Err(Failure::new(ErrorKind::Conflict, refused)),
+            Some(refused) => {
+                Err(refused!(RestoreHostNotReady; "{refused}").with("refusals", outcome.values.get("refusals")))
+            }
         }
     }
 

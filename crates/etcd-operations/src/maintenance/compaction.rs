@@ -79,7 +79,7 @@ async fn hazards(client: &MemberClient, mut oldest: i64, newest: i64) -> Result<
             Watched::Read(hazards) => return Ok((oldest, hazards)),
             Watched::Compacted(revision) => oldest = revision + 1,
             Watched::Ended(reason) => {
-                return Err(refused!(EtcdRejected;
+                return Err(refused!(RequestRejected;
                     "cannot compact, because {} does not show its newest changes, at which a compaction may lose \
                      keys: {reason}", client.endpoint()));
             }

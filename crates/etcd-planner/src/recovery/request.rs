@@ -16,6 +16,13 @@ pub struct Input {
     pub(super) request: Request,
 }
 
+impl Input {
+    /// Whether the run is past its first pass.
+    pub(crate) fn has_repaired(&self) -> bool {
+        self.request.passes > 0
+    }
+}
+
 /// The request in the format of the role.
 #[derive(Debug, Deserialize)]
 struct Options {

@@ -52,7 +52,7 @@ struct Planned<'a> {
 /// Plans `state=recover`.
 pub(crate) fn run(asked: &Input, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
     let mut recovery = super::plan(asked, findings);
-    findings.report_after((recovery.passes > 0).then_some("What this run has repaired before that stays."))?;
+    findings.report()?;
     recovery.leaving = crate::leaving::in_turn(recovery.leaving, context);
     let mut steps = recovery.steps();
     // A plan that compares data is not carried out.

@@ -2,7 +2,7 @@
 //! have the snapshot.
 
 use super::Plan;
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::Restored;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -26,9 +26,9 @@ pub(crate) struct Reply {
 /// Adds the results of the hosts to the plan: those `predicted` by `etcd_snapshot`, those of `etcd_data` for previous
 /// data that is `returned`, and those of sending the snapshot (`sent`). The restore is refused if a host is not ready,
 /// or if the members would not form one cluster.
-pub(crate) fn ready(plan: Plan, predicted: &Replies, returned: &Replies, sent: &Replies) -> Plan {
+pub(crate) fn ready(plan: Plan, predicted: &Replies, returned: &Replies, sent: &Replies) -> (Plan, Option<Refusal>) {
     if !plan.moves {
-        return plan;
+        return (plan, None);
     }
     let trouble = |host: &String| {
         let Some(reply) = predicted.get(host).filter(|reply| !reply.unreachable) else {
@@ -39,21 +39,19 @@ pub(crate) fn ready(plan: Plan, predicted: &Replies, returned: &Replies, sent: &
         Some(format!("{host}: {}", failed.msg.trim_end_matches('.')))
     };
     let troubles: Vec<String> = plan.hosts.iter().filter_map(trouble).collect();
-    let refused = if !troubles.is_empty() {
-        let hosts = troubles.join("; ");
-        format!(
-            "{}. Not all of its hosts are ready: {hosts}. Correct that, then run the same command again",
-            plan.otherwise
-        )
+    let refusal = if !troubles.is_empty() {
+        refusal!(RestoreHostNotReady, "";
+            "{}. Not all of its hosts are ready: {}. Correct that, then run the same command again",
+            plan.otherwise, troubles.join("; "))
     } else if plan.rollback {
-        String::new()
+        return (Plan { sends: false, refused: String::new(), ..plan }, None);
     } else {
         match plan.agreed(predicted) {
-            Ok(agreed) => return Plan { sends: true, refused: String::new(), ..agreed },
-            Err(problem) => format!("{}: {problem}", plan.otherwise),
+            Ok(agreed) => return (Plan { sends: true, refused: String::new(), ..agreed }, None),
+            Err(refusal) => refusal,
         }
     };
-    Plan { sends: false, refused, ..plan }
+    (Plan { sends: false, refused: refusal.to_string(), ..plan }, Some(refusal))
 }
 
 impl Plan {
@@ -64,17 +62,16 @@ impl Plan {
 
     /// Adds the predicted values to the plan. Fails if the members would start with different revisions, because they
     /// would serve different data at the same revision.
-    fn agreed(&self, predicted: &Replies) -> Result<Self, String> {
+    fn agreed(&self, predicted: &Replies) -> Result<Self, Refusal> {
         let of = |host: &String| predicted.get(host).and_then(|reply| reply.restored.as_ref());
         let revisions: BTreeSet<Option<i64>> =
             self.notes.keys().map(|host| of(host).and_then(|restored| restored.revision)).collect();
         let (Some(Some(revision)), 1) = (revisions.first().copied(), revisions.len()) else {
             let each: Vec<String> = self.notes.keys().map(|host| describe(host, of(host))).collect();
-            return Err(format!(
-                "the members would start with different revisions, and so serve different data ({}): install the same etcdutl on all hosts, 3.5.10 or newer, or undo the restore: {rollback}",
-                each.join(", "),
-                rollback = Playbook::Restore.run().tag("etcd_rollback")
-            ));
+            return Err(refusal!(RevisionsDiffer, "", rollback = Playbook::Restore.run().tag("etcd_rollback");
+                "{}: the members would start with different revisions, and so serve different data ({}): install the \
+                 same etcdutl on all hosts, 3.5.10 or newer, or undo the restore: {rollback}",
+                self.otherwise, each.join(", ")));
         };
         let mut plan = self.clone();
         let saved = plan.snapshot.as_ref().map_or(revision, |snapshot| snapshot.revision);
