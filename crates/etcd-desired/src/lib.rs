@@ -48,7 +48,7 @@ mod variables;
 
 use ansible_protocol::{Context, Failure, Object, Outcome};
 use archive::Archive;
-use etcd_advice::Findings;
+use etcd_advice::{Findings, Progress};
 use etcd_variables::{Read, named};
 pub use identity::security::try_certificates;
 use identity::{Authorities, Inventory, environment};
@@ -120,7 +120,7 @@ pub struct Params {
 ///
 /// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let mut findings = Findings::default();
+    let mut findings = Findings::new(Progress::Unchanged);
     findings.problems.extend(play::strategy(&context.strategy));
     findings.report()?;
     let monitored = params.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());

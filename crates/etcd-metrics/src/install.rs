@@ -87,7 +87,7 @@ impl Wanted {
     /// Refuses a host whose metrics would not reach a server.
     fn settings(&self) -> Result<Settings, Failure> {
         let name = self.member.get("member").and_then(Value::as_str).unwrap_or_default();
-        let refused = |problem: Refusal| Findings { problems: vec![problem], warnings: Vec::new() }.report();
+        let refused = |problem: Refusal| Findings { problems: vec![problem], ..Findings::default() }.report();
         let given = self.metrics_dir.clone().filter(|directory| !directory.as_os_str().is_empty());
         let directory = given.map_or_else(node_exporter::directory, Ok);
         if let Err(cause) = &directory {

@@ -30,9 +30,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     let only_writes = !start.starts && (writes_mistakes || !certificates.is_empty());
     if start.starts || plan.refuses || only_writes {
         findings.problems.extend(certificates);
-        let done = "The earlier rounds of this run have changed hosts: correct that, and run the same command again to continue.";
-        let repaired = "What this recovery has done before that stays: a member that it has removed joins with etcd_init=existing.";
-        findings.report_after(start.recovers.then_some(repaired).or((start.round > 0).then_some(done)))?;
+        findings.report()?;
     }
     findings.only_warn();
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
