@@ -6,7 +6,7 @@ use crate::keys::{self, Claim, LOOK, text, time};
 use crate::turn::{Me, Patience, Seen, Step, Waited, decide};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, refused};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::leader;
@@ -165,13 +165,9 @@ async fn look(session: &Session, config: &Config, memory: &mut Memory) -> Result
     };
     let Some(member) = view.members.iter().find(|member| member.name == config.member) else {
         let names: Vec<&str> = view.members.iter().map(|member| member.name.as_str()).collect();
-        let msg = format!(
-            "{} is not a member of cluster {} ({}): if it has left, disable its timer: systemctl disable --now etcd-backup.timer",
-            config.member,
-            config.cluster,
-            names.join(", ")
-        );
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+        return Err(refused!(RemovedMember;
+            "{} is not a member of cluster {} ({}): if it has left, disable its timer: systemctl disable --now \
+             etcd-backup.timer", config.member, config.cluster, names.join(", ")));
     };
     let alarms = view.members.iter().filter_map(|member| member.status.as_ref()).flat_map(|status| &status.errors);
     memory.no_space = alarms.into_iter().any(|alarm| alarm.contains("NOSPACE"));
@@ -262,17 +258,15 @@ async fn next(
         Step::Slow => {
             let who = keys.claim.as_ref().and_then(|(_, claim)| claim["member"].as_str()).unwrap_or("another member");
             let seconds = waited.claimed.as_secs();
-            let msg = format!(
-                "{who} has been taking the snapshot for {seconds} s without an end, and no other member takes over: \
-                 check its journal, and the timers of the other members"
-            );
             // A kind that is not retried.
-            Err(Failure::new(ErrorKind::Conflict, msg))
+            Err(refused!(BackupNotTaken;
+                "{who} has been taking the snapshot for {seconds} s without an end, and no other member takes over: \
+                 check its journal, and the timers of the other members"))
         }
         Step::Nobody => {
             let failed = keys.failed.as_ref().filter(|_| seen.failed.is_some_and(|at| at >= begun.as_second()));
             let failed = failed.map(|failed| format!("{}: {}", text(failed, "member"), text(failed, "error")));
-            Err(Failure::new(ErrorKind::Conflict, nobody(&config.member, &memory.trouble, failed.as_deref())))
+            Err(refused!(BackupNotTaken; "{}", nobody(&config.member, &memory.trouble, failed.as_deref())))
         }
     }
 }

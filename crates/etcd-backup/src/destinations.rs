@@ -30,10 +30,10 @@ pub(crate) fn copy_to_all(
     warnings: &mut Vec<String>,
 ) -> Result<Vec<String>, Failure> {
     let (mut copies, mut results) = (Vec::new(), Vec::new());
-    let mut kind = config.unusable.first().map(|_| ErrorKind::InvalidOption);
+    let mut first = config.unusable.first().map(Failure::invalid_option);
     for (destination, (copied, mut more)) in config.copy_to.iter().zip(in_turn(config, taken)) {
         warnings.append(&mut more);
-        kind = kind.or(copied.as_ref().err().map(|failure| failure.kind));
+        first = first.or_else(|| copied.as_ref().err().cloned());
         results.push(Copied {
             destination: destination.place.to_string(),
             taken_at: copied.is_ok().then(|| taken_at.to_owned()),
@@ -41,12 +41,12 @@ pub(crate) fn copy_to_all(
             error: copied.map(|copy| copies.push(copy)).err().map(|failure| failure.msg),
         });
     }
-    let Some(kind) = kind else { return Ok(copies) };
+    let Some(first) = first else { return Ok(copies) };
     let errors = results.iter().filter_map(|result| result.error.as_ref()).chain(&config.unusable);
     let errors: Vec<&str> = errors.map(String::as_str).collect();
     let others: String = copies.iter().map(|copy| format!("; it was copied to {copy}")).collect();
     let msg = format!("{} was saved, but not copied: {}{others}", taken.path.display(), errors.join("; "));
-    Err(Failure::new(kind, msg).with(COPIED, results))
+    Err(Failure { msg, ..first }.with(COPIED, results))
 }
 
 /// Copies to one destination after the other. Returns the result and the warnings of each.

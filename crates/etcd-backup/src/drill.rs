@@ -19,6 +19,7 @@ use crate::taken::DAMAGED;
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use compare::differences;
+use etcd_advice::refused;
 use etcd_facts::backup::Drill;
 use etcd_history::Lineage;
 use etcd_snapshots::database::Fingerprint;
@@ -73,7 +74,7 @@ pub fn drill_file(config: &Config, path: &Path, origin: &str) -> Result<(String,
 fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
     let found = stored::find(config)?;
     let damaged = found.damaged.join("; ");
-    let failed = |msg: String| Failure::new(ErrorKind::Conflict, msg).with(DAMAGED, true);
+    let failed = |msg: String| refused!(InvalidSnapshot; "{msg}").with(DAMAGED, true);
     let Some(whole) = found.newest else {
         if !damaged.is_empty() {
             return Err(failed(format!("no snapshot on this host can be restored: {damaged}")));
@@ -119,8 +120,8 @@ fn restore_and_compare(config: &Config, path: &Path, taken_at: Option<jiff::Time
     let expected = fingerprint(path)?;
     let scratch = Scratch::create(&config.dir, owner)?;
     let differ = |differences: &[String], what: &str| {
-        let msg = format!("{what} differs from {name}: {}; do not rely on that snapshot", differences.join("; "));
-        Failure::new(ErrorKind::Conflict, msg)
+        refused!(VerificationFailed;
+            "{what} differs from {name}: {}; do not rely on that snapshot", differences.join("; "))
     };
     restore(config, path, scratch.path(), owner)?;
     let restored_seconds = seconds(begin);

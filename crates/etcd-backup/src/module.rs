@@ -10,7 +10,7 @@ use crate::status::backup_status;
 use crate::stored::list;
 use crate::untried::check_destinations;
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
-use etcd_advice::Playbook;
+use etcd_advice::{Playbook, refused};
 use etcd_facts::backup::{Backup, Status};
 use etcd_host::systemd;
 use secrecy::{ExposeSecret, SecretString};
@@ -106,13 +106,9 @@ fn read(path: &Path) -> Result<Config, Failure> {
     if path.exists() {
         return Config::read(path);
     }
-    let msg = format!(
+    Err(refused!(BackupImpossible, backup = Playbook::Backup;
         "there is no {}: backups are not set up on this host ({backup} does that), or its member was removed, which \
-         leaves its snapshots in etcd_backup_dir",
-        path.display(),
-        backup = Playbook::Backup
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+         leaves its snapshots in etcd_backup_dir", path.display()))
 }
 
 /// Starts a service that runs once, waits for its end, and returns what it has written down.

@@ -6,6 +6,7 @@ use crate::keys::{self, Recorded};
 use crate::{arrivals, status, take, to_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_facts::backup::{Backup, Copied};
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -113,11 +114,9 @@ fn take_in_time(config: &Config, mine: Mine, begun: Timestamp) -> Result<Backup,
 /// Reads a record that a member has written to the cluster.
 fn read_record(record: Value) -> Result<Backup, Failure> {
     serde_json::from_value(record).map_err(|error| {
-        let msg = format!(
-            "cannot read the record of the cluster's last backup ({error}): another version of this program may have written \
-             it; install the same one on all members"
-        );
-        Failure::new(ErrorKind::Conflict, msg)
+        refused!(BackupNotTaken;
+            "cannot read the record of the cluster's last backup ({error}): another version of this program may have \
+             written it; install the same one on all members")
     })
 }
 

@@ -2,8 +2,9 @@
 
 use crate::config::Config;
 use crate::{FOUND, status, to_value};
+use ansible_protocol::Failure;
 use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_facts::backup::{self, Listing, Other};
 use etcd_history::{Histories, Lineage, Saved};
 use etcd_host::datadir::{self, DataDir};
@@ -158,7 +159,7 @@ pub(crate) fn newest(config: &Config) -> Result<String, Failure> {
     if !listing.damaged.is_empty() {
         msg = format!("{msg}: {}", listing.damaged.join("; "));
     }
-    Err(Failure::new(ErrorKind::Conflict, msg).with(FOUND, printed))
+    Err(refused!(NoBackup; "{msg}").with(FOUND, printed))
 }
 
 #[cfg(test)]

@@ -260,7 +260,7 @@ impl<'a> Plan<'a> {
         remove(&tried).map_err(|error| unwritten(&tried, error))?;
         if let Some(problem) = problems.first() {
             let msg = format!("{problem}; {} is unchanged, and nothing was reloaded", path.display());
-            return Err(Failure::new(problem.code.kind(), msg).with("refusals", &problems));
+            return Err(Failure { msg, ..problem.clone().into() }.with("refusals", &problems));
         }
         Ok((write(&real)?, real))
     }

@@ -1,6 +1,7 @@
 //! Chooses the member to save from.
 
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use serde::Deserialize;
 
@@ -38,14 +39,13 @@ pub(crate) fn choose(view: &ClusterView, from: From, first: Option<u64>, force: 
                         format!("no follower is in sync to save from: {causes}; bring one back, or use from: leader")
                     }
                 };
-                Failure::new(ErrorKind::Conflict, msg)
+                refused!(MemberNotReady; "{msg}")
             })
         }
         From::First => {
             let member = first.and_then(|id| view.member(id)).ok_or_else(|| {
-                let msg =
-                    "the member at the first endpoint is not in the member list of its cluster; use another endpoint";
-                Failure::new(ErrorKind::Conflict, msg)
+                refused!(MemberNotReady;
+                    "the member at the first endpoint is not in the member list of its cluster; use another endpoint")
             })?;
             if force {
                 return Ok(member);
@@ -61,15 +61,14 @@ pub(crate) fn choose(view: &ClusterView, from: From, first: Option<u64>, force: 
 /// Returns the member if it serves, is in sync, and has no alarm CORRUPT.
 fn in_sync<'a>(view: &ClusterView, member: &'a MemberView) -> Result<&'a MemberView, Failure> {
     if member.is_learner {
-        let msg = format!("{} is a learner and may lag behind", member.label());
-        return Err(Failure::new(ErrorKind::Conflict, msg));
+        return Err(refused!(MemberNotReady; "{} is a learner and may lag behind", member.label()));
     }
     match &member.health {
         Health::Healthy if view.is_corrupt(member.id) => {
-            Err(Failure::new(ErrorKind::Conflict, format!("{} has the alarm CORRUPT", member.label())))
+            Err(refused!(MemberNotReady; "{} has the alarm CORRUPT", member.label()))
         }
         Health::Healthy => Ok(member),
-        Health::Unstarted => Err(Failure::new(ErrorKind::Conflict, format!("{} has never started", member.label()))),
+        Health::Unstarted => Err(refused!(MemberNotReady; "{} has never started", member.label())),
         Health::Unhealthy(kind, reason) => Err(Failure::new(*kind, format!("{}: {reason}", member.label()))),
     }
 }

@@ -18,6 +18,7 @@ pub use contents::{Contents, SavedMember};
 pub use damage::Damage;
 pub use fingerprint::{Access, Fingerprint, Permission};
 pub use keys::{Keys, Stored, read_keys};
+pub(crate) use verify::verify_as;
 pub use verify::{
     Snapshot, Trouble, is_other_file, read_applied, read_cluster_version, read_contents, read_members, read_revision,
     verify,

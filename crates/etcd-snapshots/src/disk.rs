@@ -3,6 +3,7 @@
 use crate::database::is_other_file;
 use crate::series::{Entry, Series};
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_host::files::{is_missing, parent, sync_dir};
 use etcd_host::space::FileSystem;
 pub(crate) use etcd_host::space::nearest;
@@ -22,9 +23,7 @@ pub fn check_file(path: &Path) -> Result<(), Failure> {
         Err(error) if is_missing(&error) => return check_dir(parent(path)),
         metadata => metadata.map_err(|error| Failure::io(format_args!("read {name}"), error))?,
     };
-    let refuse = |what: &str| {
-        Err(Failure::new(ErrorKind::Conflict, format!("cannot save to {name}: it {what}; nothing was saved")))
-    };
+    let refuse = |what: &str| Err(refused!(UnusablePath; "cannot save to {name}: it {what}; nothing was saved"));
     if metadata.is_dir() {
         return refuse("is a directory: use it as dir, or a file in it as path");
     }
@@ -43,14 +42,8 @@ pub(crate) fn check_dir(dir: &Path) -> Result<(), Failure> {
     let Some(there) = dir.ancestors().find(|path| !missing(path)) else { return Ok(()) };
     match std::fs::metadata(there) {
         Ok(metadata) if metadata.is_dir() => Ok(()),
-        Ok(_) => {
-            let msg = format!(
-                "cannot save into {}: {} is not a directory; nothing was saved",
-                dir.display(),
-                there.display()
-            );
-            Err(Failure::new(ErrorKind::Conflict, msg))
-        }
+        Ok(_) => Err(refused!(UnusablePath;
+                "cannot save into {}: {} is not a directory; nothing was saved", dir.display(), there.display())),
         Err(error) => Err(Failure::io(format_args!("read {}", there.display()), error)),
     }
 }

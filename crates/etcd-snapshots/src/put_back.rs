@@ -9,9 +9,9 @@ mod write;
 
 use crate::database::{Keys, Stored};
 use crate::keys::{self, Difference, differences, shown};
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome, listed};
+use ansible_protocol::{Context, Failure, Outcome, listed};
 use cluster::Live;
-use etcd_advice::{Findings, Playbook};
+use etcd_advice::{Findings, Playbook, refused};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use serde::{Deserialize, Serialize};
@@ -140,12 +140,9 @@ async fn put_back(params: &Params, saved: Option<(i64, Keys)>, check_mode: bool)
     }
     // With `delete`, a source from after the accident would take the rest too.
     if then.is_empty() {
-        return Err(Failure::new(
-            ErrorKind::Conflict,
-            format!(
-                "{source} has no key that begins with {prefix}: correct the prefix, or use an earlier snapshot or revision; nothing was changed"
-            ),
-        ));
+        return Err(refused!(KeysNotFound;
+            "{source} has no key that begins with {prefix}: correct the prefix, or use an earlier snapshot or \
+             revision; nothing was changed"));
     }
     let differences = differences(&then, &now);
     let due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();
@@ -203,14 +200,10 @@ fn too_large(keys: &[&Difference<'_>], check_mode: bool) -> Option<Failure> {
     // With room for the condition, which has the key again, and for the name of the user.
     let enough = (keys.iter().map(|one| one.size() + one.key.len()).max()? + 1024).next_multiple_of(1024);
     let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
-    let msg = format!(
-        "no member accepts a request as large as {}; all other keys {} written: set max-request-bytes: {enough} in etcd_config_extra, \
-         apply it with {}, and run this again",
-        listed(&names.iter().map(String::as_str).collect::<Vec<_>>()),
-        if check_mode { "would be" } else { "were" },
-        Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch")
-    );
-    Some(Failure::new(ErrorKind::Conflict, msg))
+    Some(refused!(KeyTooLarge, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
+        "no member accepts a request as large as {}; all other keys {} written: set max-request-bytes: {enough} in \
+         etcd_config_extra, apply it with {apply}, and run this again",
+        listed(&names.iter().map(String::as_str).collect::<Vec<_>>()), if check_mode { "would be" } else { "were" }))
 }
 
 fn line(one: &Difference<'_>, values: bool) -> String {

@@ -19,7 +19,8 @@ mod wanted;
 use crate::database::{self, Contents, Damage, SavedMember, Snapshot};
 use crate::params::Params;
 use ansible_protocol::clock;
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Outcome};
+use etcd_advice::{Setting, refused};
 use etcd_cluster::hex;
 use etcd_cluster::membership::parse_id;
 use etcd_config::version::Version;
@@ -109,8 +110,7 @@ pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Fai
             record::check(params.restore_record.as_deref(), &wanted)?;
             if now(&seen) != seen.identity {
                 let data_dir = wanted.data_dir.display();
-                let msg = format!("{data_dir} has just been changed by another run: run it again");
-                return Err(Failure::new(ErrorKind::Conflict, msg));
+                return Err(refused!(OtherRun; "{data_dir} has just been changed by another run: run it again"));
             }
             let made = target.make(&wanted, &tool, path, snapshot.sealed)?;
             // A rollback changes the record before it checks for running restores, so it cannot be missed here.
@@ -153,12 +153,9 @@ fn is_there(wanted: &Wanted, seen: &Seen) -> Result<bool, Failure> {
     match &seen.identity {
         DataDir::Member(identity) if wanted.is(identity) && seen.data.names.contains("member") => {
             if identity.by_etcd {
-                let msg = format!(
+                return Err(refused!(TokenReused;
                     "{} already contains data of {identity}, which etcd has created itself, not from a snapshot: use \
-                     another initial_cluster_token for all members; nothing was changed",
-                    wanted.data_dir.display()
-                );
-                return Err(Failure::new(ErrorKind::Conflict, msg));
+                     another initial_cluster_token for all members; nothing was changed", wanted.data_dir.display()));
             }
             Ok(true)
         }
@@ -188,15 +185,11 @@ fn check_origin(params: &Params, wanted: &Wanted, seen: &Seen, snapshot: &Snapsh
     }
     let found = revision.map_or_else(|damage| damage.to_string(), |revision| format!("it is at revision {revision}"));
     let raised = if wanted.bump > 0 { format!(" and raised by {}", wanted.bump) } else { String::new() };
-    let msg = format!(
-        "{} already contains a restored {}, but not from {}, which has revision {saved}{raised}: {found}; use the snapshot \
-         that it was restored from and the same etcd_restore_bump, or another initial_cluster_token for all members; nothing \
-         was changed",
-        wanted.data_dir.display(),
-        wanted.identity(),
-        params.file().display()
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+    Err(refused!(TokenReused;
+        "{} already contains a restored {}, but not from {}, which has revision {saved}{raised}: {found}; use the \
+         snapshot that it was restored from and the same {bump}, or another initial_cluster_token for all members; \
+         nothing was changed",
+        wanted.data_dir.display(), wanted.identity(), params.file().display(), bump = Setting::RestoreBump))
 }
 
 /// Refuses the token of the saved cluster, because members of both clusters would have the same IDs.
@@ -205,14 +198,10 @@ fn check_token(wanted: &Wanted, snapshot: &Snapshot, path: &Path) -> Result<(), 
     let Some(member) = wanted.member_ids.iter().find(saved) else {
         return Ok(());
     };
-    let msg = format!(
-        "the cluster saved in {} already has a member with the ID {}, which also results from this initial_cluster and \
-         initial_cluster_token: use another token for all members, so that the old and the restored cluster have different \
-         IDs; nothing was changed",
-        path.display(),
-        hex(*member)
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+    Err(refused!(TokenReused;
+        "the cluster saved in {} already has a member with the ID {}, which also results from this initial_cluster \
+         and initial_cluster_token: use another token for all members, so that the old and the restored cluster have \
+         different IDs; nothing was changed", path.display(), hex(*member)))
 }
 
 /// Refuses a snapshot from a newer version, with whose data etcd would not start.
@@ -221,13 +210,10 @@ fn check_version(tool: &Tool, snapshot: &Snapshot, path: &Path) -> Result<(), Fa
     match (cluster, tool.version) {
         (Some(cluster), Some(version)) if cluster.series() > version.series() => {
             let (major, minor) = cluster.series();
-            let msg = format!(
-                "{} is from a cluster with etcd {major}.{minor}, and {} has version {version}, which may not be able to read \
-                 it: install etcd {major}.{minor}; after a downgrade, take a new backup instead; nothing was changed",
-                path.display(),
-                tool.path.display()
-            );
-            Err(Failure::new(ErrorKind::VersionGate, msg))
+            Err(refused!(SnapshotTooNew as VersionGate;
+                "{} is from a cluster with etcd {major}.{minor}, and {} has version {version}, which may not be able \
+                 to read it: install etcd {major}.{minor}; after a downgrade, take a new backup instead; nothing was \
+                 changed", path.display(), tool.path.display()))
         }
         _ => Ok(()),
     }

@@ -8,6 +8,7 @@ use crate::series::{Entry, Series};
 use crate::source::Source;
 use ansible_protocol::clock;
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use etcd_advice::refused;
 use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Sink, Streamed, stream};
@@ -143,13 +144,9 @@ impl Fetched {
         written.map_err(|error| target.failure("write the snapshot", &error))?;
         let contents = contents.map_err(|damage| damaged(source, target, damage))?;
         if contents.revision < source.revision {
-            let msg = format!(
+            return Err(refused!(MemberNotReady;
                 "the snapshot of {} has revision {}, but the member was already at {}: save from another member",
-                source.label(),
-                contents.revision,
-                source.revision
-            );
-            return Err(Failure::new(ErrorKind::Conflict, msg));
+                source.label(), contents.revision, source.revision));
         }
         Ok(Self { part, streamed, contents })
     }
@@ -172,8 +169,7 @@ fn place(mut part: Part, target: &Target, taken: Timestamp, revision: i64) -> Re
         }
     }
     let dir = target.dir.display();
-    let msg = format!("too many other runs save into {dir} at the same time; nothing was saved; run it again");
-    Err(Failure::new(ErrorKind::Conflict, msg))
+    Err(refused!(OtherRun; "too many other runs save into {dir} at the same time; nothing was saved; run it again"))
 }
 
 /// The SHA-256 matches, so the member's own database is damaged.
@@ -182,11 +178,9 @@ fn damaged(source: &Source, target: &Target, damage: Damage) -> Failure {
         Damage::Io(error) => target.failure("read the snapshot", &error),
         Damage::Structure(what) => {
             let member = source.label();
-            let msg = format!(
-                "the database of {member} is damaged: {what}; nothing was saved; take the snapshot from another member \
-                 (from: follower), and replace {member}"
-            );
-            Failure::new(ErrorKind::Conflict, msg)
+            refused!(InvalidSnapshot;
+                "the database of {member} is damaged: {what}; nothing was saved; take the snapshot from another \
+                 member (from: follower), and replace {member}")
         }
     }
 }

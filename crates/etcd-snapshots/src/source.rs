@@ -2,8 +2,8 @@
 
 use crate::choose::{From, choose};
 use crate::params::Params;
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use ansible_protocol::Failure;
+use etcd_advice::{Playbook, refused};
 use etcd_client::{ResponseHeader, StatusResponse};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
@@ -92,7 +92,7 @@ impl Source {
 
 /// Connects to the first of the member's URLs that answers.
 async fn connect(session: &Session, member: &MemberView) -> Result<(MemberClient, StatusResponse), Failure> {
-    let mut trouble = Failure::new(ErrorKind::Conflict, format!("{} has no client URL", member.label()));
+    let mut trouble = refused!(MemberNotReady; "{} has no client URL", member.label());
     for url in member.reached_at() {
         let found = match session.connect(url).await {
             Ok(client) => ask(client).await,
@@ -100,7 +100,7 @@ async fn connect(session: &Session, member: &MemberView) -> Result<(MemberClient
         };
         match found {
             Ok((client, status)) if member_id(&status) == member.id => return Ok((client, status)),
-            Ok(_) => trouble = Failure::new(ErrorKind::Conflict, format!("another member answers on {url}")),
+            Ok(_) => trouble = refused!(MemberNotReady; "another member answers on {url}"),
             Err(failure) => trouble = failure,
         }
     }

@@ -1,7 +1,8 @@
 //! The scratch directory of a drill. A directory of snapshots has one, and a drill locks it. Files found in it while it was
 //! unlocked belong to a killed drill.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_snapshots::disk;
 use nix::fcntl::OFlag;
 use std::fs::{DirBuilder, File, OpenOptions, Permissions, TryLockError};
@@ -42,8 +43,8 @@ impl Scratch {
             };
             match lock.try_lock() {
                 Err(TryLockError::WouldBlock) => {
-                    let msg = format!("another drill is running in {}: wait until it has ended", path.display());
-                    return Err(Failure::new(ErrorKind::Conflict, msg));
+                    return Err(refused!(OtherRun;
+                        "another drill is running in {}: wait until it has ended", path.display()));
                 }
                 Err(TryLockError::Error(error)) => return Err(failed(error)),
                 Ok(()) => {}
@@ -96,6 +97,7 @@ impl Drop for Scratch {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ansible_protocol::ErrorKind;
 
     #[test]
     fn there_is_only_one_and_it_is_emptied_first() {

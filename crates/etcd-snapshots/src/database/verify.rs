@@ -4,6 +4,7 @@ use super::bolt::Bolt;
 use super::contents::{Contents, SavedMember, applied, cluster_version, members};
 use super::damage::Damage;
 use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
 use etcd_cluster::snapshot::{SEAL_LENGTH, Seal};
 use serde::Serialize;
 use std::fs::File;
@@ -52,7 +53,11 @@ pub enum Trouble {
 /// Fails with kind `io` if the file cannot be read, and with kind `conflict` if it is not a valid snapshot. The latter
 /// has the [`Trouble`] in the detail `trouble`.
 pub fn verify(path: &Path, without_hash: bool) -> Result<Snapshot, Failure> {
-    let name = path.display();
+    verify_as(path, &path.to_string_lossy(), without_hash)
+}
+
+/// Like [`verify`] for a temporary file, which messages call `name`.
+pub(crate) fn verify_as(path: &Path, name: &str, without_hash: bool) -> Result<Snapshot, Failure> {
     let unreadable = |error: io::Error| Failure::io(format_args!("verify {name}"), error);
     let metadata = std::fs::metadata(path).map_err(unreadable)?;
     if !metadata.is_file() {
@@ -63,7 +68,7 @@ pub fn verify(path: &Path, without_hash: bool) -> Result<Snapshot, Failure> {
     let size = file.metadata().map_err(unreadable)?.len();
     let troubled = |trouble: Trouble, what: String| {
         let next = "do not restore from it, use another one";
-        Failure::new(ErrorKind::Conflict, format!("{name} {what}; {next}")).with("trouble", trouble)
+        refused!(InvalidSnapshot; "{name} {what}; {next}").with("trouble", trouble)
     };
     let damaged = |damage: Damage| match damage {
         Damage::Io(error) => unreadable(error),
@@ -77,11 +82,10 @@ pub fn verify(path: &Path, without_hash: bool) -> Result<Snapshot, Failure> {
         Shape::Sealed => true,
         Shape::Copy if without_hash => false,
         Shape::Copy => {
-            let msg = format!(
-                "{name} is a copy of a member's database (member/snap/db), or a snapshot without its end: it has no SHA-256 to check its \
-                 content; use a snapshot instead, or accept the file without a check"
-            );
-            return Err(Failure::new(ErrorKind::Conflict, msg).with("trouble", Trouble::WithoutHash));
+            return Err(refused!(InvalidSnapshot;
+                "{name} is a copy of a member's database (member/snap/db), or a snapshot without its end: it has no \
+                 SHA-256 to check its content; use a snapshot instead, or accept the file without a check")
+            .with("trouble", Trouble::WithoutHash));
         }
         Shape::Short(whole) => {
             let what = format!("is truncated: {size} of {whole} bytes exist");

@@ -1,7 +1,8 @@
 //! The cluster that keys go back into: its members, their limits, and its keys, page by page.
 
 use crate::database::{Keys, Stored};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_client::{Client, GetOptions, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
@@ -71,10 +72,7 @@ impl Live {
                     }
                     _ => return client.refused(what, &status),
                 };
-                Failure::new(
-                    ErrorKind::Conflict,
-                    format!("cannot read revision {revision}, because the cluster {cause}"),
-                )
+                refused!(KeysNotFound; "cannot read revision {revision}, because the cluster {cause}")
             })?;
             for found in page.kvs() {
                 keys.insert(

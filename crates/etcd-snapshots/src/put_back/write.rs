@@ -5,7 +5,8 @@
 
 use super::cluster::Live;
 use crate::keys::Difference;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::Failure;
+use etcd_advice::refused;
 use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
 use etcd_cluster::claim::PREFIX;
 use etcd_cluster::client::MemberClient;
@@ -53,7 +54,7 @@ impl Writer<'_> {
         let mut pending = batches(all);
         pending.reverse();
         while let Some(batch) = pending.pop() {
-            match Box::pin(self.attempt(batch)).await.map_err(|failure| interrupted(&failure, written, all.len()))? {
+            match Box::pin(self.attempt(batch)).await.map_err(|failure| interrupted(failure, written, all.len()))? {
                 Answer::Written => written += batch.len(),
                 _ if batch.len() > 1 => {
                     let (first, second) = batch.split_at(batch.len() / 2);
@@ -110,11 +111,8 @@ impl Writer<'_> {
         if size + (cost as u64) < self.quota {
             return Ok(());
         }
-        let msg = format!(
-            "the database has grown to {size} bytes, and the next keys would exceed its quota of {}",
-            self.quota
-        );
-        Err(Failure::new(ErrorKind::Conflict, msg))
+        Err(refused!(NoRoomForKeys;
+            "the database has grown to {size} bytes, and the next keys would exceed its quota of {}", self.quota))
     }
 
     /// Writes a key that leaves no room for a condition in its request. The condition is checked before the write, and afterwards in the
@@ -155,10 +153,10 @@ fn batches<'a, 'b>(mut rest: &'a [&'a Difference<'b>]) -> Vec<&'a [&'a Differenc
     batches
 }
 
-fn interrupted(failure: &Failure, written: usize, all: usize) -> Failure {
+fn interrupted(failure: Failure, written: usize, all: usize) -> Failure {
     let msg =
         format!("{failure}; {written} of {all} keys were written before, and the same command goes on with the rest");
-    Failure::new(failure.kind, msg).with("changed", written > 0)
+    Failure { msg, ..failure }.with("changed", written > 0)
 }
 
 fn is_too_large(message: &str) -> bool {

@@ -1,8 +1,8 @@
 //! The record on the host of the restore that this run belongs to.
 
 use super::wanted::Wanted;
-use ansible_protocol::{ErrorKind, Failure};
-use etcd_advice::Playbook;
+use ansible_protocol::Failure;
+use etcd_advice::{Playbook, refused};
 use serde_json::Value;
 use std::path::Path;
 
@@ -19,12 +19,8 @@ pub(crate) fn check(record: Option<&Path>, wanted: &Wanted) -> Result<(), Failur
         Ok(record) => format!("has phase {} of restore {}", record["phase"], record["token"]),
         Err(cause) => format!("cannot be read ({cause})"),
     };
-    let msg = format!(
-        "cannot restore to {}: {name} {what}, not phase restoring of restore {}, so another run has undone or finished it; \
-         nothing was changed; to restore anyway, run {restore} again",
-        wanted.data_dir.display(),
-        wanted.token,
-        restore = Playbook::Restore
-    );
-    Err(Failure::new(ErrorKind::Conflict, msg))
+    Err(refused!(OtherRestore, restore = Playbook::Restore;
+        "cannot restore to {}: {name} {what}, not phase restoring of restore {}, so another run has undone or \
+         finished it; nothing was changed; to restore anyway, run {restore} again",
+        wanted.data_dir.display(), wanted.token))
 }

@@ -8,7 +8,8 @@ use crate::database;
 use crate::disk;
 use crate::part::{Part, sweep};
 use age::DecryptError;
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome, clock};
+use ansible_protocol::{Context, Failure, Outcome, clock};
+use etcd_advice::refused;
 use etcd_host::files;
 use etcd_variables::{Bucket, Place};
 use secrecy::{ExposeSecret, SecretString};
@@ -100,7 +101,7 @@ impl Request {
         let directory = files::parent(&self.dest);
         let unwritable =
             |error: io::Error| Failure::io(format_args!("unpack {origin} into {}", directory.display()), error);
-        let unreadable = |cause: String| Failure::new(ErrorKind::Conflict, format!("cannot unpack {origin}: {cause}"));
+        let unreadable = |cause: String| refused!(InvalidSnapshot; "cannot unpack {origin}: {cause}");
         disk::make_dir(directory, 0o700)?;
         sweep(directory);
         let part = Part::create(directory, &self.dest.file_name().unwrap_or_default().to_string_lossy())
@@ -123,10 +124,7 @@ impl Request {
         }
         output.flush().and_then(|()| part.complete(0o600)).map_err(unwritable)?;
         drop(output);
-        let found = database::verify(part.path(), self.without_hash).map_err(|mut failure| {
-            failure.msg = failure.msg.replace(&*part.path().to_string_lossy(), origin);
-            failure
-        })?;
+        let found = database::verify_as(part.path(), origin, self.without_hash)?;
         let changed = !digest(&self.dest).is_ok_and(|present| present.sha256 == found.sha256);
         if changed {
             disk::check_file(&self.dest)?;
