@@ -2,7 +2,7 @@
 //! `quorum-etcd MODULE -`, with the arguments on standard input. Users can do both.
 
 use crate::task::{self, Prepare};
-use crate::{Entry, ErrorKind, Failure, Masker, Object, Outcome, args, doc, read_arguments};
+use crate::{Entry, Failure, Fault, Masker, Object, Outcome, args, doc, read_arguments};
 use clap::error::ErrorKind as Usage;
 use clap::{Arg, Command, value_parser};
 use serde_json::Value;
@@ -156,7 +156,7 @@ fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
 
 fn panic_failure(info: &str) -> Failure {
     Failure::new(
-        ErrorKind::Internal,
+        Fault::Internal,
         format!(
             "the module stopped because of a bug: {}; please report it with this message",
             info.replace('\n', ": ")

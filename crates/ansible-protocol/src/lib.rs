@@ -42,7 +42,7 @@ pub use coerce::boolean;
 pub use listing::listed;
 pub use mask::Masker;
 pub use preview::Preview;
-pub use result::{Diff, ErrorKind, Failure, Outcome};
+pub use result::{Diff, ErrorKind, Failure, Fault, Outcome};
 pub use table::{Context, Default, Entry, Fragment, Kind, Module, ModuleSpec, Opt, Ret, Rule, Support};
 pub use task::Prepare;
 

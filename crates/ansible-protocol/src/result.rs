@@ -39,6 +39,35 @@ impl std::fmt::Display for ErrorKind {
     }
 }
 
+/// The kinds that need only a message. The others are refusals, which the collection makes from a code.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[expect(missing_docs, reason = "ErrorKind describes them")]
+pub enum Fault {
+    Unreachable,
+    Tls,
+    Auth,
+    NoLeader,
+    InvalidOption,
+    Io,
+    Timeout,
+    Internal,
+}
+
+impl From<Fault> for ErrorKind {
+    fn from(fault: Fault) -> Self {
+        match fault {
+            Fault::Unreachable => Self::Unreachable,
+            Fault::Tls => Self::Tls,
+            Fault::Auth => Self::Auth,
+            Fault::NoLeader => Self::NoLeader,
+            Fault::InvalidOption => Self::InvalidOption,
+            Fault::Io => Self::Io,
+            Fault::Timeout => Self::Timeout,
+            Fault::Internal => Self::Internal,
+        }
+    }
+}
+
 /// A failure as the user sees it: one sentence that names the thing, the cause and the next step.
 #[derive(Clone, Debug)]
 pub struct Failure {
@@ -54,8 +83,8 @@ pub struct Failure {
 
 impl Failure {
     /// A failure of this kind with this message.
-    pub fn new(kind: ErrorKind, msg: impl Into<String>) -> Self {
-        Self { kind, msg: msg.into(), details: Box::default(), warnings: Vec::new() }
+    pub fn new(fault: Fault, msg: impl Into<String>) -> Self {
+        Self { kind: fault.into(), msg: msg.into(), details: Box::default(), warnings: Vec::new() }
     }
 
     /// One failure with the messages of all. Its kind and details are those of the first that `decides`, or else of the last.
@@ -63,18 +92,18 @@ impl Failure {
         let msg = failures.iter().map(|failure| failure.msg.as_str()).collect::<Vec<_>>().join("; ");
         match failures.into_iter().reduce(|first, next| if decides(first.kind) { first } else { next }) {
             Some(decisive) => Self { msg, ..decisive },
-            None => Self::new(ErrorKind::Unreachable, msg),
+            None => Self::new(Fault::Unreachable, msg),
         }
     }
 
     /// Wrong options.
     pub fn invalid_option(msg: impl Into<String>) -> Self {
-        Self::new(ErrorKind::InvalidOption, msg)
+        Self::new(Fault::InvalidOption, msg)
     }
 
     /// An error of the host's files, processes or permissions: `cannot {what}: {error}`.
     pub fn io(what: impl std::fmt::Display, error: impl std::fmt::Display) -> Self {
-        Self::new(ErrorKind::Io, format!("cannot {what}: {error}"))
+        Self::new(Fault::Io, format!("cannot {what}: {error}"))
     }
 
     /// Adds a value to the result.

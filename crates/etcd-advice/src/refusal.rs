@@ -91,7 +91,8 @@ impl Display for Refusal {
 
 impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
-        Self::new(refusal.code.kind(), &refusal.message).with("refusals", [refusal])
+        let (kind, msg) = (refusal.code.kind(), refusal.to_string());
+        Self { kind, msg, details: Box::default(), warnings: Vec::new() }.with("refusals", [refusal])
     }
 }
 
@@ -150,10 +151,8 @@ impl Findings {
             Some(progress) => format!("{intro}{problems}{end} {progress}"),
             None => problems,
         };
-        let failure = Failure::new(kind, msg)
-            .with("problems", Refusal::messages(&self.problems))
-            .with("refusals", &self.problems);
-        Err(Failure { warnings: self.warnings.clone(), ..failure })
+        let failure = Failure { kind, msg, details: Box::default(), warnings: self.warnings.clone() };
+        Err(failure.with("problems", Refusal::messages(&self.problems)).with("refusals", &self.problems))
     }
 }
 

@@ -5,7 +5,7 @@ use crate::config::Config;
 use crate::keys::{self, Claim, LOOK, text, time};
 use crate::turn::{Me, Patience, Seen, Step, Waited, decide};
 use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Playbook, refused};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
@@ -161,7 +161,7 @@ async fn look(session: &Session, config: &Config, memory: &mut Memory) -> Result
             config.cluster,
             troubles(view)
         );
-        return Err(Failure::new(ErrorKind::NoLeader, msg));
+        return Err(Failure::new(Fault::NoLeader, msg));
     };
     let Some(member) = view.members.iter().find(|member| member.name == config.member) else {
         let names: Vec<&str> = view.members.iter().map(|member| member.name.as_str()).collect();

@@ -2,7 +2,7 @@
 
 use crate::taken::Taken;
 use crate::{expiry, stored};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_host::mounts::is_mount_point;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::{Part, sweep};
@@ -50,7 +50,7 @@ pub(crate) fn copy(
     let found = stores::digest(part.path()).map_err(failed)?;
     if found.sha256 != taken.sha256 {
         let msg = format!("the copy in {name} differs: its SHA-256 is {}; check that disk", found.sha256);
-        return Err(Failure::new(ErrorKind::Io, msg));
+        return Err(Failure::new(Fault::Io, msg));
     }
     let path = dir.join(taken.name);
     part.replace(&path).map_err(failed)?;
@@ -77,7 +77,7 @@ fn check_mounted(dir: &Path) -> Result<(), Failure> {
             "nothing is mounted on {name}: mount it, or use {{path: {name}, anywhere: true}} if copies belong on \
                  this disk"
         );
-        return Err(Failure::new(ErrorKind::Io, msg));
+        return Err(Failure::new(Fault::Io, msg));
     }
     Ok(())
 }

@@ -3,7 +3,7 @@
 use crate::config::Config;
 use crate::taken::Taken;
 use crate::{copy, remote};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_facts::backup::Copied;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::Part;
@@ -130,7 +130,7 @@ fn upload(
             "the store has accepted {address}, but does not list it with its {} bytes; check the store",
             sent.size
         );
-        return Err(Failure::new(ErrorKind::Io, msg));
+        return Err(Failure::new(Fault::Io, msg));
     }
     let deleted = client.delete(&taken.expired(objects.iter().map(|(name, _)| name.as_str()), warnings));
     warnings.extend(

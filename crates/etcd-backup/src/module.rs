@@ -9,7 +9,7 @@ use crate::drill::{drill_file, drill_status};
 use crate::status::backup_status;
 use crate::stored::list;
 use crate::untried::check_destinations;
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_facts::backup::{Backup, Status};
 use etcd_host::systemd;
@@ -121,7 +121,7 @@ fn start<T>(
     let ended = systemctl(&["start", &format!("{name}.service")]);
     let mut failure = match (ended, status()) {
         (Ok(_), Some(after)) => return Ok(after),
-        (Ok(_), None) => Failure::new(ErrorKind::Io, "its status file cannot be read"),
+        (Ok(_), None) => Failure::new(Fault::Io, "its status file cannot be read"),
         (Err(failure), Some(Status { error: Some(error), last_attempt, .. }))
             if Some(&last_attempt) != before.as_ref() =>
         {
@@ -211,7 +211,7 @@ mod tests {
     }
 
     fn failed() -> Result<String, Failure> {
-        Err(Failure::new(ErrorKind::Io, "the job failed"))
+        Err(Failure::new(Fault::Io, "the job failed"))
     }
 
     #[test_case("etcd-1", true; "this member")]

@@ -5,7 +5,7 @@ use crate::config::Config;
 use crate::keys::{self, Recorded};
 use crate::{arrivals, status, take, to_value};
 use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use etcd_facts::backup::{Backup, Copied};
 use jiff::Timestamp;
@@ -99,7 +99,7 @@ fn take_in_time(config: &Config, mine: Mine, begun: Timestamp) -> Result<Backup,
                     config.timeout.as_secs(),
                     config.dir.display()
                 );
-                return Err(Failure::new(ErrorKind::Timeout, msg));
+                return Err(Failure::new(Fault::Timeout, msg));
             }
         }
         if let (true, Some(claim)) = (is_claimed, claim) {

@@ -5,7 +5,7 @@ use crate::config::Config;
 use crate::taken::{DAMAGED, Taken};
 use crate::{destinations, expiry, keys, stored};
 use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_cluster::{block_on, hex};
 use etcd_facts::backup::Backup;
 use etcd_host::files;
@@ -108,5 +108,5 @@ fn check(path: &Path, sha256: &Value) -> Result<Snapshot, Failure> {
         Err(error) => format!("it cannot be deleted: {error}"),
     };
     let msg = format!("the disk has damaged the snapshot, {gone}: {trouble}; check that disk");
-    Err(Failure::new(ErrorKind::Io, msg).with(DAMAGED, true))
+    Err(Failure::new(Fault::Io, msg).with(DAMAGED, true))
 }

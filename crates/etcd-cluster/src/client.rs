@@ -16,7 +16,7 @@ pub use crate::channel::AuthStatus;
 use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, normalise};
 use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, status_of, wants_login};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::Setting;
 use etcd_client::{Channel, Client, ConnectOptions, Error, GetOptions, MemberListResponse};
 use secrecy::{ExposeSecret, SecretString};
@@ -120,7 +120,7 @@ impl MemberClient {
     ///
     /// Fails if the member answers at none of its client URLs.
     pub async fn connect_to(&self, session: &Session, urls: &[String]) -> Result<Self, Failure> {
-        let mut result = Err(Failure::new(ErrorKind::Unreachable, "the member has never started"));
+        let mut result = Err(Failure::new(Fault::Unreachable, "the member has never started"));
         for url in urls {
             result = session.connect(url).await;
             if result.is_ok() {
@@ -147,7 +147,7 @@ impl MemberClient {
     async fn in_time<T>(&self, what: &str, answer: impl Future<Output = T>) -> Result<T, Failure> {
         tokio::time::timeout_at(self.deadline, Box::pin(answer)).await.map_err(|_| {
             let msg = format!("cannot {what} on {}: no answer in time; the process may hang", self.endpoint);
-            Failure::new(ErrorKind::Timeout, msg)
+            Failure::new(Fault::Timeout, msg)
         })
     }
 
@@ -245,7 +245,7 @@ impl MemberClient {
     pub async fn log_in(&self) -> Result<(), Failure> {
         let Some(login) = &self.login else {
             let msg = format!("{} requires a user and password: set {login}", self.endpoint, login = Setting::Login);
-            return Err(Failure::new(ErrorKind::Auth, msg));
+            return Err(Failure::new(Fault::Auth, msg));
         };
         let what = format!("log in as {}", login.user);
         let token = self.ask_token(&what, &login.user, &login.password).await?;
@@ -267,7 +267,7 @@ impl MemberClient {
         match self.in_time(what, answer).await? {
             Err(error) => Ok(Err(status_of(error))),
             Ok(answer) => answer.token().parse().map(Ok).map_err(|error| {
-                Failure::new(ErrorKind::Auth, format!("{} returned an unusable token: {error}", self.endpoint))
+                Failure::new(Fault::Auth, format!("{} returned an unusable token: {error}", self.endpoint))
             }),
         }
     }

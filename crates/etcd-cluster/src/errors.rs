@@ -1,7 +1,7 @@
 //! Classifies the errors of a member, and adds the cause and the next step to their messages.
 
 use crate::password;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Playbook, Setting, refused};
 use etcd_client::Error;
 use tonic::{Code, Status};
@@ -59,17 +59,17 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
             "{cause}; authentication is off on this cluster: enable it with {enable}")
     } else if has("invalid user ID or password") {
         let password = Setting::RootPassword;
-        Failure::new(ErrorKind::Auth, format!("{cause}; the password differs from the cluster's: correct {password}"))
+        Failure::new(Fault::Auth, format!("{cause}; the password differs from the cluster's: correct {password}"))
     } else if wants_login(status) || status.code() == Code::Unauthenticated {
-        Failure::new(ErrorKind::Auth, format!("{cause}; set {}", Setting::Login))
+        Failure::new(Fault::Auth, format!("{cause}; set {}", Setting::Login))
     } else if is_permission_denied(status) {
-        Failure::new(ErrorKind::Auth, format!("{cause}; log in as a user whose role permits it, such as root"))
+        Failure::new(Fault::Auth, format!("{cause}; log in as a user whose role permits it, such as root"))
     } else if has("no leader") || has("leader changed") {
-        Failure::new(ErrorKind::NoLeader, format!("{cause}; the cluster has no leader: start its other members"))
+        Failure::new(Fault::NoLeader, format!("{cause}; the cluster has no leader: start its other members"))
     } else if has("unhealthy cluster") || has("not enough started members") || has("re-configuration failed") {
         refused!(QuorumLoss; "{cause}")
     } else if has("request timed out") || status.code() == Code::DeadlineExceeded {
-        Failure::new(ErrorKind::Timeout, format!("{cause}; the cluster may have no leader, or slow disks"))
+        Failure::new(Fault::Timeout, format!("{cause}; the cluster may have no leader, or slow disks"))
     } else if is_transport(status) {
         transport_failure(endpoint, None, status).context(format!("cannot {what}"))
     } else {
@@ -94,7 +94,7 @@ pub(crate) fn hung_up(endpoint: &str, rejection: Option<&str>, status: &Status) 
 }
 
 fn closed_by(endpoint: &str, cause: &str) -> Failure {
-    Failure::new(ErrorKind::Tls, format!("{endpoint} closed the connection: {cause}"))
+    Failure::new(Fault::Tls, format!("{endpoint} closed the connection: {cause}"))
 }
 
 /// The error for a failed connection, classified by its cause.
@@ -109,12 +109,12 @@ pub(crate) fn transport_failure(endpoint: &str, rejection: Option<&str>, error: 
         return closed_by(endpoint, rejection.unwrap_or("it rejects the client certificate"));
     }
     let (kind, cause) = if has("UnknownIssuer") || has("BadSignature") {
-        (ErrorKind::Tls, "its certificate was issued by an authority that ca_cert lacks".to_owned())
+        (Fault::Tls, "its certificate was issued by an authority that ca_cert lacks".to_owned())
     } else if has("certificate expired") || has("Expired") {
-        (ErrorKind::Tls, format!("a certificate has expired: renew it with {}", Playbook::Etcd.run().tag("etcd_cert")))
+        (Fault::Tls, format!("a certificate has expired: renew it with {}", Playbook::Etcd.run().tag("etcd_cert")))
     } else if has("NotValidForName") || has("not valid for name") {
         (
-            ErrorKind::Tls,
+            Fault::Tls,
             format!(
                 "its certificate does not name this address: renew it with {}",
                 Playbook::Etcd.run().tag("etcd_cert")
@@ -122,13 +122,13 @@ pub(crate) fn transport_failure(endpoint: &str, rejection: Option<&str>, error: 
         )
     } else if has("HandshakeFailure") {
         let cause = "its key, its cipher-suites or its TLS versions allow no handshake: this client needs ECDHE with AES-GCM or ChaCha20";
-        (ErrorKind::Tls, cause.to_owned())
+        (Fault::Tls, cause.to_owned())
     } else if has("InvalidContentType") || has("corrupt message") || has("tls handshake eof") {
-        (ErrorKind::Tls, "it does not use TLS on this port, perhaps http".to_owned())
+        (Fault::Tls, "it does not use TLS on this port, perhaps http".to_owned())
     } else if has("certificate") || has("tls") || has("TLS") || has("received fatal alert") {
-        (ErrorKind::Tls, root.to_owned())
+        (Fault::Tls, root.to_owned())
     } else {
-        (ErrorKind::Unreachable, root.to_owned())
+        (Fault::Unreachable, root.to_owned())
     };
     Failure::new(kind, format!("{endpoint} does not answer: {cause}"))
 }

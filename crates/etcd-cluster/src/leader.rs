@@ -4,7 +4,7 @@ use crate::client::MemberClient;
 use crate::connection::Session;
 use crate::guard;
 use crate::view::{self, ClusterView, MemberView};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -128,7 +128,7 @@ async fn step_down(session: &Session, view: &ClusterView, leader: u64, to: u64) 
         let msg = format!(
             "the leadership was not transferred to {label} in time, and nothing else was done: run the same command again"
         );
-        Err(Failure::new(ErrorKind::Timeout, msg))
+        Err(Failure::new(Fault::Timeout, msg))
     };
     // etcd answers only once `to` leads, so never if another member is elected.
     tokio::select! {

@@ -37,7 +37,7 @@ pub mod turn;
 /// The view of a cluster, as reported by its members.
 pub mod view;
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use std::time::Duration;
 use tokio::time::{Interval, MissedTickBehavior};
 
@@ -50,7 +50,7 @@ pub fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T
     tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
-        .map_err(|error| Failure::new(ErrorKind::Io, format!("cannot start the network runtime: {error}")))?
+        .map_err(|error| Failure::new(Fault::Io, format!("cannot start the network runtime: {error}")))?
         .block_on(future)
 }
 

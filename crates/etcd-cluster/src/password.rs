@@ -1,6 +1,6 @@
 //! Validates passwords: whether etcd accepts them, and whether programs read them unchanged from files and the environment.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 
 /// The part of a message by which [`none`] is recognized in the facts of a host.
 pub const NONE: &str = "has no password, and logs in only by certificate";
@@ -24,7 +24,7 @@ pub fn none(endpoint: &str, what: &str) -> Failure {
     let msg = format!(
         "cannot {what} on {endpoint}: the user {NONE}: set etcd_client_cert_file and etcd_client_key_file to a certificate with its name as the common name"
     );
-    Failure::new(ErrorKind::Auth, msg)
+    Failure::new(Fault::Auth, msg)
 }
 
 /// Returns a message if the password is longer than etcd accepts.

@@ -6,7 +6,7 @@ pub use seal::{SEAL_LENGTH, Seal};
 
 use crate::client::MemberClient;
 use crate::errors::{etcd_failure, status_of};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::Client;
 use std::time::Duration;
@@ -153,7 +153,7 @@ impl Receipt {
                 "{endpoint} has sent nothing for {seconds} s, and {progress}: the process may hang; check that member"
             )
         };
-        Failure::new(ErrorKind::Timeout, msg)
+        Failure::new(Fault::Timeout, msg)
     }
 }
 

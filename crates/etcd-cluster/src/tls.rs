@@ -1,7 +1,7 @@
 //! The TLS configuration of a session. It accepts the certificates and keys that etcdctl accepts.
 
 use crate::connection::Connection;
-use ansible_protocol::{ErrorKind, Failure, clock};
+use ansible_protocol::{Failure, Fault, clock};
 use etcd_http::{crypto, trust};
 use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
@@ -81,9 +81,9 @@ impl Pem {
     fn read(path: &Path, label: &str, what: &'static str) -> Result<Self, Failure> {
         let shown = path.display();
         let bytes = std::fs::read(path)
-            .map_err(|error| Failure::new(ErrorKind::Tls, format!("cannot read {what} {shown}: {error}")))?;
+            .map_err(|error| Failure::new(Fault::Tls, format!("cannot read {what} {shown}: {error}")))?;
         if !String::from_utf8_lossy(&bytes).contains(&format!("{label}-----")) {
-            return Err(Failure::new(ErrorKind::Tls, format!("{what} {shown} contains no PEM block {label}")));
+            return Err(Failure::new(Fault::Tls, format!("{what} {shown} contains no PEM block {label}")));
         }
         Ok(Self { path: path.to_owned(), what, bytes })
     }

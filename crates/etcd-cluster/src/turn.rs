@@ -8,7 +8,7 @@ use crate::claim::{self, PREFIX};
 use crate::client::MemberClient;
 use crate::connection::Session;
 use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -72,7 +72,7 @@ impl Turn {
             return Ok(());
         }
         let msg = "the turn expired before it was used, because its lease could not be renewed; nothing was done: run the same command again";
-        Err(Failure::new(ErrorKind::Timeout, msg))
+        Err(Failure::new(Fault::Timeout, msg))
     }
 }
 
@@ -161,7 +161,7 @@ async fn attempt(session: &Session, purpose: Purpose<'_>) -> Result<Tried, Failu
             }
         }
     }
-    Err(trouble.unwrap_or_else(|| Failure::new(ErrorKind::Unreachable, "there is no member to query")))
+    Err(trouble.unwrap_or_else(|| Failure::new(Fault::Unreachable, "there is no member to query")))
 }
 
 async fn attempt_at(client: &MemberClient, purpose: Purpose<'_>) -> Result<Tried, Failure> {

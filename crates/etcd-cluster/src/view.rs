@@ -8,7 +8,7 @@ use crate::client::{AuthState, MemberClient};
 use crate::connection::Session;
 use crate::errors::is_refused_by_learner;
 use crate::hex;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::{Member, MemberListResponse, ResponseHeader};
 use etcd_facts::{Live, LiveMember, Trouble};
@@ -285,8 +285,7 @@ async fn list_from_any(session: &Session) -> Result<(MemberClient, MemberListRes
                 client.member_list().await
             };
             let listed = tokio::time::timeout(session.dial_timeout(), both).await;
-            match listed.unwrap_or_else(|_| Err(Failure::new(ErrorKind::NoLeader, format!("{endpoint} has no leader"))))
-            {
+            match listed.unwrap_or_else(|_| Err(Failure::new(Fault::NoLeader, format!("{endpoint} has no leader")))) {
                 Ok(list) => Ok((client, list)),
                 Err(failure) => {
                     // Without a leader, this member still returns its last list. Another endpoint may have a current one.
@@ -354,6 +353,16 @@ async fn check_at(session: &Session, member: &MemberView, url: &str) -> Result<(
         return Err(refused!(MemberNotReady; "{url} belongs to another member ({})", hex(id)));
     }
     Ok((serving(&client, &status, read), Some(status)))
+}
+
+/// The failure of an action that needs a member with this [`Health::Unhealthy`].
+#[must_use]
+pub fn not_serving(kind: ErrorKind, reason: &str) -> Failure {
+    let failure = match kind {
+        ErrorKind::Conflict | ErrorKind::QuorumRisk | ErrorKind::VersionGate => refused!(MemberNotReady; "{reason}"),
+        _ => Failure::new(Fault::Unreachable, reason),
+    };
+    Failure { kind, ..failure }
 }
 
 fn unhealthy(failure: Failure) -> Health {

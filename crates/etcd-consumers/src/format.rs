@@ -2,7 +2,7 @@
 
 use crate::consumer::{Consumer, Endpoints, shown};
 use crate::template;
-use ansible_protocol::{ErrorKind, Failure, Object};
+use ansible_protocol::{Failure, Fault, Object};
 use etcd_http::address::without_scheme;
 use minijinja::context;
 use secrecy::ExposeSecret;
@@ -163,7 +163,7 @@ impl Values {
         };
         template::fill(template, &values)
             .map(Content::Text)
-            .map_err(|error| Failure::new(ErrorKind::Internal, format!("cannot fill in the endpoints file: {error}")))
+            .map_err(|error| Failure::new(Fault::Internal, format!("cannot fill in the endpoints file: {error}")))
     }
 }
 

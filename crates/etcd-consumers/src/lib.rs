@@ -30,7 +30,7 @@ mod unit;
 pub mod username;
 
 use ansible_protocol::clock::read_compact;
-use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Object, Outcome};
 pub use consumer::{CONSUMER, Consumer, State, User, certificate_options, read};
 use etcd_advice::refused;
 use etcd_host::files;
@@ -230,5 +230,5 @@ fn changed_at(path: &std::path::Path) -> Option<SystemTime> {
 
 /// A failure whose cause is on the host.
 fn failure(msg: String) -> Failure {
-    Failure::new(ErrorKind::Io, msg)
+    Failure::new(Fault::Io, msg)
 }

@@ -3,7 +3,7 @@
 use crate::files::{existing, sync_dir};
 use crate::programs::command;
 use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use std::collections::HashMap;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -187,7 +187,7 @@ pub fn systemctl(arguments: &[&str]) -> Result<String, Failure> {
     let said = String::from_utf8_lossy(&output.stderr);
     let said = said.trim().replace('\n', " ");
     let words: Vec<&str> = arguments.iter().filter(|word| !word.starts_with("--")).copied().collect();
-    Err(Failure::new(ErrorKind::Io, format!("systemctl {} failed: {said}", words.join(" "))))
+    Err(Failure::new(Fault::Io, format!("systemctl {} failed: {said}", words.join(" "))))
 }
 
 /// Syncs the directories with the links that enable units, which systemctl does not do.

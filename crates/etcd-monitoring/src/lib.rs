@@ -25,7 +25,7 @@ mod server;
 /// Their validators.
 mod validate;
 
-use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome, listed};
+use ansible_protocol::{Context, Failure, Fault, Object, Outcome, listed};
 use etcd_advice::Findings;
 use etcd_facts::Monitored;
 use plan::Plan;
@@ -140,7 +140,7 @@ fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<
             )),
             Err(problems) => {
                 let msg = format!("{unit} is configured, but {}: correct that, and run this again", problems.join("; "));
-                return Err(Failure::new(ErrorKind::Unreachable, msg).with("changed", outcome.changed));
+                return Err(Failure::new(Fault::Unreachable, msg).with("changed", outcome.changed));
             }
         }
     }

@@ -94,7 +94,7 @@ async fn find_leader(
     let led = leader::find(session).await?;
     let client = led.client.ok_or_else(|| {
         Failure::new(
-            ansible_protocol::ErrorKind::NoLeader,
+            ansible_protocol::Fault::NoLeader,
             format!(
                 "cluster {} has no leader: run {recover} to find the cause",
                 hex(led.view.id),

@@ -41,7 +41,7 @@ pub mod upgrade;
 #[doc(hidden)] // Public for tests/live.
 pub mod wait;
 
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Outcome};
 use apply::carry_out;
 use etcd_advice::Playbook;
 use etcd_cluster::block_on;
@@ -128,5 +128,5 @@ fn missing_unit(params: &Params, plan: &Plan, context: &Context, outcome: Outcom
         plan.unit.load_state,
         write = Playbook::Etcd.run().tag("etcd_conf")
     );
-    Err(Failure::new(ErrorKind::Io, msg))
+    Err(Failure::new(Fault::Io, msg))
 }

@@ -3,7 +3,7 @@
 use crate::certificate::Certificate;
 use crate::key::Key;
 use crate::{chain, issue, pem, renewal, rotation};
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Fault, Object, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_facts::Force;
 use etcd_host::files;
@@ -201,7 +201,7 @@ fn is_ours(dir: &Path, name: &str) -> bool {
 
 fn make(dir: &Path, request: &Request<'_>) -> Result<(), Failure> {
     let internal =
-        |problem: String| Failure::new(ErrorKind::Io, format!("cannot create a CA in {}: {problem}", dir.display()));
+        |problem: String| Failure::new(Fault::Io, format!("cannot create a CA in {}: {problem}", dir.display()));
     let key = Key::generate().map_err(internal)?;
     let certificate = issue::authority(&key, request.common_name, request.now, request.days).map_err(internal)?;
     let certificate = with_trusted(certificate, request.trusted.get(dir)).map_err(internal)?;

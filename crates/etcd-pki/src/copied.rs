@@ -8,7 +8,7 @@ use crate::linked::{self, Originals};
 use crate::pem;
 use crate::present::{self, Write};
 use crate::provided::Provided;
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
 use etcd_advice::Playbook;
 use etcd_config::{file, peers};
 use etcd_facts::Force;
@@ -40,7 +40,7 @@ pub(crate) fn run(
     now: Timestamp,
     context: &Context,
 ) -> Result<Outcome, Failure> {
-    let unusable = |problem: String| Failure::new(ErrorKind::Tls, format!("cannot use {}: {problem}", texts.origin));
+    let unusable = |problem: String| Failure::new(Fault::Tls, format!("cannot use {}: {problem}", texts.origin));
     let provided = Provided::parse(&texts.certificate, &texts.authorities, texts.key.as_deref()).map_err(unusable)?;
     provided.check(&wanted.names.clone().unwrap_or_default(), now, texts.server_only).map_err(unusable)?;
     let observed = host.observe(now);

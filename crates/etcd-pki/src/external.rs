@@ -4,7 +4,7 @@ use crate::certificate::Certificate;
 use crate::issue::{self, Subject};
 use crate::params::Usage;
 use crate::{names, pem};
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Outcome};
 use jiff::Timestamp;
 use std::io::Write;
 use std::process::{Command, Stdio};
@@ -23,7 +23,7 @@ pub(crate) fn run(
     let csr = csr.ok_or_else(|| Failure::invalid_option("csr is required when state is signed"))?;
     let names = names::strings(&subject.names).join(",");
     let failed = |problem: String| {
-        Failure::new(ErrorKind::Tls, format!("etcd_cert_command has not signed the request for {names}: {problem}"))
+        Failure::new(Fault::Tls, format!("etcd_cert_command has not signed the request for {names}: {problem}"))
     };
     // The command may sign any name that a host asks for.
     let public = issue::check_request(csr, subject)

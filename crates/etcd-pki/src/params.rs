@@ -8,7 +8,7 @@ use crate::issue::Subject;
 use crate::linked::Originals;
 use crate::names::Name;
 use crate::{authority, ca, chain, names, peer, provided};
-use ansible_protocol::{Context, ErrorKind, Failure};
+use ansible_protocol::{Context, Failure, Fault};
 use etcd_host::files::{not_yet, read_mode, resolve_owner};
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -174,10 +174,9 @@ impl Params {
     pub(crate) fn texts(&self) -> Result<Texts, Failure> {
         let text = |content: Option<&str>, path: Option<&PathBuf>| match content {
             Some(content) => Ok(Some(content.to_owned())),
-            None => path
-                .map(|path| provided::read(path))
-                .transpose()
-                .map_err(|problem| Failure::new(ErrorKind::Tls, problem)),
+            None => {
+                path.map(|path| provided::read(path)).transpose().map_err(|problem| Failure::new(Fault::Tls, problem))
+            }
         };
         let missing = |options: &str| Failure::invalid_option(format!("state copied needs {options}"));
         let originals = self.certificate_src.clone().zip(self.key_src.clone());
@@ -261,12 +260,12 @@ impl Params {
     pub(crate) fn wanted(&self) -> Result<Wanted, Failure> {
         let strings = self.subject_alt_names.as_deref();
         let authorities = self.ca_certificate().map(Certificate::all_from_pem).transpose();
-        let authorities = authorities
-            .map_err(|problem| Failure::new(ErrorKind::Tls, format!("cannot use ca_certificate: {problem}")))?;
+        let authorities =
+            authorities.map_err(|problem| Failure::new(Fault::Tls, format!("cannot use ca_certificate: {problem}")))?;
         let unusable = authorities.iter().flatten().find_map(|one| Some((one.describe(), one.limits.forbids()?)));
         if let Some((what, why)) = unusable {
             let msg = format!("cannot use ca_certificate: {what} is not the certificate of a CA: {why}");
-            return Err(Failure::new(ErrorKind::Tls, msg));
+            return Err(Failure::new(Fault::Tls, msg));
         }
         Ok(Wanted {
             common_name: self.common_name.clone(),

@@ -5,7 +5,7 @@ use crate::decide::{Found, Observed, Wanted, decide};
 use crate::disk::{self, Files};
 use crate::pem;
 use crate::requested::{refuse_foreign, remove_pending_key};
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_host::files;
 use jiff::Timestamp;
@@ -86,7 +86,7 @@ pub(crate) fn run(
 
 fn given_chain(text: &str) -> Result<Vec<Certificate>, Failure> {
     Certificate::all_from_pem(text)
-        .map_err(|problem| Failure::new(ErrorKind::Tls, format!("cannot use the new certificate: {problem}")))
+        .map_err(|problem| Failure::new(Fault::Tls, format!("cannot use the new certificate: {problem}")))
 }
 
 /// Verifies that clients and members that trust the CA file will accept this certificate now.
@@ -109,7 +109,7 @@ fn verify(chain: &[Certificate], wanted: &Wanted, host: &Files, now: Timestamp) 
         Playbook::Etcd.run().tag("etcd_cert")
     );
     Err(Failure::new(
-        ErrorKind::Tls,
+        Fault::Tls,
         format!("cannot install the certificate in {path}: {}; {advice}", problems.join("; ")),
     ))
 }
@@ -179,7 +179,7 @@ fn predicted(wanted: &Wanted, host: &Files, observed: &Observed) -> Diff {
 fn nothing_given(reasons: &[crate::decide::Reason], host: &Files) -> Failure {
     let reasons: Vec<String> = reasons.iter().map(ToString::to_string).collect();
     Failure::new(
-        ErrorKind::Tls,
+        Fault::Tls,
         format!(
             "cannot install only the CA file, because {} must be replaced too: {}; run {renew} to issue a certificate",
             host.certificate.display(),

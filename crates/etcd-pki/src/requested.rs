@@ -7,7 +7,7 @@ use crate::disk::{self, Files};
 use crate::issue::{self, Subject};
 use crate::key::Key;
 use crate::{origin, pem};
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_facts::Force;
 use etcd_host::files;
@@ -46,7 +46,7 @@ pub(crate) fn run(
                 if context.check_mode { None } else { Some(create_pending_key(host)?) }
             }
         };
-        let make = |key: &Key| issue::request(key, subject).map_err(|problem| Failure::new(ErrorKind::Io, problem));
+        let make = |key: &Key| issue::request(key, subject).map_err(|problem| Failure::new(Fault::Io, problem));
         csr = key.as_ref().map(make).transpose()?;
     }
     outcome.diff.extend(host.repair(context.check_mode)?);
@@ -152,7 +152,7 @@ fn create_pending_key(host: &Files) -> Result<Key, Failure> {
     host.check_directories()?;
     let path = host.pending_key();
     let failed = |error: &dyn std::fmt::Display| Failure::io(format!("write {}", path.display()), error);
-    let key = Key::generate().map_err(|problem| Failure::new(ErrorKind::Io, problem))?;
+    let key = Key::generate().map_err(|problem| Failure::new(Fault::Io, problem))?;
     if let Found::Unreadable(_) = host.read_pending_key() {
         std::fs::remove_file(&path).map_err(|error| failed(&error))?;
     }

@@ -4,7 +4,7 @@ use crate::authority;
 use crate::chain;
 use crate::issue::{self, Subject};
 use crate::names::Name;
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::{Playbook, refused};
 use jiff::Timestamp;
 use std::net::IpAddr;
@@ -54,11 +54,11 @@ pub(crate) fn run(
         .collect();
     if !excluded.is_empty() {
         let msg = format!("cannot sign the request for \"{}\": {}", subject.common_name, excluded.join("; "));
-        return Err(Failure::new(ErrorKind::Tls, msg));
+        return Err(Failure::new(Fault::Tls, msg));
     }
     let issued = issue::sign(csr, subject, (key, &authority.certificate), now, days).map_err(|problem| {
         Failure::new(
-            ErrorKind::Tls,
+            Fault::Tls,
             format!(
                 "cannot sign the request for \"{}\" with the CA in {}: {problem}; \
                  run {renew} again",

@@ -3,7 +3,7 @@
 use crate::model::{Credential, Desired, LoginMethod, ROOT, Step};
 use crate::observe::{check, roles_of};
 use crate::range::{Access, Range};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::{Client, Permission, PermissionType, RoleRevokePermissionOptions, UserAddOptions};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
@@ -128,7 +128,7 @@ async fn add_user(client: &MemberClient, what: &str, name: &str, login: &LoginMe
     let (password, options) = match login {
         LoginMethod::Password(password) => (password.expose_secret(), UserAddOptions::new()),
         LoginMethod::NoPassword => ("", UserAddOptions::new().with_no_pwd()),
-        LoginMethod::Keep => return Err(Failure::new(ErrorKind::Internal, format!("no password is known to {what}"))),
+        LoginMethod::Keep => return Err(Failure::new(Fault::Internal, format!("no password is known to {what}"))),
     };
     let add = async |mut etcd: Client| etcd.user_add(name, password, Some(options.clone())).await;
     client.call(what, add).await.map(drop)
@@ -155,7 +155,7 @@ async fn recreate(
 /// Sets the password of a user. That invalidates the user's tokens, including ours if we are logged in as that user.
 async fn set_password(client: &mut MemberClient, desired: &Desired, name: &str) -> Result<(), Failure> {
     let LoginMethod::Password(password) = login_method(desired, name) else {
-        return Err(Failure::new(ErrorKind::Internal, format!("no password is known for {name}")));
+        return Err(Failure::new(Fault::Internal, format!("no password is known for {name}")));
     };
     change_password(client, name, &password).await?;
     if client.login_user() == Some(name) {

@@ -3,7 +3,7 @@
 use crate::model::{Credential, Current, Desired, LoginMethod, ROOT, User, new_role};
 use crate::params::Params;
 use crate::range::{Access, Range};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::{Playbook, Setting};
 use etcd_client::{Permission, PermissionType};
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
@@ -46,7 +46,7 @@ async fn first_that_serves(session: &Session) -> Result<MemberClient, Failure> {
             // If there is a leader, it answers a linearizable read, even if only with an error.
             match client.with_deadline(session.soon()).read_linearizable().await {
                 Err(failure) if failure.kind == ErrorKind::Timeout => {
-                    Err(Failure::new(ErrorKind::NoLeader, format!("{endpoint} has no leader")))
+                    Err(Failure::new(Fault::NoLeader, format!("{endpoint} has no leader")))
                 }
                 other => other.map(|()| client),
             }
@@ -159,7 +159,7 @@ async fn log_in(client: &mut MemberClient, params: &Params) -> Result<Credential
             return Ok(root);
         }
     }
-    Err(Failure::new(ErrorKind::Auth, refusal(client.endpoint(), params)))
+    Err(Failure::new(Fault::Auth, refusal(client.endpoint(), params)))
 }
 
 fn refusal(endpoint: &str, params: &Params) -> String {

@@ -2,7 +2,7 @@
 
 use crate::status::{HEADING, Status};
 use crate::text::Urgency;
-use ansible_protocol::{ErrorKind, Failure, clock};
+use ansible_protocol::{Failure, Fault, clock};
 use minijinja::Environment;
 use minijinja::value::Serde;
 use serde_json::json;
@@ -28,7 +28,7 @@ pub fn page(clusters: &BTreeMap<String, Status>) -> Result<String, Failure> {
     let values = json!({ "now": clock::now().to_string(), "headings": HEADING, "clusters": clusters });
     // The extension of the name turns on escaping.
     let page = Environment::new().render_named_str("page.html", include_str!("page.html"), Serde(values));
-    let page = page.map_err(|error| Failure::new(ErrorKind::Internal, format!("cannot render the page: {error}")))?;
+    let page = page.map_err(|error| Failure::new(Fault::Internal, format!("cannot render the page: {error}")))?;
     // Slashes need no escaping, and a search of the file should find paths and commands.
     Ok(page.replace("&#x2f;", "/") + "\n")
 }

@@ -1,8 +1,8 @@
 //! Chooses the member to save from.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
-use etcd_cluster::view::{ClusterView, Health, MemberView};
+use etcd_cluster::view::{ClusterView, Health, MemberView, not_serving};
 use serde::Deserialize;
 
 /// The option `from`.
@@ -24,7 +24,7 @@ pub(crate) fn choose(view: &ClusterView, from: From, first: Option<u64>, force: 
             let leader = view.leader.and_then(|id| view.member(id));
             let leader = leader.ok_or_else(|| {
                 let msg = format!("the cluster has no leader to save from: {}; {}", causes(view, |_| true), next(view));
-                Failure::new(ErrorKind::NoLeader, msg)
+                Failure::new(Fault::NoLeader, msg)
             })?;
             in_sync(view, leader).map_err(|failure| failure.context("cannot save from the leader"))
         }
@@ -69,7 +69,7 @@ fn in_sync<'a>(view: &ClusterView, member: &'a MemberView) -> Result<&'a MemberV
         }
         Health::Healthy => Ok(member),
         Health::Unstarted => Err(refused!(MemberNotReady; "{} has never started", member.label())),
-        Health::Unhealthy(kind, reason) => Err(Failure::new(*kind, format!("{}: {reason}", member.label()))),
+        Health::Unhealthy(kind, reason) => Err(not_serving(*kind, reason).context(member.label())),
     }
 }
 
@@ -90,6 +90,7 @@ fn next(view: &ClusterView) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ansible_protocol::ErrorKind;
     use etcd_cluster::view::Status;
     use proptest::prelude::*;
 

@@ -2,7 +2,7 @@
 
 use crate::database::is_other_file;
 use crate::series::{Entry, Series};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_host::files::{is_missing, parent, sync_dir};
 use etcd_host::space::FileSystem;
@@ -98,7 +98,7 @@ pub(crate) fn check_room_with(
         "not enough space in {dir}: {what} takes {size} bytes, {spare} must stay free for etcd, and {free} are free; \
          free some space{next}"
     );
-    Err(Failure::new(ErrorKind::Io, msg))
+    Err(Failure::new(Fault::Io, msg))
 }
 
 /// The snapshots of the series in the directory, newest first. Empty if the directory is missing.

@@ -7,7 +7,7 @@ use crate::part::{Part, sweep};
 use crate::series::{Entry, Series};
 use crate::source::Source;
 use ansible_protocol::clock;
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
 use etcd_advice::refused;
 use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
@@ -140,7 +140,7 @@ impl Fetched {
             let contents = read_contents(part.file());
             (written.join(), contents)
         });
-        let written = written.map_err(|_| Failure::new(ErrorKind::Internal, "writing the snapshot failed"))?;
+        let written = written.map_err(|_| Failure::new(Fault::Internal, "writing the snapshot failed"))?;
         written.map_err(|error| target.failure("write the snapshot", &error))?;
         let contents = contents.map_err(|damage| damaged(source, target, damage))?;
         if contents.revision < source.revision {

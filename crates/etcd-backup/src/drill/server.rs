@@ -5,7 +5,7 @@
 
 use super::{DATA, MEMBER};
 use crate::config::Config;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_client::{Client, GetOptions};
 use etcd_cluster::block_on;
 use etcd_cluster::client::{AuthState, MemberClient};
@@ -77,7 +77,7 @@ impl Server {
         let program = programs::etcd(&program).ok_or_else(|| {
             let msg =
                 format!("this host has no {program} to serve the restored data: install it, or set its path with etcd");
-            Failure::new(ErrorKind::Io, msg)
+            Failure::new(Fault::Io, msg)
         })?;
         let failed = |error: io::Error| Failure::io(format_args!("start {}", program.display()), error);
         let [clients, peers] = beside::free_ports().map_err(failed)?;
@@ -111,7 +111,7 @@ impl Server {
         let said = self.etcd.complaint().unwrap_or_else(|| "without a message".to_owned());
         let status = self.etcd.ended().map(|status| status.to_string()).unwrap_or_default();
         let msg = format!("{} does not serve the restored data ({status}): {said}", self.program.display());
-        Failure::new(ErrorKind::Io, msg)
+        Failure::new(Fault::Io, msg)
     }
 }
 

@@ -5,7 +5,7 @@ use crate::channel::{self, TokenCell};
 use crate::connection::Session;
 use crate::errors::{etcd_failure, hung_up, status_of, transport_failure};
 use crate::membership::address::same_url;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_client::{Client, ResponseHeader};
 use std::net::SocketAddr;
 use tokio::time::timeout;
@@ -33,8 +33,7 @@ impl MemberClient {
     async fn connect_at(endpoint: &str, address: Option<SocketAddr>, session: &Session) -> Result<Self, Failure> {
         let tls = session.tls.as_ref().filter(|_| endpoint.starts_with("https://"));
         let config = tls.map(|tls| tls.config.clone()).transpose();
-        let config =
-            config.map_err(|cause| Failure::new(ErrorKind::Tls, format!("{endpoint} was not asked: {cause}")))?;
+        let config = config.map_err(|cause| Failure::new(Fault::Tls, format!("{endpoint} was not asked: {cause}")))?;
         let rejection = tls.map(|tls| tls.rejection.as_str());
         let connected = within_dial_timeout(endpoint, session, transport::open(endpoint, address, config)).await?;
         let connected = connected.map_err(|error| transport_failure(endpoint, rejection, error.as_ref()))?;
@@ -78,6 +77,6 @@ async fn within_dial_timeout<T>(
 ) -> Result<T, Failure> {
     let limit = session.dial_timeout();
     timeout(limit, Box::pin(step)).await.map_err(|_| {
-        Failure::new(ErrorKind::Unreachable, format!("{endpoint} did not answer within {:.0} s", limit.as_secs_f32()))
+        Failure::new(Fault::Unreachable, format!("{endpoint} did not answer within {:.0} s", limit.as_secs_f32()))
     })
 }

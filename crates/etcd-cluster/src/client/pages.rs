@@ -1,7 +1,7 @@
 //! The HTTP endpoints of etcd, which need no login: version, health and metrics.
 
 use super::MemberClient;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_config::version::Version;
 use http_body_util::BodyExt;
@@ -146,7 +146,7 @@ impl MemberClient {
     }
 
     fn strange(&self, what: &str, cause: &dyn std::fmt::Display) -> Failure {
-        Failure::new(ErrorKind::Io, format!("cannot {what} on {}: {cause}", self.endpoint))
+        Failure::new(Fault::Io, format!("cannot {what} on {}: {cause}", self.endpoint))
     }
 }
 

@@ -48,7 +48,7 @@ impl Metrics {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use ansible_protocol::ErrorKind;
+    use ansible_protocol::Fault;
     use serde_json::json;
 
     fn lines(result: &Result<Outcome, Failure>) -> Vec<String> {
@@ -68,7 +68,7 @@ mod tests {
                 r#"etcd_defrag_released_bytes{cluster="main",member="etcd-1"} 900"#
             ]
         );
-        let failed = lines(&Err(Failure::new(ErrorKind::NoLeader, "no leader")));
+        let failed = lines(&Err(Failure::new(Fault::NoLeader, "no leader")));
         assert_eq!(
             failed,
             [

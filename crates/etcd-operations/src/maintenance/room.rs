@@ -1,7 +1,7 @@
 //! Which members are defragmented, and whether their disks have room for it. etcd does not report its free space.
 
 use crate::maintenance::plan::Wanted;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
@@ -67,7 +67,7 @@ impl<'a> Disks<'a> {
             free.data,
             lacking.div_ceil(1_000_000)
         );
-        Err(Failure::new(ErrorKind::Io, msg))
+        Err(Failure::new(Fault::Io, msg))
     }
 
     fn settings(&self, id: u64) -> Option<&Settings> {

@@ -5,7 +5,7 @@ use crate::member::calls::{self, Answer};
 use crate::member::params::Desired;
 use crate::member::plan::{self, Step};
 use crate::member::rejection::Rejection;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::Setting;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
@@ -170,7 +170,7 @@ impl<'a> Work<'a> {
                      run it again",
                     view.label(id)
                 );
-                Failure::new(ErrorKind::Timeout, msg)
+                Failure::new(Fault::Timeout, msg)
             }
             (Step::Promote(id), Trouble::Refused(Rejection::NotInSync, _)) => behind(view, id, seconds),
             (_, Trouble::Refused(rejection, endpoint)) => {
@@ -180,7 +180,7 @@ impl<'a> Work<'a> {
             (Step::AwaitServing(id), Trouble::Awaited) => not_serving(view, id, seconds),
             (_, Trouble::Awaited) => {
                 let msg = format!("{} did not reach the requested state within {seconds} s", self.desired.label());
-                Failure::new(ErrorKind::Timeout, msg)
+                Failure::new(Fault::Timeout, msg)
             }
         }
     }
@@ -206,7 +206,7 @@ impl<'a> Work<'a> {
             Ok(false) => "it has just started; run it again to continue".to_owned(),
             Err(Failure { msg, .. }) => format!("it could not be removed from the member list again: {msg}"),
         };
-        Failure::new(ErrorKind::Timeout, format!("{why}; {rest}"))
+        Failure::new(Fault::Timeout, format!("{why}; {rest}"))
     }
 }
 
@@ -249,7 +249,7 @@ pub(crate) fn leaderless(view: &ClusterView) -> Failure {
         etcd_cluster::hex(view.id),
         down.join("; ")
     );
-    Failure::new(ErrorKind::NoLeader, msg)
+    Failure::new(Fault::NoLeader, msg)
 }
 
 pub(crate) fn behind(view: &ClusterView, id: u64, seconds: u64) -> Failure {
@@ -263,7 +263,7 @@ pub(crate) fn behind(view: &ClusterView, id: u64, seconds: u64) -> Failure {
         shown(view.leader.and_then(index)),
         timeout = Setting::Timeout
     );
-    Failure::new(ErrorKind::Timeout, msg)
+    Failure::new(Fault::Timeout, msg)
 }
 
 fn not_serving(view: &ClusterView, id: u64, seconds: u64) -> Failure {
@@ -271,5 +271,5 @@ fn not_serving(view: &ClusterView, id: u64, seconds: u64) -> Failure {
     let msg = format!(
         "learner {trouble}, and did not recover within {seconds} s; it stays a learner; bring it back, then run it again"
     );
-    Failure::new(ErrorKind::Timeout, msg)
+    Failure::new(Fault::Timeout, msg)
 }

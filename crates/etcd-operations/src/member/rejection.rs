@@ -1,6 +1,6 @@
 //! etcd's refusals to change the member list.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Code, Refusal, Setting};
 
 /// Why etcd does not change the member list. For a removed member and one that never existed, clients get the same
@@ -62,7 +62,7 @@ impl Rejection {
             Self::NotInSync => {
                 let next = format!("run it again, with a higher {} if its data is large", Setting::Timeout);
                 let cause = format!("it is not in sync with its leader yet; {next}");
-                return Failure::new(ErrorKind::Timeout, message(&cause));
+                return Failure::new(Fault::Timeout, message(&cause));
             }
             Self::NotLearner => (Code::MemberMismatch, "it is already a voter; see etcdctl member list"),
             Self::NotFound => (
@@ -88,7 +88,7 @@ impl Rejection {
                 "another member has one of these peer URLs; see etcdctl member list, and remove it first",
             ),
             Self::NotLeader => {
-                return Failure::new(ErrorKind::NoLeader, message("the leader has just changed; run it again"));
+                return Failure::new(Fault::NoLeader, message("the leader has just changed; run it again"));
             }
         };
         Refusal::new(code, "", message(cause)).into()
@@ -98,6 +98,7 @@ impl Rejection {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ansible_protocol::ErrorKind;
 
     #[test]
     fn each_refusal_has_its_own_message() {

@@ -5,7 +5,7 @@ use crate::release::params::Params;
 use crate::release::report::{Installed, outcome};
 use crate::release::steps::Step;
 use crate::release::{distribution, user};
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::{Setting, refused};
 use etcd_config::version::Version;
 use etcd_host::release::PROGRAMS;
@@ -36,7 +36,7 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
             "this host has none of apt-get, dnf and zypper: set {} to a release archive",
             Setting::MethodAndArchive
         );
-        Failure::new(ErrorKind::Io, msg)
+        Failure::new(Fault::Io, msg)
     })?;
     let mut missing = distribution::packages(names, manager.packages(), |name| manager.has(name));
     missing.retain(|name| !manager.has(name));

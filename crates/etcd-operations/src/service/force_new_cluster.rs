@@ -10,7 +10,7 @@ mod checks;
 
 use crate::service::transient::{self, Transient};
 use crate::service::{Params, Step, predicted};
-use ansible_protocol::{Context, Diff, ErrorKind, Failure, Object, Outcome};
+use ansible_protocol::{Context, Diff, ErrorKind, Failure, Fault, Object, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client, Member};
 use etcd_cluster::connection::Session;
@@ -42,7 +42,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
             params.binary,
             recover = Playbook::Recover
         );
-        Failure::new(ErrorKind::Io, msg)
+        Failure::new(Fault::Io, msg)
     })?;
     // Of a running process, the log on disk is always behind, so the check is possible only after it was stopped.
     let to_be_stopped = context.check_mode && params.predicted.iter().any(predicted::Written::stops);
@@ -88,7 +88,7 @@ async fn until_only_member(member: &mut Transient, params: &Params, identity: &I
                     failure.msg,
                     next_steps(&params.host)
                 );
-                return Err(Failure::new(ErrorKind::Auth, msg));
+                return Err(Failure::new(Fault::Auth, msg));
             }
             Err(failure) => failure.msg,
         };
@@ -99,7 +99,7 @@ async fn until_only_member(member: &mut Transient, params: &Params, identity: &I
                 params.data_dir.display(),
                 next_steps(&params.host)
             );
-            return Err(Failure::new(ErrorKind::Io, msg));
+            return Err(Failure::new(Fault::Io, msg));
         }
     }
 }

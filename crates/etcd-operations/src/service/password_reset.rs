@@ -6,7 +6,7 @@
 
 use crate::service::Params;
 use crate::service::transient::Transient;
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::refused;
 use etcd_client::Client;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
@@ -37,7 +37,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
         return Err(refused!(MemberNotSetUp; "{} contains no data of a member", params.data_dir.display()));
     };
     let etcd = programs::etcd(&params.binary)
-        .ok_or_else(|| Failure::new(ErrorKind::Io, format!("{} is not installed: install it", params.binary)))?;
+        .ok_or_else(|| Failure::new(Fault::Io, format!("{} is not installed: install it", params.binary)))?;
     let outcome = Outcome::new(true).with("actions", ["password_reset"]).with_fields(Restart::default());
     if context.check_mode {
         return Ok(outcome);

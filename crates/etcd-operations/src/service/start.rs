@@ -6,7 +6,7 @@
 //! has a leader, all restart together.
 
 use crate::service::{Params, Step, bound, own_id, restart};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::Playbook;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::guard::quorum;
@@ -100,7 +100,7 @@ async fn without_answers(
         return Ok(if unit.is_active() { at_most } else { QuorumRole::NoLeader });
     };
     Err(Failure::new(
-        ErrorKind::Tls,
+        Fault::Tls,
         format!(
             "{} on {} is not restarted, because {} was replaced, but the certificate of {endpoint} was issued by the previous CA, \
              so members would reject each other after a restart ({}); issue certificates for all members first: \

@@ -80,7 +80,7 @@ pub(crate) async fn carry_out(
 mod tests {
     use super::*;
     use crate::service::State;
-    use ansible_protocol::ErrorKind;
+    use ansible_protocol::Fault;
     use etcd_cluster::block_on;
     use proptest::prelude::*;
     use serde_json::json;
@@ -118,7 +118,7 @@ mod tests {
                 "kill" if self.kill_fails => {
                     let msg =
                         "systemctl kill etcd failed: Failed to kill unit etcd.service: Unit etcd.service not loaded.";
-                    return Err(Failure::new(ErrorKind::Io, msg));
+                    return Err(Failure::new(Fault::Io, msg));
                 }
                 "kill" => (self.unit.active_state, self.unit.main_pid) = ("failed".into(), 0),
                 "stop" if self.unit.active_state == "failed" => {}

@@ -1,7 +1,7 @@
 //! A run of etcd with the member's data and a temporary copy of its configuration, while its unit is stopped.
 
 use crate::service::Params;
-use ansible_protocol::{ErrorKind, Failure, Object};
+use ansible_protocol::{Failure, Fault, Object};
 use etcd_advice::refused;
 use etcd_cluster::connection::Connection;
 use etcd_config::file;
@@ -48,7 +48,7 @@ impl Transient {
         config.insert("client-transport-security".into(), security);
         change(&mut config, other);
         let text = file::to_yaml(&config)
-            .map_err(|error| Failure::new(ErrorKind::Io, format!("the configuration cannot be written: {error}")))?;
+            .map_err(|error| Failure::new(Fault::Io, format!("the configuration cannot be written: {error}")))?;
         let owner = std::fs::metadata(params.data_dir.join("member"))
             .map_err(io(format!("read {}", params.data_dir.display())))?;
         let owner = (owner.uid(), owner.gid());

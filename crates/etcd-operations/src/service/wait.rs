@@ -1,7 +1,7 @@
 //! Waits until the member serves, or explains why it does not.
 
 use crate::service::{Params, State, own_id, start};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::{Command, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, ClusterView, Health};
@@ -52,7 +52,7 @@ impl From<Trouble> for Failure {
         match trouble {
             Trouble::Failed(failure) => failure,
             Trouble::EarlierRunEnded(unit) => {
-                Self::new(ErrorKind::Io, format!("{} does not stay up (systemd: {})", unit.name, unit.active_state))
+                Self::new(Fault::Io, format!("{} does not stay up (systemd: {})", unit.name, unit.active_state))
             }
         }
     }
@@ -161,7 +161,7 @@ async fn attempt(
         let unit = state()?;
         if unit.invocation_id == before {
             let msg = format!("{} has not started yet, it is {}", params.name, unit.active_state);
-            return Err(Failure::new(ErrorKind::Timeout, msg));
+            return Err(Failure::new(Fault::Timeout, msg));
         }
     }
     let endpoint = session.endpoints().first().map(String::as_str).unwrap_or_default();
@@ -172,9 +172,9 @@ async fn attempt(
     };
     match view.member(id).map(|member| &member.health) {
         Some(Health::Healthy) => Ok((view, id)),
-        Some(Health::Unhealthy(kind, reason)) => Err(Failure::new(*kind, reason.clone())),
+        Some(Health::Unhealthy(kind, reason)) => Err(view::not_serving(*kind, reason)),
         Some(Health::Unstarted) => {
-            Err(Failure::new(ErrorKind::NoLeader, format!("{endpoint} has not joined its cluster yet")))
+            Err(Failure::new(Fault::NoLeader, format!("{endpoint} has not joined its cluster yet")))
         }
         None => Err(refused!(RemovedMember; "the member on {endpoint} is not in the member list of its cluster")),
     }
@@ -189,7 +189,7 @@ fn too_late(params: &Params, unit: &Unit, trouble: Failure) -> Failure {
             "{name} is {state}: {stage}, which takes longer than {seconds} s; it continues by itself, and the next run waits for it again; to wait longer: {longer}",
             longer = Command::wait_longer()
         );
-        return tried(Failure::new(ErrorKind::Timeout, msg), false, true);
+        return tried(Failure::new(Fault::Timeout, msg), false, true);
     }
     let cause = format!("{}{}", trouble.msg, cause_in_log(&lines, &params.host, params.state));
     let msg = format!("{name} is {state} but the member does not serve in time: {cause}");
@@ -202,7 +202,7 @@ fn failed(params: &Params, unit: &Unit) -> Failure {
     let lines = systemd::journal_of_run(name, &unit.invocation_id, LINES);
     let cause = cause_in_log(&lines, &params.host, params.state);
     let msg = format!("{name} does not stay up (systemd: {state}){cause}; see journalctl -u {name}");
-    tried(Failure::new(ErrorKind::Io, msg), startup::is_damaged(&lines), false)
+    tried(Failure::new(Fault::Io, msg), startup::is_damaged(&lines), false)
 }
 
 /// The failure of a start, with what decides whether the member can be kept.

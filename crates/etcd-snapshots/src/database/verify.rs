@@ -3,7 +3,7 @@
 use super::bolt::Bolt;
 use super::contents::{Contents, SavedMember, applied, cluster_version, members};
 use super::damage::Damage;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_cluster::snapshot::{SEAL_LENGTH, Seal};
 use serde::Serialize;
@@ -107,7 +107,7 @@ pub(crate) fn verify_as(path: &Path, name: &str, without_hash: bool) -> Result<S
         let what = "is damaged: its content does not match the SHA-256 at its end".to_owned();
         return Err(troubled(Trouble::WrongHash, what));
     }
-    let contents = contents.map_err(|_| Failure::new(ErrorKind::Internal, format!("reading {name} failed")))?;
+    let contents = contents.map_err(|_| Failure::new(Fault::Internal, format!("reading {name} failed")))?;
     Ok(Snapshot { size, sha256: hash.hex, contents: contents.map_err(damaged)?, sealed })
 }
 

@@ -2,7 +2,7 @@
 
 use super::wanted::Wanted;
 use crate::params::Params;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_config::version::Version;
 use etcd_host::programs;
 use std::ffi::OsString;
@@ -22,7 +22,7 @@ impl Tool {
     /// The tool in the options, or the first one that is found: in the directory of etcd, so that the versions match,
     /// then in the usual directories.
     pub(crate) fn of(params: &Params) -> Result<Self, Failure> {
-        let failure = |msg: String| Failure::new(ErrorKind::Io, format!("{msg}; nothing was changed"));
+        let failure = |msg: String| Failure::new(Fault::Io, format!("{msg}; nothing was changed"));
         if let Some(path) = &params.tool {
             let next = "use the etcdutl of etcd 3.5 or later, or the etcdctl of 3.5 or earlier";
             let found = programs::find(&path.to_string_lossy()).ok_or("the program does not exist".to_owned());
@@ -102,7 +102,7 @@ impl Tool {
         let failed = |said: String| {
             let (tool, snapshot) = (self.path.display(), snapshot.display());
             let msg = format!("{tool} could not restore {snapshot}: {said}; nothing was changed");
-            Failure::new(ErrorKind::Io, msg)
+            Failure::new(Fault::Io, msg)
         };
         let output = command.output().map_err(|error| failed(error.to_string()))?;
         if output.status.success() { Ok(()) } else { Err(failed(said(&output))) }

@@ -2,7 +2,7 @@
 
 use super::credentials::Credentials;
 use super::transport::{METADATA_SERVICE, Transport, deepest};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_variables::Bucket;
 use futures_util::{StreamExt, TryStreamExt};
 use object_store::aws::{AmazonS3, AmazonS3Builder, Checksum};
@@ -122,8 +122,8 @@ impl Client {
     ) -> Result<T, Failure> {
         let failed = |kind, cause: String| Failure::new(kind, format!("cannot {what} {}: {cause}", self.bucket));
         match self.runtime.block_on(async { tokio::time::timeout_at(self.until.into(), call).await }) {
-            Ok(answer) => answer.map_err(|error| failed(ErrorKind::Io, self.cause(&error))),
-            Err(_) => Err(failed(ErrorKind::Timeout, self.lateness())),
+            Ok(answer) => answer.map_err(|error| failed(Fault::Io, self.cause(&error))),
+            Err(_) => Err(failed(Fault::Timeout, self.lateness())),
         }
     }
 

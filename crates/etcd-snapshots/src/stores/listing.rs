@@ -3,7 +3,7 @@
 //! `object_store` knows no versions, and fails a whole listing for one key that is no path, such as `PREFIX//x`.
 
 use super::bucket::Client;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use object_store::aws::AwsAuthorizer;
 use object_store::client::{HttpRequest, HttpRequestBody, HttpService};
 use serde::Deserialize;
@@ -136,7 +136,7 @@ impl Client {
             },
             _ => self.cause(&generic(format!("status {status}: {body}"))),
         };
-        let failure = Failure::new(ErrorKind::Io, format!("cannot list {}: {cause}", self.bucket));
+        let failure = Failure::new(Fault::Io, format!("cannot list {}: {cause}", self.bucket));
         if matches!(status, 400..=407 | 501) { Ok(Err(failure)) } else { Err(failure) }
     }
 

@@ -1,6 +1,6 @@
 //! Runs scripts on other hosts, through non-interactive ssh.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
@@ -38,7 +38,7 @@ pub(super) fn call_into(
         ("", _) => output.status.to_string(),
         (said, code) => said.lines().collect::<Vec<_>>().join("; ") + &next_step(host, said, code).unwrap_or_default(),
     };
-    Err(Failure::new(ErrorKind::Io, said))
+    Err(Failure::new(Fault::Io, said))
 }
 
 /// What to do about a failure of ssh itself. It follows the message of ssh.

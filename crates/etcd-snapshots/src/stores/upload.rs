@@ -2,7 +2,7 @@
 
 use super::bucket::Client;
 use super::pack::Digest;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use futures_util::{StreamExt, TryStreamExt, stream};
 use object_store::{ObjectStoreExt, PutResult};
 use std::io::{self, Write};
@@ -63,7 +63,7 @@ impl Client {
             });
             let written = || {
                 let written =
-                    writer.join().map_err(|_| Failure::new(ErrorKind::Internal, "packing the snapshot failed"))?;
+                    writer.join().map_err(|_| Failure::new(Fault::Internal, "packing the snapshot failed"))?;
                 written.map_err(|error: io::Error| Failure::io(format_args!("pack {name}"), error))
             };
             let (key, first) = (self.key(name), receiver.blocking_recv().unwrap_or_default());

@@ -173,7 +173,7 @@ fn nothing_remains(outcome: Outcome) -> Result<Outcome, Failure> {
     if remains.is_empty() || recovery["acts"] == true || recovery["restore"] != "" {
         return Ok(outcome);
     }
-    Err(Failure::new(ansible_protocol::ErrorKind::Conflict, remains).with("refusals", &outcome.values["refusals"]))
+    Err(etcd_advice::refused!(RepairIncomplete; "{remains}").with("refusals", &outcome.values["refusals"]))
 }
 
 fn names(list: &Value) -> Vec<String> {

@@ -1,7 +1,7 @@
 //! Waits until a cluster uses the version that all of its members have. Before that, etcd supports no further step.
 
 use super::{POLL, older, reported};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::Command;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, status};
@@ -46,7 +46,7 @@ pub(super) async fn until_agreed(
                     "all members have etcd {major}.{minor}, but {state}: run the same command again; to wait longer: {longer}",
                     longer = Command::wait_longer()
                 );
-                return Err(Failure::new(ErrorKind::Timeout, msg).with("changed", true));
+                return Err(Failure::new(Fault::Timeout, msg).with("changed", true));
             }
             poll.tick().await;
         }

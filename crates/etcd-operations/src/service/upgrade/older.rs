@@ -2,7 +2,7 @@
 //! ends the downgrade by itself once all members have the older release.
 
 use super::{POLL, reported};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
@@ -26,7 +26,7 @@ pub(super) async fn prepare(session: &Session, view: &ClusterView, to: Version) 
                 Playbook::Upgrade,
                 longer = Command::wait_longer()
             );
-            return Err(Failure::new(ErrorKind::Timeout, msg).with("changed", true));
+            return Err(Failure::new(Fault::Timeout, msg).with("changed", true));
         }
         poll.tick().await;
     }
