@@ -3,7 +3,7 @@
 
 use crate::parsing::is_set_by_play;
 use crate::unreadable::{self, Unreadable};
-use ansible_protocol::{ErrorKind, Failure, listed};
+use ansible_protocol::{Failure, Fault, listed};
 use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::password;
 use etcd_variables::{default_of, named};
@@ -37,7 +37,7 @@ impl Secrets {
             let mut values = Map::new();
             for (name, text) in variables {
                 let value = decode(text).ok_or_else(|| {
-                    Failure::new(ErrorKind::InvalidOption, format!("secrets.{host}.{name} is not JSON in hexadecimal"))
+                    Failure::new(Fault::InvalidOption, format!("secrets.{host}.{name} is not JSON in hexadecimal"))
                 })?;
                 // A password stays as it is, with its blanks.
                 let list = named(name).and_then(|variable| variable.parse(&value).ok()).filter(Value::is_array);

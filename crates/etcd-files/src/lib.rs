@@ -63,7 +63,7 @@ use crate::foreign::Foreign;
 use crate::params::{Findings, Wanted};
 use crate::report::Report;
 use crate::steps::Step;
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome, Preview};
+use ansible_protocol::{Context, Failure, Fault, Outcome, Preview};
 use etcd_host::systemd::systemctl;
 pub use options::TABLE;
 
@@ -185,7 +185,7 @@ fn compare(params: &Params, context: &Context) -> Result<Comparison, Failure> {
 impl Findings {
     /// Returns the warnings, or a failure if there are problems.
     fn into_warnings(self) -> Result<Vec<String>, Failure> {
-        let kind = if self.problems.is_empty() { ErrorKind::Io } else { ErrorKind::InvalidOption };
+        let kind = if self.problems.is_empty() { Fault::Io } else { Fault::InvalidOption };
         let problems: Vec<String> = self.problems.into_iter().chain(self.host).collect();
         if problems.is_empty() {
             return Ok(self.warnings);

@@ -7,7 +7,7 @@
 
 use crate::url::Url;
 use crate::values::{text, urls};
-use ansible_protocol::{ErrorKind, Failure, Object};
+use ansible_protocol::{Failure, Fault, Object};
 use etcd_advice::{Playbook, Setting};
 use etcd_config::file;
 use etcd_host::access::{User, named};
@@ -88,7 +88,7 @@ pub(crate) fn run(config: &Object, changed: &[String], binary: &str) -> Result<O
         changed.join(", "),
         config = Setting::Config
     );
-    Err(Failure::new(ErrorKind::InvalidOption, msg).with("problems", [problem]))
+    Err(Failure::new(Fault::InvalidOption, msg).with("problems", [problem]))
 }
 
 /// Refuses files that the owner of the data, or without any the user etcd, cannot use. The test has its own logs.
@@ -102,7 +102,7 @@ fn check_named_files(config: &Object, owner: Option<(u32, u32)>) -> Result<(), F
         return Ok(());
     }
     let msg = format!("nothing was written: {}", problems.join("; "));
-    Err(Failure::new(ErrorKind::InvalidOption, msg).with("problems", problems))
+    Err(Failure::new(Fault::InvalidOption, msg).with("problems", problems))
 }
 
 /// Why etcd does not start with the configuration. Ignores errors that only existing certificates cause, because a
@@ -164,7 +164,7 @@ pub fn complaint(
         }
         let said = etcd.complaint().unwrap_or_else(|| "it exits without a message".to_owned());
         if UNRELATED.iter().any(|reason| etcd.said(reason)) {
-            return Err(Failure::new(ErrorKind::Io, said));
+            return Err(Failure::new(Fault::Io, said));
         }
         if attempt == ATTEMPTS || !etcd.said("address already in use") {
             return Ok(Some(said));

@@ -2,7 +2,7 @@
 
 use crate::settings::Settings;
 use crate::{memory, node_exporter};
-use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Object, Outcome};
 use etcd_advice::{Findings, Refusal, refusal, refused};
 use etcd_files::Policy;
 use etcd_host::mark;
@@ -115,10 +115,7 @@ fn export(settings: &Settings, node_exporter: Option<&str>) -> Result<(), Failur
     // A run of the timer that has begun may have the old settings.
     if systemctl(&["restart", SERVICE]).is_err() {
         let log = systemd::journal_of_run(SERVICE, &systemd::show(SERVICE)?.invocation_id, 5).join("; ");
-        return Err(Failure::new(
-            ErrorKind::Io,
-            format!("{SERVICE} has failed ({log}): correct that, and run this again"),
-        ));
+        return Err(Failure::new(Fault::Io, format!("{SERVICE} has failed ({log}): correct that, and run this again")));
     }
     let Some(address) = node_exporter else { return Ok(()) };
     let served = node_exporter::text_files(address)

@@ -23,7 +23,7 @@ mod timers;
 /// The clients of a cluster.
 mod usage;
 
-use ansible_protocol::{Context, ErrorKind, Failure, Object, Outcome};
+use ansible_protocol::{Context, ErrorKind, Failure, Fault, Object, Outcome};
 use etcd_client::{HashKvResponse, ResponseHeader};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
@@ -221,7 +221,7 @@ async fn serving(params: &Params, host: &Host) -> Result<(String, bool), Failure
     // Before a takeover, the member may have another unit, or none.
     let has_process = host.facts.processes.known().into_iter().flatten().any(|process| process.place == Place::Here);
     if host.unit.is_known() && !host.unit.is_running() && !has_process {
-        return Err(Failure::new(ErrorKind::Unreachable, format!("{} does not run", params.unit)));
+        return Err(Failure::new(Fault::Unreachable, format!("{} does not run", params.unit)));
     }
     let session = Session::new(&params.own_connection(&host.client_urls))?;
     let client = session.connect_any().await?;
@@ -297,7 +297,7 @@ async fn hashes(session: &Session, view: &ClusterView) -> Result<Hashes, Failure
             Err(failure) if Instant::now() >= session.deadline() => return Err(failure),
             Ok(None) if Instant::now() >= session.deadline() => {
                 let msg = "the members' data cannot be compared while they compact it: try again".to_owned();
-                return Err(Failure::new(ErrorKind::Timeout, msg));
+                return Err(Failure::new(Fault::Timeout, msg));
             }
             Ok(None) => {}
             // A compaction may have removed the common revision. After a restore, etcd up to 3.5 also reports the first

@@ -1,6 +1,6 @@
 //! Counts the keys of other etcd processes on the host, if they answer without TLS.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_client::{Client, GetOptions};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_facts::{EtcdProcess, Fact, Host, Place};
@@ -17,7 +17,7 @@ pub(crate) async fn ask(host: &mut Host, unit: &str) {
         if !own && let Some(url) = url(process) {
             let answer = tokio::time::timeout(PATIENCE, count(url)).await;
             let late =
-                |_| Err(Failure::new(ErrorKind::Timeout, format!("it has not answered for {} s", PATIENCE.as_secs())));
+                |_| Err(Failure::new(Fault::Timeout, format!("it has not answered for {} s", PATIENCE.as_secs())));
             process.keys = Some(answer.unwrap_or_else(late).map_err(|failure| failure.msg).into());
         }
     }

@@ -1,6 +1,6 @@
 //! Checks whom the host's own member lets in.
 
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::Setting;
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Login, Session};
@@ -23,7 +23,7 @@ pub(crate) async fn logins(own: &Connection, all: &Connection) -> Result<Logins,
         return Ok(Logins { enabled: false, has_root, accepted: false, empty_password: Vec::new() });
     }
     let Some((user, password)) = own.login_user.clone().zip(own.login_password.clone()) else {
-        return Err(Failure::new(ErrorKind::Auth, "logins needs login_user and login_password"));
+        return Err(Failure::new(Fault::Auth, "logins needs login_user and login_password"));
     };
     let accepted = match client.log_in_as(Login { user, password }).await? {
         PasswordCheck::Right => true,
@@ -86,7 +86,7 @@ pub(crate) async fn check_password(
         "cannot log in as {user} on {urls}; the password differs from the cluster's: correct {password}",
         password = Setting::RootPassword
     );
-    Err(Failure::new(ErrorKind::Auth, msg))
+    Err(Failure::new(Fault::Auth, msg))
 }
 
 /// Fails unless the client certificate stands in for a user who has no password.

@@ -1,7 +1,7 @@
 //! The counters of a member, and what they tell in comparison with earlier ones.
 
 use crate::perf::histogram::{Histogram, read};
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Failure, Fault};
 use etcd_facts::perf::{Operation, Perf, Timing};
 
 /// The metrics, and the label that tells their histograms apart.
@@ -63,7 +63,7 @@ impl Counters {
             series: series.collect(),
         };
         if counters.syncs() == 0 {
-            return Err(Failure::new(ErrorKind::Io, "its metrics do not tell how long it takes to sync its log"));
+            return Err(Failure::new(Fault::Io, "its metrics do not tell how long it takes to sync its log"));
         }
         Ok(counters)
     }
