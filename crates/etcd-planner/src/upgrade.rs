@@ -83,6 +83,8 @@ enum Action {
     Upgrade {
         wave: usize,
     },
+    /// Check the result, and plan the next version.
+    PlanAgain,
 }
 
 /// The plan.
@@ -190,8 +192,10 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     let table = table(&[upgrade.steps.rows(), upgrade.later.clone()].concat());
     let wave = |(action, host)| if let Action::Upgrade { wave } = action { Some((host, wave)) } else { None };
     let waves: BTreeMap<&str, usize> = upgrade.steps.iter().filter_map(wave).collect();
+    let mut tasks = upgrade.steps.tasks(context.check_mode);
+    tasks.extend((!context.check_mode).then(|| Task::of_run(Action::PlanAgain)));
     Ok(Outcome::new(false).with_fields(Planned {
-        steps: if acts { upgrade.steps.tasks(context.check_mode) } else { Vec::new() },
+        steps: if acts { tasks } else { Vec::new() },
         report: if acts { table.clone() } else { upgrade.versions() },
         table,
         hosts: &upgrade.hosts,

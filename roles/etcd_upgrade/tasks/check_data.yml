@@ -7,4 +7,4 @@
     wait: false
   check_mode: true
   changed_when: false
-  when: inventory_hostname in _etcd_upgrade_step.hosts
+  when: inventory_hostname in _etcd_step.hosts

@@ -7,4 +7,4 @@
   vars:
     _etcd_release_version: "{{ _etcd_upgrade_this.tools }}"
     _etcd_release_state: staged
-  when: inventory_hostname in _etcd_upgrade_step.hosts
+  when: inventory_hostname in _etcd_step.hosts

@@ -1,5 +1,5 @@
 ---
-# One version after the other: plan, carry out the steps, and plan again, which also checks the result. Each step is a file in this directory.
+# One version after the other: plan, carry out the steps, and plan again, which also checks the result.
 - name: Read the inventory
   ansible.builtin.import_role:
     name: quorum.etcd.etcd_common
@@ -39,6 +39,8 @@
       timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
   # No other member stops after one has failed.
   any_errors_fatal: true
+  vars:
+    _etcd_steps: "{{ _etcd_upgrade_plan.steps }}"
   block:
     # Old ones may not work with the new version.
     - name: Inspect the applications that use the cluster
@@ -55,6 +57,6 @@
       ansible.builtin.import_tasks: plan.yml
       tags: [always, etcd_upgrade_plan]
 
-    - name: Upgrade to the first version
-      ansible.builtin.include_tasks: pass.yml
-      when: _etcd_upgrade_plan.steps is truthy
+    - name: Upgrade the clusters
+      ansible.builtin.include_tasks: ../../etcd_common/tasks/steps.yml
+      when: _etcd_steps is truthy

@@ -5,7 +5,7 @@
     state: verified
     path: "{{ _etcd_parsed_data }}/member/snap/db"
     without_hash: true
-  when: inventory_hostname in _etcd_upgrade_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   register: _etcd_upgrade_database
 
 - name: Fetch the database
@@ -15,4 +15,4 @@
     dest: "{{ _etcd_upgrade_backups }}/upgrade-{{ _etcd_member.name }}-{{ _etcd_upgrade_this.from }}-{{ _etcd_upgrade_database.snapshot.revision }}.db"
     size: "{{ _etcd_upgrade_database.snapshot.size }}"
     sha256: "{{ _etcd_upgrade_database.snapshot.sha256 }}"
-  when: inventory_hostname in _etcd_upgrade_step.hosts
+  when: inventory_hostname in _etcd_step.hosts

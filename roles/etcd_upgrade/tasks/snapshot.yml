@@ -3,7 +3,7 @@
   quorum.etcd.etcd_snapshot:
     dir: "{{ _etcd_parsed_backup_dir }}"
     prefix: "upgrade-{{ _etcd_parsed_cluster }}"
-  when: inventory_hostname in _etcd_upgrade_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   register: _etcd_upgrade_saved
 
 - name: Fetch the snapshot

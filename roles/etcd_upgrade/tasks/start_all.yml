@@ -1,6 +1,6 @@
 ---
 - name: Start the cluster with the new release
-  when: inventory_hostname in _etcd_upgrade_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   block:
     - name: Start all members with the new release
       quorum.etcd.etcd_service:

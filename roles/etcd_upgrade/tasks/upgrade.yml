@@ -1,6 +1,6 @@
 ---
 # A single call, so that a member that does not serve gets its old release back even if the controller has died.
-- name: Upgrade the member, and wait until it serves on {{ _etcd_upgrade_step.hosts | join(', ') }}
+- name: Upgrade the member, and wait until it serves on {{ _etcd_step.hosts | join(', ') }}
   quorum.etcd.etcd_service:
     state: upgraded
     version: "{{ _etcd_upgrade_this.to }}"
@@ -8,4 +8,4 @@
     delete_v2_store: "{{ 'v2_store' in _etcd_member.forced }}"
     downgrade: "{{ 'downgrade' in _etcd_member.forced }}"
     force: "{{ 'restart' in _etcd_member.forced or _etcd_upgrade_this.unguarded }}"
-  when: inventory_hostname in _etcd_upgrade_step.hosts
+  when: inventory_hostname in _etcd_step.hosts

@@ -16,17 +16,20 @@ use test_case::test_case;
 
 const HOSTS: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 
-/// The names of the steps. The role has a file for each.
+/// The names of the steps. The role or `etcd_common` has a file for each.
 fn steps(plan: &Value) -> Vec<&str> {
-    let tasks = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles/etcd_upgrade/tasks");
+    let roles = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles");
+    let tasks = ["etcd_upgrade", "etcd_common"].map(|role| roles.join(role).join("tasks"));
     let names = plan["steps"].as_array().unwrap().iter().map(|step| step["name"].as_str().unwrap());
-    names.inspect(|name| assert!(tasks.join(name).with_extension("yml").is_file(), "{name}")).collect()
+    names
+        .inspect(|name| assert!(tasks.iter().any(|dir| dir.join(name).with_extension("yml").is_file()), "{name}"))
+        .collect()
 }
 
 #[test]
 fn the_leader_is_upgraded_last() {
     let plan = Scene::new(&["3.5.36"; 3], "3.6.17").plan();
-    assert_eq!(steps(&plan), ["show", "install", "show", "snapshot", "upgrade", "upgrade", "upgrade"]);
+    assert_eq!(steps(&plan), ["show", "install", "show", "snapshot", "upgrade", "upgrade", "upgrade", "plan_again"]);
     assert_eq!(plan["steps"][6]["hosts"], json!([HOSTS[0]]));
     assert_eq!(plan["waves"], json!({ HOSTS[1]: 0, HOSTS[2]: 1, HOSTS[0]: 2 }));
     assert_eq!((&plan["wave_count"], &plan["again"], &plan["acts"]), (&json!(3), &json!(false), &json!(true)));
@@ -204,7 +207,7 @@ fn members_with_different_passwords_are_upgraded_together() {
     assert_eq!((&plan["wave_count"], &plan["waves"]), (&json!(0), &json!({})));
     let together = |plan: &Value| HOSTS.iter().all(|host| plan["hosts"][*host]["outage"] == true);
     assert!(together(&plan), "{plan}");
-    assert_eq!(steps(&plan), ["show", "install", "show", "snapshot", "stop_all", "start_all"]);
+    assert_eq!(steps(&plan), ["show", "install", "show", "snapshot", "stop_all", "start_all", "plan_again"]);
     // An interrupted run leaves all members stopped, some of them with the new version.
     for (index, version) in ["3.5.36", "3.4.23", "3.5.36"].into_iter().enumerate() {
         scene = scene.with(index, |member| *member = down(version.parse().unwrap()));
@@ -212,7 +215,7 @@ fn members_with_different_passwords_are_upgraded_together() {
     let plan = scene.plan();
     assert!(together(&plan), "{plan}");
     assert_eq!(plan["hosts"][HOSTS[1]]["to"], "3.5.36");
-    assert_eq!(steps(&plan), ["show", "install", "stop_all", "save_database", "start_all"]);
+    assert_eq!(steps(&plan), ["show", "install", "stop_all", "save_database", "start_all", "plan_again"]);
     // Some may have been started.
     assert!(together(&scene.with(0, |member| member.upgrading = true).plan()), "{plan}");
     // A single member has no others to disagree with.
