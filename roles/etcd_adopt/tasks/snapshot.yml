@@ -5,7 +5,7 @@
     prefix: "takeover-{{ _etcd_parsed_cluster }}"
     # A large cluster takes long to save. A member that stops answering is noticed sooner.
     timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
-  when: inventory_hostname in _etcd_adopt_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   register: _etcd_adopt_saved
 
 - name: Report where the snapshot is

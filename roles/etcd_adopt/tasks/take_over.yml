@@ -1,6 +1,6 @@
 ---
 - name: Take over the member
-  when: inventory_hostname in _etcd_adopt_step.hosts
+  when: inventory_hostname in _etcd_step.hosts
   block:
     - name: Save the old unit and its files
       quorum.etcd.etcd_service:

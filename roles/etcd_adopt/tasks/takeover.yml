@@ -56,11 +56,7 @@
       register: _etcd_adopt_plan
 
     - name: Carry out the plan
-      ansible.builtin.include_tasks:
-        file: "{{ _etcd_adopt_step.name }}.yml"
-        apply:
-          tags: [always]
-      loop: "{{ _etcd_adopt_plan.steps }}"
-      loop_control:
-        loop_var: _etcd_adopt_step
-        label: "{{ _etcd_adopt_step.name }}"
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
+      vars:
+        _etcd_steps: "{{ _etcd_adopt_plan.steps }}"
+      tags: [always]

@@ -1,5 +1,0 @@
----
-- name: Show the {{ 'plan' if ansible_check_mode else 'next step' }}
-  ansible.builtin.debug:
-    msg: "{{ _etcd_adopt_step.lines }}"
-  run_once: true
