@@ -3,6 +3,7 @@
 use super::scene::{HOSTS, Scene, agreed, member_id, predicted, run};
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
+use test_case::test_case;
 
 /// The task of a plan on a host.
 fn tasks(plan: &Value, host: usize) -> Value {
@@ -100,4 +101,25 @@ proptest! {
             prop_assert_eq!(&first.values["restore"], &second.values["restore"]);
         }
     }
+}
+
+/// The names of the steps in a phase. The role has a file for each.
+fn phase<'a>(steps: &'a Value, phase: &str) -> Vec<&'a str> {
+    let tasks = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles/etcd_restore/tasks");
+    let steps = steps.as_array().unwrap().iter().filter(|step| step["phase"] == phase);
+    let names = steps.map(|step| step["name"].as_str().unwrap());
+    names.inspect(|name| assert!(tasks.join(name).with_extension("yml").is_file(), "{name}")).collect()
+}
+
+#[test_case(&json!({}), &["send"]; "not yet sent")]
+#[test_case(&json!({ HOSTS[0]: {}, HOSTS[1]: {}, HOSTS[2]: {} }), &[]; "sent")]
+#[test_case(&json!({ HOSTS[0]: { "failed": true } }), &["give_up"]; "failed")]
+fn the_snapshot_is_sent_once_before_members_stop(sent: &Value, preparing: &[&str]) {
+    let plan = Scene::new().plan().unwrap();
+    let replies: Map<String, Value> = HOSTS.iter().map(|host| ((*host).to_owned(), predicted(Some(6)))).collect();
+    let ready = run(&json!({ "state": "restore_ready", "restore": plan, "predicted": replies, "sent": sent })).unwrap();
+    let steps = &ready.values["steps"];
+    assert_eq!(phase(steps, "preparing"), preparing);
+    assert_eq!(phase(steps, "replacing"), ["record", "stop", "restore"]);
+    assert_eq!(phase(steps, "starting"), ["allow_start", "start", "verify", "finish", "remove_copy", "report"]);
 }
