@@ -1,6 +1,6 @@
 //! What must hold of the code, beyond its tests.
 
-use crate::{docs, files, linked, root, run, testing};
+use crate::{docs, files, linked, root, run, testing, unreached};
 use anyhow::{Result, bail};
 use std::process::Command;
 use std::time::Instant;
@@ -10,6 +10,7 @@ pub(crate) fn all() -> Result<()> {
     step("rustfmt", || cargo(&["fmt", "--all", "--check"]))?;
     step("generated", docs::check)?;
     step("testing", testing::check)?;
+    step("unreached", unreached::check)?;
     step("linked", linked::check)?;
     step("described", described)?;
     step("clippy", || cargo(&["clippy", "--quiet", "--workspace", "--all-targets", "--", "--deny", "warnings"]))?;

@@ -22,6 +22,8 @@ mod sbom;
 mod tarball;
 /// The tests that docs/refusal-tests.md names.
 mod testing;
+/// Tests that would never run.
+mod unreached;
 
 use anyhow::{Context, Result, bail};
 use std::path::{Path, PathBuf};

@@ -8,6 +8,8 @@ use std::fs::read_to_string;
 use std::path::Path;
 
 const TESTING: &str = "docs/refusal-tests.md";
+/// The live tests, with a module for each crate.
+const LIVE: &str = "testbed/live/tests/live";
 /// The scenarios that `make test` runs, one a line, as `NAME` or `NAME:SETTINGS`.
 const JOURNEYS: &str = "molecule/journeys";
 
@@ -69,6 +71,7 @@ fn unproved(codes: &[String], proofs: &[Proof<'_>]) -> Vec<String> {
 /// Whether `make test` runs this case or task of a scenario, or this function of a crate. `None` if there is no such test.
 fn always_runs(checkout: &Path, test: &str) -> Result<Option<bool>> {
     let Some((place, name)) = test.split_once(": ") else { return Ok(None) };
+    let live = checkout.join(LIVE).join(place.replace('-', "_"));
     let (directories, ending, line) = if place.starts_with("molecule/") {
         (vec![checkout.join(place)], "yml", format!("name: {name}"))
     } else {
@@ -78,14 +81,15 @@ fn always_runs(checkout: &Path, test: &str) -> Result<Option<bool>> {
             format!("fn {name}("),
         )
     };
-    for directory in directories.iter().filter(|directory| directory.is_dir()) {
-        for path in files(directory, ending)? {
-            let text = read_to_string(&path).with_context(|| path.display().to_string())?;
-            let found =
-                |at: &str| if ending == "yml" { at.trim_start_matches("- ") == line } else { at.contains(&line) };
-            if text.lines().map(str::trim).any(found) {
-                return place.strip_prefix("molecule/").map_or(Ok(true), |name| is_journey(checkout, name)).map(Some);
-            }
+    let mut paths = Vec::from_iter(Some(live.with_extension(ending)).filter(|path| path.is_file()));
+    for directory in directories.iter().chain([&live]).filter(|directory| directory.is_dir()) {
+        paths.extend(files(directory, ending)?);
+    }
+    for path in paths {
+        let text = read_to_string(&path).with_context(|| path.display().to_string())?;
+        let found = |at: &str| if ending == "yml" { at.trim_start_matches("- ") == line } else { at.contains(&line) };
+        if text.lines().map(str::trim).any(found) {
+            return place.strip_prefix("molecule/").map_or(Ok(true), |name| is_journey(checkout, name)).map(Some);
         }
     }
     Ok(None)

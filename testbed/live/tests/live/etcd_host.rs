@@ -1,0 +1,4 @@
+//! Against real etcd servers.
+
+mod datadir;
+mod startup;

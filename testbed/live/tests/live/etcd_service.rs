@@ -1,0 +1,78 @@
+//! Tests with real clusters of the parts that need no systemd: the guard, the transfer of leadership, and waiting.
+
+mod force_new_cluster;
+mod password_reset;
+mod quorum_role;
+mod restarting;
+mod upgrading;
+mod waiting;
+
+use ansible_protocol::{Context, ErrorKind, Failure, Module, Outcome, read_arguments};
+use etcd_cluster::block_on;
+use etcd_host::systemd::Unit;
+use etcd_operations::service::restart::{guard, hand_over};
+use etcd_operations::service::{Params, converge};
+use etcd_service::EtcdService;
+use etcd_testbed::{Cluster, Member};
+use serde_json::{Value, json};
+
+/// The options that the role would pass for a member: its own endpoint first.
+fn params(cluster: &Cluster, member: usize, changes: &Value) -> Params {
+    let mut endpoints = cluster.endpoints();
+    endpoints.rotate_left(member);
+    let mut options = json!({
+        "name": "quorum-etcd-testbed", "endpoints": endpoints, "data_dir": cluster.member(member).data_dir(),
+        "config_file": "/nonexistent", "ca_file": "/nonexistent", "runtime_dir": "/nonexistent",
+        "ca_cert": cluster.pki().ca_cert(), "client_cert": cluster.pki().client().cert,
+        "client_key": cluster.pki().client().key, "timeout": 30, "dial_timeout": 5,
+    });
+    options.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
+    let (arguments, _) = read_arguments(&EtcdService::SPEC, options.as_object().unwrap().clone());
+    serde_json::from_value(arguments.unwrap().options.into()).unwrap()
+}
+
+/// Runs the guard for this member.
+fn guarded(cluster: &Cluster, member: usize, changes: &Value) -> Result<(), Failure> {
+    let params = params(cluster, member, changes);
+    block_on(async { guard(&params, &params.session()?).await.map(drop) })
+}
+
+/// Runs the guard, and transfers the member's leadership.
+fn hand_over_from(cluster: &Cluster, member: usize, changes: &Value) -> Result<(), Failure> {
+    let params = params(cluster, member, changes);
+    block_on(async {
+        let session = params.session()?;
+        let guarded = guard(&params, &session).await?;
+        hand_over(&session, &guarded).await
+    })
+}
+
+/// A unit in the state of the member's process.
+fn unit(member: &Member) -> Unit {
+    let pid = member.pid();
+    Unit {
+        name: "quorum-etcd-testbed.service".into(),
+        load_state: "loaded".into(),
+        active_state: if pid.is_some() { "active" } else { "failed" }.into(),
+        unit_file_state: "enabled".into(),
+        main_pid: pid.unwrap_or(0),
+        ..Unit::default()
+    }
+}
+
+/// Runs the module with this unit instead of one of systemd.
+fn run(cluster: &Cluster, member: usize, changes: &Value, check_mode: bool) -> Result<Outcome, Failure> {
+    let context = Context { check_mode, ..Context::default() };
+    converge(&params(cluster, member, changes), unit(cluster.member(member)), &context)
+}
+
+#[track_caller]
+fn refused(result: Result<impl std::fmt::Debug, Failure>, parts: &[&str]) {
+    let failure = result.unwrap_err();
+    assert_eq!(failure.kind, ErrorKind::QuorumRisk, "{failure}");
+    for part in parts {
+        assert!(failure.msg.contains(part), "{part:?} is not in: {failure}");
+    }
+}
+
+const FORCE: &str = "-e etcd_force=restart";

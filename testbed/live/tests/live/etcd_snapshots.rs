@@ -1,0 +1,4 @@
+//! The bbolt reader with the databases of real etcd servers.
+
+mod fingerprint;
+mod snapshot;
