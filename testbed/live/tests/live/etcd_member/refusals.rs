@@ -3,11 +3,11 @@
 use super::*;
 use etcd_cluster::client::MemberClient;
 use etcd_operations::member::calls;
-use etcd_operations::member::refusal::Refusal;
+use etcd_operations::member::rejection::Rejection;
 
 /// The answer of etcd.
 #[track_caller]
-fn answer(cluster: &Cluster, talk: impl AsyncFn(&MemberClient) -> calls::Answer) -> Result<(), Refusal> {
+fn answer(cluster: &Cluster, talk: impl AsyncFn(&MemberClient) -> calls::Answer) -> Result<(), Rejection> {
     led(cluster, async |led| {
         let client = led.client.as_ref().unwrap();
         talk(client).await
@@ -15,7 +15,7 @@ fn answer(cluster: &Cluster, talk: impl AsyncFn(&MemberClient) -> calls::Answer)
 }
 
 #[track_caller]
-fn refuses(cluster: &Cluster, wanted: Refusal, talk: impl AsyncFn(&MemberClient) -> calls::Answer) {
+fn refuses(cluster: &Cluster, wanted: Rejection, talk: impl AsyncFn(&MemberClient) -> calls::Answer) {
     let before = fixed(cluster);
     assert_eq!(answer(cluster, talk), Err(wanted), "{:?}", cluster.member(0).version());
     assert_eq!(fixed(cluster), before, "a refusal changed something");
@@ -32,21 +32,21 @@ fn refusals_for_learners() {
     for version in Version::ALL {
         let cluster = start(version, 1);
         let founder = view(&cluster).members[0].id;
-        refuses(&cluster, Refusal::NotLearner, async |client| calls::promote(client, "promote", founder).await);
-        refuses(&cluster, Refusal::NotFound, async |client| calls::remove(client, "remove", 0xabc).await);
+        refuses(&cluster, Rejection::NotLearner, async |client| calls::promote(client, "promote", founder).await);
+        refuses(&cluster, Rejection::NotFound, async |client| calls::remove(client, "remove", 0xabc).await);
         answer(&cluster, async |client| calls::add(client, "add", &urls(&[URL]), true).await).unwrap();
         let learner = view(&cluster).members.into_iter().find(|member| member.is_learner).unwrap().id;
-        refuses(&cluster, Refusal::NotInSync, async |client| calls::promote(client, "promote", learner).await);
-        refuses(&cluster, Refusal::PeerUrlExists, async |client| {
+        refuses(&cluster, Rejection::NotInSync, async |client| calls::promote(client, "promote", learner).await);
+        refuses(&cluster, Rejection::PeerUrlExists, async |client| {
             calls::add(client, "add", &urls(&["https://127.0.0.1:17", URL]), true).await
         });
-        refuses(&cluster, Refusal::TooManyLearners, async |client| {
+        refuses(&cluster, Rejection::TooManyLearners, async |client| {
             calls::add(client, "add", &urls(&["https://127.0.0.1:18"]), true).await
         });
         answer(&cluster, async |client| calls::remove(client, "remove", learner).await).unwrap();
         // For removed members, etcd answers the same.
         for _ in 0..2 {
-            refuses(&cluster, Refusal::NotFound, async |client| calls::remove(client, "remove", learner).await);
+            refuses(&cluster, Rejection::NotFound, async |client| calls::remove(client, "remove", learner).await);
         }
     }
 }
@@ -65,9 +65,9 @@ fn refusals_for_the_same_member_in_the_same_second() {
             for member in view(&cluster).members.into_iter().filter(|member| member.is_learner) {
                 answer(&cluster, async |client| calls::remove(client, "remove", member.id).await).unwrap();
             }
-            seen.contains(&Err(Refusal::IdExists))
+            seen.contains(&Err(Rejection::IdExists))
         });
-        let known = [Ok(()), Err(Refusal::IdExists), Err(Refusal::PeerUrlExists), Err(Refusal::NotFound)];
+        let known = [Ok(()), Err(Rejection::IdExists), Err(Rejection::PeerUrlExists), Err(Rejection::NotFound)];
         assert!(seen.iter().all(|answer| known.contains(answer)), "{seen:?}");
     }
 }
@@ -83,7 +83,7 @@ fn refusals_of_a_cluster_with_unstarted_voters() {
             let first = calls::add(&client, "add", &urls(&[URL]), false).await?;
             Ok([first, calls::add(&client, "add", &urls(&["https://127.0.0.1:18"]), false).await?])
         });
-        assert_eq!(answers.unwrap(), [Ok(()), Err(Refusal::NotEnoughStarted)], "{version:?}");
+        assert_eq!(answers.unwrap(), [Ok(()), Err(Rejection::NotEnoughStarted)], "{version:?}");
     }
 }
 
@@ -99,8 +99,8 @@ fn refusals_of_a_cluster_with_disconnected_members() {
         let leader = cluster.leader();
         let metric = format!("etcd_network_active_peers{{Local=\"{:x}\",Remote=\"{:x}\"}}", id(leader), id(down));
         wait_for("the leader to notice", || cluster.member(leader).metric(&metric) == Some(0.0));
-        refuses(&cluster, Refusal::Unhealthy, async |client| calls::add(client, "add", &urls(&[URL]), true).await);
+        refuses(&cluster, Rejection::Unhealthy, async |client| calls::add(client, "add", &urls(&[URL]), true).await);
         let other = (0..3).find(|place| *place != down && *place != leader).unwrap();
-        refuses(&cluster, Refusal::Unhealthy, async |client| calls::remove(client, "remove", id(other)).await);
+        refuses(&cluster, Rejection::Unhealthy, async |client| calls::remove(client, "remove", id(other)).await);
     }
 }
