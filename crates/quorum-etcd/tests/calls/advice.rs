@@ -55,20 +55,20 @@ fn a_module_names_its_own_options(module: &str, setting: Setting, wanted: &str) 
     assert_eq!(setting.render(&own_task(module)), wanted);
 }
 
-#[test_case("etcd_service", Force::Restart.into(), "set force: true")]
-#[test_case("etcd_member", Force::Remove.into(), "set force: true")]
-#[test_case("etcd_service", Force::V2Store.into(), "set delete_v2_store: true")]
-#[test_case("etcd_snapshot", Force::Unhashed.into(), "without_hash: true")]
-#[test_case("etcd_cert", Force::ForeignCa.into(), "replace_foreign: true")]
-#[test_case("etcd_service", Command::wait_longer(), "set timeout")]
-#[test_case("etcd_perf", Command::again().set("etcd_perf_load", "s"), "load: s")]
-#[test_case("etcd_plan", Force::Restart.into(), "-e etcd_force=restart")]
+#[test_case("etcd_service", &Force::Restart.into(), "set force: true")]
+#[test_case("etcd_member", &Force::Remove.into(), "set force: true")]
+#[test_case("etcd_service", &Force::V2Store.into(), "set delete_v2_store: true")]
+#[test_case("etcd_snapshot", &Force::Unhashed.into(), "without_hash: true")]
+#[test_case("etcd_cert", &Force::ForeignCa.into(), "replace_foreign: true")]
+#[test_case("etcd_service", &Command::wait_longer(), "set timeout")]
+#[test_case("etcd_perf", &Command::again().set("etcd_perf_load", "s"), "load: s")]
+#[test_case("etcd_plan", &Force::Restart.into(), "-e etcd_force=restart")]
 #[test_case(
     "etcd_service",
-    Playbook::Upgrade.run().set("etcd_version", "3.5"),
+    &Playbook::Upgrade.run().set("etcd_version", "3.5"),
     "ansible-playbook quorum.etcd.etcd_upgrade -e etcd_version=3.5"
 )]
-fn a_remedy_names_options_unless_it_runs_a_playbook(module: &str, remedy: Command, wanted: &str) {
+fn a_remedy_names_options_unless_it_runs_a_playbook(module: &str, remedy: &Command, wanted: &str) {
     assert_eq!(remedy.render(&own_task(module)), wanted);
 }
 
