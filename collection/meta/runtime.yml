@@ -41,6 +41,8 @@ plugin_routing:
       action_plugin: quorum.etcd.reading
     etcd_inventory:
       action_plugin: quorum.etcd.reading
+    etcd_jobs:
+      action_plugin: quorum.etcd.reading
     etcd_keys:
       action_plugin: quorum.etcd.native
     etcd_maintenance:

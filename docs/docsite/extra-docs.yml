@@ -17,6 +17,7 @@ sections:
       - backups
       - offsite
       - upgrades
+      - jobs
       - maintenance
   - title: When something is wrong
     toctree:

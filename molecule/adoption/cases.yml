@@ -66,7 +66,7 @@ guest:
     playbook: etcd-status.yml
     args: [-t, "all,etcd_diagnose", -e, etcd_status_strict=true]
     says: [leader, another installer has set up the members, .tar.gz]
-    omits: [does not serve, differ from the inventory, ignoring]
+    omits: [does not serve, the inventory is not applied, differs from the inventory, ignoring]
     foreign: true
 
   - name: So does defragmentation

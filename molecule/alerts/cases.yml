@@ -14,7 +14,6 @@ first:
       # The conditions are the usual ones, without their waits.
       etcd_monitor_alerts: >-
         {{ dict(faults | map(attribute='alert') | product([{'for': 0}])) | combine({'EtcdLearnerNotPromoted': {'threshold': 0}}) }}
-    unscheduled: [metrics]
 
   - name: Its monitoring
     playbook: etcd-monitor.yml

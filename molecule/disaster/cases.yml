@@ -8,20 +8,19 @@ steps:
   - name: The cluster is created, and one member has a disk for its data
     # The mount is gone after a boot.
     prepare: on etcd-1 sh -c 'mkdir /disk /data; mount --bind /disk /data'
-    # Only the audit starts the service, and each time counts as a backup of its own.
-    set: {etcd_backup_schedule: '2199-01-01 00:00 UTC', etcd_backup_window: 3}
-    unscheduled: [backup]
 
   - name: A schedule that systemd cannot parse
     playbook: etcd-backup.yml
     args: [-e, 'etcd_backup_schedule="every day"']
     fails: true
     leaves: []
-    says: [nothing was written, etcd_backup_schedule is not a valid OnCalendar expression, every day, systemd.time(7)]
+    says: [Nothing was changed, etcd_backup_schedule is not a valid OnCalendar expression, every day, systemd.time(7)]
 
   - name: Backups are installed, and one is taken
     # The next snapshot has these writes: the audit starts the services before it writes.
     prepare: cp {{ bed_dir }}/etcd.ledger {{ bed_dir }}/it.ledger
+    # Only the audit starts the service, and each time counts as a backup of its own.
+    set: {etcd_backup_schedule: '2199-01-01 00:00 UTC', etcd_backup_window: 3}
     playbook: etcd-backup.yml
     predicted: true
     leaves: [' revision ', etcd-backup, etcd-drill, '/backup.json ']

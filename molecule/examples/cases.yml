@@ -76,7 +76,7 @@ steps:
       for host in etcd-1 etcd-2 etcd-3; do on $host sh -c 'cat >/root/etcd.tar.gz' <"$archive"; done
       version=${archive##*/etcd-v}
       setting new_version "${version%%-*}"
-      {{ choose }} etcd_release:2 etcd_service:3 etcd_release:3 etcd_auth
+      {{ choose }} etcd_release:2 etcd_service:3 etcd_release:3 etcd_auth etcd_jobs
     set: {new_password: New.Of.Examples, pg_meta_etcd_password: Meta.Of.Examples}
     playbook: "{{ examples }}"
     unaudited: the inventory has the previous password

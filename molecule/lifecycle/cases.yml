@@ -192,7 +192,6 @@ steps:
     says: [cluster etcd is saved in /var/backups/etcd/etcd-]
     leaves: ['.']
     alters: [etcd-2 file /etc/etcd/server.key, etcd-3 process]
-    unscheduled: [defrag]
     # So the audit expects none of the old keys.
     proves: rm {{ bed_dir }}/etcd.ledger
 

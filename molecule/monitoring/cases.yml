@@ -11,6 +11,7 @@ steps:
   - name: A cluster with all its jobs
     prepare: |
       {{ watch }} host
+      all mkdir /srv/copies
       {{ root }}/testbed/etcd/archives {{ bed_dir }}/releases
       on etcd-4 cat {{ config }} >{{ bed_dir }}/own-config
     set:
@@ -19,7 +20,6 @@ steps:
       etcd_backup_copy_to: [{path: /srv/copies, anywhere: true}]
       etcd_defrag_schedule: '2199-01-01'
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
-    unscheduled: [backup, defrag, metrics]
 
   - name: Members without node_exporter, and a monitoring host without a server, are refused
     playbook: etcd-monitor.yml
@@ -41,7 +41,6 @@ steps:
   - name: One run sets everything up, and keeps the user's configuration
     playbook: etcd-monitor.yml
     predicted: true
-    unscheduled: [backup, defrag]
     says:
       - "prometheus.service watches etcd: 6 targets are up, 42 alerts are loaded"
       - "victoria-metrics.service watches etcd: 6 targets are up"
@@ -60,11 +59,9 @@ steps:
     playbook: etcd-monitor.yml
     leaves: []
     recap: 0
-    unscheduled: [backup, defrag]
 
   - name: With etcd 3.5, all metrics exist, and all panels have data
     prepare: |
-      all mkdir /srv/copies
       setting etcd_backup_metrics_dir /var/lib/prometheus/node-exporter
       {{ shared }}/play {{ bed }} etcd-maintain.yml -t etcd_maintain_conf
     playbook: etcd-backup.yml
@@ -75,6 +72,7 @@ steps:
 
   - name: A rolling restart fires nothing
     set: {etcd_heartbeat_interval: 110}
+    says: [done - write its files, done - restart in wave 3]
     proves: "{{ watch }} silent"
 
   - name: Nor does the upgrade to 3.6, which has the same metrics

@@ -26,13 +26,15 @@ steps:
       etcd_backup_credentials: [{access_key_id: "{{ key_id }}", secret_access_key: "{{ secret }}"}]
       etcd_roles: [{name: app, permissions: [{permission: readwrite, key: /app/, prefix: true}]}]
       etcd_users: [{name: app, password: App.Secret, roles: [app]}]
-    unscheduled: [backup]
+    args: [-vvv, --diff]
+    says: [done - install etcd-backup.timer]
+    omits: ["{{ secret }}"]
     proves: |
       on etcd-1 bash -lec 'for n in $(seq 80); do { echo; seq -f "put /app/$n/%g Value.$n" 125; echo; echo; } | etcdctl txn >/dev/null; done'
       etcdctl etcd-1 get --prefix /app/ >{{ bed_dir }}/keys
       await on etcd-4 test -e /srv/store/ready
 
-  - name: Members get the keys of the store, which no output has
+  - name: A backup is copied with the keys of the store, which no output has
     playbook: etcd-backup.yml
     args: [-vvv, --diff]
     says: ["copied to {{ bucket }}/etcd-etcd-"]
@@ -122,11 +124,15 @@ steps:
       rm -rf files connections/*
     args: [-t, "etcd_install,etcd_config"]
     unaudited: nothing runs yet
-    proves: all sh -c '! systemctl is-active etcd'
+    proves: all sh -c '! systemctl is-active etcd etcd-backup.timer'
 
   - name: The second one brings the cluster back, with its keys and users
     playbook: etcd-restore.yml
     args: "{{ ['-e', 'etcd_snapshot=latest', '--skip-tags', 'etcd_pause'] + identity }}"
     says: ["the snapshot is {{ bucket }}/etcd-etcd-"]
     unscheduled: [backup]
+    pending: true
     proves: "{{ same_keys }}"
+
+  - name: The next run brings its backups back
+    says: [done - install etcd-backup.timer]

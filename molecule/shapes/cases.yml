@@ -23,12 +23,13 @@ life:
     set: {etcd_backup_window: 1, etcd_drill_schedule: Sun 05:00 UTC, etcd_defrag_schedule: Sun 03:00 UTC}
     playbook: etcd-backup.yml
     unscheduled: [defrag]
+    pending: true
   - name: So is defragmentation
     playbook: etcd-maintain.yml
   - name: The status finds nothing critical
     playbook: etcd-status.yml
     args: [-t, "all,etcd_perf,etcd_preflight", -e, etcd_status_strict=true]
-    omits: [differ from the inventory, a new certificate is due, ignoring]
+    omits: [the inventory is not applied, differs from the inventory, a new certificate is due, ignoring]
     unaudited: it changes nothing
   - name: A lost quorum is recovered
     prepare: for host in etcd-2 etcd-3; do on $host sh -c 'systemctl stop etcd; rm -r /data/etcd/member'; done

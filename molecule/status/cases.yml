@@ -185,7 +185,7 @@ cases:
       await own etcd-1 endpoint health
       on etcd-1 bash -lc 'ETCDCTL_ENDPOINTS=https://127.0.0.1:2379 etcdctl put small value || true'
     args: []
-    says: ["CRITICAL: cluster etcd has the alarm NOSPACE", ./etcd-recover.yml, "NOTE: files of {{ addresses[0] }} differ from the inventory"]
+    says: ["CRITICAL: cluster etcd has the alarm NOSPACE", ./etcd-recover.yml, "NOTE: the inventory is not applied on {{ addresses[0] }}"]
 
   - name: The quota of the inventory is set again, which disarms it
     playbook: etcd.yml

@@ -9,6 +9,8 @@ name of the variable that lists them. With `group`, that includes all other host
 `variable`, or else of the `default` one. With `prefix`, the names of all variables of these hosts that begin with it are read, too.
 With `own`, options of this host are taken from what a task has registered for all: the fields that `inspection` names.
 Its `options` are variables of this host, by their names, unless they are empty. Expressions would do the same, but take a millisecond each on every host.
+Its `as_json` does the same for secrets with a structure, which become one string.
+With `each`, the variables of the `play` that begin with one of these prefixes are read for every host that the play gives another value.
 With `selected`, the option of that name says whether the tags of the run would select the task without its own tags.
 A variable that cannot be rendered does not end the run here, where neither it nor its host would be named: the module gets the
 reason in its place, and reports those of all hosts together. Secrets are passed in hexadecimal: the module hides them, and would
@@ -35,6 +37,9 @@ class ActionModule(Native):
                 value = self._plain(self._templar.template(task_vars[name]))
                 if value not in (None, "", {}):
                     module_args[option] = value
+        for option, name in read.pop("as_json", {}).items():
+            if value := self._render(task_vars, name):
+                module_args[option] = json.dumps(value)
         if read.pop("selected", False):
             run = set(task_vars["ansible_run_tags"])
             module_args["selected"] = "all" in run or not self._inherited_tags().isdisjoint(run | {"always"})
@@ -82,11 +87,37 @@ class ActionModule(Native):
         for name in self._names(task_vars[read["play"]]):
             with contextlib.suppress(Exception):  # What cannot be rendered here cannot be for the host either.
                 play[name] = self._plain(self._templar.template(task_vars[name]))
+        prefixes = tuple(read.get("each", ()))
+        each = [name for name in self._names(task_vars[read["play"]]) if name.startswith(prefixes) and name in task_vars]
+        module_args["each"] = {
+            host: self._in_play(host, [name for name in each if name not in play or play[name] != found[host].get(name)]) for host in own
+        }
         seen = {}
         for name in private:
             with contextlib.suppress(Exception):
                 seen[name] = json.dumps(self._plain(self._templar.template(task_vars[name]))).encode().hex()
         module_args["play_secrets"] = {task_vars["inventory_hostname"]: seen}
+
+    def _in_play(self, host: str, names: list[str]) -> dict[str, object]:
+        """These variables as this task would see them on a host."""
+        if not names:
+            return {}
+        manager = self._task.get_variable_manager()
+        variables = manager.get_vars(play=self._task.get_play(), host=manager._inventory.get_host(host), task=self._task)
+        with self._templar.set_temporary_context(available_variables=variables):
+            return {name: self._render(variables, name) for name in names if name in variables}
+
+    def _render(self, variables: Mapping[str, object], name: str) -> object:
+        """The variable's value, or why there is none."""
+        try:
+            return self._plain(self._templar.template(variables.get(name)))
+        except Exception as error:  # pylint: disable=broad-exception-caught  # A template may raise any.
+            return {"unreadable": self._reason(error)}
+
+    @staticmethod
+    def _reason(error: Exception) -> str:
+        """Up to ansible-core 2.18, errors quote the template."""
+        return (str(error).splitlines()[0] if str(error) else type(error).__name__).partition(" String: ")[0]
 
     @staticmethod
     def _names(listed: str | list[str]) -> list[str]:
@@ -108,10 +139,8 @@ class ActionModule(Native):
                     value = self._templar.template(value, fail_on_undefined=True)
             value = self._plain(value)
         except Exception as error:  # pylint: disable=broad-exception-caught  # A template may raise any.
-            reason = str(error).splitlines()[0] if str(error) else type(error).__name__
-            # Up to ansible-core 2.18, errors quote the template.
             written = None if secret else str(task_vars["hostvars"].raw_get(host).get(name))
-            value = {"unreadable": reason.partition(" String: ")[0], "template": written}
+            value = {"unreadable": self._reason(error), "template": written}
         return json.dumps(value) if secret else value
 
     @staticmethod

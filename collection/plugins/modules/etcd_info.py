@@ -150,6 +150,14 @@ options:
         Options of M(quorum.etcd.etcd_auth), without those of the connection: tell what it would change, if
         the host's member serves.
     type: dict
+  jobs:
+    description:
+      - "That option of M(quorum.etcd.etcd_jobs): report how the installed jobs differ."
+    type: dict
+  credentials:
+    description:
+      - "For O(jobs): C(etcd_backup_credentials) as JSON."
+    type: str
   perf:
     description:
       - >
@@ -392,6 +400,11 @@ etcd:
       type: list
       returned: success
       elements: str
+    job_differences:
+      description: "With O(jobs): pairs of a job and how it differs from the desired one."
+      type: list
+      returned: success
+      elements: str
     schedules:
       description: "With O(cluster): the content of the settings and units of scheduled jobs, by path."
       type: dict
@@ -507,6 +520,13 @@ def main():
             },
             "authentication": {
                 "type": "dict",
+                "no_log": True,
+            },
+            "jobs": {
+                "type": "dict",
+            },
+            "credentials": {
+                "type": "str",
                 "no_log": True,
             },
             "perf": {

@@ -56,6 +56,13 @@ options:
         from O(hosts), it is set only for the play, and the task fails.
     type: dict
     default: {}
+  each:
+    description:
+      - >
+        For each host, those variables of jobs that have another value in a task of the play than in
+        O(hosts).
+    type: dict
+    default: {}
   secrets:
     description:
       - >
@@ -287,13 +294,13 @@ hosts:
   description: >
     Each host: C(name), C(address), C(client_url), C(peer_url), C(data_dir), C(wal_dir),
     C(configuration) with the options of M(quorum.etcd.etcd_conf) for the selected steps, C(certificate) with those of
-    M(quorum.etcd.etcd_cert), C(endpoints) with its own first, C(ca_vaulted), C(inspection), the names of
-    those fields that are options of M(quorum.etcd.etcd_info), C(forced) with the values of
-    C(etcd_force), C(dependents) with the files that list the members, C(quota), C(config_extra), C(parsed) with the
-    plain form of variables that have a unit, no value or another notation, and C(archive), null without
-    C(etcd_archive): the C(path) of the release archive on the controller, the C(url) to fetch it from,
-    null if it is there, and the URL of the C(checksums) that are published with it. In each, C({version})
-    stands for the version.
+    M(quorum.etcd.etcd_cert), C(jobs) for M(quorum.etcd.etcd_jobs), C(endpoints) with its own first,
+    C(ca_vaulted), C(inspection), the names of those fields that are options of M(quorum.etcd.etcd_info),
+    C(forced) with the values of C(etcd_force), C(dependents) with the files that list the members,
+    C(quota), C(config_extra), C(parsed) with the plain form of variables that have a unit, no value or another
+    notation, and C(archive), null without C(etcd_archive): the C(path) of the release archive on the
+    controller, the C(url) to fetch it from, null if it is there, and the URL of the C(checksums) that are
+    published with it. In each, C({version}) stands for the version.
   type: dict
   returned: success
 releases:
@@ -322,8 +329,8 @@ targets:
 monitoring:
   description: >
     C(clusters) for M(quorum.etcd.etcd_monitor), and C(members): for each host of the run, options of
-    M(quorum.etcd.etcd_metrics). Null unless O(role=etcd_monitor), or the run configures members and the
-    group C(infra) has hosts.
+    M(quorum.etcd.etcd_metrics). Null unless O(role=etcd_monitor), or the run configures members or
+    reports the status, and the group C(infra) has hosts.
   type: dict
   returned: success
 environments:
@@ -448,6 +455,10 @@ def main():
                 "type": "str",
             },
             "play": {
+                "type": "dict",
+                "default": {},
+            },
+            "each": {
                 "type": "dict",
                 "default": {},
             },

@@ -26,7 +26,7 @@ options:
     default: {}
   targets:
     description:
-      - The files that it returns in C(targets).
+      - The files that it returns in C(targets). Those of other members of O(clusters) are removed.
     type: list
     elements: dict
     default: []
@@ -41,7 +41,9 @@ options:
     type: path
   create:
     description:
-      - "With V(false), only existing jobs are updated: their certificates, TLS, and O(targets_dir)."
+      - >
+        With V(false), problems are warnings. For clusters without C(etcd_monitoring), only O(targets) and
+        existing jobs are then updated: their certificates, TLS, and O(targets_dir).
     type: bool
     default: true
   status:
@@ -92,6 +94,11 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+changes:
+  description: The files that change.
+  type: list
+  returned: success
+  elements: str
 scrapes:
   description: Whether a server on the host scrapes targets.
   type: bool

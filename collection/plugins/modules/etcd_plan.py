@@ -28,9 +28,10 @@ options:
         V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of
         clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and
         what is slow; V(preflight), whether hosts are ready for etcd; V(monitor), whether monitoring servers can
-        be certified; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of
-        applications; V(catalogue), to list all snapshots, or to choose one by its time; V(keys), whether keys
-        can be put back; V(fetch), to choose the newest undamaged snapshot of each cluster.
+        be certified; V(jobs), the scheduled jobs of one role; V(backup), whether backups can be set up;
+        V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to
+        choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged
+        snapshot of each cluster.
     type: str
     required: true
     choices:
@@ -46,6 +47,7 @@ options:
       - maintain
       - perf
       - preflight
+      - jobs
       - backup
       - monitor
       - consumers
@@ -197,6 +199,11 @@ options:
       - >
         What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With
         O(state=status) and O(state=consumers).
+    type: dict
+    default: {}
+  servers:
+    description:
+      - The same for M(quorum.etcd.etcd_monitor) on the monitoring hosts. With O(state=status).
     type: dict
     default: {}
   waited:
@@ -529,7 +536,7 @@ steps:
 summary:
   description: The lines at the end of the run. Empty in check mode, and without changes.
   type: list
-  returned: O(state=remove)
+  returned: O(state=remove) or O(state=restart)
   elements: str
 consumers:
   description: >
@@ -792,6 +799,7 @@ def main():
                     "maintain",
                     "perf",
                     "preflight",
+                    "jobs",
                     "backup",
                     "monitor",
                     "consumers",
@@ -900,6 +908,10 @@ def main():
                 "default": [],
             },
             "consumers": {
+                "type": "dict",
+                "default": {},
+            },
+            "servers": {
                 "type": "dict",
                 "default": {},
             },

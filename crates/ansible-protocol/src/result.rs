@@ -200,6 +200,13 @@ pub struct Outcome {
 }
 
 impl Outcome {
+    /// Adds the changes and warnings of a part of the work, without its values.
+    pub fn add(&mut self, part: Self) {
+        self.changed |= part.changed;
+        self.diff.extend(part.diff);
+        self.warnings.extend(part.warnings);
+    }
+
     /// An outcome without results.
     #[must_use]
     pub fn new(changed: bool) -> Self {

@@ -126,6 +126,8 @@ codes! {
             "the other members would not find it; change it in the cluster first, one member at a time; the only member of a cluster is moved while it is down";
         NameTaken: Conflict, "a name that belongs to another member, for example where `etcd_seq` is the position in a list",
             "two members would have one name";
+        MemberRenamed: Conflict, "another name of a host in the inventory, if its member is named after it",
+            "the member would be renamed and restarted, and its metrics would get other labels";
         DiskNotMounted: Conflict, "a disk that should be mounted and is not, whatever the directory holds instead; a process that serves data hidden beneath a mount",
             "what is there is not the member's data, which is not lost; after a restore, the old data would return with the disk, and hide what was written since";
         WalOnMountPoint: Conflict, "`wal-dir` that is itself a mount point, for a member that does not exist yet",

@@ -8,7 +8,7 @@ mod authority;
 mod configuration;
 /// Checks across the hosts of a cluster.
 mod group;
-/// The settings of scheduled jobs.
+/// The jobs of a host.
 mod jobs;
 /// One member, from its host's variables.
 mod member;
@@ -26,9 +26,9 @@ use crate::archive::Archive;
 use crate::parsing::is_set_by_play;
 use crate::variables;
 use ansible_protocol::Object;
-use configuration::Certificate;
+use configuration::{Certificate, Configuration};
 use etcd_advice::{Findings, Refusal};
-use etcd_facts::{ClientCertificate, ClientFiles, Cluster, Force, Member, Steps};
+use etcd_facts::{ClientCertificate, ClientFiles, Cluster, File, Force, JobRun, Jobs, Member, PASSWORD_FILE, Steps};
 use etcd_variables::{Read, default_of, named, text, text_or_default, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -51,6 +51,10 @@ pub(crate) struct Inventory {
     pub(crate) play: Object,
     /// For each host, the values that tasks use instead of its variables.
     pub(crate) corrections: BTreeMap<String, Object>,
+    /// For each host, its unparsed variables with those that the play sets for its jobs.
+    pub(crate) in_tasks: BTreeMap<String, Object>,
+    /// The role that runs.
+    pub(crate) role: String,
     /// The certificate authorities of these hosts.
     pub(crate) authorities: Authorities,
     /// Whether the run issues certificates, so that problems of the authorities are errors.
@@ -140,7 +144,8 @@ pub(crate) struct Host<'a> {
     client_url: &'a str,
     peer_url: &'a str,
     /// The options of `etcd_conf` while it serves.
-    configuration: Value,
+    configuration: Configuration,
+    pub(crate) jobs: Jobs,
     /// The options of `etcd_cert`.
     pub(crate) certificate: Certificate<'a>,
     password_file: &'static str,
@@ -158,7 +163,7 @@ pub(crate) struct Host<'a> {
     /// The cluster's client URLs, the member's own first.
     endpoints: Vec<&'a str>,
     /// The files that list the members, in the format of `etcd_conf`.
-    dependents: Vec<Value>,
+    dependents: Vec<File>,
     /// All client and peer URLs of the cluster, the member's own first.
     probe: Vec<&'a str>,
     /// Whether the authority's key is encrypted with ansible-vault.
@@ -195,6 +200,7 @@ impl Host<'_> {
         let mut names = json!(self);
         names["configuration"]["files"].take();
         names["dependents"].take();
+        names["jobs"].take();
         names["parsed"].take();
         names["copies"].take();
         names
@@ -202,19 +208,19 @@ impl Host<'_> {
 
     /// Whether the client port serves only gRPC.
     pub(crate) fn lacks_gateway(&self) -> bool {
-        let urls = &self.configuration["config"]["listen-client-http-urls"];
+        let urls = &self.configuration.config["listen-client-http-urls"];
         urls.as_str().is_some_and(|urls| !urls.is_empty()) || urls.as_array().is_some_and(|urls| !urls.is_empty())
     }
 
     /// The same if no other listener serves its metrics to other hosts either.
     pub(crate) fn hides_metrics(&self, member: &Member) -> bool {
-        let urls = self.configuration["config"]["listen-client-http-urls"].as_str().unwrap_or_default();
+        let urls = self.configuration.config["listen-client-http-urls"].as_str().unwrap_or_default();
         self.lacks_gateway() && member.metrics_url == member.client_url && !urls.contains(&member.client_url)
     }
 
     /// Whether etcd logs users in by the common name of their certificate.
     pub(crate) fn reads_common_names(&self) -> bool {
-        self.configuration["config"]["client-transport-security"]["client-cert-auth"] == true
+        self.configuration.config["client-transport-security"]["client-cert-auth"] == true
     }
 }
 
@@ -307,11 +313,11 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
     inspection.extend(steps.conf.then_some("configuration"));
     // With the step for authentication, the password is set before the file is written.
     inspection.extend((steps.conf && !steps.auth).then_some("password_file"));
-    let jobs = jobs::files(variables, cluster, member);
+    let jobs =
+        jobs::of(variables, params.in_tasks.get(&member.host).unwrap_or(&empty), cluster, member, &params.role, steps);
+    inspection.extend(((steps.jobs || steps.member) && jobs.run != JobRun::OwnRole).then_some("jobs"));
     let mut configuration = configuration::configuration(variables, cluster, member, steps);
-    if let Some(files) = configuration["files"].as_array_mut().filter(|_| steps.conf) {
-        files.extend(jobs.clone());
-    }
+    configuration.files.extend(jobs::following(&jobs.member).filter(|_| steps.conf));
     Host {
         name: &member.name,
         address: member.address,
@@ -319,7 +325,7 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
         peer_url: &member.peer_url,
         configuration,
         certificate: Certificate::of(variables, cluster, member, authority),
-        password_file: configuration::PASSWORD_FILE,
+        password_file: PASSWORD_FILE,
         data_dir: &member.data_dir,
         wal_dir: member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir)),
         has_wal_dir: member.wal_dir.is_some(),
@@ -327,7 +333,8 @@ fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, ste
         binary: value_or_default(variables, "etcd_binary"),
         cluster_without_data: steps.starts && !member.joins && !member.is_forced(Force::Foreign),
         endpoints: cluster.endpoints_of(member),
-        dependents: jobs.into_iter().chain([environment(cluster)]).collect(),
+        dependents: jobs::following(&jobs.member).chain([environment(cluster)]).collect(),
+        jobs,
         probe: own_first().flat_map(|member| [member.client_url.as_str(), member.peer_url.as_str()]).collect(),
         ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
         archive: None,

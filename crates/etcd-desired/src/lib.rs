@@ -75,6 +75,8 @@ pub struct Params {
     host: Option<String>,
     /// The variables that locate a member, as a task of the play sees them on that host.
     play: Object,
+    /// The variables of jobs that a task of the play sees with another value, by host.
+    each: BTreeMap<String, Object>,
     /// Each host's variables with passwords in them, as JSON in hexadecimal.
     secrets: BTreeMap<String, BTreeMap<String, String>>,
     /// The same for one host, as a task of the play sees them.
@@ -127,6 +129,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
     let selected = params.selected.filter(|selected| !(params.removes && *selected));
     let mut steps = steps::select(&steps::effective(&params.run_tags, selected), &params.skip_tags);
+    let registers = steps.register;
     // Monitoring hosts have certificates too.
     steps.register = (steps.register
         || steps.certify && !params.skip_tags.iter().any(|tag| steps::REGISTER.contains(&tag.as_str())))
@@ -135,6 +138,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     secrets.override_with(&Secrets::read(&params.play_secrets)?);
     let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
     findings.warnings.extend(pigsty::adopt(&mut params.hosts, &mut params.play, play_host.as_ref()));
+    let in_tasks = parsing::in_tasks(&params.hosts, params.each);
     let (given, unreadable) = rendered(params.hosts);
     let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());
     let current = current.unwrap_or_default();
@@ -155,6 +159,8 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         play_hosts: params.play_hosts,
         play,
         corrections,
+        in_tasks,
+        role: params.role.clone(),
         certifies: params.configures && steps.certify,
         removes: params.removes,
         resolved: params.resolved,
@@ -202,10 +208,10 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let leaving = |host: &str| removes_hosts && inventory.play_hosts.iter().any(|other| other == host);
     let consumers = consumers::of(&clusters, &hosts, &inventory.groups, &secrets, leaving, &mut findings);
     let sets_up = params.role == monitoring::ROLE;
-    let monitoring = (sets_up || params.configures && monitored)
-        .then(|| monitoring::of(&inventory, &clusters, &hosts, sets_up, &mut findings));
+    let monitoring = (sets_up || monitored && (params.configures || params.role == "etcd_status"))
+        .then(|| monitoring::of(&inventory, &clusters, &hosts, sets_up, registers, &mut findings));
     findings.report()?;
-    let environments: BTreeMap<&str, Value> =
+    let environments: BTreeMap<&str, etcd_facts::File> =
         clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();
     let scope = params.removes.then(|| removal::Scope::of(&inventory, &clusters));
     let archives = hosts.values().filter_map(|host| host.archive.as_ref());

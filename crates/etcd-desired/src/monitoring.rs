@@ -3,13 +3,12 @@
 use crate::identity::{Host, Inventory};
 use ansible_protocol::{Object, listed};
 use etcd_advice::{Findings, refusal};
-use etcd_facts::{Cluster, Member, Monitored};
+use etcd_facts::{Cluster, Jobs, Member, Monitored};
 use etcd_monitoring::alerts::Settings;
-use etcd_variables::{text, value_or_default};
+use etcd_variables::{flag, text, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::net::SocketAddr;
 use std::path::PathBuf;
 
 /// The role that sets monitoring up.
@@ -17,8 +16,13 @@ pub(crate) const ROLE: &str = "etcd_monitor";
 
 const FILES: [&str; 3] = ["etcd_monitor_ca_file", "etcd_monitor_cert_file", "etcd_monitor_key_file"];
 /// With those, the variables that apply to a whole cluster.
-const SHARED: [&str; 4] =
-    ["etcd_monitor_alerts", "etcd_monitor_interval", "etcd_monitor_runbook_url", "etcd_node_exporter_port"];
+const SHARED: [&str; 5] = [
+    "etcd_monitoring",
+    "etcd_monitor_alerts",
+    "etcd_monitor_interval",
+    "etcd_monitor_runbook_url",
+    "etcd_node_exporter_port",
+];
 
 /// The result.
 #[derive(Debug, Default, Serialize)]
@@ -35,12 +39,13 @@ struct Timer {
     node_exporter: Option<String>,
 }
 
-/// Problems fail only a run that `sets_up` monitoring.
+/// Problems fail only a run that `sets_up` monitoring. One that neither does that nor `registers` members only renews certificates.
 pub(crate) fn of(
     inventory: &Inventory,
     clusters: &BTreeMap<String, Cluster>,
     hosts: &BTreeMap<&str, Host<'_>>,
     sets_up: bool,
+    registers: bool,
     findings: &mut Findings,
 ) -> Monitoring {
     let (mut found, none) = (Monitoring::default(), Object::new());
@@ -81,10 +86,13 @@ pub(crate) fn of(
         if !hidden.is_empty() {
             problems.push(refusal!(InvalidConfig, name; "no other host can read the metrics of {}, because with listen-client-http-urls the client port serves only gRPC: add the member's address to listen-metrics-urls, in etcd_config_extra and with the installer that runs it (RKE2: etcd-expose-metrics)", listed(&hidden)));
         }
+        // With a problem, the servers stay as they are.
+        let desired = flag(own, "etcd_monitoring").filter(|_| problems.is_empty() && (sets_up || registers));
         findings.refuse_if(sets_up, problems);
         let in_run = || cluster.members.iter().filter(|member| inventory.play_hosts.contains(&member.host));
         let monitored = Monitored {
             members: in_run().map(|member| member.name.clone()).collect(),
+            desired,
             has_group: !cluster.ungrouped,
             tls: cluster.members.iter().any(|member| member.metrics_url.starts_with("https:")),
             certificate: hosts.get(first.host.as_str()).filter(|_| first.security.issues()).and_then(certificate),
@@ -93,9 +101,9 @@ pub(crate) fn of(
             node_exporter_port: port.unwrap_or_default(),
             alerts: json!(Settings::new(own, overrides.unwrap_or_default())),
         };
-        let timers = in_run()
-            .filter(|_| sets_up)
-            .map(|member| (member.host.clone(), timer(variables(member), cluster, member, port)));
+        let timers = in_run().filter(|_| sets_up).filter_map(|member| {
+            Some((member.host.clone(), timer(variables(member), &hosts.get(member.host.as_str())?.jobs)))
+        });
         found.members.extend(timers);
         found.clusters.insert(name.clone(), monitored);
     }
@@ -111,14 +119,10 @@ fn certificate(member: &Host<'_>) -> Option<Object> {
     Some(options)
 }
 
-fn timer(variables: &Object, cluster: &Cluster, member: &Member, port: Option<u16>) -> Timer {
-    let mut settings = cluster.job_settings(member);
-    settings["cluster"] = json!(cluster.name);
-    settings["etcd"] = value_or_default(variables, "etcd_binary");
-    settings["hash_interval"] = value_or_default(variables, "etcd_monitor_hash_interval");
-    // Behind NAT, a host may not reach its own address.
-    let listens =
-        text(variables, "etcd_listen_address").and_then(|address| address.parse().ok()).unwrap_or(member.address);
-    let node_exporter = port.filter(|port| *port > 0).map(|port| SocketAddr::new(listens, port).to_string());
-    Timer { member: settings, node_exporter }
+/// The roles do not read it. Earlier releases returned it instead of the jobs.
+fn timer(variables: &Object, jobs: &Jobs) -> Timer {
+    let mut member = json!(jobs.member);
+    member["cluster"] = json!(jobs.cluster);
+    member["hash_interval"] = value_or_default(variables, "etcd_monitor_hash_interval");
+    Timer { member, node_exporter: jobs.node_exporter.clone() }
 }

@@ -17,6 +17,8 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("host", Kind::Str, &["The host that runs the task. By default the first of O(play_hosts)."]),
         Opt::new("play", Kind::Dict, &["The variables that locate a member and its cluster, as a task sees them on O(host). If one differs from O(hosts), it is set only for the play, and the task fails."])
             .default(Default::EmptyDict),
+        Opt::new("each", Kind::Dict, &["For each host, those variables of jobs that have another value in a task of the play than in O(hosts)."])
+            .default(Default::EmptyDict),
         Opt::new("secrets", Kind::Dict, &["The passwords of each host: C(etcd_root_password), C(etcd_root_password_previous), C(etcd_users) and C(etcd_consumers), each as JSON in hexadecimal. A root password that is part of names or paths is refused, because it would be masked there."])
             .default(Default::EmptyDict)
             .no_log(),

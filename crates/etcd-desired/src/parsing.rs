@@ -64,6 +64,17 @@ impl Parsed {
     }
 }
 
+/// The variables of each host as they were given, with the values that the play sets for it.
+pub(crate) fn in_tasks(hosts: &BTreeMap<String, Object>, each: BTreeMap<String, Object>) -> BTreeMap<String, Object> {
+    let mut hosts = hosts.clone();
+    for (host, mut values) in each {
+        let own = hosts.entry(host).or_default();
+        values.retain(|name, value| named(name).is_some_and(|variable| is_set_by_play(variable, value, own.get(name))));
+        own.extend(values);
+    }
+    hosts
+}
+
 /// Whether the value that a task sees is neither that of the host's inventory nor the default.
 pub(crate) fn is_set_by_play(variable: &Variable, seen: &Value, inventory: Option<&Value>) -> bool {
     variable.parse(seen) != variable.parse(&inventory.cloned().unwrap_or_else(|| variable.default_value()))

@@ -1,28 +1,18 @@
 //! Scrape targets: a file for each member, in the format of Prometheus' `file_sd_configs`.
 
 use etcd_cluster::membership::address;
-use etcd_facts::{Cluster, Member};
-use serde::Serialize;
+use etcd_facts::{Cluster, File, Member};
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
-
-/// A file, in the format of `etcd_conf`.
-#[derive(Debug, Serialize)]
-pub(crate) struct Target {
-    path: PathBuf,
-    mode: &'static str,
-    content: String,
-}
+use std::path::Path;
 
 /// The files of all members.
-pub(crate) fn files(clusters: &BTreeMap<String, Cluster>, directory: &Path) -> Vec<Target> {
+pub(crate) fn files(clusters: &BTreeMap<String, Cluster>, directory: &Path) -> Vec<File> {
     let members = clusters.values().flat_map(|cluster| cluster.members.iter().map(move |member| (cluster, member)));
-    let file = |(cluster, member): (&Cluster, &Member)| Target {
-        path: directory.join(format!("{}.yml", member.qualified_name(cluster))),
-        mode: "0644",
-        content: content(&cluster.name, member),
-    };
-    members.map(file).collect()
+    members
+        .map(|(cluster, member)| {
+            File::text(directory.join(cluster.target_file(&member.name)), content(&cluster.name, member))
+        })
+        .collect()
 }
 
 /// The file's content. Prometheus' job uses `https`, so only members with metrics on `http` set the scheme.

@@ -1,7 +1,7 @@
 //! The value `etcd` that `etcd_info` returns, and `etcd_plan` reads.
 
 use crate::perf::Perf;
-use crate::{Fact, Host, Job, Live, Space, Timer, Trouble};
+use crate::{Difference, Fact, Host, Job, Live, Space, Timer, Trouble};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -90,6 +90,8 @@ pub struct Facts {
     pub timers: Option<Vec<Timer>>,
     /// The settings and units of the scheduled jobs, by path. Empty if the cluster was not queried.
     pub schedules: BTreeMap<PathBuf, String>,
+    /// How the jobs differ from the desired ones. Empty if that was not requested.
+    pub job_differences: Vec<(Job, Difference)>,
     /// The time on the host, in seconds since 1970.
     pub clock: i64,
     /// The last backups that the host knows of. `None` if none was ever tried there, and none is scheduled.
@@ -141,7 +143,7 @@ impl Backups {
         match job {
             Job::Backup => self.error.as_deref(),
             Job::Drill => self.drill_error.as_deref(),
-            Job::Defrag | Job::Metrics => None,
+            _ => None,
         }
     }
 }

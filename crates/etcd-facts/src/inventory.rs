@@ -1,8 +1,7 @@
 //! Clusters and members as described by the inventory. `etcd_inventory` returns them, and `etcd_plan` reads them.
 
-use crate::{Force, Rotation, Security};
+use crate::{Force, Job, Rotation, Security};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
@@ -62,32 +61,18 @@ impl Cluster {
         self.members.iter().all(|member| member.security.authentication)
     }
 
+    /// The name of the file with a member's scrape target. It has that of the cluster, because members of several may have the same name.
+    #[must_use]
+    pub fn target_file(&self, member: &str) -> String {
+        let prefix = format!("{}-", self.name);
+        format!("{prefix}{}.yml", member.strip_prefix(&prefix).unwrap_or(member))
+    }
+
     /// The client URLs, the member's own first.
     #[must_use]
     pub fn endpoints_of<'a>(&'a self, member: &'a Member) -> Vec<&'a str> {
         let others = self.members.iter().filter(|other| other.host != member.host);
         std::iter::once(member).chain(others).map(|member| member.client_url.as_str()).collect()
-    }
-
-    /// The keys in the settings of a member's scheduled jobs that follow from the members of the inventory.
-    #[must_use]
-    pub fn job_settings(&self, member: &Member) -> Value {
-        let files = member.security.connection();
-        let mut settings = json!({
-            "member": member.name,
-            "endpoints": self.endpoints_of(member),
-            "ca_cert": files.ca_cert,
-            "client_cert": files.client_cert,
-            "client_key": files.client_key,
-            "authentication": member.security.authentication,
-            "data_dir": member.data_dir,
-            "wal_dir": member.wal_dir,
-            "learners": Vec::from_iter(self.members.iter().filter(|other| other.learns).map(|other| &other.name)),
-        });
-        if member.security.client.is_some() {
-            settings["cert_file"] = json!(member.security.files.client_cert);
-        }
-        settings
     }
 }
 
@@ -98,6 +83,9 @@ pub struct Member {
     pub host: String,
     /// The member name.
     pub name: String,
+    /// Whether that follows from `host`, because it has neither `etcd_name` nor `etcd_seq`.
+    #[serde(default)]
+    pub named_after_host: bool,
     /// The address at which clients reach it.
     pub address: IpAddr,
     /// The advertised client URL.
@@ -182,19 +170,15 @@ pub struct Member {
     /// `advertise-client-urls`: one URL, or one with https and one with http.
     #[serde(default)]
     pub advertise_client_urls: Vec<String>,
+    /// The jobs that the inventory turns off.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs_off: Vec<Job>,
     /// TLS and authentication.
     #[serde(default)]
     pub security: Security,
 }
 
 impl Member {
-    /// Its name with that of its cluster, because members of several clusters may have the same one.
-    #[must_use]
-    pub fn qualified_name(&self, cluster: &Cluster) -> String {
-        let prefix = format!("{}-", cluster.name);
-        format!("{prefix}{}", self.name.strip_prefix(&prefix).unwrap_or(&self.name))
-    }
-
     /// Whether `etcd_force` has this value for the host.
     #[must_use]
     pub fn is_forced(&self, force: Force) -> bool {
@@ -270,6 +254,9 @@ pub struct Steps {
     /// Write scrape targets, if there are monitoring hosts.
     #[serde(default)]
     pub register: bool,
+    /// Install, update and remove jobs.
+    #[serde(default)]
+    pub jobs: bool,
     /// Refresh applications.
     #[serde(default)]
     pub consumers: bool,
@@ -278,4 +265,33 @@ pub struct Steps {
     pub rotate: bool,
     /// Whether the tags are all of the roles. A tag of another playbook may select any step.
     pub known: bool,
+}
+
+impl Steps {
+    /// Those of a run without tags.
+    pub const ALL: Self = Self {
+        install: true,
+        dirs: true,
+        conf: true,
+        env: true,
+        certify: true,
+        auth: true,
+        member: true,
+        creates: true,
+        leave: true,
+        data: true,
+        snapshot: true,
+        deregister: true,
+        stop: true,
+        packages: true,
+        launch: true,
+        starts: true,
+        register: true,
+        jobs: true,
+        consumers: true,
+        known: true,
+        clean: false,
+        partial: false,
+        rotate: false,
+    };
 }

@@ -7,8 +7,12 @@
 pub mod backup;
 /// A live cluster as reported by its members.
 mod cluster;
+/// The jobs that belong on a host.
+mod desired_jobs;
 /// A value that was read, or the reason why it could not be.
 mod fact;
+/// Desired files and directories.
+mod file;
 /// The overrides of refusals.
 mod force;
 /// What a hardened host forbids.
@@ -23,6 +27,8 @@ mod installer;
 mod instance;
 /// The clusters that `etcd_inventory` returns.
 mod inventory;
+/// The table of jobs.
+mod job;
 /// Whom a member lets in.
 mod logins;
 /// Host names on a host.
@@ -45,13 +51,15 @@ mod service;
 mod snapshot;
 /// The free space of a member.
 mod space;
-/// Scheduled jobs.
+/// The units of installed jobs.
 mod timer;
 
 pub use cluster::{
     Alarm, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage, V2_ADVICE, V2_KEYS,
 };
+pub use desired_jobs::{DesiredJob, Difference, JobMember, JobRun, Jobs, Presence};
 pub use fact::Fact;
+pub use file::{Directory, File, PASSWORD_FILE, PROGRAM, Policy, State};
 pub use force::Force;
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
@@ -62,6 +70,7 @@ pub use info::{
 pub use installer::Installer;
 pub use instance::{Access, Instance};
 pub use inventory::{Cluster, Member, Steps, Trust};
+pub use job::{Job, JobRole, JobSpec};
 pub use logins::Logins;
 pub use lookup::Lookup;
 pub use monitoring::Monitored;
@@ -72,4 +81,4 @@ pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Securit
 pub use service::{Restart, Tried};
 pub use snapshot::{MAX_BUMP, Restored, SavedMember, Snapshot};
 pub use space::Space;
-pub use timer::{Job, Obstacle, Timer};
+pub use timer::{Obstacle, Timer};

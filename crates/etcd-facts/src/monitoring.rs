@@ -9,6 +9,8 @@ use std::path::PathBuf;
 pub struct Monitored {
     /// The names of those members whose hosts are in the run.
     pub members: Vec<String>,
+    /// `etcd_monitoring`.
+    pub desired: Option<bool>,
     /// Whether the inventory has a group of its name.
     pub has_group: bool,
     /// Whether a member serves its metrics with TLS.

@@ -31,16 +31,11 @@ pub enum Part {
     Program,
     /// Unpacked releases, and the links to their executables.
     Release,
-    /// The settings and units of backups, with the service of drills.
-    Backup,
-    /// The timer of drills.
-    Drill,
-    /// The settings and units of defragmentation.
-    Defrag,
-    /// The settings and units of the status as metrics.
-    Metrics,
     /// The drop-in that keeps etcd from starting during a restore.
     Restore,
+    /// The timer of a job, its settings, and the services that read those.
+    #[serde(untagged)]
+    Job(crate::Job),
 }
 
 /// Something without the collection's mark.

@@ -1,34 +1,7 @@
 //! The scheduled jobs of a host.
 
-use crate::Unit;
+use crate::{Job, Unit};
 use serde::{Deserialize, Serialize};
-
-/// What a timer does.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-pub enum Job {
-    /// `etcd-backup.timer`.
-    Backup,
-    /// `etcd-drill.timer`.
-    Drill,
-    /// `etcd-defrag.timer`.
-    Defrag,
-    /// `etcd-metrics.timer`.
-    Metrics,
-}
-
-impl Job {
-    /// The name of its units, without `etcd-` and their type.
-    #[must_use]
-    pub fn name(self) -> &'static str {
-        match self {
-            Self::Backup => "backup",
-            Self::Drill => "drill",
-            Self::Defrag => "defrag",
-            Self::Metrics => "metrics",
-        }
-    }
-}
 
 /// A job that is scheduled on a host.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]

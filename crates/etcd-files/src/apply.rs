@@ -11,7 +11,7 @@ use etcd_host::mark::keep;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{DirBuilder, File, Permissions};
 use std::io;
-use std::os::unix::fs::{DirBuilderExt, PermissionsExt, fchown};
+use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, fchown};
 use std::path::{Path, PathBuf};
 
 /// The permissions of missing parent directories.
@@ -140,7 +140,11 @@ impl Work {
 
 /// Creates a directory that no other user can enter before it has its owner and mode.
 fn create_directory(path: &Path, attributes: Option<Attributes>) -> io::Result<()> {
-    DirBuilder::new().mode(if attributes.is_some() { 0o700 } else { ABOVE }).create(path)?;
+    match DirBuilder::new().mode(if attributes.is_some() { 0o700 } else { ABOVE }).create(path) {
+        // The files of another job have needed it since the comparison.
+        Err(_) if path.symlink_metadata().is_ok_and(|found| found.is_dir() && found.uid() == 0) => {}
+        created => created?,
+    }
     let directory = File::open(path)?;
     match attributes {
         Some(attributes) => set_attributes(&directory, attributes),

@@ -4,25 +4,9 @@ use crate::apply::Backups;
 use crate::disk::{Disk, Entry};
 use crate::params::{Attributes, Wanted, WantedFile};
 use ansible_protocol::Failure;
-use etcd_facts::{ForeignFile, Found, Part};
+use etcd_facts::{ForeignFile, Found, PROGRAM, Part, Policy};
 use etcd_host::{access, mark};
-use serde::{Deserialize, Serialize};
 use std::path::Path;
-
-/// What happens to a file without the collection's mark: the option `foreign_files`.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-pub enum Policy {
-    /// It is treated like any other, because the task is the user's and names it.
-    Replace,
-    /// The task fails instead of replacing it.
-    #[default]
-    Refuse,
-    /// It stays, with a warning.
-    Keep,
-    /// It is replaced, and a copy is kept.
-    Backup,
-}
 
 /// The files of others among those of a task.
 #[derive(Debug, Default)]
@@ -116,9 +100,17 @@ impl Foreign {
 
 /// Refuses to install timers, which run the collection's executable as root, if another user could replace that.
 pub(crate) fn refuse_exposed(desired: &Wanted) -> Result<(), Failure> {
-    let programs =
-        desired.files.iter().filter(|file| file.present.is_some() && mark::part(&file.path) == Some(Part::Program));
-    let exposed: Vec<_> = programs.flat_map(|file| access::exposed(&file.path)).collect();
+    let mut parts = desired
+        .files
+        .iter()
+        .filter(|file| file.present.is_some())
+        .filter_map(|file| Some((mark::part(&file.path)?, &file.path)));
+    let program = parts.find_map(|(part, path)| match part {
+        Part::Program => Some(path.as_path()),
+        Part::Job(_) => Some(Path::new(PROGRAM)),
+        _ => None,
+    });
+    let exposed: Vec<_> = program.into_iter().flat_map(access::exposed).collect();
     refused(access::exposed_refusal("this host", &Vec::from_iter(&exposed)))
 }
 

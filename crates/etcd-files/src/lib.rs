@@ -54,8 +54,7 @@ mod url;
 /// Values in a configuration.
 mod values;
 
-pub use foreign::Policy;
-pub use params::Params;
+pub use params::{FileSet, Params};
 
 use crate::desired::Desired;
 use crate::disk::Disk;
@@ -64,6 +63,7 @@ use crate::params::{Findings, Wanted};
 use crate::report::Report;
 use crate::steps::Step;
 use ansible_protocol::{Context, Failure, Fault, Outcome, Preview};
+use etcd_facts::Policy;
 use etcd_host::systemd::systemctl;
 pub use options::TABLE;
 
@@ -73,49 +73,94 @@ pub use options::TABLE;
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let Comparison { desired, wanted, disk, steps, foreign, mut warnings } = compare(&params, context)?;
-    if params.foreign_files != Policy::Replace && !params.units.is_empty() {
-        foreign::refuse_exposed(&wanted)?;
-    }
-    if let Some((desired, file)) = desired.as_ref().zip(wanted.config.as_ref()) {
-        let changed = report::restart_keys_of(&disk, desired, file);
-        match trial::run(&desired.config, &changed, &params.etcd_binary) {
-            Ok(untried) => warnings.extend(untried),
-            Err(failure) => return Err(Failure { warnings, ..failure }),
-        }
-    }
-    let own_units: Vec<String> = params.units.iter().filter(|unit| !foreign.has_unit(unit)).cloned().collect();
-    let timers = units::plan(&own_units, &wanted.files, &steps, units::show)?;
-    let backups = if context.check_mode {
-        Default::default()
-    } else {
-        timers.before(systemctl)?;
-        apply::apply(&steps)?
-    };
-    let report = Report { wanted: &wanted, disk: &disk, steps: &steps, backups: &backups };
-    let mut outcome = report.outcome(desired.as_ref());
-    outcome.changed |= !timers.actions.is_empty();
-    if !params.units.is_empty() {
-        outcome = outcome.with("actions", timers.descriptions());
-    }
-    outcome.warnings = warnings;
-    outcome.warnings.extend(foreign.warnings(&backups));
-    if !context.check_mode {
-        timers.after(systemctl).map_err(|failure| failure.with("changed", true))?;
-    }
-    if !params.restarts_follow {
-        outcome.warnings.extend(report.pending(desired.as_ref()));
-    }
-    Ok(outcome)
+    Prepared::of(params, context)?.apply(context)
 }
 
-/// The same for other libraries, with the module's options.
+impl FileSet {
+    /// Compares it with the host.
+    ///
+    /// # Errors
+    ///
+    /// Why it cannot be written.
+    pub fn prepare(self) -> Result<Prepared, Failure> {
+        Prepared::of(self.into(), &Context::default())
+    }
+}
+
+/// Checks the `OnCalendar` expression in a variable, unless it is empty.
 ///
 /// # Errors
 ///
-/// The failure to report.
-pub fn write(options: serde_json::Value, context: &Context) -> Result<Outcome, Failure> {
-    run(TABLE.parameters(serde_json::from_value(options).unwrap_or_default()).0?, context)
+/// Why systemd rejects it.
+pub fn check_schedule(variable: &str, schedule: &str) -> Result<(), Failure> {
+    let problems = units::unreadable(&[(variable.to_owned(), schedule.to_owned())].into());
+    Findings { problems, ..Findings::default() }.into_warnings().map(drop)
+}
+
+/// Changes that have passed all checks.
+pub struct Prepared {
+    params: Params,
+    comparison: Comparison,
+    timers: units::Plan,
+}
+
+impl Prepared {
+    fn of(params: Params, context: &Context) -> Result<Self, Failure> {
+        let mut comparison = compare(&params, context)?;
+        let Comparison { desired, wanted, disk, steps, foreign, warnings } = &mut comparison;
+        if params.foreign_files != Policy::Replace && !params.units.is_empty() {
+            foreign::refuse_exposed(wanted)?;
+        }
+        if let Some((desired, file)) = desired.as_ref().zip(wanted.config.as_ref()) {
+            let changed = report::restart_keys_of(disk, desired, file);
+            match trial::run(&desired.config, &changed, &params.etcd_binary) {
+                Ok(untried) => warnings.extend(untried),
+                Err(failure) => return Err(Failure { warnings: warnings.clone(), ..failure }),
+            }
+        }
+        let own_units: Vec<String> = params.units.iter().filter(|unit| !foreign.has_unit(unit)).cloned().collect();
+        let timers = units::plan(&own_units, &wanted.files, steps, units::show)?;
+        Ok(Self { params, comparison, timers })
+    }
+
+    /// The paths that change or, without any, the timers whose state does.
+    #[must_use]
+    pub fn changes(&self) -> Vec<String> {
+        if self.comparison.steps.is_empty() && !self.timers.actions.is_empty() {
+            return self.params.units.iter().map(|unit| format!("the state of {unit}")).collect();
+        }
+        self.comparison.steps.iter().map(|step| step.path().display().to_string()).collect()
+    }
+
+    /// Makes them, except in check mode.
+    ///
+    /// # Errors
+    ///
+    /// The failure to report.
+    pub fn apply(self, context: &Context) -> Result<Outcome, Failure> {
+        let Self { params, comparison: Comparison { desired, wanted, disk, steps, foreign, warnings }, timers } = self;
+        let backups = if context.check_mode {
+            Default::default()
+        } else {
+            timers.before(systemctl)?;
+            apply::apply(&steps)?
+        };
+        let report = Report { wanted: &wanted, disk: &disk, steps: &steps, backups: &backups };
+        let mut outcome = report.outcome(desired.as_ref());
+        outcome.changed |= !timers.actions.is_empty();
+        if !params.units.is_empty() {
+            outcome = outcome.with("actions", timers.descriptions());
+        }
+        outcome.warnings = warnings;
+        outcome.warnings.extend(foreign.warnings(&backups));
+        if !context.check_mode {
+            timers.after(systemctl).map_err(|failure| failure.with("changed", true))?;
+        }
+        if !params.restarts_follow {
+            outcome.warnings.extend(report.pending(desired.as_ref()));
+        }
+        Ok(outcome)
+    }
 }
 
 /// The changes that the module would make to the configuration and the files. No configuration is tested, and nothing is

@@ -1,11 +1,11 @@
 //! The module's options, and their conversion to the desired state.
 
 use crate::content::Content;
-use crate::foreign::Policy;
 use crate::{templates, update};
 use ansible_protocol::Object;
 use etcd_advice::Playbook;
 use etcd_config::file;
+use etcd_facts::{Directory, File, Policy, State};
 use etcd_host::files::{not_yet, read_mode, resolve_owner};
 use etcd_host::{mark, programs};
 use secrecy::{ExposeSecret, SecretString};
@@ -25,7 +25,7 @@ const BINARY: &str = "@etcd_binary@";
 const PASSWORD: &str = "@root_password@";
 
 /// The options.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 pub struct Params {
     #[serde(default)]
     pub(crate) directories: Vec<Directory>,
@@ -52,47 +52,27 @@ pub struct Params {
     pub(crate) restarts_follow: bool,
 }
 
-/// Whether something should exist.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum State {
-    Present,
-    Absent,
+/// Files, directories and timers that another library writes together. The fields are the options of the same names.
+#[derive(Debug, Default)]
+#[expect(missing_docs, reason = "the options document the fields")]
+pub struct FileSet {
+    pub directories: Vec<Directory>,
+    pub files: Vec<File>,
+    pub units: Vec<String>,
+    pub reserved: Vec<PathBuf>,
+    pub foreign_files: Policy,
 }
 
-#[derive(Debug, Deserialize)]
-pub(crate) struct Directory {
-    path: PathBuf,
-    state: State,
-    owner: String,
-    group: String,
-    mode: Value,
-    preserve: bool,
-    recurse: bool,
-}
-
-#[derive(Debug, Deserialize)]
-pub(crate) struct File {
-    path: PathBuf,
-    state: State,
-    content: Option<String>,
-    template: Option<String>,
-    template_values: Option<Value>,
-    update: Option<Object>,
-    create: bool,
-    executable: bool,
-    owner: String,
-    group: String,
-    mode: Value,
-    sensitive: bool,
-}
-
-impl File {
-    /// Whether it exists. Settings that others have put where a job has its own do not count for an update.
-    fn exists(&self) -> bool {
-        let updates_job = self.update.is_some() && mark::part(&self.path).is_some();
-        if updates_job { mark::is_ours(&self.path) } else { self.path.exists() }
+impl From<FileSet> for Params {
+    fn from(FileSet { directories, files, units, reserved, foreign_files }: FileSet) -> Self {
+        Self { directories, files, units, reserved, foreign_files, ..Self::default() }
     }
+}
+
+/// Settings that others have put where a job has its own do not count for an update.
+fn exists(file: &File) -> bool {
+    let updates_job = file.update.is_some() && mark::part(&file.path).is_some();
+    if updates_job { mark::is_ours(&file.path) } else { file.path.exists() }
 }
 
 /// The desired files and directories.
@@ -188,9 +168,11 @@ impl Params {
                 read.path(&item.path).map(|path| WantedDirectory { path, attributes, recurse: item.recurse });
             wanted.directories.extend(directory);
         }
-        for item in self.files.iter().filter(|item| item.create || item.exists()) {
+        for item in self.files.iter().filter(|item| item.create != Some(false) || exists(item)) {
             let present = (item.state == State::Present).then(|| {
-                let attributes = read.attributes(&item.path, &item.owner, &item.group, &item.mode);
+                let [owner, group] = [&item.owner, &item.group].map(|name| name.as_deref().unwrap_or("root"));
+                let attributes =
+                    read.attributes(&item.path, owner, group, item.mode.as_ref().unwrap_or(&"0644".into()));
                 Present { content: read.content(item, self), attributes }
             });
             let (sensitive, backup) = (item.sensitive, self.backup && !item.sensitive);
@@ -244,7 +226,7 @@ impl Reader<'_> {
             if file.content.is_some() || file.executable {
                 self.problem(format!("{}: template excludes content and executable", file.path.display()));
             }
-            let rendered = templates::render(name, file.template_values.as_ref().unwrap_or(&Value::Null));
+            let rendered = templates::render(name, &file.template_values);
             return rendered.map_err(|problem| self.problem(problem)).unwrap_or_default().into_bytes().into();
         }
         match (&file.content, file.executable) {

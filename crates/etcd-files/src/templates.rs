@@ -1,5 +1,6 @@
-//! The units and scripts that runs write to hosts. Their templates are in `templates/`.
+//! The units and scripts that runs write to hosts. Their templates are in `templates/`, and in the table of jobs.
 
+use etcd_facts::Job;
 use minijinja::syntax::SyntaxConfig;
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior};
@@ -22,15 +23,8 @@ RestrictSUIDSGID=yes
 RestrictRealtime=yes
 LockPersonality=yes";
 
-macro_rules! templates {
-    ($($name:literal),*) => {
-        /// The names of all templates.
-        pub(crate) const NAMES: &[&str] = &[$($name),*];
-        const SOURCES: &[&str] = &[$(include_str!(concat!("../templates/", $name, ".j2"))),*];
-    };
-}
-
-templates!(
+/// The templates that tasks can name.
+pub(crate) const NAMES: &[&str] = &[
     "etcd.service",
     "etcdctl.sh",
     "etcd-backup.service",
@@ -40,8 +34,18 @@ templates!(
     "etcd-defrag.service",
     "etcd-defrag.timer",
     "etcd-metrics.service",
-    "etcd-metrics.timer"
-);
+    "etcd-metrics.timer",
+];
+
+fn source(name: &str) -> Option<&'static str> {
+    let mut units =
+        Job::ALL.into_iter().flat_map(|job| [(job.service(), job.spec().service), (job.timer(), job.spec().timer)]);
+    match name {
+        "etcd.service" => Some(include_str!("../templates/etcd.service.j2")),
+        "etcdctl.sh" => Some(include_str!("../templates/etcdctl.sh.j2")),
+        _ => units.find(|(unit, _)| unit == name).map(|(_, source)| source),
+    }
+}
 
 /// The template of this name with these values.
 ///
@@ -49,7 +53,7 @@ templates!(
 ///
 /// There is no such template, or a value is missing.
 pub fn render(name: &str, values: &Value) -> Result<String, String> {
-    let index = NAMES.iter().position(|known| *known == name).ok_or_else(|| format!("there is no template {name}"))?;
+    let source = source(name).ok_or_else(|| format!("there is no template {name}"))?;
     let rendered = SyntaxConfig::builder().trim_blocks(true).keep_trailing_newline(true).build().and_then(|syntax| {
         let mut jinja = Environment::empty();
         jinja.set_syntax(syntax);
@@ -60,7 +64,7 @@ pub fn render(name: &str, values: &Value) -> Result<String, String> {
         jinja.add_global("key", "/etc/etcd/server.key");
         jinja.add_filter("quote", quote);
         jinja.add_filter("word", word);
-        jinja.render_named_str(name, SOURCES[index], Serde(values))
+        jinja.render_named_str(name, source, Serde(values))
     });
     rendered.map_err(|error| format!("template {name} cannot be rendered: {error}"))
 }

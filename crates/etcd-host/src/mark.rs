@@ -7,10 +7,11 @@ use crate::release::{CURRENT, PROGRAMS, Releases};
 use crate::unit_file::HEADER;
 use ansible_protocol::{Object, clock};
 use etcd_advice::{Refusal, refusal};
-use etcd_facts::{Force, ForeignFile, Found, Part};
+use etcd_facts::{Force, ForeignFile, Found, Job, Part};
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 /// How a file shows that it is ours.
 #[derive(Clone, Copy, Debug)]
@@ -35,12 +36,12 @@ enum Mark {
 
 /// A file with a fixed path below the root directory.
 struct Known {
-    path: &'static str,
+    path: PathBuf,
     /// `None` if only removals have to know it.
     part: Option<Part>,
     mark: Mark,
     /// The file is ours, whatever it contains, if one of these has its mark. So a run repairs a damaged one.
-    readers: &'static [&'static str],
+    readers: Vec<PathBuf>,
 }
 
 const UNITS: &str = "etc/systemd/system";
@@ -48,8 +49,6 @@ const UNIT: &str = "etc/systemd/system/etcd.service";
 const CONFIG: &str = "etc/etcd/etcd.conf";
 const PROGRAM: &str = "usr/local/bin/quorum-etcd";
 const BACKUP: &str = "etc/systemd/system/etcd-backup.service";
-const DEFRAG: &str = "etc/systemd/system/etcd-defrag.service";
-const METRICS: &str = "etc/systemd/system/etcd-metrics.service";
 
 /// The other directories in which systemd looks for units.
 const OTHER_UNITS: [&str; 7] = [
@@ -65,48 +64,53 @@ const OTHER_UNITS: [&str; 7] = [
 /// How much of a file is read.
 const MOST: u64 = 1 << 16;
 
-const fn file(path: &'static str, part: Part, mark: Mark, readers: &'static [&'static str]) -> Known {
-    Known { path, part: Some(part), mark, readers }
+fn relative(path: impl AsRef<Path>) -> PathBuf {
+    path.as_ref().strip_prefix("/").unwrap_or(path.as_ref()).to_owned()
 }
 
-const fn commented(path: &'static str, part: Part) -> Known {
+fn file(path: impl AsRef<Path>, part: Part, mark: Mark, readers: &[&str]) -> Known {
+    Known { path: relative(path), part: Some(part), mark, readers: readers.iter().map(relative).collect() }
+}
+
+fn commented(path: impl AsRef<Path>, part: Part) -> Known {
     file(path, part, Mark::Comment, &[])
 }
 
 /// The modules that write certificates compare their issuers.
-const fn certificate(path: &'static str) -> Known {
-    Known { path, part: None, mark: Mark::None, readers: &[CONFIG, UNIT] }
+fn certificate(path: &str) -> Known {
+    Known { path: path.into(), part: None, mark: Mark::None, readers: vec![CONFIG.into(), UNIT.into()] }
 }
 
-const KNOWN: &[Known] = &[
-    commented(UNIT, Part::Unit),
-    file(CONFIG, Part::Config, Mark::Comment, &[UNIT]),
-    file("etc/etcd/etcd.pass", Part::Password, Mark::None, &[CONFIG, UNIT, PROGRAM]),
-    commented("etc/profile.d/etcdctl.sh", Part::Environment),
-    file(PROGRAM, Part::Program, Mark::Program, &[]),
-    file("etc/etcd/backup.json", Part::Backup, Mark::Keys(&["cluster", "member", "password_file"]), &[BACKUP]),
-    file("etc/etcd/backup-credentials.json", Part::Backup, Mark::Array, &[BACKUP]),
-    commented(BACKUP, Part::Backup),
-    commented("etc/systemd/system/etcd-backup.timer", Part::Backup),
-    commented("etc/systemd/system/etcd-drill.service", Part::Backup),
-    commented("etc/systemd/system/etcd-drill.timer", Part::Drill),
-    file("etc/etcd/defrag.json", Part::Defrag, Mark::Keys(&["defragment", "login_user"]), &[DEFRAG]),
-    commented(DEFRAG, Part::Defrag),
-    commented("etc/systemd/system/etcd-defrag.timer", Part::Defrag),
-    file("etc/etcd/metrics.json", Part::Metrics, Mark::Keys(&["member", "hash_interval"]), &[METRICS]),
-    commented(METRICS, Part::Metrics),
-    commented("etc/systemd/system/etcd-metrics.timer", Part::Metrics),
-    commented("etc/systemd/system/etcd.service.d/restore.conf", Part::Restore),
-    certificate("etc/etcd/ca.crt"),
-    certificate("etc/etcd/server.crt"),
-    certificate("etc/etcd/server.key"),
-    certificate("etc/etcd/peer-ca.crt"),
-    certificate("etc/etcd/peer.crt"),
-    certificate("etc/etcd/peer.key"),
-];
+fn of_job(job: Job) -> impl Iterator<Item = Known> {
+    let (base, service) = (Part::Job(job.spec().base), job.service_file());
+    let settings = file(job.settings_file(), base, Mark::Keys(job.spec().mark), &[&service.to_string_lossy()]);
+    job.is_base()
+        .then_some(settings)
+        .into_iter()
+        .chain([commented(service, base), commented(job.timer_file(), Part::Job(job))])
+}
+
+static KNOWN: LazyLock<Vec<Known>> = LazyLock::new(|| {
+    let fixed = [
+        commented(UNIT, Part::Unit),
+        file(CONFIG, Part::Config, Mark::Comment, &[UNIT]),
+        file("etc/etcd/etcd.pass", Part::Password, Mark::None, &[CONFIG, UNIT, PROGRAM]),
+        commented("etc/profile.d/etcdctl.sh", Part::Environment),
+        file(PROGRAM, Part::Program, Mark::Program, &[]),
+        file("etc/etcd/backup-credentials.json", Part::Job(Job::Backup), Mark::Array, &[BACKUP]),
+        commented("etc/systemd/system/etcd.service.d/restore.conf", Part::Restore),
+        certificate("etc/etcd/ca.crt"),
+        certificate("etc/etcd/server.crt"),
+        certificate("etc/etcd/server.key"),
+        certificate("etc/etcd/peer-ca.crt"),
+        certificate("etc/etcd/peer.crt"),
+        certificate("etc/etcd/peer.key"),
+    ];
+    fixed.into_iter().chain(Job::ALL.into_iter().flat_map(of_job)).collect()
+});
 
 fn known(path: &Path) -> Option<&'static Known> {
-    KNOWN.iter().find(|known| path.ends_with(known.path))
+    KNOWN.iter().find(|known| path.ends_with(&known.path))
 }
 
 /// The part that a file with a fixed path belongs to.
@@ -118,7 +122,7 @@ pub fn part(path: &Path) -> Option<Part> {
 /// What others have at all fixed paths of this host.
 #[must_use]
 pub fn all_foreign() -> Vec<(Part, ForeignFile)> {
-    let files = KNOWN.iter().filter_map(|known| Some((known.part?, foreign(&Path::new("/").join(known.path))?)));
+    let files = KNOWN.iter().filter_map(|known| Some((known.part?, foreign(&Path::new("/").join(&known.path))?)));
     let releases = Releases::of_members();
     let links = PROGRAMS
         .into_iter()
@@ -174,14 +178,14 @@ pub fn is_own_link(path: &Path) -> bool {
 }
 
 fn has_own_reader(path: &Path, file: &Known) -> bool {
-    let root = root(path, file.path);
-    let mut readers = file.readers.iter().filter_map(|reader| known(Path::new(reader)));
-    readers.any(|reader| reader.mark.is_on(&root.join(reader.path)))
+    let root = root(path, &file.path);
+    let mut readers = file.readers.iter().filter_map(|reader| known(reader));
+    readers.any(|reader| reader.mark.is_on(&root.join(&reader.path)))
 }
 
 /// The directory in which `path` is `relative`.
-fn root<'a>(path: &'a Path, relative: &str) -> &'a Path {
-    path.ancestors().nth(Path::new(relative).components().count()).unwrap_or(path)
+fn root(path: &Path, relative: impl AsRef<Path>) -> &Path {
+    path.ancestors().nth(relative.as_ref().components().count()).unwrap_or(path)
 }
 
 /// The unit that one at this path would hide. The member's is meant to hide that of etcd's package.
@@ -326,7 +330,7 @@ mod tests {
     fn the_files_of_earlier_releases_are_ours() {
         let releases = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../testbed/releases");
         let roots = fs::read_dir(releases).unwrap().map(|release| release.unwrap().path().join("files"));
-        let paths = roots.flat_map(|root| KNOWN.iter().map(move |known| root.join(known.path)));
+        let paths = roots.flat_map(|root| KNOWN.iter().map(move |known| root.join(&known.path)));
         let paths: Vec<PathBuf> = paths.filter(|path| path.exists()).collect();
         assert!(paths.len() >= 5, "{paths:?}");
         assert_eq!(Vec::from_iter(paths.iter().filter_map(|path| foreign(path))), []);

@@ -120,20 +120,16 @@ impl File<'_> {
         let none = Backups::default();
         let backups = facts.backups.as_ref().unwrap_or(&none);
         let timers = || facts.timers.iter().flatten().filter(|timer| timer.job != Job::Metrics);
-        let has = |job: Job| (job.name(), u8::from(timers().any(|timer| timer.job == job)));
-        self.each(
-            "timer_installed",
-            "Whether the job is scheduled.",
-            "timer",
-            [Job::Backup, Job::Drill, Job::Defrag].map(has),
-        );
-        let ready = timers().map(|timer| (timer.job.name(), u8::from(timer.obstacle().is_none())));
+        let others = Job::ALL.into_iter().filter(|job| *job != Job::Metrics);
+        let has = |job: Job| (job.spec().name, u8::from(timers().any(|timer| timer.job == job)));
+        self.each("timer_installed", "Whether the job is scheduled.", "timer", others.clone().map(has));
+        let ready = timers().map(|timer| (timer.job.spec().name, u8::from(timer.obstacle().is_none())));
         self.each("timer_ready", "Whether it will run at its next time, and after a boot.", "timer", ready);
         let has_failed = |job| {
             backups.error_of(job).is_some()
                 || timers().any(|timer| timer.job == job && timer.service.active_state == "failed")
         };
-        let failed = [Job::Backup, Job::Drill, Job::Defrag].map(|job| (job.name(), u8::from(has_failed(job))));
+        let failed = others.map(|job| (job.spec().name, u8::from(has_failed(job))));
         self.each("timer_failed", "Whether its last run has failed.", "timer", failed);
         let seconds =
             |time: &Option<String>| time.as_deref().and_then(clock::read).map_or(0, jiff::Timestamp::as_second);

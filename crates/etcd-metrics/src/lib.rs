@@ -1,23 +1,16 @@
 //! The program `etcd-metrics`: a timer starts it each minute on every member. It inspects the host and its cluster as the status does,
 //! and writes what etcd does not export itself to a file for node_exporter's textfile collector.
-//!
-//! The Ansible module `etcd_metrics` installs it.
 
 /// The metrics of what was found.
 mod gauges;
-/// Installs and removes the timer.
-mod install;
 /// What a run keeps for the next one.
 mod memory;
-/// node_exporter on the host.
-mod node_exporter;
 /// The configuration file.
 mod settings;
 
 use ansible_protocol::{Failure, clock};
 use clap::{Arg, Command, value_parser};
 use etcd_host::files::write_atomic;
-pub use install::{Params, run};
 use memory::Memory;
 use settings::{Extent, Settings};
 use std::ffi::OsString;

@@ -1,7 +1,7 @@
 //! `/etc/etcd/metrics.json`. Runs of role `etcd` keep those keys up to date that follow from the inventory.
 
 use ansible_protocol::{Context, Failure, Object};
-use etcd_facts::Facts;
+use etcd_facts::{Facts, Job};
 use etcd_host::files::{existing, read_parsed};
 use etcd_observed::info;
 use serde::{Deserialize, Serialize};
@@ -59,7 +59,7 @@ impl Settings {
 
     /// The file with the metrics.
     pub(crate) fn file(&self) -> PathBuf {
-        self.metrics_dir.join("etcd_status.prom")
+        self.metrics_dir.join(Job::Metrics.spec().metrics)
     }
 
     /// The facts of the host and its cluster, as module `etcd_info` returns them.

@@ -1,21 +1,24 @@
 //! The files that no server has to reload: the targets and the dashboard.
 
 use crate::Params;
-use ansible_protocol::{Context, Failure, Object, Outcome};
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_facts::{Directory, File, Policy};
+use etcd_files::FileSet;
+use etcd_host::mark;
 use nix::unistd::{getegid, geteuid};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::path::{Path, PathBuf};
 
 /// Where Grafana's packages read which directories have dashboards.
 const PROVIDERS: &str = "/etc/grafana/provisioning/dashboards";
 
-/// A file or directory of the user who runs this, in the format of `etcd_conf`.
-pub(crate) fn own(path: &Path, more: Value) -> Value {
-    let mut entry = more;
-    entry["path"] = json!(path);
-    entry["owner"] = json!(geteuid().to_string());
-    entry["group"] = json!(getegid().to_string());
-    entry
+/// A directory of the user who runs this.
+pub(crate) fn own_directory(path: &Path) -> Directory {
+    Directory { group: getegid().to_string(), ..Directory::new(path, &geteuid().to_string(), "0755") }
+}
+
+fn own(file: File) -> File {
+    File { owner: Some(geteuid().to_string()), group: Some(getegid().to_string()), ..file }
 }
 
 fn dashboard(params: &Params) -> PathBuf {
@@ -26,8 +29,8 @@ fn has_grafana(params: &Params) -> bool {
     params.dir.is_none() && Path::new(PROVIDERS).is_dir()
 }
 
-fn target(params: &Params, file: &Object) -> Option<PathBuf> {
-    Some(params.targets_dir().join(Path::new(file.get("path")?.as_str()?).file_name()?))
+fn target(params: &Params, file: &File) -> Option<PathBuf> {
+    Some(params.targets_dir().join(file.path.file_name()?))
 }
 
 /// The files with the members' targets.
@@ -36,44 +39,53 @@ pub(crate) fn targets(params: &Params) -> impl Iterator<Item = PathBuf> {
 }
 
 pub(crate) fn write(params: &Params, context: &Context) -> Result<Outcome, Failure> {
-    if !params.create {
-        return Ok(Outcome::new(false));
+    let keeps = !params.create && params.foreign_files == Policy::Refuse;
+    let mut set =
+        FileSet { foreign_files: if keeps { Policy::Keep } else { params.foreign_files }, ..FileSet::default() };
+    if params.watches() {
+        add_dashboard(params, &mut set);
     }
-    let (targets_dir, dashboards) = (params.targets_dir(), params.root().join("dashboards"));
-    let directories = [
-        own(params.root(), json!({ "preserve": params.dir.is_some() })),
-        own(&targets_dir, json!({ "preserve": true })),
-        own(&dashboards, json!({})),
-    ];
-    let mut files: Vec<Value> =
-        params.targets.iter().filter_map(|file| Some(own(&target(params, file)?, json!(file)))).collect();
-    if params.dir.is_some() {
-        let left = left(params, &targets_dir, &files);
-        files.extend(left.iter().map(|path| json!({ "path": path, "state": "absent" })));
+    if params.create || !params.targets.is_empty() {
+        set.directories.push(own_directory(&params.targets_dir()).preserved());
     }
+    set.files.extend(
+        params.targets.iter().filter_map(|file| Some(own(File { path: target(params, file)?, ..file.clone() }))),
+    );
+    set.files.extend(obsolete(params).filter(|_| !params.targets.is_empty()).map(File::absent));
+    set.prepare()?.apply(context)
+}
+
+fn add_dashboard(params: &Params, set: &mut FileSet) {
+    let dashboards = params.root().join("dashboards");
+    set.directories.extend([
+        Directory { preserve: params.dir.is_some(), ..own_directory(params.root()) },
+        own_directory(&dashboards),
+    ]);
     // Its difference would fill many screens.
-    files.push(own(&dashboard(params), json!({ "content": crate::alerts::DASHBOARD, "sensitive": true })));
+    set.files.push(own(File { sensitive: true, ..File::text(dashboard(params), crate::alerts::DASHBOARD) }));
     if has_grafana(params) {
         let content = format!(
             "# Managed by quorum.etcd: the next run overwrites changes.\napiVersion: 1\nproviders:\n  - name: quorum.etcd\n    type: file\n    options: {{path: {}}}\n",
             json!(dashboards)
         );
-        files.push(own(&Path::new(PROVIDERS).join("quorum-etcd.yaml"), json!({ "content": content })));
+        set.files.push(own(File::text(Path::new(PROVIDERS).join("quorum-etcd.yaml"), content)));
     }
-    etcd_files::write(
-        json!({ "directories": directories, "files": files, "foreign_files": params.foreign_files }),
-        context,
-    )
 }
 
-/// The targets of members that have left these clusters. Removals delete only those on monitoring hosts.
-fn left(params: &Params, directory: &Path, wanted: &[Value]) -> Vec<PathBuf> {
-    let paths = std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
-    let is_ours = |path: &PathBuf| {
-        let text = std::fs::read_to_string(path).unwrap_or_default();
-        params.clusters.keys().any(|name| text.contains(&format!(" cls: {name}\n")))
-    };
-    paths.filter(|path| wanted.iter().all(|file| file["path"] != json!(path))).filter(is_ours).collect()
+/// Our targets of members that these clusters no longer have.
+fn obsolete(params: &Params) -> impl Iterator<Item = PathBuf> {
+    let paths = std::fs::read_dir(params.targets_dir()).into_iter().flatten().flatten().map(|entry| entry.path());
+    paths.filter(|path| {
+        targets(params).all(|desired| desired != *path) && params.clusters.keys().any(|name| is_target_of(name, path))
+    })
+}
+
+fn is_target_of(cluster: &str, path: &Path) -> bool {
+    let name = path.file_name().unwrap_or_default().to_string_lossy();
+    let has_name = name.starts_with(&format!("{cluster}-")) && name.ends_with(".yml");
+    has_name
+        && mark::is_ours(path)
+        && std::fs::read_to_string(path).is_ok_and(|text| text.contains(&format!(" cls: {cluster}\n")))
 }
 
 /// What the user has to do with the files.

@@ -27,7 +27,7 @@ mod validate;
 
 use ansible_protocol::{Context, Failure, Fault, Object, Outcome, listed};
 use etcd_advice::Findings;
-use etcd_facts::Monitored;
+use etcd_facts::{File, Monitored, Policy};
 use plan::Plan;
 use serde::Deserialize;
 use server::Server;
@@ -42,23 +42,37 @@ const ROOT: &str = "/etc/etcd-monitor";
 #[derive(Debug, Deserialize)]
 pub struct Params {
     clusters: BTreeMap<String, Monitored>,
-    /// The files with the members' targets, in the format of `etcd_conf`.
-    targets: Vec<Object>,
+    /// The files with the members' targets.
+    targets: Vec<File>,
     targets_dir: PathBuf,
     /// On the controller, the directory for all files.
     dir: Option<PathBuf>,
-    /// Whether to set up what is missing. Otherwise only existing jobs follow their cluster.
+    /// Whether the run is about monitoring. Otherwise problems are warnings, and without `etcd_monitoring` only existing jobs follow
+    /// their cluster.
     create: bool,
     /// Whether the members export their status.
     status: bool,
     /// What happens to targets and rules that others have written.
     #[serde(default)]
-    foreign_files: etcd_files::Policy,
+    foreign_files: Policy,
     /// In seconds.
     timeout: u64,
 }
 
 impl Params {
+    fn sets_up(&self, cluster: &Monitored) -> bool {
+        cluster.desired.unwrap_or(self.create)
+    }
+
+    /// The clusters that get all that is missing.
+    fn watched(&self) -> impl Iterator<Item = (&String, &Monitored)> {
+        self.clusters.iter().filter(|(_, cluster)| self.sets_up(cluster))
+    }
+
+    fn watches(&self) -> bool {
+        self.watched().next().is_some() || self.create && self.clusters.is_empty()
+    }
+
     fn root(&self) -> &Path {
         self.dir.as_deref().unwrap_or(Path::new(ROOT))
     }
@@ -77,7 +91,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     params.dir.take_if(|dir| dir.as_os_str().is_empty());
     let (servers, missing) = match &params.dir {
         Some(dir) => (vec![Server::on_controller(dir)], Vec::new()),
-        None if params.create || params.root().exists() => server::discover(),
+        None if params.create || params.watches() || params.root().exists() => server::discover(),
         None => Default::default(),
     };
     let mut findings = Findings::default();
@@ -88,20 +102,30 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     }
     findings.report()?;
     let mut outcome = Outcome { warnings: findings.warnings, ..Outcome::new(false) };
-    add(&mut outcome, files::write(&params, context)?);
+    if !params.create && params.watches() && servers.is_empty() {
+        let next =
+            if missing.is_empty() { "install Prometheus or VictoriaMetrics".to_owned() } else { missing.join("; ") };
+        outcome
+            .warn(format!("etcd_monitoring is true, but a host of the group infra has no server to configure: {next}"));
+    }
+    outcome.add(files::write(&params, context)?);
     plans.iter().filter(|_| !context.check_mode).try_for_each(|plan| plan.announce(&params))?;
     for plan in &plans {
         let done = plan.apply(&params, context).map_err(|failure| failure.with("changed", outcome.changed))?;
-        add(&mut outcome, done);
+        outcome.add(done);
     }
     let certificates: Vec<&Object> = plans.iter().flat_map(|plan| &plan.certificates).collect();
     outcome.changed |= context.check_mode && !certificates.is_empty();
     let mut report = Vec::new();
-    if params.create && !context.check_mode {
+    if params.watches() && !context.check_mode {
         report = verify(&plans, &params, &mut outcome)?;
         report.push(files::report(&params));
     }
+    let mut changes: Vec<String> = outcome.diff.iter().map(|diff| diff.after_header.clone()).collect();
+    changes.extend(certificates.iter().filter_map(|options| Some(options["cert_file"].as_str()?.to_owned())));
+    changes.dedup();
     Ok(outcome
+        .with("changes", changes)
         .with("scrapes", servers.iter().any(|server| server.config.is_some()))
         .with("evaluates", servers.iter().any(|server| server.rules.is_some()))
         .with("missing", missing)
@@ -109,18 +133,12 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         .with("report", report))
 }
 
-fn add(outcome: &mut Outcome, part: Outcome) {
-    outcome.changed |= part.changed;
-    outcome.diff.extend(part.diff);
-    outcome.warnings.extend(part.warnings);
-}
-
 /// Waits until each server reports that the targets are up and the rules are loaded. Returns a line about each.
 fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<Vec<String>, Failure> {
     // Prometheus takes up to five seconds for new targets, then up to one interval for their first scrape, and one for the rules.
     let interval = params.clusters.values().map(|cluster| cluster.interval).max().unwrap_or_default();
     let deadline = Instant::now() + Duration::from_secs(params.timeout + 2 * interval);
-    let names: Vec<&str> = params.clusters.keys().map(String::as_str).collect();
+    let names: Vec<&str> = params.watched().map(|(name, _)| name.as_str()).collect();
     let mut report = Vec::new();
     for plan in plans {
         let Some(url) = &plan.server.url else { continue };
@@ -140,7 +158,10 @@ fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<
             )),
             Err(problems) => {
                 let msg = format!("{unit} is configured, but {}: correct that, and run this again", problems.join("; "));
-                return Err(Failure::new(Fault::Unreachable, msg).with("changed", outcome.changed));
+                if params.create {
+                    return Err(Failure::new(Fault::Unreachable, msg).with("changed", outcome.changed));
+                }
+                outcome.warn(msg);
             }
         }
     }

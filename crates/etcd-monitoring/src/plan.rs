@@ -3,22 +3,24 @@
 use crate::alerts::Scope;
 use crate::api::Expected;
 use crate::entries::{self, Entry};
-use crate::files::{self, own};
+use crate::files::{self, own_directory};
 use crate::jobs::{self, Jobs};
 use crate::server::Server;
 use crate::{Params, validate};
 use ansible_protocol::{Context, Diff, Failure, Object, Outcome, clock};
 use etcd_advice::{Findings, Refusal, refusal};
-use etcd_facts::Monitored;
-use etcd_files::Policy;
+use etcd_facts::{File, Monitored, Policy};
+use etcd_files::FileSet;
 use etcd_host::files::{existing, parent, remove, sync_dir, write_atomic};
 use etcd_host::mark;
 use jiff::{SignedDuration, Timestamp};
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Pid, getegid, geteuid};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+
+const CLIENT_FILES: [&str; 3] = ["ca.crt", "client.crt", "client.key"];
 
 /// The changes for a server.
 pub(crate) struct Plan<'a> {
@@ -35,6 +37,8 @@ pub(crate) struct Plan<'a> {
     diff: Vec<Diff>,
     /// The files of rules that change, with their content.
     rules: Vec<(PathBuf, String)>,
+    /// The rules, certificates and keys of clusters that are no longer monitored.
+    obsolete: Vec<PathBuf>,
     pub expected: Expected,
 }
 
@@ -49,6 +53,7 @@ impl<'a> Plan<'a> {
             config: None,
             diff: Vec::new(),
             rules: Vec::new(),
+            obsolete: obsolete(server, params),
             expected: Expected::default(),
         };
         let planned = plan.add_rules(params).and_then(|()| plan.add_jobs(params));
@@ -56,8 +61,8 @@ impl<'a> Plan<'a> {
     }
 
     fn add_rules(&mut self, params: &Params) -> Result<(), Refusal> {
-        let Some(rules) = self.server.rules.as_ref().filter(|_| params.create) else { return Ok(()) };
-        for (name, cluster) in &params.clusters {
+        let Some(rules) = &self.server.rules else { return Ok(()) };
+        for (name, cluster) in params.watched() {
             let settings = serde_json::from_value(cluster.alerts.clone()).map_err(
                 |error| refusal!(InvalidVariable, name; "the alerts of cluster {name} cannot be read: {error}"),
             )?;
@@ -95,7 +100,8 @@ impl<'a> Plan<'a> {
             self.diff.extend((old != new).then(|| Diff::of(path.display().to_string(), old, new)));
         }
         // A reload would fail for what is wrong with it already. Our own entries may lack files that this run writes.
-        let lacks_files = !self.certificates.is_empty() && jobs::has_ours(&config);
+        let removes = params.clusters.values().any(|cluster| cluster.desired == Some(false));
+        let lacks_files = (removes || !self.certificates.is_empty()) && jobs::has_ours(&config);
         if (after != before || !self.rules.is_empty()) && !lacks_files {
             validate::config(self.server, path)?;
         }
@@ -113,23 +119,27 @@ impl<'a> Plan<'a> {
         for (name, cluster) in &params.clusters {
             let jobs = Jobs { name, cluster, targets_dir: &targets_dir };
             let (mut members, nodes) = (jobs.members(None), jobs.nodes());
+            if cluster.desired == Some(false) {
+                entries.extend([members, nodes].map(|entry| Entry { value: None, ..entry }));
+                continue;
+            }
             let present = members.present(config);
             if has_own {
                 members.value = None;
-            } else if params.create || present.is_some() {
+            } else if params.sets_up(cluster) || present.is_some() {
                 let files = self.client_files(params, name, cluster)?;
                 self.client_files.extend(files.iter().flatten().cloned());
                 members =
                     jobs.members(files.map(|files| files.map(|file| shown(&file).display().to_string())).as_ref());
             }
-            if params.create {
+            if params.sets_up(cluster) {
                 self.expected.add_targets(name, cluster);
                 entries.extend([members, nodes]);
             } else {
                 entries.extend([members, nodes].into_iter().filter_map(|entry| following(entry, config)));
             }
         }
-        if let Some(rules) = self.server.rules.as_ref().filter(|_| params.create) {
+        if let Some(rules) = self.server.rules.as_ref().filter(|_| params.watches()) {
             let value = Some(json!(shown(&rules.directory).join("*.yml")));
             entries.push(Entry { list: "rule_files", name: "quorum-etcd/rules".into(), value });
         }
@@ -153,7 +163,7 @@ impl<'a> Plan<'a> {
         })?;
         let all = params.root().join("certificates");
         let own = all.join(self.server.stem());
-        let files = ["ca.crt", "client.crt", "client.key"].map(|file| own.join(name).join(file));
+        let files = CLIENT_FILES.map(|file| own.join(name).join(file));
         let (user, group) =
             self.server.daemon.as_ref().map_or((geteuid().as_raw(), getegid().as_raw()), |daemon| daemon.owner);
         let more = json!({
@@ -190,16 +200,19 @@ impl<'a> Plan<'a> {
     /// Writes that file if anything changes. All servers get it first, because they may read the same rules.
     pub(crate) fn announce(&self, params: &Params) -> Result<(), Failure> {
         let mark = self.mark(params);
-        let changes = self.config.is_some() || !self.rules.is_empty();
+        let changes = self.config.is_some() || !self.rules.is_empty() || !self.obsolete.is_empty();
         if changes { write_atomic(&mark, b"", None, 0o644).map_err(|error| unwritten(&mark, error)) } else { Ok(()) }
     }
 
     /// Writes the files, and lets the server read them.
     pub(crate) fn apply(&self, params: &Params, context: &Context) -> Result<Outcome, Failure> {
-        let mut directories: Vec<Value> = self.directories.iter().map(|path| own(path, json!({}))).collect();
-        let rules = self.server.rules.iter().filter(|_| params.create);
-        directories.extend(rules.map(|rules| own(&rules.directory, json!({ "preserve": true }))));
-        let mut outcome = etcd_files::write(json!({ "directories": directories }), context)?;
+        let mut directories: Vec<_> = self.directories.iter().map(|path| own_directory(path)).collect();
+        let rules = self.server.rules.iter().filter(|_| params.watches());
+        directories.extend(rules.map(|rules| own_directory(&rules.directory).preserved()));
+        let files = self.obsolete.iter().map(File::absent).collect();
+        let mut outcome = FileSet { directories, files, foreign_files: Policy::Replace, ..FileSet::default() }
+            .prepare()?
+            .apply(context)?;
         let mark = self.mark(params);
         if self.config.is_none() && self.rules.is_empty() && !mark.exists() {
             return Ok(outcome);
@@ -264,6 +277,16 @@ impl<'a> Plan<'a> {
         }
         Ok((write(&real)?, real))
     }
+}
+
+fn obsolete(server: &Server, params: &Params) -> Vec<PathBuf> {
+    let mut paths = Vec::new();
+    for (name, _) in params.clusters.iter().filter(|(_, cluster)| cluster.desired == Some(false)) {
+        let certificates = params.root().join("certificates").join(server.stem()).join(name);
+        paths.extend(CLIENT_FILES.map(|file| certificates.join(file)).into_iter().filter(|path| path.exists()));
+        paths.extend(server.rules.as_ref().map(|rules| rules.file(name)).filter(|path| mark::is_ours(path)));
+    }
+    paths
 }
 
 /// An existing job with what has to follow its cluster: the place of the targets, and TLS.

@@ -26,7 +26,7 @@ pub(crate) fn wait(
 ) -> Result<Vec<String>, Vec<String>> {
     let Some(url) = server.queries() else { return Ok(Vec::new()) };
     let mut warnings = Vec::new();
-    for (name, cluster) in &params.clusters {
+    for (name, cluster) in params.watched() {
         let name = Value::from(name.as_str());
         let up = Series { selector: format!("up{{job=\"etcd\",cls={name}}}"), member: "ins" };
         let status = Series { selector: format!("etcd_status_serving{{cluster={name}}}"), member: "member" };

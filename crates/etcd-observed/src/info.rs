@@ -16,10 +16,6 @@ mod options;
 mod own;
 /// What other modules would change on the host.
 mod previews;
-/// The files of scheduled jobs.
-mod schedules;
-/// The scheduled jobs.
-mod timers;
 /// The clients of a cluster.
 mod usage;
 
@@ -74,6 +70,8 @@ pub struct Params {
     configuration: Option<Object>,
     authentication: Option<Object>,
     perf: Option<Object>,
+    jobs: Option<etcd_facts::Jobs>,
+    credentials: Option<secrecy::SecretString>,
     wait: bool,
 }
 

@@ -5,7 +5,7 @@ use crate::hosts::{self, Purpose};
 use crate::observed::{Observed, read, runs};
 use ansible_protocol::listed;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Part, Place};
+use etcd_facts::{Cluster, Job, Part, Place};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -21,11 +21,15 @@ pub struct Request {
 
 /// Checks the hosts that have no backups yet. On the others, a failed backup is reported by its timer too.
 pub(crate) fn check(request: &Request, findings: &mut Findings) {
-    for cluster in request.clusters.values() {
+    for cluster in request
+        .clusters
+        .values()
+        .filter(|cluster| cluster.members.iter().any(|member| !member.jobs_off.contains(&Job::Backup)))
+    {
         let name = &cluster.name;
         let seen = read(cluster, &request.observed, findings);
         let is_guest = seen.values().any(|seen| seen.unmanaged().is_some());
-        let parts = [Part::Backup, Part::Program].into_iter().chain(is_guest.then_some(Part::Password));
+        let parts = [Part::Job(Job::Backup), Part::Program].into_iter().chain(is_guest.then_some(Part::Password));
         findings.problems.extend(hosts::paths::all_unwritable(cluster, &seen, &Vec::from_iter(parts)));
         findings.problems.extend(misnamed(cluster, &seen));
         let new = || seen.iter().filter(|(_, seen)| seen.backups.is_none());

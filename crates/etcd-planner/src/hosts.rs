@@ -141,7 +141,9 @@ pub(crate) fn not_saved<'a>(
     cluster: &Cluster,
     seen: impl Iterator<Item = (&'a &'a str, &'a Observed)>,
 ) -> Option<String> {
-    let (without, with): (Vec<_>, Vec<_>) = seen.partition(|(_, seen)| seen.backups.is_none());
+    let (without, with): (Vec<_>, Vec<_>) = seen
+        .filter(|(_, seen)| !crate::jobs::differs(seen, etcd_facts::Job::Backup))
+        .partition(|(_, seen)| seen.backups.is_none());
     let without: Vec<&str> = without.into_iter().map(|(host, _)| *host).collect();
     let name = &cluster.name;
     let has = if without.len() == 1 { "has" } else { "have" };

@@ -21,6 +21,8 @@ mod files;
 mod force_new_cluster;
 /// Checks of the hosts.
 mod hosts;
+/// Differences of jobs.
+mod jobs;
 /// Hosts that join a running cluster.
 mod joining;
 /// Keys that are put back.
@@ -99,6 +101,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             Outcome::new(false)
                 .with("steps", steps.tasks_with_table(context.check_mode))
                 .with("table", steps.table())
+                .with("summary", steps.summary(|_| !context.check_mode))
                 .with("waves", waves)
                 .with("wave_count", count)
         }
@@ -142,6 +145,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
                 .with("problems", Refusal::messages(&report.problems))
                 .with("advice", report.advice)
         }
+        Params::Jobs(request) => jobs::run(&request, context, &mut findings)?,
         Params::Backup(request) => {
             backups::check(&request, &mut findings);
             findings.report()?;

@@ -2,7 +2,7 @@
 
 use crate::answers::Answers;
 use crate::{
-    backups, catalogue, consumers, fetching, keys, maintenance, monitoring, perf, preflight, recovery, removal,
+    backups, catalogue, consumers, fetching, jobs, keys, maintenance, monitoring, perf, preflight, recovery, removal,
     restoring, status, takeover, upgrade,
 };
 use ansible_protocol::Object;
@@ -42,6 +42,8 @@ pub enum Params {
     Perf(perf::Input),
     /// Find out whether hosts are ready for etcd.
     Preflight(preflight::Input),
+    /// Install, update or remove the jobs of one role.
+    Jobs(jobs::Request),
     /// Check that backups can be set up.
     Backup(backups::Request),
     /// Check that monitoring can be set up.
@@ -85,6 +87,7 @@ impl Params {
             | Self::Maintain(maintenance::Request { clusters, .. })
             | Self::Perf(perf::Input { clusters, .. })
             | Self::Preflight(preflight::Input { clusters, .. })
+            | Self::Jobs(jobs::Request { clusters, .. })
             | Self::Backup(backups::Request { clusters, .. })
             | Self::Monitor(monitoring::Request { clusters, .. })
             | Self::Consumers(consumers::Request { clusters, .. })

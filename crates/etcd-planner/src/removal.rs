@@ -194,6 +194,7 @@ fn plan(request: &Request, findings: &mut Findings) -> Removal {
         if let Some(members) = &members {
             let others = planner.take_out_named(members, &mut removal, findings);
             unknown.retain(|name| others.contains(&name.as_str()));
+            planner.deregister_named(&mut removal);
             known.extend(planner.described());
             planner.steps(&mut removal);
             continue;
@@ -218,11 +219,11 @@ fn plan(request: &Request, findings: &mut Findings) -> Removal {
     let refusal =
         |name: &String| refusal!(NoSuchMember, name; "{name} is not a member, so there is nothing to remove: {known}");
     findings.refuse_if(mistyped, unknown.iter().map(refusal));
-    if !removal.hosts.is_empty() {
+    if !removal.hosts.is_empty() || !removal.targets.is_empty() {
         // With `run_once`, an unreachable monitoring host would end the run for all hosts.
         let first = request.hosts.iter().find(|host| request.observed.asked(host));
-        if let Some((host, going)) = first.and_then(|host| Some((host, removal.hosts.get_mut(host)?))) {
-            going.monitors.clone_from(&request.monitors);
+        if let Some(host) = first {
+            removal.hosts.entry(host.clone()).or_default().monitors.clone_from(&request.monitors);
             if !request.monitors.is_empty() && (request.all || request.steps.deregister) {
                 removal.steps.add(Action::Deregister, host);
             }

@@ -17,6 +17,8 @@ mod data;
 mod firewall;
 /// Hosts without data.
 mod fresh;
+/// Scheduled jobs.
+mod jobs;
 /// The move from http to TLS.
 mod migration;
 /// Names and addresses of members.
@@ -29,8 +31,6 @@ mod paths;
 mod peers;
 /// The result of the module.
 mod result;
-/// The scheduled jobs of hosts that join.
-mod schedules;
 /// The values for the steps on each host.
 mod settings;
 /// The steps on each host.
@@ -224,6 +224,9 @@ pub(crate) fn plan(
             findings.warnings.extend(planner.version_warnings());
             findings.warnings.extend(planner.not_in_the_inventory());
             findings.warnings.extend(planner.unrestricted(scope));
+            findings
+                .warnings
+                .extend(crate::jobs::findings(cluster, &planner.seen, |_, found| crate::jobs::remains(found)));
             // Hosts that join get the cluster's scheduled backups.
             let mut members = planner.seen.clone();
             members.retain(|host, _| !planner.joining.entries.contains_key(*host));

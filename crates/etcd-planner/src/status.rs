@@ -2,8 +2,12 @@
 
 /// The applications that use a cluster.
 mod applications;
+/// What a run would change.
+mod differences;
 /// Free space.
 mod disks;
+/// Monitoring hosts.
+mod monitors;
 /// What a cluster needs.
 mod needs;
 /// Units and timers.
@@ -46,6 +50,8 @@ pub struct Input {
     /// The results of `etcd_consumer` on the hosts of applications, and on the controller.
     consumers: Inspections,
     local_consumers: Inspections,
+    /// The results of `etcd_monitor`.
+    servers: monitors::Servers,
     /// Whether to return the status as a web page too.
     pub(crate) page: bool,
 }
@@ -67,8 +73,10 @@ pub(crate) fn of(asked: &Input, findings: &mut Findings) -> BTreeMap<String, Sta
     let status = |(name, cluster): (&String, &Cluster)| {
         let planner = ClusterStatus::new(cluster, &asked.observed, findings);
         let mut needs = planner.needs();
+        needs.extend(planner.differences(&needs));
         needs.extend(applications::findings(cluster, &asked.consumers));
         needs.extend(applications::findings(cluster, &asked.local_consumers));
+        needs.extend(monitors::findings(&asked.servers));
         needs.sort();
         needs.dedup();
         let serves = (!planner.is_hidden()).then_some(planner.live.is_some());

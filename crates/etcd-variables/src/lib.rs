@@ -81,6 +81,8 @@ pub enum Values {
     Port,
     /// A version of etcd, or a series.
     Version,
+    /// An `OnCalendar` expression, or false.
+    Schedule,
     /// A list of [`Destination`].
     Destinations,
     /// What their reader accepts, whose message has more to say.

@@ -14,7 +14,7 @@ pub(crate) const ROLE: Role = Role {
     variables: &[
         Variable::new("etcd_defrag_percent", Kind::Int, &["A cluster needs defragmentation once this percentage of a database is unused, and also O(etcd_defrag_megabytes)."]).default(Default::Int(50)).values(Values::AtLeast(1)).read(Read::Play),
         Variable::new("etcd_defrag_megabytes", Kind::Int, &["How many megabytes of a database must be unused too."]).default(Default::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Megabytes),
-        Variable::new("etcd_defrag_schedule", Kind::Str, &["When members check by themselves whether they need defragmentation, in systemd's OnCalendar format, such as V(Sun 03:00). By default never."]).read(Read::Play),
+        Variable::new("etcd_defrag_schedule", Kind::Str, &["When members check by themselves whether they need defragmentation, in systemd's OnCalendar format, such as V(Sun 03:00). By default never. If it is set, role C(etcd) installs the timer too. V(false) removes it."]).values(Values::Schedule).read(Read::Play),
         Variable::new("etcd_leader_prefer", Kind::Str, &["The hosts that should lead, separated by commas, the best one first. With the tag C(etcd_move_leader), the first one whose member serves becomes the leader. By default, it is the most current member."]).default(Default::Str("")).read(Read::Play),
     ],
 };

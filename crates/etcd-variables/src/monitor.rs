@@ -11,6 +11,7 @@ pub(crate) const ROLE: Role = Role {
         "The parameters of role C(etcd) apply too.",
     ],
     variables: &[
+        Variable::new("etcd_monitoring", Kind::Bool, &["With V(true), role C(etcd) sets up monitoring too. V(false) removes the timer, the scrape jobs and the rules. By default, what is installed stays."]).read(Read::Play),
         Variable::new("etcd_monitor_alerts", Kind::Dict, &["Changes to alerts, by their names. Each is a mapping with any of C(threshold), C(for), C(severity) and C(enabled)."]).default(Default::EmptyDict).read(Read::Play),
         Variable::new("etcd_monitor_interval", Kind::Int, &["Seconds between scrapes, and between evaluations of the rules. Keep it below two minutes."]).default(Default::Int(15)).values(Values::AtLeast(1)).unit(Unit::Seconds).read(Read::Play),
         Variable::new("etcd_monitor_hash_interval", Kind::Int, &["Seconds between comparisons of the members' hashes, for which each reads all its keys, and between checks for empty passwords. V(0) turns both off."]).default(Default::Int(3600)).values(Values::AtLeast(0)).unit(Unit::Seconds).read(Read::Play),

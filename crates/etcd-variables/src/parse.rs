@@ -54,6 +54,7 @@ impl Variable {
             (Values::Version, _) => {
                 version(word).ok_or_else(|| "a version such as 3.6.14, or a series such as 3.6".to_owned())
             }
+            (Values::Schedule, _) if word != "0" && boolean(&word.into()) == Some(false) => Ok(false.into()),
             (_, Kind::Bool) => boolean(&word.into()).map(Value::from).ok_or_else(|| "true or false".to_owned()),
             (_, Kind::Path) => full_path(&given).map(|_| given.into()).ok_or_else(|| "an absolute path".to_owned()),
             _ if self.option.choices.contains(&word) => Ok(word.into()),
@@ -201,7 +202,7 @@ mod tests {
     #[test_case("etcd_version", json!("v3.6.17"), json!("3.6.17"); "the tag of a release")]
     #[test_case("etcd_learner", json!("yes"), json!(true); "a boolean of Ansible's")]
     #[test_case("etcd_init", json!("existing ; for now"), json!("existing"); "a choice with a comment")]
-    #[test_case("etcd_defrag_schedule", json!(false), json!(null); "off")]
+    #[test_case("etcd_defrag_schedule", json!(false), json!(false); "off")]
     #[test_case("etcd_cert_names", json!("a.example"), json!(["a.example"]); "one item")]
     #[test_case("etcd_cert_names", json!("a, b"), json!(["a", "b"]); "commas")]
     #[test_case("etcd_packages", json!("[etcd, jq]"), json!(["etcd", "jq"]); "a list in YAML")]

@@ -18,6 +18,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_firewall::EtcdFirewall>(),
     Entry::of::<etcd_info::EtcdInfo>(),
     Entry::of::<deprecated::Inventory>(),
+    Entry::of::<etcd_jobs::EtcdJobs>(),
     Entry::of::<etcd_keys::EtcdKeys>(),
     Entry::of::<etcd_maintenance::EtcdMaintenance>(),
     Entry::of::<etcd_member::EtcdMember>(),

@@ -3,4 +3,4 @@
 /// The option table and documentation.
 mod spec;
 
-ansible_protocol::module!(EtcdMetrics, spec::SPEC, etcd_metrics_program::Params, etcd_metrics_program::run);
+ansible_protocol::module!(EtcdMetrics, spec::SPEC, etcd_scheduled::MetricsParams, etcd_scheduled::run_metrics);

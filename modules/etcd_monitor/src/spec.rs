@@ -16,7 +16,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             &["The clusters, as M(quorum.etcd.etcd_inventory) returns them in C(monitoring.clusters)."],
         )
         .default(Default::EmptyDict),
-        Opt::new("targets", Kind::List(&Kind::Dict), &["The files that it returns in C(targets)."])
+        Opt::new("targets", Kind::List(&Kind::Dict), &["The files that it returns in C(targets). Those of other members of O(clusters) are removed."])
             .default(Default::Strs(&[])),
         Opt::new("targets_dir", Kind::Path, &["The directory for those files."])
             .default(Default::Str("/infra/targets/etcd")),
@@ -28,7 +28,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new(
             "create",
             Kind::Bool,
-            &["With V(false), only existing jobs are updated: their certificates, TLS, and O(targets_dir)."],
+            &["With V(false), problems are warnings. For clusters without C(etcd_monitoring), only O(targets) and existing jobs are then updated: their certificates, TLS, and O(targets_dir)."],
         )
         .default(Default::Bool(true)),
         Opt::new(
@@ -57,6 +57,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   register: servers
 ",
     returns: &[
+        Ret::new("changes", "list", "The files that change."),
         Ret::new("scrapes", "bool", "Whether a server on the host scrapes targets."),
         Ret::new("evaluates", "bool", "Whether one evaluates rules."),
         Ret::new("missing", "list", "For each server that cannot be configured, the flag that it lacks."),

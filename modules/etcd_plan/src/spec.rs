@@ -12,9 +12,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("state", Kind::Str, &[
-            "What to plan: V(start), to bring members to their desired state; V(takeover), to take over members that another installer has set up; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(monitor), whether monitoring servers can be certified; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged snapshot of each cluster.",
+            "What to plan: V(start), to bring members to their desired state; V(takeover), to take over members that another installer has set up; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(monitor), whether monitoring servers can be certified; V(jobs), the scheduled jobs of one role; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged snapshot of each cluster.",
         ])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys"])
+        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys"])
         .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -48,6 +48,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("hosts", Kind::List(&Kind::Str), &["The hosts of the run. With O(state=remove), O(state=restore), O(state=recover) and O(state=maintain)."])
             .default(Default::Strs(&[])),
         Opt::new("consumers", Kind::Dict, &["What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With O(state=status) and O(state=consumers)."]).default(Default::EmptyDict),
+        Opt::new("servers", Kind::Dict, &["The same for M(quorum.etcd.etcd_monitor) on the monitoring hosts. With O(state=status)."]).default(Default::EmptyDict),
         Opt::new("waited", Kind::Dict, &["What such a loop returned while it waited for the C(waits) of RV(consumers). With O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("batch", Kind::List(&Kind::Str), &["The hosts of the current batch. The first one of each cluster looks after its applications; nothing is refused for other clusters. With O(state=consumers)."])
             .default(Default::Strs(&[])),
@@ -162,7 +163,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("unproved", "list", "With RV(drills), a message for each destination that has no copy."),
         Ret::new("tokens", "dict", "With O(state=takeover), the C(initial-cluster-token) for each host that is taken over."),
         Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it prints. Empty if there is nothing to do.").when("O(state=start), O(state=restart), O(state=remove), O(state=restore), O(state=restore_ready), O(state=recover), O(state=upgrade) or O(state=maintain)"),
-        Ret::new("summary", "list", "The lines at the end of the run. Empty in check mode, and without changes.").when("O(state=remove)"),
+        Ret::new("summary", "list", "The lines at the end of the run. Empty in check mode, and without changes.").when("O(state=remove) or O(state=restart)"),
         Ret::new("consumers", "dict", "For each cluster, the C(endpoints) that its applications get, the applications that are C(due) for an update, those whose files are written on the C(controller), and those that are C(behind) and keep the users of old passwords; C(waits), those that have to know one of the C(remaining) endpoints before members move or leave; and C(remains), the problems that only the user can solve.").when("O(state=consumers)"),
         Ret::new("delegates", "dict", "For each cluster, a host whose member serves. It may be outside of the run.").when("O(state=start)"),
         Ret::new("other_members", "list", "Members outside of the run whose files must list new members: C(host) and C(cluster).").when("O(state=start)"),

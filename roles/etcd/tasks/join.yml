@@ -28,13 +28,11 @@
       when: _etcd_this.joins.starts
 
     # While it is a learner, by which the next run knows that it has not finished joining.
-    - name: Install the scheduled jobs that the other members have
-      quorum.etcd.etcd_conf:
-        directories: "{{ _etcd_this.schedules.directories }}"
-        files: "{{ _etcd_this.schedules.files + ([_etcd_credentials_file] if 'etcd-backup.timer' in _etcd_this.schedules.units else []) }}"
-        units: "{{ _etcd_this.schedules.units }}"
-        foreign_files: "{{ _etcd_foreign_files }}"
-      when: _etcd_this.schedules is truthy
+    - name: Install its scheduled jobs
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/apply_jobs.yml
+      vars:
+        _etcd_inherited: "{{ _etcd_this.inherited }}"
+      when: _etcd_this.inherited is mapping
 
     - name: Promote the member once it is in sync
       quorum.etcd.etcd_member:

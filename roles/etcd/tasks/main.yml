@@ -78,6 +78,7 @@
         - etcd_dir
         - etcd_env
         - etcd_install
+        - etcd_jobs
         - etcd_launch
         - etcd_member
         - etcd_register

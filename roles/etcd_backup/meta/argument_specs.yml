@@ -21,7 +21,8 @@ argument_specs:
           - >
             When to take a backup, in systemd's OnCalendar format. It must be the same moment on all members,
             so end it with C(UTC) or another time zone. Without one it is local time, which may differ between
-            hosts, and which exists twice or not at all when clocks change.
+            hosts, and which exists twice or not at all when clocks change. If it is set, role C(etcd) installs
+            backups too. V(false) removes backups and drills, and keeps the snapshots.
         type: str
         default: "*-*-* *:17:00 UTC"
       etcd_backup_keep:
@@ -41,7 +42,8 @@ argument_specs:
             Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere:
             true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts.
             s3://BUCKET/PREFIX is in an object store. As a mapping with C(path), each can have compression, encryption and its
-            own retention. A backup that cannot be copied has failed.
+            own retention. A backup that cannot be copied has failed. With a destination, role C(etcd) installs
+            backups too.
         type: list
         elements: raw
         default: []
@@ -90,7 +92,8 @@ argument_specs:
         description:
           - >
             When each member restores its newest snapshot as a test, in systemd's OnCalendar format. Without
-            it, only C(-t etcd_drill) does that.
+            it, only C(-t etcd_drill) does that. If it is set, role C(etcd) installs drills and backups too.
+            V(false) removes the timer.
         type: str
       etcd_fetch_dir:
         description:

@@ -1,12 +1,26 @@
 ---
-- name: Write program, configuration, services and timers
-  quorum.etcd.etcd_conf:
-    directories: "{{ _etcd_backup_directories }}"
-    files: "{{ _etcd_backup_files + ([_etcd_password_file] if inventory_hostname in _etcd_backup_checked.unmanaged else []) }}"
-    root_password: "{{ _etcd_parsed_root_password if inventory_hostname in _etcd_backup_checked.unmanaged else omit }}"
-    foreign_files: "{{ _etcd_foreign_files }}"
-    reserved: "{{ _etcd_backup_reserved }}"
-    units: [etcd-backup.timer, etcd-drill.timer]
-    schedules:
-      etcd_backup_schedule: "{{ _etcd_parsed_backup_schedule }}"
-      etcd_drill_schedule: "{{ _etcd_parsed_drill_schedule }}"
+- name: Plan the jobs
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: plan_jobs.yml
+    rolespec_validate: false
+    public: false
+
+- name: Refuse timers that could only fail
+  quorum.etcd.etcd_plan:
+    state: backup
+    clusters: "{{ _etcd_inventory.clusters }}"
+    starts: >-
+      {{ ['all', 'etcd_backup_run'] | intersect(ansible_run_tags) | length > 0 and 'etcd_backup_run' not in ansible_skip_tags
+      and not ansible_check_mode }}
+    read: {observed: _etcd_jobs_observed}
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+  register: _etcd_backup_checked
+
+- name: Carry out the plan of the jobs
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
+  vars:
+    _etcd_steps: "{{ _etcd_jobs_plan.steps | default([]) }}"

@@ -13,16 +13,13 @@
         _etcd_reads: "{{ _etcd_snapshot_names if _etcd_backup_is_named else {} }}"
       tags: [always]
 
-    - name: Check that backups can succeed
-      ansible.builtin.import_tasks: check.yml
-      tags: [etcd_backup_conf]
-
     - name: Install the backup program and its timers
       ansible.builtin.import_tasks: conf.yml
       tags: [etcd_backup_conf]
 
     - name: Take a backup
       ansible.builtin.import_tasks: run.yml
+      when: _etcd_member.jobs.desired[0].presence == 'present'
       tags: [etcd_backup_run]
 
     - name: List the snapshots

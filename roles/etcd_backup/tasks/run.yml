@@ -4,7 +4,7 @@
   quorum.etcd.etcd_backup:
     state: taken
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
-    credentials: "{{ _etcd_credentials_file.content | string }}"
+    credentials: "{{ _etcd_credentials | to_json(vault_to_text=true) | string }}"
     timeout: "{{ _etcd_parsed_backup_timeout }}"
   when: ansible_check_mode and _etcd_backup_checked is defined and _etcd_parsed_backup_copy_to is truthy
 

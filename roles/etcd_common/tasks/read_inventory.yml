@@ -11,6 +11,8 @@
       secrets: _etcd_secrets
       # A variable that is set only for the play would apply to some tasks and not to others.
       play: _etcd_play
+      # These may be set for the play, also with another value for each host.
+      each: [etcd_backup_, etcd_drill_]
       # A mistyped variable would have no effect.
       prefix: etcd_
       selected: "{{ _etcd_configures | default(false) or _etcd_removes | default(false) }}"

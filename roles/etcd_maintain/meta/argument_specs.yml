@@ -28,7 +28,8 @@ argument_specs:
         description:
           - >
             When members check by themselves whether they need defragmentation, in systemd's OnCalendar format,
-            such as V(Sun 03:00). By default never.
+            such as V(Sun 03:00). By default never. If it is set, role C(etcd) installs the timer too. V(false)
+            removes it.
         type: str
       etcd_leader_prefer:
         description:

@@ -5,6 +5,8 @@
     tasks_from: inventory.yml
     rolespec_validate: false
     public: true
+  vars:
+    _etcd_role: etcd_maintain
   tags: [always]
 
 # The plan decides what the tags of the run ask for, so all of them select all tasks.
@@ -37,37 +39,25 @@
       tags: &maintains [etcd_defrag, etcd_compact, etcd_disarm, etcd_move_leader, etcd_stop, etcd_start]
 
     # Before anything else changes, because a schedule that is not valid is refused, and so are units of others.
-    - name: Check that all hosts can get the schedule
-      quorum.etcd.etcd_conf: &schedule
-        directories: "{{ [{'path': '/etc/etcd', 'preserve': true}] if _etcd_maintain_is_guest else [] }}"
-        files: "{{ _etcd_maintain_program + _etcd_maintain_files + _etcd_maintain_metrics + ([_etcd_password_file] if _etcd_maintain_is_guest else []) }}"
-        root_password: "{{ _etcd_parsed_root_password if _etcd_maintain_is_guest else omit }}"
-        foreign_files: "{{ _etcd_foreign_files }}"
-        reserved: "{{ _etcd_maintain_reserved }}"
-        units: [etcd-defrag.timer]
-        schedules:
-          etcd_defrag_schedule: "{{ _etcd_parsed_defrag_schedule }}"
-      check_mode: true
-      diff: false
-      changed_when: false
-      when: _etcd_parsed_defrag_schedule is truthy and not ansible_check_mode
-      any_errors_fatal: true
-      ignore_unreachable: true
-      tags: [etcd_maintain_conf]
-
-    # The next run writes it to hosts that cannot be reached.
     - name: Schedule defragmentation
-      quorum.etcd.etcd_conf: *schedule
+      # The next run does it on hosts that cannot be reached.
       ignore_unreachable: true
       tags: [etcd_maintain_conf]
+      block:
+        - name: Plan the job
+          ansible.builtin.import_role:
+            name: quorum.etcd.etcd_common
+            tasks_from: plan_jobs.yml
+            rolespec_validate: false
+            public: false
+
+        - name: Carry out the plan of the jobs
+          ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
+          vars:
+            _etcd_steps: "{{ _etcd_jobs_plan.steps | default([]) }}"
 
     - name: Carry out the plan
-      ansible.builtin.include_tasks:
-        file: "{{ _etcd_maintain_step.name }}.yml"
-        apply:
-          tags: [always]
-      loop: "{{ _etcd_maintain_plan.steps }}"
-      loop_control:
-        loop_var: _etcd_maintain_step
-        label: "{{ _etcd_maintain_step.name }}"
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
+      vars:
+        _etcd_steps: "{{ _etcd_maintain_plan.steps | default([]) }}"
       tags: *maintains

@@ -5,4 +5,4 @@
     state: stopped
     kill: true
     force: true
-  when: inventory_hostname in _etcd_maintain_step.hosts
+  when: inventory_hostname in _etcd_step.hosts

@@ -12,6 +12,12 @@ argument_specs:
     author:
       - The quorum.etcd authors
     options:
+      etcd_monitoring:
+        description:
+          - >
+            With V(true), role C(etcd) sets up monitoring too. V(false) removes the timer, the scrape jobs and
+            the rules. By default, what is installed stays.
+        type: bool
       etcd_monitor_alerts:
         description:
           - >

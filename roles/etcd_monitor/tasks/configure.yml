@@ -15,7 +15,7 @@
 
 - name: Write targets, jobs, rules and dashboard, reload the servers, and wait until the targets are up
   quorum.etcd.etcd_monitor:
-    status: "{{ _etcd_monitor_timer is defined }}"
+    status: "{{ _etcd_jobs.path is defined }}"
   loop: "{{ _etcd_monitor_hosts }}"
   delegate_to: "{{ item }}"
   become: "{{ not _etcd_monitor_dir }}"

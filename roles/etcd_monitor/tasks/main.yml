@@ -13,12 +13,6 @@
 - name: Monitoring of etcd clusters
   any_errors_fatal: true
   module_defaults:
-    quorum.etcd.etcd_metrics:
-      member: "{{ _etcd_monitor_own.member }}"
-      node_exporter: "{{ _etcd_monitor_own.node_exporter | default(omit, true) }}"
-      metrics_dir: "{{ _etcd_parsed_backup_metrics_dir }}"
-      root_password: "{{ _etcd_parsed_root_password }}"
-      foreign_files: "{{ _etcd_foreign_files }}"
     quorum.etcd.etcd_monitor:
       foreign_files: "{{ _etcd_foreign_files }}"
       clusters: "{{ _etcd_inventory.monitoring.clusters }}"
@@ -27,15 +21,14 @@
       dir: "{{ _etcd_monitor_dir }}"
       timeout: "{{ _etcd_parsed_timeout }}"
   block:
-    - name: Check that node_exporter can serve the status of the member
-      quorum.etcd.etcd_metrics:
-        state: present
-      check_mode: true
-      diff: false
-      changed_when: false
+    - name: Plan the timer that exports the status of the member
+      ansible.builtin.import_role:
+        name: quorum.etcd.etcd_common
+        tasks_from: plan_jobs.yml
+        rolespec_validate: false
+        public: false
       # So that one run names what the servers lack too.
-      ignore_errors: true
-      register: _etcd_monitor_checked
+      ignore_errors: true  # noqa: ignore-errors
       tags: [etcd_metrics]
 
     - name: Inspect the servers
@@ -44,14 +37,15 @@
 
     - name: Refuse members whose status would not be served
       ansible.builtin.fail:
-        msg: "{{ _etcd_monitor_checked.msg }}"
-      when: _etcd_monitor_checked is failed
+        msg: "{{ _etcd_jobs_plan.msg }}"
+      when: _etcd_jobs_plan is failed
+      run_once: true
       tags: [etcd_metrics]
 
-    - name: Install the timer that exports the status of the member
-      quorum.etcd.etcd_metrics:
-        state: present
-      register: _etcd_monitor_timer
+    - name: Carry out the plan of the jobs
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
+      vars:
+        _etcd_steps: "{{ _etcd_jobs_plan.steps | default([]) }}"
       tags: [etcd_metrics]
 
     - name: Configure the servers

@@ -3,8 +3,8 @@
   when: inventory_hostname in _etcd_step.hosts
   tags: [etcd_data]
   block:
-    - name: Remove the timer that exports metrics, and its metrics
-      quorum.etcd.etcd_metrics:
+    - name: Remove the scheduled jobs, with their results and metrics
+      quorum.etcd.etcd_jobs:
         state: absent
 
     - name: Remove the rules that runs have added to the firewall
@@ -17,7 +17,6 @@
         config_state: absent
         files: "{{ _etcd_remove_files }}"
         foreign_files: "{{ _etcd_foreign_files }}"
-        units: [etcd-backup.timer, etcd-drill.timer, etcd-defrag.timer]
         directories:
           - {path: /etc/etcd, state: absent}
           - {path: /var/lib/etcd-backup, state: absent}

@@ -12,25 +12,7 @@ _etcd_remove_files:
   - {path: /etc/etcd/etcd.pass, state: absent}
   - {path: /etc/etcd/member.json, state: absent}
   - {path: /etc/etcd/users.json, state: absent}
-  # Files of role etcd_backup; the backups are kept. Old metrics would raise alerts for ever.
-  - {path: /etc/etcd/backup.json, state: absent}
-  - {path: /etc/etcd/backup-credentials.json, state: absent, sensitive: true}
-  - {path: /etc/systemd/system/etcd-backup.timer, state: absent}
-  - {path: /etc/systemd/system/etcd-backup.service, state: absent}
-  - {path: /etc/systemd/system/etcd-drill.timer, state: absent}
-  - {path: /etc/systemd/system/etcd-drill.service, state: absent}
-  # Files of role etcd_maintain.
-  - {path: /etc/etcd/defrag.json, state: absent}
-  - {path: /etc/systemd/system/etcd-defrag.timer, state: absent}
-  - {path: /etc/systemd/system/etcd-defrag.service, state: absent}
   - {path: /usr/local/bin/quorum-etcd, state: absent}
-  - {path: /var/lib/etcd-backup/status.json, state: absent}
-  - {path: /var/lib/etcd-backup/drill.json, state: absent}
-  - {path: /var/lib/etcd-backup/chosen-drill.json, state: absent}
-  - {path: /var/lib/etcd-backup/drilled-copies.json, state: absent}
-  - {path: "{{ _etcd_parsed_backup_metrics_dir or '/var/lib/etcd-backup' }}/etcd_backup.prom", state: absent}
-  - {path: "{{ _etcd_parsed_backup_metrics_dir or '/var/lib/etcd-backup' }}/etcd_drill.prom", state: absent}
-  - {path: "{{ _etcd_parsed_backup_metrics_dir or '/var/lib/etcd-backup' }}/etcd_defrag.prom", state: absent}
   # The counters of etcd-status.yml.
   - {path: /var/lib/etcd-status/perf.prom, state: absent}
   # Files of role etcd_restore; the data that it has moved is kept.

@@ -5,6 +5,8 @@
     tasks_from: inventory.yml
     rolespec_validate: false
     public: true
+  vars:
+    _etcd_role: etcd_status
   tags: [always]
 
 - name: Report how the clusters are

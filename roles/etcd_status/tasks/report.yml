@@ -2,9 +2,13 @@
 # Hosts that cannot be reached or inspected are part of the status.
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    read: {own: _etcd_inventory, options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}}
+    read:
+      own: _etcd_inventory
+      options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}
+      as_json: {credentials: _etcd_credentials}
     cluster: true
     logins: true
+    authentication: "{{ _etcd_authentication if inventory_hostname == _etcd_first and _etcd_member.authentication else omit }}"
     timers: true
     perf: {heartbeat_interval: "{{ _etcd_parsed_heartbeat_interval }}"}
     ca_cert: /etc/etcd/ca.crt
@@ -24,12 +28,20 @@
     _etcd_consumers_observed: _etcd_status_observed
   when: _etcd_inventory.consumers[_etcd_parsed_cluster] is defined
 
+- name: Inspect the monitoring hosts
+  ansible.builtin.import_role:
+    name: quorum.etcd.etcd_common
+    tasks_from: inspect_monitors.yml
+    rolespec_validate: false
+    public: false
+  ignore_errors: true  # noqa: ignore-errors
+
 - name: Find out what the clusters need
   quorum.etcd.etcd_plan:
     state: status
     clusters: "{{ _etcd_inventory.clusters }}"
     page: "{{ _etcd_parsed_status_html | length > 0 }}"
-    read: {observed: _etcd_status_observed, consumers: _etcd_consumers_seen, local_consumers: _etcd_consumers_local}
+    read: {observed: _etcd_status_observed, consumers: _etcd_consumers_seen, local_consumers: _etcd_consumers_local, servers: _etcd_monitors}
   delegate_to: localhost
   connection: local
   become: false

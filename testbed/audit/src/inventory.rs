@@ -49,10 +49,10 @@ pub(crate) struct Member {
     pub(crate) roles: Vec<Role>,
     #[serde(rename = "etcd_consumers", default)]
     pub(crate) consumers: Vec<Consumer>,
-    etcd_backup_schedule: Option<String>,
-    etcd_drill_schedule: Option<String>,
-    etcd_defrag_schedule: Option<String>,
-    etcd_monitor_interval: Option<u32>,
+    etcd_backup_schedule: Option<Value>,
+    etcd_drill_schedule: Option<Value>,
+    etcd_defrag_schedule: Option<Value>,
+    etcd_monitoring: Option<Value>,
     #[serde(rename = "etcd_backup_copy_to", default)]
     pub(crate) destinations: Vec<Value>,
     #[serde(rename = "etcd_backup_credentials", default)]
@@ -114,18 +114,32 @@ impl Member {
         format!("https://{}:{}", self.address, self.etcd_peer_port.unwrap_or(2380))
     }
 
+    fn schedules(&self) -> [(&'static str, Option<&Value>); 4] {
+        [
+            ("backup", self.etcd_backup_schedule.as_ref()),
+            ("drill", self.etcd_drill_schedule.as_ref()),
+            ("defrag", self.etcd_defrag_schedule.as_ref()),
+            ("metrics", self.etcd_monitoring.as_ref()),
+        ]
+    }
+
+    /// The jobs that it turns off.
+    pub(crate) fn jobs_off(&self) -> Vec<&'static str> {
+        let off = Some(&Value::Bool(false));
+        let jobs = self.schedules().into_iter();
+        jobs.filter(|(job, value)| *value == off || *job == "drill" && self.etcd_backup_schedule.as_ref() == off)
+            .map(|(job, _)| job)
+            .collect()
+    }
+
     /// The jobs that it names, each with its schedule if it names that too.
     pub(crate) fn jobs(&self) -> Vec<(&'static str, Option<&str>)> {
-        let jobs = [
-            ("backup", &self.etcd_backup_schedule, !self.destinations.is_empty()),
-            ("drill", &self.etcd_drill_schedule, false),
-            ("defrag", &self.etcd_defrag_schedule, false),
-            ("metrics", &None, self.etcd_monitor_interval.is_some()),
-        ];
-        let jobs =
-            jobs.map(|(job, schedule, is_named)| (job, schedule.as_deref().filter(|text| !text.is_empty()), is_named));
-        let named = jobs.into_iter().filter(|(_, schedule, is_named)| *is_named || schedule.is_some());
-        named.map(|(job, schedule, _)| (job, schedule)).collect()
+        let jobs = self.schedules().into_iter().map(|(job, value)| (job, value.filter(|value| *value != "")));
+        let named = jobs.filter(|(job, value)| value.is_some() || *job == "backup" && !self.destinations.is_empty());
+        named
+            .filter(|(job, _)| !self.jobs_off().contains(job))
+            .map(|(job, value)| (job, value.and_then(Value::as_str)))
+            .collect()
     }
 
     /// The CA, certificate and key with which its host connects. A member of another installer has only the files that the inventory names.

@@ -7,7 +7,7 @@ use anyhow::{Context, Result, bail, ensure};
 
 const UNITS: &str = "/etc/systemd/system";
 
-/// `unscheduled` are jobs of the inventory whose playbook has not run.
+/// `unscheduled` are jobs of the inventory that the last run leaves to `etcd.yml`.
 pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: &[String]) -> Result<()> {
     let installed = timers(bed, member)?;
     for (job, schedule) in member.jobs().into_iter().filter(|(job, _)| !unscheduled.iter().any(|other| other == job)) {
@@ -17,6 +17,9 @@ pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: 
         let unit = bed.on(&member.host, &["cat", &format!("{UNITS}/{timer}")])?;
         let has_schedule = unit.lines().any(|line| line.strip_prefix("OnCalendar=") == Some(schedule));
         ensure!(has_schedule, "{timer} does not have the inventory's schedule {schedule}:\n{unit}");
+    }
+    for timer in member.jobs_off().iter().map(|job| format!("etcd-{job}.timer")) {
+        ensure!(!installed.contains(&timer), "it has {timer}, which the inventory turns off");
     }
     // A playbook also installs its job with the defaults, of which the inventory says nothing.
     for other in &cluster.members {

@@ -39,6 +39,7 @@ const ETCD: &[Tag] = &[
         &["etcd_register", "register", "add_metrics"],
         "writes scrape targets to the hosts of group `infra`, and renews the certificates of their servers; runs with `etcd_cert` too",
     ),
+    (&["etcd_jobs"], "installs, updates and removes the [scheduled jobs](../guides/jobs.md) of members"),
     (&["etcd_consumers"], "gives applications their users, certificates and endpoints"),
     (&["etcd_ca_rotate"], "only if named: all steps, and then replaces the CA with a new one, in three rounds"),
     (&["etcd_clean"], "only if named: removes members and clusters, as role `etcd_remove` does"),

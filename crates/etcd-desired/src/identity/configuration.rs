@@ -3,7 +3,7 @@
 use super::security::PEER_FILES;
 use ansible_protocol::Object;
 use etcd_config::catalogue::normalise;
-use etcd_facts::{CertMethod, Cluster, Force, Member, Opening, Steps};
+use etcd_facts::{CertMethod, Cluster, Directory, File, Force, Member, Opening, PASSWORD_FILE, Steps};
 use etcd_pki::ca::Authority;
 use etcd_variables::{flag, text, value_or_default};
 use serde::Serialize;
@@ -11,30 +11,40 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-/// The password of root, with which timers and etcdctl log in.
-pub(super) const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
+/// The options of `etcd_conf`.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct Configuration {
+    directories: Vec<Directory>,
+    pub config: Value,
+    group: &'static str,
+    pub files: Vec<File>,
+    etcd_binary: Value,
+    translate: bool,
+    restarts_follow: bool,
+}
 
 /// The options of `etcd_conf` for the selected steps.
-pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Member, steps: Steps) -> Value {
-    let mut directories = vec![json!({ "path": "/etc/etcd", "owner": "root", "group": "root", "mode": "0755" })];
+pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Member, steps: Steps) -> Configuration {
+    let mut directories = vec![Directory::new("/etc/etcd", "root", "0755")];
     directories.extend(data_directories(member));
     let mut files = if steps.conf { unit(variables, member) } else { Vec::new() };
     files.extend(steps.env.then(|| environment(cluster)));
-    json!({
-        "directories": if steps.dirs { directories } else { Vec::new() },
-        "config": config(variables, cluster, member),
-        "group": "etcd",
-        "files": files,
-        "etcd_binary": value_or_default(variables, "etcd_binary"),
+    Configuration {
+        directories: if steps.dirs { directories } else { Vec::new() },
+        config: config(variables, cluster, member),
+        group: "etcd",
+        files,
+        etcd_binary: value_or_default(variables, "etcd_binary"),
         // Some versions have other names for a key. So the inventory can stay as it is when members are upgraded.
-        "translate": true,
-        "restarts_follow": steps.launch,
-    })
+        translate: true,
+        restarts_follow: steps.launch,
+    }
 }
 
 /// The unit with the files that it needs.
-fn unit(variables: &Object, member: &Member) -> Vec<Value> {
+fn unit(variables: &Object, member: &Member) -> Vec<File> {
     let unit = rendered(
+        "/etc/systemd/system",
         "etcd.service",
         &json!({
             "name": member.name,
@@ -45,14 +55,14 @@ fn unit(variables: &Object, member: &Member) -> Vec<Value> {
     );
     vec![
         // Before each start, it checks that the data belongs to the member.
-        json!({ "path": "/usr/local/bin/quorum-etcd", "mode": "0755", "executable": true }),
-        json!({ "path": "/etc/systemd/system/etcd.service", "mode": "0644", "content": unit }),
-        json!({ "path": PASSWORD_FILE, "mode": "0640", "group": "etcd", "sensitive": true, "content": "@root_password@" }),
+        File::program(),
+        unit.mode("0644"),
+        File { group: Some("etcd".into()), ..File::secret(PASSWORD_FILE, "@root_password@") }.mode("0640"),
     ]
 }
 
 /// The environment of `etcdctl` in a shell.
-pub(crate) fn environment(cluster: &Cluster) -> Value {
+pub(crate) fn environment(cluster: &Cluster) -> File {
     let tls = cluster.members.iter().all(|member| member.client_url.starts_with("https://"));
     // All hosts of a cluster have the same file.
     let named = cluster.members.first().and_then(|member| member.security.client.clone());
@@ -66,13 +76,16 @@ pub(crate) fn environment(cluster: &Cluster) -> Value {
         "key": client.key,
         "authentication": cluster.authenticates() && !client.logs_in,
     });
-    let content = rendered("etcdctl.sh", &values);
-    json!({ "path": "/etc/profile.d/etcdctl.sh", "mode": "0755", "content": content })
+    rendered("/etc/profile.d", "etcdctl.sh", &values).mode("0755")
 }
 
-/// `None` if the template has a defect, for which `etcd_conf` then refuses the file.
-fn rendered(name: &str, values: &Value) -> Option<String> {
-    etcd_files::templates::render(name, values).ok()
+/// It has no content if the template has a defect, for which `etcd_conf` then refuses it.
+fn rendered(directory: &str, name: &str, values: &Value) -> File {
+    File {
+        path: format!("{directory}/{name}").into(),
+        content: etcd_files::templates::render(name, values).ok(),
+        ..File::default()
+    }
 }
 
 /// etcd's configuration file. A member that does not serve yet needs other `initial-` keys, which the plan has.
@@ -142,9 +155,9 @@ fn overlay(config: &mut Value, extra: &Value) {
     }
 }
 
-fn data_directories(member: &Member) -> impl Iterator<Item = Value> {
+fn data_directories(member: &Member) -> impl Iterator<Item = Directory> {
     let paths = std::iter::once(&member.data_dir).chain(&member.wal_dir);
-    paths.map(|path| json!({ "path": path, "owner": "etcd", "group": "etcd", "mode": "0700", "recurse": true }))
+    paths.map(|path| Directory { recurse: true, ..Directory::new(path, "etcd", "0700") })
 }
 
 /// The certificate of a member.

@@ -5,7 +5,7 @@ use super::security;
 use super::{Inventory, cluster_of};
 use ansible_protocol::{Object, listed};
 use etcd_advice::{Refusal, refusal};
-use etcd_facts::{Cluster, Member};
+use etcd_facts::Cluster;
 use etcd_variables::{flag, text_or_default};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -127,10 +127,8 @@ pub(super) fn advice(params: &Inventory, cluster: &Cluster) -> Vec<String> {
         ));
     }
     warnings.extend(security::warnings(cluster));
-    let is_unnamed = |member: &&Member| {
-        member.seq.is_none() && !params.hosts.get(&member.host).is_some_and(|own| own.contains_key("etcd_name"))
-    };
-    let unnamed: Vec<&str> = cluster.members.iter().filter(is_unnamed).map(|member| member.host.as_str()).collect();
+    let unnamed: Vec<&str> =
+        cluster.members.iter().filter(|member| member.named_after_host).map(|member| member.host.as_str()).collect();
     if !unnamed.is_empty() && cluster.members.iter().any(|member| member.seq.is_some()) {
         warnings.push(format!(
             "etcd_seq is not set on {}, unlike on other hosts of cluster {}, so the member is named after its host",

@@ -1,14 +1,116 @@
-//! The settings of scheduled jobs that follow from the inventory, where their playbooks have written them.
+//! The jobs that belong on a host.
 
 use ansible_protocol::Object;
-use etcd_facts::{Cluster, Member};
-use etcd_variables::value_or_default;
-use serde_json::{Value, json};
+use etcd_facts::{
+    Cluster, DesiredJob, File, Force, Job, JobMember, JobRole, JobRun, Jobs, Member, Policy, Presence, Steps,
+};
+use etcd_variables::{named, text, text_or_default};
+use serde_json::Value;
+use std::net::SocketAddr;
 
-/// The files, in the format of `etcd_conf`.
-pub(super) fn files(variables: &Object, cluster: &Cluster, member: &Member) -> [Value; 3] {
-    let mut update = cluster.job_settings(member);
-    update["etcd"] = value_or_default(variables, "etcd_binary");
-    ["backup", "defrag", "metrics"]
-        .map(|job| json!({ "path": format!("/etc/etcd/{job}.json"), "update": update, "create": false }))
+/// Those that a role manages. `given` has their variables as a task of the play sees them on the host.
+pub(super) fn of(
+    variables: &Object,
+    given: &Object,
+    cluster: &Cluster,
+    member: &Member,
+    role: &str,
+    steps: Steps,
+) -> Jobs {
+    let own = match role {
+        "etcd_backup" => Some(JobRole::Backup),
+        "etcd_maintain" => Some(JobRole::Maintain),
+        "etcd_monitor" => Some(JobRole::Monitor),
+        _ => None,
+    };
+    let run = match own {
+        Some(_) => JobRun::OwnRole,
+        None if steps.conf => JobRun::Configured,
+        None => JobRun::Cluster,
+    };
+    let managed = Job::ALL.into_iter().filter(|job| own.is_none_or(|own| job.spec().role == own));
+    Jobs {
+        cluster: cluster.name.clone(),
+        member: described(variables, cluster, member),
+        desired: managed.map(|job| desired(job, given, run)).collect(),
+        run,
+        foreign_files: if member.is_forced(Force::Overwrite) { Policy::Backup } else { Policy::Refuse },
+        node_exporter: node_exporter(variables, member),
+    }
+}
+
+fn desired(job: Job, given: &Object, run: JobRun) -> DesiredJob {
+    let mut desired = DesiredJob { job, presence: presence(job, given, run), variables: Object::new(), invalid: None };
+    for name in job.variables() {
+        match parsed(given, name) {
+            Ok(Value::Null) => {}
+            Ok(value) => drop(desired.variables.insert(name.to_owned(), value)),
+            Err(problem) => desired.invalid = Some(format!("{name} {problem}")),
+        }
+    }
+    desired
+}
+
+fn parsed(given: &Object, name: &str) -> Result<Value, String> {
+    let Some((variable, value)) = named(name).zip(given.get(name)) else { return Ok(Value::Null) };
+    match value["unreadable"].as_str() {
+        Some(reason) => Err(format!("cannot be read ({reason}): correct it")),
+        None => variable.parse(value),
+    }
+}
+
+fn presence(job: Job, given: &Object, run: JobRun) -> Presence {
+    let spec = job.spec();
+    if [spec, spec.base.spec()].iter().any(|spec| parsed(given, spec.named_by[0]) == Ok(false.into())) {
+        Presence::Absent
+    } else if spec.named_by.iter().any(|name| !parsed(given, name).is_ok_and(|value| is_empty(&value))) {
+        Presence::Present
+    } else if run != JobRun::OwnRole {
+        Presence::AsInstalled
+    } else if spec.is_default {
+        Presence::Present
+    } else {
+        Presence::Absent
+    }
+}
+
+pub(super) fn turned_off(given: &Object) -> Vec<Job> {
+    Job::ALL.into_iter().filter(|job| presence(*job, given, JobRun::Cluster) == Presence::Absent).collect()
+}
+
+fn is_empty(value: &Value) -> bool {
+    value.is_null() || *value == false || value.as_array().is_some_and(Vec::is_empty)
+}
+
+fn described(variables: &Object, cluster: &Cluster, member: &Member) -> JobMember {
+    let security = &member.security;
+    JobMember {
+        member: member.name.clone(),
+        endpoints: cluster.endpoints_of(member).into_iter().map(str::to_owned).collect(),
+        files: security.connection(),
+        cert_file: security.client.as_ref().map(|_| security.files.client_cert.clone()),
+        authentication: security.authentication,
+        etcd: text_or_default(variables, "etcd_binary"),
+        data_dir: member.data_dir.clone().into(),
+        wal_dir: member.wal_dir.clone().map(Into::into),
+        learners: cluster.members.iter().filter(|other| other.learns).map(|other| other.name.clone()).collect(),
+    }
+}
+
+fn node_exporter(variables: &Object, member: &Member) -> Option<String> {
+    let port = text_or_default(variables, "etcd_node_exporter_port").parse().ok().filter(|port| *port > 0)?;
+    // Behind NAT, a host may not reach its own address.
+    let address = text(variables, "etcd_listen_address").and_then(|address| address.parse().ok());
+    Some(SocketAddr::new(address.unwrap_or(member.address), port).to_string())
+}
+
+/// The keys about the member in the settings of installed jobs. They change in the same write as the member's configuration, so that
+/// jobs connect after a run that is interrupted, or starts no job.
+pub(super) fn following(member: &JobMember) -> impl Iterator<Item = File> {
+    Job::ALL.into_iter().filter(|job| job.is_base()).map(|job| File {
+        path: job.settings_file(),
+        update: Some(member.keys(job, false)),
+        create: Some(false),
+        ..File::default()
+    })
 }

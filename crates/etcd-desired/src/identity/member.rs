@@ -2,7 +2,7 @@
 
 use super::addresses::{Locator, url};
 use super::authority::{self, Names};
-use super::{Inventory, security};
+use super::{Inventory, jobs, security};
 use crate::archive::VERSION;
 use crate::variables;
 use ansible_protocol::Object;
@@ -88,6 +88,7 @@ pub(super) fn read(
     Some(Member {
         host: host.to_owned(),
         name,
+        named_after_host: seq.is_none() && text(variables, "etcd_name").is_none(),
         listens: [
             ("listen-client-urls", &url(tls, addresses.client_listener(), client_port)),
             ("listen-peer-urls", &listen_peer_url),
@@ -145,6 +146,7 @@ pub(super) fn read(
         unconfined: flag(variables, "etcd_sandbox") == Some(false),
         cert_names: names.allowed(authority),
         peer_name: peer_name.filter(|_| !authority::has_own_peers(variables) && !security.peer_files),
+        jobs_off: jobs::turned_off(params.in_tasks.get(host).unwrap_or(&empty)),
         security,
         seq,
     })

@@ -132,12 +132,9 @@ impl Host {
             cluster_error: said.cluster_error,
             answering: said.answering,
             space: etcd_host::space::observe(&params.data_dir, params.wal_dir.as_deref()),
-            timers: params.timers.then(|| crate::info::timers::observe(&params.config_file)),
-            schedules: if params.cluster {
-                crate::info::schedules::observe(&params.config_file)
-            } else {
-                Default::default()
-            },
+            timers: params.timers.then(etcd_scheduled::timers),
+            schedules: params.cluster.then(etcd_scheduled::Installed::read).unwrap_or_default().0,
+            job_differences: Vec::new(),
             clock: clock::now().as_second(),
             backups: backups(&params.backup_status_dir, &params.config_file.with_file_name("backup.json")),
         }

@@ -44,6 +44,15 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
         };
         facts.authentication_changes = changes(etcd_rbac::TABLE.preview(options, look));
     }
+    if let Some(jobs) = &params.jobs {
+        let host = etcd_scheduled::Host {
+            has_other_installer: facts.host.has_other_installer(),
+            root_password: params.connection.login_password.as_ref().map(ExposeSecret::expose_secret),
+            credentials: params.credentials.as_ref().map(ExposeSecret::expose_secret),
+            ..Default::default()
+        };
+        facts.job_differences = etcd_scheduled::differences(jobs, &host);
+    }
     // Its metrics need no login.
     if let Some(options) = params.perf.take().filter(|_| facts.serving) {
         let connection = Connection { login_user: None, ..params.own_connection(&facts.client_urls) };

@@ -15,7 +15,7 @@ pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -
     let foreign: Vec<&ForeignFile> =
         of(&paths.foreign, parts).filter(|file| !is_asked(member, observed, file)).collect();
     // Only root's timers run the collection's executable as root.
-    let has_timer = [Part::Backup, Part::Drill, Part::Defrag, Part::Metrics].iter().any(|job| parts.contains(job));
+    let has_timer = parts.iter().any(|part| matches!(part, Part::Job(_)));
     let release = Vec::from_iter(parts.contains(&Part::Release).then_some(Part::Release));
     let for_root = [release.clone(), Vec::from_iter(has_timer.then_some(Part::Program))].concat();
     let exposed: Vec<&Obstruction> = of(&paths.exposed, &for_root).collect();

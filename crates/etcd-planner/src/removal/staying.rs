@@ -4,7 +4,6 @@ use super::{ClusterRemoval, HostRemoval, Removal};
 use crate::files::File;
 use etcd_advice::Playbook;
 use etcd_facts::{ClientFiles, Member};
-use std::path::Path;
 
 impl ClusterRemoval<'_> {
     /// Adds the warnings, and the scrape targets to delete.
@@ -12,11 +11,21 @@ impl ClusterRemoval<'_> {
         for member in self.going() {
             let Some(going) = removal.hosts.get(&member.host) else { continue };
             removal.remarks.extend(self.stays(member, going).into_iter().chain(own_keys(member, going)));
-            let of_member =
-                |path: &Path| path.file_stem().is_some_and(|stem| stem == member.qualified_name(self.cluster).as_str());
-            let targets = self.request.targets.iter().filter(|target| of_member(&target.path));
-            removal.targets.extend(targets.map(|target| File::absent(target.path.to_string_lossy())));
+            removal.targets.extend(self.target(&member.name));
         }
+    }
+
+    /// The same for the members of `etcd_rm_members`, which the inventory may lack.
+    pub(super) fn deregister_named(&self, removal: &mut Removal) {
+        let members = self.view.iter().flat_map(|view| &view.members);
+        let leaving = members.filter(|member| removal.leaving.iter().any(|leaving| leaving.id == member.id));
+        removal.targets.extend(leaving.filter_map(|member| self.target(&member.name)));
+    }
+
+    /// All targets are in one directory. A name from the cluster may be anything.
+    fn target(&self, member: &str) -> Option<File> {
+        let any = self.request.targets.first().filter(|_| !member.is_empty() && !member.contains('/'))?;
+        Some(File::absent(any.path.with_file_name(self.cluster.target_file(member)).to_string_lossy()))
     }
 
     /// The warning about what remains on the host.

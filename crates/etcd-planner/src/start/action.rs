@@ -78,6 +78,8 @@ pub(crate) enum Action {
     /// Configure members that have joined like all others.
     #[serde(rename = "finish_bootstrap")]
     FinishJoin,
+    /// Install, update and remove scheduled jobs.
+    ApplyJobs,
     /// List new members in the files of members that are not in the run.
     UpdateOthers,
     /// Remove the rules for former members and ports, once no member uses them.

@@ -38,7 +38,9 @@ impl ClusterStart<'_> {
                 let mut others = self.with_data().filter(|(other, _)| other.host != member.host);
                 others.find(|(_, seen)| self.present_name(seen) == Some(&member.name)).map(|(other, _)| other.host.clone())
             };
-            let owner = listed.or_else(of_host)?;
+            let Some(owner) = listed.or_else(of_host) else {
+                return member.named_after_host.then(|| unasked_name(member, present));
+            };
             Some(refusal!(NameTaken, member.host;
                 "{} is {present} and would be {} by the inventory, which is the name of the member at {owner}: keep the etcd_seq of each host, and do not use its position in a list",
                 member.host, member.name))
@@ -113,4 +115,11 @@ impl ClusterStart<'_> {
             )
         })
     }
+}
+
+/// Another name of the host in the inventory does not ask for another name of its member.
+fn unasked_name(Member { host, name, .. }: &Member, present: &str) -> Refusal {
+    refusal!(MemberRenamed, host;
+        "the member on {host} is {present}, and would be renamed to {name} after its host: to keep its name, give the host \
+         etcd_name: {present}; to rename and restart it, etcd_name: {name}")
 }

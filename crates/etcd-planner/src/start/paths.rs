@@ -26,8 +26,8 @@ impl ClusterStart<'_> {
             (Part::Environment, protects && steps.env),
             (Part::Release, unpacks),
         ];
-        let jobs = self.schedules(member, seen).filter(|_| steps.member).map(|schedules| schedules.parts);
-        parts.into_iter().filter_map(|(part, due)| due.then_some(part)).chain(jobs.unwrap_or_default()).collect()
+        let jobs = self.inherited_jobs(member).filter(|_| steps.member).map(Part::Job);
+        parts.into_iter().filter_map(|(part, due)| due.then_some(part)).chain(jobs).collect()
     }
 
     /// The option `foreign_files` for the member's own files. A package that the run installs may bring a configuration file.

@@ -1,15 +1,15 @@
 //! The values that the steps on a host pass to modules.
 
-use super::{ClusterStart, Scope, passwords, peers, schedules};
+use super::{ClusterStart, Scope, passwords, peers};
 use crate::files::{File, MEMBER_RECORD};
 use crate::hosts;
 use crate::joining::Entry;
 use crate::observed::Observed;
 use ansible_protocol::Object;
-use etcd_facts::{DataState, Force, Member};
+use etcd_facts::{DataState, Force, Member, PASSWORD_FILE};
 use serde::Serialize;
-
-const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
+use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 /// The values for one host.
 #[derive(Debug, Serialize)]
@@ -38,9 +38,10 @@ pub(crate) struct Settings {
     /// Whether it is started, or restarted, without a check of the other members.
     forces_start: bool,
     forces_restart: bool,
-    /// How it joins the running cluster, and the scheduled jobs that it gets then.
+    /// How it joins the running cluster.
     pub(super) joins: Option<Entry>,
-    schedules: Option<schedules::Schedules>,
+    /// If it gets jobs then, the option `inherited` of `etcd_jobs`.
+    inherited: Option<BTreeMap<PathBuf, String>>,
     /// The client URLs of its cluster that go away.
     ending_urls: Vec<String>,
     #[serde(flatten)]
@@ -108,7 +109,7 @@ impl ClusterStart<'_> {
             // Check mode has not started the members that would serve by then.
             forces_restart: scope.check_mode && !peers_serve,
             joins: self.joining.entries.get(&member.host).cloned(),
-            schedules: self.schedules(member, seen),
+            inherited: self.inherited(member).filter(|_| !self.joining_jobs(member, seen).is_empty()).cloned(),
             ending_urls: self.ending_urls(),
             released: released.into_iter().map(|(name, value)| (name.to_owned(), value.into())).collect(),
         }

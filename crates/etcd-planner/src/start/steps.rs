@@ -28,6 +28,7 @@ impl ClusterStart<'_> {
             if let Some(entry) = self.joining.entries.get(&member.host).filter(|_| scope.steps.member) {
                 self.join(member, seen, entry, scope, steps);
             }
+            self.schedule(member, seen, scope, steps);
             self.serve_clients(member, scope, steps);
         }
         self.change_firewalls(scope, steps);
@@ -246,9 +247,7 @@ impl ClusterStart<'_> {
         } else {
             step.changes("promote its member", "it is a learner, and etcd_learner is false");
         }
-        if let Some(schedules) = self.schedules(member, seen) {
-            step.changes(format!("install {}", schedules.units.join(", ")), "the other members have them");
-        }
+        step.rows(self.joining_jobs(member, seen));
         // In check mode the file does not exist yet, so only the plan knows whether it would change.
         if entry.starts && (!scope.check_mode || entry.initial_cluster != self.cluster.initial_cluster) {
             steps.add(Action::FinishJoin, host);
@@ -297,12 +296,9 @@ impl ClusterStart<'_> {
     /// The end of a run: its changes, and how to use the cluster. Empty without changes.
     pub(super) fn summary(&self, scope: Scope<'_>, steps: &StepList) -> Vec<String> {
         let mut lines = steps.summary(|host| self.cluster.hosts.contains(host));
-        let is_outdated =
-            |(host, seen): &(&&str, &Observed)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host);
-        let outdated: Vec<&str> = self.seen.iter().filter(is_outdated).map(|(host, _)| *host).collect();
-        if !outdated.is_empty() {
-            lines.push(format!("done - restart for earlier changes: {}", ansible_protocol::listed(&outdated)));
-        }
+        // The plan of the restarts has their line.
+        let restarts =
+            self.seen.iter().any(|(host, seen)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host));
         if scope.round > 0
             && self.cluster.members.iter().any(|member| member.security.plain_clients)
             && !scope.steps.rotate
@@ -316,7 +312,7 @@ impl ClusterStart<'_> {
             lines.push("done - restart the members without http; clients that still use it fail".to_owned());
         }
         // After a run that only writes files, the cluster may not exist, or listen elsewhere.
-        if lines.is_empty() || !scope.steps.launch {
+        if lines.is_empty() && !restarts || !scope.steps.launch {
             return lines;
         }
         let is_member = |member: &&Member| {

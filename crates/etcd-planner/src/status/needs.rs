@@ -51,7 +51,12 @@ impl ClusterStatus<'_> {
         add(Urgency::Warning, self.clocks());
         add(Urgency::Warning, crate::v2::finding(self.cluster, &self.seen).into_iter().collect());
         add(Urgency::Warning, self.backups());
-        if self.live.is_some() && self.seen.values().all(|seen| seen.backups.is_none()) {
+        if self.live.is_some()
+            && self
+                .seen
+                .values()
+                .all(|seen| seen.backups.is_none() && !crate::jobs::differs(seen, etcd_facts::Job::Backup))
+        {
             let name = &self.cluster.name;
             add(
                 Urgency::Note,
@@ -450,7 +455,7 @@ impl ClusterStatus<'_> {
         Some(format!("etcd {} of cluster {name} has {problems}: {next}", seen.version.as_deref().unwrap_or_default()))
     }
 
-    /// What a restart or a run would change.
+    /// What a restart would change.
     fn pending(&self) -> Vec<String> {
         let mut older: BTreeMap<String, Vec<&str>> = BTreeMap::new();
         for (host, seen) in self.managed().filter(|(_, seen)| seen.serving && !seen.pending.is_empty()) {
@@ -463,17 +468,7 @@ impl ClusterStatus<'_> {
                 converge = Playbook::Etcd
             )
         };
-        let mut messages: Vec<String> = older.into_iter().map(restart).collect();
-        let differs = |seen: &Observed| seen.configuration_changes.as_ref().is_some_and(|changes| !changes.is_empty());
-        let hosts: Vec<&str> = self.managed().filter(|(_, seen)| differs(seen)).map(|(host, _)| *host).collect();
-        if !hosts.is_empty() && self.live.is_some() {
-            messages.push(format!(
-                "files of {} differ from the inventory: {converge} --check --diff shows how",
-                hosts.join(", "),
-                converge = Playbook::Etcd
-            ));
-        }
-        messages
+        older.into_iter().map(restart).collect()
     }
 
     /// Databases with much unused space.

@@ -1,8 +1,9 @@
 //! Units that do not run when they should: the member's at boot, and the timers of scheduled jobs.
 
 use super::ClusterStatus;
+use crate::jobs;
 use crate::observed::Observed;
-use etcd_advice::{Command, Playbook};
+use etcd_advice::Playbook;
 use etcd_facts::{DataState, Job, Obstacle, Timer};
 
 impl ClusterStatus<'_> {
@@ -22,24 +23,15 @@ impl ClusterStatus<'_> {
             messages.extend(timers().filter_map(|timer| self.idle(host, timer)));
             messages.extend(timers().filter_map(|timer| failed(host, seen, timer)));
         }
-        messages.extend([Job::Drill, Job::Defrag, Job::Metrics].into_iter().filter_map(|job| self.unscheduled(job)));
+        messages.extend(Job::ALL.into_iter().filter(|job| *job != Job::Backup).filter_map(|job| self.unscheduled(job)));
+        messages.extend(jobs::findings(self.cluster, &self.seen, |seen, _| seen.data.state == DataState::Member));
         messages
-    }
-
-    /// The command that installs a job.
-    fn installing(&self, job: Job) -> Command {
-        let name = &self.cluster.name;
-        match job {
-            Job::Backup | Job::Drill => Playbook::Backup.run().limit(name).tag("etcd_backup_conf"),
-            Job::Defrag => Playbook::Maintain.run().limit(name).tag("etcd_maintain_conf"),
-            Job::Metrics => Playbook::Monitor.run().limit(name).tag("etcd_metrics"),
-        }
     }
 
     /// Why a job does not run at its next time, or after the next boot.
     fn idle(&self, host: &str, scheduled: &Timer) -> Option<String> {
         let Timer { job, timer, .. } = scheduled;
-        let mut next = self.installing(*job).to_string();
+        let mut next = jobs::installing(self.cluster, *job).to_string();
         let cause = match scheduled.obstacle()? {
             Obstacle::Unknown(error) => format!("systemd cannot be queried ({error})"),
             Obstacle::NotLoaded(unit) => {
@@ -56,22 +48,23 @@ impl ClusterStatus<'_> {
             }
             Obstacle::Missing(file) => format!("{file} is missing"),
         };
-        Some(format!("the scheduled {} on {host} will not run, because {cause}: {next}", noun(*job)))
+        Some(format!("the scheduled {} on {host} will not run, because {cause}: {next}", job.spec().noun))
     }
 
     /// Hosts without a job that the other hosts of the cluster have.
     fn unscheduled(&self, job: Job) -> Option<String> {
         let has = |seen: &Observed| Some(seen.timers.as_ref()?.iter().any(|timer| timer.job == job));
-        let members = || self.seen.iter().filter(|(_, seen)| seen.data.state == DataState::Member);
+        let members =
+            || self.seen.iter().filter(|(_, seen)| seen.data.state == DataState::Member && !jobs::differs(seen, job));
         let without = members().filter(|(_, seen)| has(seen) == Some(false));
         let without: Vec<&str> = without.map(|(host, _)| *host).collect();
         (!without.is_empty() && members().any(|(_, seen)| has(seen) == Some(true))).then(|| {
             format!(
                 "no {} is scheduled on {}, unlike on the other hosts of cluster {}: {}",
-                noun(job),
+                job.spec().noun,
                 without.join(", "),
                 self.cluster.name,
-                self.installing(job)
+                jobs::installing(self.cluster, job)
             )
         })
     }
@@ -85,17 +78,8 @@ fn failed(host: &str, seen: &Observed, timer: &Timer) -> Option<String> {
     (service.active_state == "failed" && reason.is_none()).then(|| {
         format!(
             "the last {} on {host} failed (systemd: {}): journalctl -u {unit} there has the reason, and systemctl start {unit} repeats it",
-            noun(timer.job),
+            timer.job.spec().noun,
             service.result
         )
     })
-}
-
-fn noun(job: Job) -> &'static str {
-    match job {
-        Job::Backup => "backup",
-        Job::Drill => "restore drill",
-        Job::Defrag => "defragmentation",
-        Job::Metrics => "export of metrics",
-    }
 }

@@ -11,6 +11,3 @@ _etcd_authentication:  # noqa: var-naming[no-role-prefix]
   numbered_users: true
   # Without it, every run would log in as each user, which takes time.
   record: /etc/etcd/users.json
-
-# For the timers on hosts whose members another installer has set up.
-_etcd_password_file: {path: /etc/etcd/etcd.pass, content: '@root_password@', mode: '0600', sensitive: true}  # noqa: var-naming[no-role-prefix]

@@ -19,10 +19,3 @@ _etcd_lent: "{{ _etcd_parsed_backup_dir }}/.quorum-restore-lent.db"  # noqa: var
 
 _etcd_credentials: >-  # noqa: var-naming[no-role-prefix]
   {{ (etcd_backup_credentials | from_yaml if etcd_backup_credentials | default([]) is string else etcd_backup_credentials | default([])) or [] }}
-_etcd_credentials_file:  # noqa: var-naming[no-role-prefix]
-  path: /etc/etcd/backup-credentials.json
-  state: "{{ 'present' if _etcd_credentials else 'absent' }}"
-  # A string, because ansible-core 2.17 would make a list of it.
-  content: "{{ (_etcd_credentials | to_json(vault_to_text=true) ~ '\n') | string }}"
-  mode: '0600'
-  sensitive: true

@@ -476,7 +476,7 @@ fn members_missing_in_the_inventory_are_removed_by_name() {
         assert_eq!(leaving(&removal), pairs(&[("4", "10.0.0.1")]));
         // The hosts of the run are not changed.
         assert!(removal["hosts"].as_object().unwrap().values().all(|host| host["gone"] == false), "{removal}");
-        assert_eq!(removal["targets"], json!([]));
+        assert_eq!(removal["targets"], json!([{ "state": "absent", "path": "/infra/targets/etcd/etcd-4.yml" }]));
     }
     scene.named = vec!["10.0.0.3".into()];
     scene.refused(

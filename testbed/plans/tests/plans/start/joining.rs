@@ -82,23 +82,18 @@ fn new_hosts_join_one_by_one() {
 }
 
 #[test]
-fn hosts_that_join_get_the_scheduled_jobs_of_a_member_and_keep_their_own_settings() {
+fn hosts_that_join_get_the_scheduled_jobs_of_a_member() {
     let (mut new, mut former) = (fresh(), fresh());
     new["backups"] = Value::Null;
     former["schedules"] = json!({ "/etc/etcd/backup.json": r#"{"dir": "/own"}"# });
     let observed = [("10.0.0.4", new), ("10.0.0.5", former)];
     let outcome = joined(five(json!({ "etcd_init": "existing" })), &observed, Some(live([true; 3]))).unwrap();
     assert_eq!(outcome.warnings, [""; 0]);
-    for (host, name, dir) in [("10.0.0.4", "etcd-4", "/srv/backups"), ("10.0.0.5", "etcd-5", "/own")] {
-        let schedules = &outcome.values["hosts"][host]["schedules"];
-        assert_eq!(schedules["units"], json!(["etcd-backup.timer"]));
-        assert_eq!(schedules["directories"], json!([{ "path": dir, "mode": "0700", "preserve": true }]));
-        let update = &schedules["files"][0]["update"];
-        assert_eq!(
-            (&update["member"], &update["endpoints"][0]),
-            (&json!(name), &json!(format!("https://{host}:2379")))
-        );
+    for host in ["10.0.0.4", "10.0.0.5"] {
+        let inherited = &outcome.values["hosts"][host]["inherited"];
+        assert_eq!(inherited["/etc/systemd/system/etcd-backup.timer"], "[Timer]\nOnCalendar=daily\n");
     }
+    assert_eq!(outcome.values["table"].to_string().matches("install etcd-backup.timer").count(), 2);
 }
 
 #[test]

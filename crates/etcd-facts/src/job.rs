@@ -1,0 +1,215 @@
+//! The table of jobs. All code that installs, compares, reports or removes a job reads it.
+
+use serde::{Deserialize, Serialize};
+use std::path::PathBuf;
+
+/// A service of the collection that a timer starts on each member.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(rename_all = "snake_case")]
+pub enum Job {
+    /// `etcd-backup.timer`.
+    Backup,
+    /// `etcd-drill.timer`.
+    Drill,
+    /// `etcd-defrag.timer`.
+    Defrag,
+    /// `etcd-metrics.timer`.
+    Metrics,
+}
+
+/// The role that installs a job, besides role `etcd`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum JobRole {
+    /// `etcd_backup`.
+    Backup,
+    /// `etcd_maintain`.
+    Maintain,
+    /// `etcd_monitor`.
+    Monitor,
+}
+
+/// A row of the table.
+#[derive(Debug)]
+pub struct JobSpec {
+    /// The name of its units, without `etcd-` and their type.
+    pub name: &'static str,
+    /// What messages call one of its runs.
+    pub noun: &'static str,
+    /// Its role.
+    pub role: JobRole,
+    /// Whether that role installs it although the inventory does not name it.
+    pub is_default: bool,
+    /// The variables that ask for it. `false` in the first one removes it.
+    pub named_by: &'static [&'static str],
+    /// The variable with its `OnCalendar`. `None` if the template has one.
+    pub schedule: Option<&'static str>,
+    /// The job whose settings it reads: itself, or an earlier one. That job installs its service too, so that it can be started by hand.
+    pub base: Job,
+    /// The keys of its settings that have the value of a variable, with that variable.
+    pub variables: &'static [(&'static str, &'static str)],
+    /// The keys that describe the member, besides those of the connection.
+    pub of_member: &'static [&'static str],
+    /// The other keys, as a JSON object.
+    pub constants: &'static str,
+    /// The keys by which its settings are recognized as ours.
+    pub mark: &'static [&'static str],
+    /// The files in which it keeps its results.
+    pub records: &'static [&'static str],
+    /// The file that it writes in `metrics_dir`.
+    pub metrics: &'static str,
+    /// Whether a removal may stop its service.
+    pub is_stoppable: bool,
+    /// The template of its service, which gets the settings.
+    pub service: &'static str,
+    /// The template of its timer.
+    pub timer: &'static str,
+}
+
+const METRICS_DIR: (&str, &str) = ("metrics_dir", "etcd_backup_metrics_dir");
+
+const BACKUP: JobSpec = JobSpec {
+    name: "backup",
+    noun: "backup",
+    role: JobRole::Backup,
+    is_default: true,
+    named_by: &["etcd_backup_schedule", "etcd_backup_copy_to", "etcd_drill_schedule"],
+    schedule: Some("etcd_backup_schedule"),
+    base: Job::Backup,
+    variables: &[
+        ("dir", "etcd_backup_dir"),
+        ("keep", "etcd_backup_keep"),
+        ("keep_days", "etcd_backup_keep_days"),
+        ("copy_to", "etcd_backup_copy_to"),
+        ("timeout", "etcd_backup_timeout"),
+        ("window", "etcd_backup_window"),
+        METRICS_DIR,
+    ],
+    of_member: &["etcd", "user"],
+    constants: r#"{"login_user": "root", "password_file": "/etc/etcd/etcd.pass", "status_dir": "/var/lib/etcd-backup"}"#,
+    mark: &["cluster", "member", "password_file"],
+    records: &["/var/lib/etcd-backup/status.json"],
+    metrics: "etcd_backup.prom",
+    is_stoppable: true,
+    service: include_str!("../templates/etcd-backup.service.j2"),
+    timer: include_str!("../templates/etcd-backup.timer.j2"),
+};
+
+const DRILL: JobSpec = JobSpec {
+    name: "drill",
+    noun: "restore drill",
+    is_default: false,
+    named_by: &["etcd_drill_schedule"],
+    schedule: Some("etcd_drill_schedule"),
+    variables: &[],
+    records: &[
+        "/var/lib/etcd-backup/drill.json",
+        "/var/lib/etcd-backup/chosen-drill.json",
+        "/var/lib/etcd-backup/drilled-copies.json",
+    ],
+    metrics: "etcd_drill.prom",
+    service: include_str!("../templates/etcd-drill.service.j2"),
+    timer: include_str!("../templates/etcd-drill.timer.j2"),
+    ..BACKUP
+};
+
+const DEFRAG: JobSpec = JobSpec {
+    name: "defrag",
+    noun: "defragmentation",
+    role: JobRole::Maintain,
+    is_default: false,
+    named_by: &["etcd_defrag_schedule"],
+    schedule: Some("etcd_defrag_schedule"),
+    base: Job::Defrag,
+    variables: &[("unused_above", "etcd_defrag_percent"), ("unused_bytes", "etcd_defrag_megabytes"), METRICS_DIR],
+    of_member: &[],
+    // Only its own host knows whether a member's disk has room.
+    constants: r#"{"login_user": "root", "defragment": true, "only_local": true, "timeout": 3600}"#,
+    mark: &["defragment", "login_user"],
+    records: &[],
+    metrics: "etcd_defrag.prom",
+    // etcd would go on defragmenting, while the next member takes its turn.
+    is_stoppable: false,
+    service: include_str!("../templates/etcd-defrag.service.j2"),
+    timer: include_str!("../templates/etcd-defrag.timer.j2"),
+};
+
+const METRICS: JobSpec = JobSpec {
+    name: "metrics",
+    noun: "export of metrics",
+    role: JobRole::Monitor,
+    is_default: true,
+    named_by: &["etcd_monitoring"],
+    schedule: None,
+    base: Job::Metrics,
+    variables: &[("hash_interval", "etcd_monitor_hash_interval"), METRICS_DIR],
+    of_member: &["cert_file", "authentication", "etcd", "data_dir", "wal_dir", "learners"],
+    constants: r#"{"password_file": "/etc/etcd/etcd.pass", "status_dir": "/var/lib/etcd-status"}"#,
+    mark: &["member", "hash_interval"],
+    records: &["/var/lib/etcd-status/metrics.json"],
+    metrics: "etcd_status.prom",
+    is_stoppable: true,
+    service: include_str!("../templates/etcd-metrics.service.j2"),
+    timer: include_str!("../templates/etcd-metrics.timer.j2"),
+};
+
+impl Job {
+    /// All jobs, in the order in which they are installed.
+    pub const ALL: [Self; 4] = [Self::Backup, Self::Drill, Self::Defrag, Self::Metrics];
+
+    /// Its row.
+    #[must_use]
+    pub fn spec(self) -> &'static JobSpec {
+        match self {
+            Self::Backup => &BACKUP,
+            Self::Drill => &DRILL,
+            Self::Defrag => &DEFRAG,
+            Self::Metrics => &METRICS,
+        }
+    }
+
+    /// Whether it has settings of its own.
+    #[must_use]
+    pub fn is_base(self) -> bool {
+        self.spec().base == self
+    }
+
+    /// The jobs that read its settings, itself first.
+    pub fn readers(self) -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().filter(move |job| job.spec().base == self)
+    }
+
+    /// All variables that shape it.
+    pub fn variables(self) -> impl Iterator<Item = &'static str> {
+        self.spec().named_by.iter().take(1).copied().chain(self.spec().variables.iter().map(|(_, name)| *name))
+    }
+
+    /// The name of its service.
+    #[must_use]
+    pub fn service(self) -> String {
+        format!("etcd-{}.service", self.spec().name)
+    }
+
+    /// The name of its timer.
+    #[must_use]
+    pub fn timer(self) -> String {
+        format!("etcd-{}.timer", self.spec().name)
+    }
+
+    /// The file of its service.
+    #[must_use]
+    pub fn service_file(self) -> PathBuf {
+        format!("/etc/systemd/system/{}", self.service()).into()
+    }
+
+    /// The file of its timer.
+    #[must_use]
+    pub fn timer_file(self) -> PathBuf {
+        self.service_file().with_extension("timer")
+    }
+
+    /// The file with its settings.
+    #[must_use]
+    pub fn settings_file(self) -> PathBuf {
+        format!("/etc/etcd/{}.json", self.spec().base.spec().name).into()
+    }
+}

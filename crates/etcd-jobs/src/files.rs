@@ -1,0 +1,59 @@
+//! The files and units of a job, by its row of the table. Pure.
+
+use crate::installed::Installed;
+use crate::settings::{Settings, path};
+use ansible_protocol::{Failure, Object};
+use etcd_facts::{Directory, File, Job, Policy};
+use etcd_files::FileSet;
+use etcd_files::templates::render;
+use serde_json::json;
+use std::path::PathBuf;
+
+/// Those of a job that is installed. `text` is the content of its settings.
+pub(crate) fn present(job: Job, settings: &Settings, text: String, installed: &Installed) -> Result<FileSet, Failure> {
+    let mut set = FileSet { units: vec![job.timer()], reserved: metrics(job, &settings.keys), ..FileSet::default() };
+    let mut values = json!(settings.keys);
+    values["schedule"] = json!(settings.schedule);
+    // The limit of the service: three members, one after the other, and their waits.
+    values["timeout"] = json!(values["timeout"].as_u64().unwrap_or_default().saturating_mul(3).saturating_add(300));
+    if job.is_base() {
+        let directories = [
+            (Some("/etc/etcd".into()), "0755"),
+            (path(&settings.keys, "status_dir"), "0755"),
+            (path(&settings.keys, "dir"), "0700"),
+        ];
+        for (directory, mode) in directories {
+            add_directory(&mut set, directory, mode);
+        }
+        // Old metrics would raise alerts for ever.
+        let former = metrics(job, &installed.settings(job).unwrap_or_default());
+        set.files.extend(former.into_iter().filter(|file| !set.reserved.contains(file)).map(File::absent));
+        set.files.push(File::text(job.settings_file(), text));
+    }
+    let services = job.readers().map(|reader| (reader.service(), reader.service_file()));
+    for (unit, file) in services.chain([(job.timer(), job.timer_file())]) {
+        set.files.push(File::text(file, render(&unit, &values).map_err(Failure::invalid_option)?));
+    }
+    Ok(set)
+}
+
+pub(crate) fn add_directory(set: &mut FileSet, path: Option<PathBuf>, mode: &str) {
+    let new = path.filter(|path| set.directories.iter().all(|known| known.path != *path));
+    set.directories.extend(new.map(|path| Directory::new(path, "root", mode).preserved()));
+}
+
+/// Those of a job that is removed. Snapshots stay. The settings go last, because only they know where the metrics are.
+pub(crate) fn absent(job: Job, installed: &Installed) -> FileSet {
+    let mut paths = metrics(job, &installed.settings(job).unwrap_or_default());
+    paths.extend(job.readers().flat_map(|reader| reader.spec().records).map(PathBuf::from));
+    paths.push(job.timer_file());
+    paths.extend(job.readers().map(Job::service_file));
+    paths.extend(job.is_base().then(|| job.settings_file()));
+    let files = paths.into_iter().map(File::absent).collect();
+    FileSet { files, units: vec![job.timer()], foreign_files: Policy::Keep, ..FileSet::default() }
+}
+
+/// The files with the metrics of the jobs that read these settings.
+fn metrics(job: Job, keys: &Object) -> Vec<PathBuf> {
+    job.readers().filter_map(|reader| Some(path(keys, "metrics_dir")?.join(reader.spec().metrics))).collect()
+}

@@ -1,0 +1,65 @@
+//! The jobs that a host has: their files, and the state of their units.
+
+use ansible_protocol::Object;
+use etcd_facts::{Job, PROGRAM, Timer};
+use etcd_host::mark;
+use etcd_host::systemd::{self, Unit};
+use serde::Deserialize;
+use serde_json::json;
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+/// The settings and units of our jobs, by path. They have no secrets, unlike those of others with the same names.
+#[derive(Clone, Debug, Default, Deserialize)]
+pub struct Installed(pub BTreeMap<PathBuf, String>);
+
+impl Installed {
+    /// Those of this host.
+    #[must_use]
+    pub fn read() -> Self {
+        let paths = Job::ALL.into_iter().flat_map(|job| [job.settings_file(), job.service_file(), job.timer_file()]);
+        let ours = paths.filter(|path| mark::is_ours(path));
+        Self(ours.filter_map(|path| Some((path.clone(), std::fs::read_to_string(path).ok()?))).collect())
+    }
+
+    /// Whether the job has a timer, or had one.
+    pub(crate) fn has(&self, job: Job) -> bool {
+        self.0.contains_key(&job.timer_file()) || job.is_base() && self.0.contains_key(&job.settings_file())
+    }
+
+    /// The settings of a job. `None` if they are missing or damaged.
+    pub(crate) fn settings(&self, job: Job) -> Option<Object> {
+        let mut settings: Object = serde_json::from_str(self.0.get(&job.settings_file())?).ok()?;
+        // Format 1 names each file.
+        if let Some(directory) = settings.get("metrics_file").and_then(|file| Path::new(file.as_str()?).parent()) {
+            settings.insert("metrics_dir".into(), json!(directory));
+        }
+        Some(settings)
+    }
+
+    pub(crate) fn schedule(&self, job: Job) -> Option<&str> {
+        self.0.get(&job.timer_file())?.lines().find_map(|line| line.strip_prefix("OnCalendar="))
+    }
+}
+
+/// The units of the jobs that this host has.
+#[must_use]
+pub fn timers() -> Vec<Timer> {
+    let installed = Installed::read();
+    Job::ALL.into_iter().filter(|job| installed.has(*job) || is_masked(*job)).map(timer).collect()
+}
+
+/// A mask has no mark, but the service beside it has.
+fn is_masked(job: Job) -> bool {
+    job.timer_file().is_symlink() && mark::is_ours(&job.service_file())
+}
+
+fn timer(job: Job) -> Timer {
+    let missing = [PROGRAM.into(), job.settings_file()].into_iter().filter(|path| !path.exists());
+    let missing = missing.map(|path| path.display().to_string()).collect();
+    Timer { job, timer: show(&job.timer()), service: show(&job.service()), missing }
+}
+
+fn show(name: &str) -> etcd_facts::Unit {
+    systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure)).into()
+}

@@ -1,0 +1,23 @@
+//! Compares the jobs of a host with the desired ones, and installs, updates and removes them.
+//!
+//! One comparison serves both: [`differences`] reports it for plans and the status, and [`run`] applies it. What each job consists of is
+//! in the table of [`etcd_facts::Job`].
+
+/// What backups need beyond their row of the table.
+mod backup;
+/// The files and units of a job.
+mod files;
+/// The jobs that the host has.
+mod installed;
+/// The options of the modules.
+mod modules;
+/// node_exporter on the host.
+mod node_exporter;
+/// The comparison.
+mod plan;
+/// The settings of a job.
+mod settings;
+
+pub use installed::{Installed, timers};
+pub use modules::{CREDENTIALS, MetricsParams, Params, run, run_metrics};
+pub use plan::{Host, differences};

@@ -1,0 +1,147 @@
+//! The work of the modules `etcd_jobs` and `etcd_metrics`.
+
+use crate::installed::Installed;
+use crate::node_exporter;
+use crate::plan::{Host, Plan, cause, compare};
+use ansible_protocol::{Context, Failure, Kind, Object, Opt, Outcome};
+use etcd_facts::{DesiredJob, Job, JobMember, JobRun, Jobs, Policy, Presence};
+use etcd_host::facts::{self, Wanted};
+use etcd_host::systemd;
+use secrecy::{ExposeSecret, SecretString};
+use serde::Deserialize;
+use std::path::Path;
+
+/// The option with the keys for object stores.
+pub const CREDENTIALS: Opt =
+    Opt::new("credentials", Kind::Str, &["For O(jobs): C(etcd_backup_credentials) as JSON."]).no_log();
+
+/// The parameters of `etcd_jobs`, with a variant for each `state`.
+#[derive(Debug, Deserialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+#[expect(missing_docs, reason = "the module documents its options")]
+pub enum Params {
+    Present {
+        jobs: Box<Jobs>,
+        inherited: Installed,
+        credentials: Option<SecretString>,
+        root_password: Option<SecretString>,
+    },
+    Absent {},
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let Params::Present { jobs, inherited, credentials, root_password } = params else {
+        return remove(&Job::ALL, context);
+    };
+    let host = Host {
+        has_other_installer: has_other_installer(&jobs.member)?,
+        root_password: root_password.as_ref().map(ExposeSecret::expose_secret),
+        credentials: credentials.as_ref().map(ExposeSecret::expose_secret),
+        inherited,
+    };
+    let mut plans = compare(&jobs, &host);
+    if jobs.run == JobRun::OwnRole {
+        // A refusal comes before the first write.
+        plans.sort_by_key(|(_, plan)| plan.is_ok());
+    }
+    let (mut outcome, mut left) = (Outcome::new(false), Vec::new());
+    for (job, plan) in plans {
+        let Err(failure) = plan.and_then(|plan| apply(&jobs, job, plan, context, &mut outcome)) else { continue };
+        outcome.changed |= failure.details.get("changed").is_some_and(|changed| changed == true);
+        if jobs.run == JobRun::OwnRole {
+            return Err(failure.with("changed", outcome.changed));
+        }
+        outcome.warn(format!(
+            "the scheduled {} of {} is not as the inventory has it: {}",
+            job.spec().noun,
+            jobs.member.member,
+            cause(&failure)
+        ));
+        left.push(job);
+    }
+    Ok(outcome.with("left", left))
+}
+
+fn apply(jobs: &Jobs, job: Job, plan: Plan, context: &Context, outcome: &mut Outcome) -> Result<(), Failure> {
+    let is_named = jobs.desired.iter().any(|desired| desired.job == job && desired.presence == Presence::Present);
+    let exported = plan.metrics().filter(|_| job == Job::Metrics && is_named);
+    outcome.add(plan.apply(context)?);
+    let Some(file) = exported else { return Ok(()) };
+    outcome.values.insert("path".into(), file.to_string_lossy().into());
+    if context.check_mode { Ok(()) } else { node_exporter::export(jobs, &file) }
+}
+
+fn remove(jobs: &[Job], context: &Context) -> Result<Outcome, Failure> {
+    let (installed, mut outcome) = (Installed::read(), Outcome::new(false));
+    for job in jobs.iter().rev() {
+        outcome.add(Plan::removal(*job, &installed)?.apply(context)?);
+    }
+    Ok(outcome)
+}
+
+fn has_other_installer(member: &JobMember) -> Result<bool, Failure> {
+    let paths = Wanted {
+        data_dir: &member.data_dir,
+        wal_dir: member.wal_dir.as_deref(),
+        config_file: Path::new("/etc/etcd/etcd.conf"),
+        runtime_dir: Path::new("/run/etcd"),
+    };
+    Ok(facts::observe(&paths, &systemd::show("etcd")?).has_other_installer())
+}
+
+/// The parameters of `etcd_metrics`, which manages one of the jobs.
+#[derive(Debug, Deserialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+#[expect(missing_docs, reason = "the module documents its options")]
+pub enum MetricsParams {
+    Present {
+        member: Object,
+        metrics_dir: Option<String>,
+        node_exporter: Option<String>,
+        root_password: SecretString,
+        foreign_files: Policy,
+    },
+    Absent {},
+}
+
+/// Its option `member`.
+#[derive(Deserialize)]
+struct Exported {
+    cluster: String,
+    hash_interval: u64,
+    #[serde(flatten)]
+    member: JobMember,
+}
+
+/// Like [`run`].
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run_metrics(params: MetricsParams, context: &Context) -> Result<Outcome, Failure> {
+    let MetricsParams::Present { member, metrics_dir, node_exporter, root_password, foreign_files } = params else {
+        return remove(&[Job::Metrics], context);
+    };
+    let Exported { cluster, hash_interval, member } = serde_json::from_value(member.into())
+        .map_err(|error| Failure::invalid_option(format!("member is invalid: {error}")))?;
+    let variables = Object::from_iter([
+        ("etcd_monitor_hash_interval".into(), hash_interval.into()),
+        ("etcd_backup_metrics_dir".into(), metrics_dir.into()),
+    ]);
+    let desired = vec![DesiredJob { job: Job::Metrics, presence: Presence::Present, variables, invalid: None }];
+    let jobs = Box::new(Jobs { cluster, member, desired, run: JobRun::OwnRole, foreign_files, node_exporter });
+    run(
+        Params::Present {
+            jobs,
+            inherited: Installed::default(),
+            credentials: None,
+            root_password: Some(root_password),
+        },
+        context,
+    )
+}

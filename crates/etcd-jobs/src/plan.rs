@@ -1,0 +1,215 @@
+//! Compares each desired job with the host, and applies the result.
+
+use crate::installed::Installed;
+use crate::settings::{Settings, path};
+use crate::{backup, files, node_exporter};
+use ansible_protocol::{Context, Failure, Outcome};
+use etcd_facts::{DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE, Presence};
+use etcd_files::{FileSet, Prepared};
+use etcd_host::{mark, systemd};
+use serde_json::json;
+
+/// What the comparison needs besides the desired jobs.
+#[derive(Default)]
+pub struct Host<'a> {
+    /// Whether another installer has set up the member, running or not.
+    pub has_other_installer: bool,
+    /// The password of root. Role `etcd` writes that of its own members, once the cluster has it.
+    pub root_password: Option<&'a str>,
+    /// `etcd_backup_credentials` as JSON, unless it is empty.
+    pub credentials: Option<&'a str>,
+    /// For a host that joins, the jobs of a member of its cluster.
+    pub inherited: Installed,
+}
+
+/// What a job needs.
+pub(crate) struct Plan {
+    job: Job,
+    /// `None` if it is removed.
+    settings: Option<Settings>,
+    files: Prepared,
+    differences: Vec<Difference>,
+    warnings: Vec<String>,
+}
+
+/// How the jobs of this host differ from the desired ones.
+#[must_use]
+pub fn differences(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Difference)> {
+    let mut found = Vec::new();
+    for (job, plan) in compare(jobs, host) {
+        let differences = plan.map_or_else(|failure| vec![blocked(&failure)], |plan| plan.differences);
+        found.extend(differences.into_iter().map(|difference| (job, difference)));
+    }
+    found
+}
+
+fn blocked(failure: &Failure) -> Difference {
+    let code = failure.details.get("refusals").and_then(|refusals| refusals[0]["code"].as_str());
+    Difference::Blocked { cause: cause(failure), code: code.map(str::to_owned) }
+}
+
+/// The problems of a failure, without what it says about the run.
+pub(crate) fn cause(failure: &Failure) -> String {
+    let problems = failure.details.get("problems").and_then(|problems| serde_json::from_value(problems.clone()).ok());
+    problems.map_or_else(|| failure.msg.clone(), |problems: Vec<String>| problems.join("; "))
+}
+
+/// The plans of the jobs that the host has, or gets. Removals come first, and in reverse, because a timer needs its service.
+pub(crate) fn compare(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Result<Plan, Failure>)> {
+    let own = Installed::read();
+    let known = Installed(host.inherited.0.clone().into_iter().chain(own.0.clone()).collect());
+    let removed = jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent);
+    let mut plans: Vec<_> = removed.map(|desired| (desired.job, Plan::removal(desired.job, &own))).collect();
+    for desired in &jobs.desired {
+        let belongs = match desired.presence {
+            Presence::Present => true,
+            Presence::Absent => false,
+            Presence::AsInstalled => known.has(desired.job),
+        };
+        let lacks_base = plans.iter().any(|(job, plan)| *job == desired.job.spec().base && plan.is_err());
+        if belongs && !lacks_base {
+            plans.push((desired.job, Installation { jobs, desired, host, own: &own, known: &known }.plan()));
+        }
+    }
+    plans
+}
+
+/// A job that belongs on the host.
+struct Installation<'a> {
+    jobs: &'a Jobs,
+    desired: &'a DesiredJob,
+    host: &'a Host<'a>,
+    own: &'a Installed,
+    /// The host's own files, and the inherited ones that it lacks.
+    known: &'a Installed,
+}
+
+impl Installation<'_> {
+    fn plan(&self) -> Result<Plan, Failure> {
+        let (job, is_named) = (self.desired.job, self.desired.presence == Presence::Present);
+        let settings = self.settings()?;
+        let files = self.files(&settings)?.prepare()?;
+        let (mut differences, mut warnings) = (Vec::new(), Vec::new());
+        let changes = files.changes();
+        // These checks start programs and ask servers, which a run without changes does not wait for.
+        if !changes.is_empty() || self.jobs.run == JobRun::OwnRole {
+            etcd_files::check_schedule(job.spec().schedule.unwrap_or_default(), &settings.schedule)?;
+            if job == Job::Backup && (is_named || !settings.changed.is_empty() || self.host.credentials.is_some()) {
+                warnings = backup::check(&settings, self.host.credentials, self.jobs.run)?;
+            } else if job == Job::Metrics && is_named {
+                node_exporter::check(self.jobs)?;
+            }
+        }
+        if !self.own.has(job) {
+            differences.push(Difference::Missing);
+        } else if !changes.is_empty() {
+            differences.push(Difference::Outdated(if settings.changed.is_empty() {
+                changes
+            } else {
+                settings.changed.clone()
+            }));
+        }
+        if is_named && !settings.unlisted.is_empty() {
+            differences.push(Difference::Unlisted(settings.unlisted.clone()));
+        }
+        Ok(Plan { job, settings: Some(settings), files, differences, warnings })
+    }
+
+    fn settings(&self) -> Result<Settings, Failure> {
+        let job = self.desired.job;
+        if let Some(problem) = self.desired.invalid.clone().or_else(|| self.lost()) {
+            return Err(Failure::invalid_option(problem));
+        }
+        let mut settings = Settings::of(self.jobs, self.desired, self.known, self.host.has_other_installer);
+        if job == Job::Metrics && path(&settings.keys, "metrics_dir").is_none() {
+            settings.keys["metrics_dir"] = json!(node_exporter::directory(self.jobs)?);
+        }
+        Ok(settings)
+    }
+
+    /// Why the values of a job that the inventory does not name are unknown.
+    fn lost(&self) -> Option<String> {
+        let job = self.desired.job;
+        let settings = self.known.settings(job).is_none().then(|| job.settings_file());
+        let timer = (job.spec().schedule.is_some() && self.known.schedule(job).is_none()).then(|| job.timer_file());
+        let file = settings.or(timer).filter(|_| self.desired.presence == Presence::AsInstalled)?;
+        Some(format!(
+            "{} is missing, masked or damaged, and the inventory does not name the job: set {}; false removes the job",
+            file.display(),
+            job.spec().named_by[0]
+        ))
+    }
+
+    fn files(&self, settings: &Settings) -> Result<FileSet, Failure> {
+        let job = self.desired.job;
+        let mut set = files::present(job, settings, self.text(settings), self.own)?;
+        set.foreign_files = self.jobs.foreign_files;
+        // A new host may get its node_exporter later.
+        if job == Job::Metrics || self.host.inherited.has(job) {
+            files::add_directory(&mut set, path(&settings.keys, "metrics_dir"), "0755");
+        }
+        let mut needed = Vec::new();
+        if job.is_base() && !self.is_configured() {
+            needed.push(File::program());
+            let password = self.host.root_password.filter(|_| self.host.has_other_installer);
+            needed.extend(password.map(|password| File::secret(PASSWORD_FILE, password)));
+        }
+        if job == Job::Backup {
+            needed.extend(backup::credentials(self.host.credentials, self.jobs.run)?);
+        }
+        set.files.splice(..0, needed);
+        Ok(set)
+    }
+
+    fn is_configured(&self) -> bool {
+        self.jobs.run == JobRun::Configured && !self.host.has_other_installer
+    }
+
+    /// The content of the settings. It stays byte for byte if it has the desired values, or gets them with the member's files.
+    fn text(&self, settings: &Settings) -> String {
+        let job = self.desired.job;
+        let mut present = self.own.settings(job).unwrap_or_default();
+        for (key, value) in self.jobs.member.keys(job, false).into_iter().filter(|_| self.is_configured()) {
+            present.entry(key).and_modify(|present| *present = value);
+        }
+        let same = self.own.0.get(&job.settings_file()).filter(|_| present == settings.keys);
+        same.cloned().unwrap_or_else(|| format!("{:#}\n", json!(settings.keys)))
+    }
+}
+
+impl Plan {
+    pub(crate) fn removal(job: Job, installed: &Installed) -> Result<Self, Failure> {
+        let mut set = files::absent(job, installed);
+        set.files.splice(..0, (job == Job::Backup).then(backup::no_credentials));
+        let files = set.prepare()?;
+        let differences = Vec::from_iter((!files.changes().is_empty()).then_some(Difference::Obsolete));
+        Ok(Self { job, settings: None, files, differences, warnings: Vec::new() })
+    }
+
+    /// Writes or removes its files, and starts or stops its timer.
+    pub(crate) fn apply(self, context: &Context) -> Result<Outcome, Failure> {
+        let files = if self.settings.is_none() && !context.check_mode {
+            // Until it ends, a service may write results that the comparison has not seen.
+            self.stop()?;
+            Self::removal(self.job, &Installed::read())?.files
+        } else {
+            self.files
+        };
+        let mut outcome = files.apply(context)?;
+        outcome.warnings.extend(self.warnings);
+        Ok(outcome)
+    }
+
+    fn stop(&self) -> Result<(), Failure> {
+        let stoppable = self.job.readers().filter(|job| job.spec().is_stoppable);
+        let units = stoppable.flat_map(|job| [(job.timer(), job.timer_file()), (job.service(), job.service_file())]);
+        units
+            .filter(|(_, file)| mark::is_ours(file))
+            .try_for_each(|(unit, _)| systemd::systemctl(&["stop", &unit]).map(drop))
+    }
+
+    /// The file with its metrics.
+    pub(crate) fn metrics(&self) -> Option<std::path::PathBuf> {
+        Some(path(&self.settings.as_ref()?.keys, "metrics_dir")?.join(self.job.spec().metrics))
+    }
+}

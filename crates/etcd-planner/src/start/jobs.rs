@@ -1,0 +1,53 @@
+//! The jobs of members, and of hosts that join.
+
+use super::{Action, ClusterStart, Scope};
+use crate::jobs;
+use crate::observed::Observed;
+use crate::report::Row;
+use crate::steps::StepList;
+use etcd_facts::{DataState, Job, Member};
+use std::collections::BTreeMap;
+use std::path::PathBuf;
+
+impl ClusterStart<'_> {
+    /// A host that joins gets its jobs in that step.
+    pub(super) fn schedule(
+        &self,
+        member: &Member,
+        observed: &Observed,
+        scope: Scope<'_>,
+        steps: &mut StepList<Action>,
+    ) {
+        let is_member = observed.data.state == DataState::Member || steps.has(Action::Start, &member.host);
+        let changes = jobs::changes(&member.host, observed);
+        if scope.steps.jobs && is_member && !self.joining.entries.contains_key(&member.host) && !changes.is_empty() {
+            steps.add(Action::ApplyJobs, &member.host).rows(changes);
+        }
+    }
+
+    /// For a host that joins, the files of the member with the most jobs. They have what the inventory does not say.
+    pub(super) fn inherited(&self, member: &Member) -> Option<&BTreeMap<PathBuf, String>> {
+        self.joining.entries.get(&member.host)?;
+        let members =
+            self.seen.iter().chain(&self.others).filter(|(host, _)| !self.joining.entries.contains_key(**host));
+        members.rev().map(|(_, observed)| &observed.schedules).max_by_key(|files| files.len())
+    }
+
+    /// The changes of jobs on a host that joins.
+    pub(super) fn joining_jobs(&self, member: &Member, observed: &Observed) -> Vec<Row> {
+        let mut changes = jobs::changes(&member.host, observed);
+        for job in self.inherited_jobs(member) {
+            if !jobs::differs(observed, job) && !observed.schedules.contains_key(&job.timer_file()) {
+                changes.push(Row::new(&member.host, format!("install {}", job.timer()), "the other members have it"));
+            }
+        }
+        changes
+    }
+
+    pub(super) fn inherited_jobs(&self, member: &Member) -> impl Iterator<Item = Job> {
+        let files = self.inherited(member);
+        Job::ALL.into_iter().filter(move |job| {
+            files.is_some_and(|files| files.contains_key(&job.timer_file())) && !member.jobs_off.contains(job)
+        })
+    }
+}

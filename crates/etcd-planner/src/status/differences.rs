@@ -1,0 +1,73 @@
+//! What a run of role `etcd` would change or refuse. It is that role's own plan, so the status cannot miss what the role manages.
+
+use super::ClusterStatus;
+use crate::answers::Answers;
+use crate::report::{Finding, Urgency};
+use crate::start::{self, Action, Scope};
+use ansible_protocol::listed;
+use etcd_advice::{Code, Findings, Playbook};
+use etcd_facts::Steps;
+use std::collections::BTreeMap;
+
+/// A run without tags, in check mode.
+const WHOLE_RUN: Scope<'static> = Scope {
+    starts: true,
+    steps: Steps::ALL,
+    unique: "",
+    batched: &[],
+    inspected: true,
+    in_turns: false,
+    round: 0,
+    check_mode: true,
+};
+
+impl ClusterStatus<'_> {
+    /// Those that are not among the `known` findings.
+    pub(super) fn differences(&self, known: &[Finding]) -> Vec<Finding> {
+        if self.live.is_none() {
+            return Vec::new();
+        }
+        let clusters = [(self.cluster.name.clone(), self.cluster.clone())].into();
+        let (mut findings, converge) = (Findings::default(), Playbook::Etcd.run().limit(&self.cluster.name));
+        let mut steps =
+            start::plan(&clusters, self.observed, &Answers::from(BTreeMap::new()), WHOLE_RUN, &mut findings).steps;
+        steps.retain(|action| !has_own_finding(action));
+        let rows = steps.rows();
+        let mut grouped: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
+        for row in rows.iter().filter(|row| self.is_ours_and_serves(&row.host)) {
+            grouped.entry((&row.step, &row.why)).or_default().push(&row.host);
+        }
+        let mut messages = Vec::new();
+        for ((step, why), hosts) in grouped {
+            messages
+                .push(format!("the inventory is not applied on {} ({why}): {converge} would {step}", listed(&hosts)));
+        }
+        // Otherwise, the findings about the members have the cause.
+        if self.cluster.hosts.iter().all(|host| self.is_ours_and_serves(host)) {
+            let causes =
+                findings.problems.into_iter().filter(|problem| problem.code != Code::CleanForbidden).map(String::from);
+            let new = causes.filter(|cause| known.iter().all(|finding| finding.message != *cause));
+            messages.extend(new.map(|cause| format!("the inventory cannot be applied: {cause}")));
+        }
+        messages.into_iter().map(|message| Finding { urgency: Urgency::Note, message }).collect()
+    }
+
+    fn is_ours_and_serves(&self, host: &str) -> bool {
+        self.seen.get(host).is_some_and(|observed| observed.serving && !observed.host.has_other_installer())
+    }
+}
+
+/// Whether the checks of health report the need for this step, with its urgency.
+fn has_own_finding(action: Action) -> bool {
+    matches!(
+        action,
+        Action::InstallCertificate
+            | Action::CopyCertificates
+            | Action::CopyCertificatesFirst
+            | Action::RenewCa
+            | Action::Start
+            | Action::Join { .. }
+            | Action::Predict
+            | Action::ApplyJobs
+    )
+}

@@ -1,0 +1,54 @@
+//! The option table and documentation.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
+
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_jobs",
+    summary: "Installs, updates and removes the scheduled jobs of a member",
+    description: &[
+        "The jobs are backups, restore drills, defragmentation and the export of metrics. Each has a timer, a service and settings.",
+        "A job that cannot be installed fails the task if the inventory was read for the job's own role. Otherwise it is a warning.",
+    ],
+    options: &[
+        Opt::new(
+            "state",
+            Kind::Str,
+            &["With V(absent), all jobs are removed, with their results and metrics. Snapshots stay."],
+        )
+        .choices(&["present", "absent"])
+        .default(Default::Str("present")),
+        Opt::new(
+            "jobs",
+            Kind::Dict,
+            &["The desired jobs, as M(quorum.etcd.etcd_inventory) returns them for the host."],
+        ),
+        Opt::new(
+            "inherited",
+            Kind::Dict,
+            &["For a host that joins: C(etcd.schedules) of M(quorum.etcd.etcd_info) on another member."],
+        )
+        .default(Default::EmptyDict),
+        etcd_scheduled::CREDENTIALS,
+        Opt::new(
+            "root_password",
+            Kind::Str,
+            &["The password of etcd's user root. It is written only beside the member of another installer."],
+        )
+        .no_log(),
+        Opt::new("read", Kind::Dict, &["C(as_json) sets options to variables of the host, by their names."]),
+    ],
+    fragments: &[],
+    rules: &[ansible_protocol::Rule::RequiredIf("state", "present", &["jobs"])],
+    check_mode: Support::Full,
+    diff_mode: Support::Full,
+    notes: &[],
+    examples: r"
+- name: Remove all scheduled jobs from the host
+  quorum.etcd.etcd_jobs:
+    state: absent
+",
+    returns: &[
+        Ret::new("left", "list", "The jobs that could not be made as desired.").when("O(state=present)"),
+        Ret::new("path", "str", "The file with the status as metrics.").when("that job is desired"),
+    ],
+};
