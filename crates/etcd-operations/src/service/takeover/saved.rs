@@ -2,8 +2,9 @@
 
 use crate::service::Params;
 use ansible_protocol::Failure;
+use etcd_facts::Job;
 use etcd_host::systemd::{Unit, systemctl};
-use etcd_host::{files, unit_file};
+use etcd_host::{files, mark, unit_file};
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File, Permissions};
 use std::io;
@@ -70,6 +71,8 @@ impl Saved {
             let drop_ins = unit_file::own_drop_ins(unit);
             let mut paths = vec![params.config_file.clone(), "/etc/profile.d/etcdctl.sh".into()];
             paths.extend(BESIDE.map(|name| params.config_file.with_file_name(name)));
+            let settings = Job::ALL.into_iter().filter(|job| job.is_base()).map(Job::settings_file);
+            paths.extend(settings.filter(|path| mark::is_ours(path)));
             paths.extend(drop_ins.iter().cloned());
             paths.push(Path::new(UNITS).join(&unit.name));
             let files = paths
