@@ -15,6 +15,8 @@ mod configuration;
 mod connections;
 /// Applications.
 mod consumers;
+/// Jobs, and differences from the inventory.
+mod desired;
 /// Creating and joining clusters.
 mod founding;
 /// TLS and authentication that a cluster gets, or would lose.

@@ -1,0 +1,82 @@
+---
+watch: "{{ shared }}/watch {{ bed }}"
+units: /etc/systemd/system
+
+creation:
+  name: One run creates a cluster that is backed up, defragmented and watched
+  prepare: |
+    {{ watch }} host
+    {{ watch }} exporters
+    {{ watch }} servers
+  set:
+    etcd_backup_schedule: 2199-01-01 UTC
+    etcd_backup_window: 1
+    etcd_drill_schedule: 2199-01-01 UTC
+    etcd_defrag_schedule: 2199-01-01 UTC
+    etcd_monitoring: true
+    etcd_monitor_interval: 3
+  says: [done - install etcd-backup.timer, done - install etcd-drill.timer, done - install etcd-defrag.timer, done - install etcd-metrics.timer]
+  proves: "{{ watch }} up 6"
+
+by_hand:
+  - name: Timers are stopped, disabled, edited and deleted
+    prepare: |
+      on etcd-1 systemctl stop etcd-backup.timer
+      on etcd-2 systemctl disable etcd-metrics.timer
+      on etcd-3 sed -i s/2199/2150/ {{ units }}/etcd-defrag.timer
+      on etcd-3 rm {{ units }}/etcd-drill.timer
+    findings: [the state of etcd-backup.timer, the state of etcd-metrics.timer, in etcd_defrag_schedule, "drill on {{ addresses[2] }} is not installed"]
+
+  - name: Services and settings are edited, damaged and deleted
+    prepare: |
+      on etcd-1 sed -i /^Nice/d {{ units }}/etcd-drill.service
+      on etcd-2 truncate --size 9 /etc/etcd/backup.json
+      on etcd-3 rm /etc/etcd/metrics.json /etc/profile.d/etcdctl.sh
+    findings: [etcd-drill.service, /etc/etcd/backup.json, /etc/etcd/metrics.json, etcdctl.sh]
+
+  - name: A target is deleted, and that of a lost member is left
+    prepare: on etcd-4 mv /infra/targets/etcd/etcd-3.yml /infra/targets/etcd/etcd-9.yml
+    findings: [etcd-3.yml, etcd-9.yml]
+
+steps:
+  - name: The hosts have all these values, and the servers no job and no key
+    recap: 0
+    proves: |
+      await {{ watch }} up 0
+      test -z "$(on etcd-4 find /etc/etcd-monitor /etc/vmalert -name '*.key' -o -name 'quorum-etcd-*')"
+
+  - name: A value that the inventory has lost stays, with a warning
+    prepare: rm {{ bed_dir }}/group_vars/etcd/etcd_backup_keep.yml
+    recap: 0
+    says: ["keeps values that the inventory lacks (etcd_backup_keep: 30)", etcd-backup.yml -l etcd -t etcd_backup_conf]
+
+  - name: The advised command applies the default
+    playbook: etcd-backup.yml
+    args: [-l, etcd, -t, etcd_backup_conf]
+    proves: "all grep -q '\"keep\": 24' /etc/etcd/backup.json"
+
+  - name: A play gives each host a value of its own
+    prepare: |
+      printf '%s\n' '- hosts: etcd' '  gather_facts: false' '  roles: [quorum.etcd.etcd_backup]' >{{ bed_dir }}/own.yml
+      printf '  vars: {etcd_backup_keep: "%s{ 40 + etcd_seq }%s"}\n' '{' '}' >>{{ bed_dir }}/own.yml
+    playbook: "{{ bed_dir }}/own.yml"
+    proves: for n in 1 2 3; do on etcd-$n grep -q "keep.. 4$n" /etc/etcd/backup.json; done
+
+  - name: A job that cannot be installed is a warning
+    args: [-e, etcd_defrag_schedule=sometimes]
+    recap: 0
+    says: [cannot be installed or updated, etcd_defrag_schedule is not a valid OnCalendar expression]
+
+  - name: False removes the jobs, and keeps the snapshots
+    set: {etcd_backup_schedule: false, etcd_backup_copy_to: [], etcd_defrag_schedule: false}
+    predicted: true
+    proves: |
+      test -z "$(all find {{ units }} /etc/etcd /var/lib/prometheus -name 'etcd[-_]*' -o -name 'backup*' -o -name 'defrag*')"
+      test -n "$(all find '/srv/own snapshots' -name '*.db')"
+
+  - name: A member that is removed by its name loses its target
+    prepare: members 1 2
+    playbook: etcd-rm.yml
+    args: [-e, etcd_rm_members=etcd-3, --skip-tags, etcd_pause]
+    pending: true
+    proves: test "$(on etcd-4 ls /srv/targets | xargs)" = 'etcd-1.yml etcd-2.yml'

@@ -1,0 +1,5 @@
+---
+# What the inventory says is what runs: each variable gets another value, and each kind of file is changed by hand.
+scenario:
+  name: desired
+  test_sequence: [create, converge, destroy]

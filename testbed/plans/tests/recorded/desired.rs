@@ -1,0 +1,65 @@
+//! Which jobs are desired, and what plans and the status make of their differences.
+
+use crate::run::Run;
+use crate::verdict::{Verdict, says};
+use crate::{FIRST, SECOND, steps};
+use etcd_advice::Code;
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use test_case::test_case;
+
+#[test]
+fn the_scenario_knows_each_variable() {
+    let lists = etcd_config::file::parse(include_str!("../../../../molecule/desired/variables.yml")).unwrap();
+    let others = ["not_walked", "of_a_run"].into_iter().flat_map(|list| lists[list].as_array().unwrap());
+    let walked = lists["walked"].as_object().unwrap().keys().map(String::as_str);
+    let known: BTreeSet<&str> = walked.chain(others.filter_map(Value::as_str)).collect();
+    let all =
+        etcd_variables::ROLES.iter().flat_map(|role| role.variables).map(|variable| variable.option.name).collect();
+    assert_eq!(&known ^ &all, BTreeSet::new());
+}
+
+#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "as_installed as_installed as_installed as_installed"; "none")]
+#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present as_installed as_installed present"; "named")]
+#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_defrag_schedule": "False" }), "present present absent as_installed"; "drills")]
+#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_backup_schedule": false }), "absent absent as_installed as_installed"; "off")]
+#[test_case("etcd_backup", json!({}), "present absent"; "own role")]
+fn the_inventory_decides_about_jobs(role: &str, variables: Value, expected: &str) {
+    let result = Run::on("healthy").set(variables).with(json!({ "role": role })).inventory().accepted();
+    let desired = result["hosts"][FIRST]["jobs"]["desired"].as_array().unwrap();
+    assert_eq!(Vec::from_iter(desired.iter().map(|job| job["presence"].as_str().unwrap())).join(" "), expected);
+}
+
+fn with_difference(difference: Value) -> Run {
+    Run::on("healthy").edit(|host, facts| {
+        if host == FIRST {
+            facts["job_differences"] = json!([["backup", difference]]);
+        }
+    })
+}
+
+#[test]
+fn one_difference_is_a_step_a_row_a_line_of_the_summary_and_a_finding() {
+    let run = with_difference(json!({ "outdated": ["etcd_backup_copy_to"] }));
+    let plan = run.converge().accepted();
+    assert_eq!((steps::of(&plan["steps"], FIRST), steps::of(&plan["steps"], SECOND)), (vec!["apply_jobs"], vec![]));
+    says(&plan["table"], &["update etcd-backup.timer", "etcd_backup_copy_to"]);
+    says(&plan["steps"][1]["lines"], &["done - update etcd-backup.timer (192.0.2.11)"]);
+    says(&run.status().accepted()["report"], &["differs from the inventory in etcd_backup_copy_to", "-t etcd_jobs"]);
+    assert_eq!(run.tags(&["etcd_install", "etcd_config"]).converge().accepted()["steps"], json!([]));
+}
+
+#[test]
+fn a_blocked_job_is_a_warning() {
+    let outcome = with_difference(json!({ "blocked": { "cause": "it is masked" } })).converge().unwrap();
+    assert_eq!(outcome.values["steps"], json!([]));
+    says(&json!(outcome.warnings), &["backup on 192.0.2.11 cannot be installed or updated: it is masked"]);
+}
+
+#[test]
+fn a_member_is_not_renamed_after_its_host() {
+    let run = Run::on("healthy").set_on(FIRST, json!({ "etcd_seq": null }));
+    run.converge().refused(&[Code::MemberRenamed], &["etcd_name: etcd-1"]);
+    says(&run.status().accepted()["report"], &["the inventory cannot be applied", "etcd_name: etcd-1"]);
+    run.set_on(FIRST, json!({ "etcd_name": "etcd-1" })).converge().accepted();
+}
