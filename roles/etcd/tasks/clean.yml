@@ -7,10 +7,6 @@
     _etcd_removes_all: true
 
 - name: Read the inventory again
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: inventory.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/inventory.yml
   vars:
     _etcd_configures: true

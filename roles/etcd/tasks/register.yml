@@ -1,11 +1,7 @@
 ---
 # Monitoring hosts follow their clusters through changes of members, renewals, a new CA and a move to TLS.
 - name: Inspect the monitoring hosts
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: inspect_monitors.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_monitors.yml
   vars:
     _etcd_configuring: true
 

@@ -1,9 +1,6 @@
 ---
 - name: Certify the monitoring servers
-  ansible.builtin.include_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: certify_monitor.yml
-    rolespec_validate: false
+  ansible.builtin.include_tasks: ../../etcd_common/tasks/certify_monitor.yml
   loop: "{{ _etcd_monitors.results | subelements('certificates', skip_missing=true) }}"
   loop_control:
     loop_var: _etcd_scraper

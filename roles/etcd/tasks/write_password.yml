@@ -1,10 +1,6 @@
 ---
 - name: Write the new root password to the members that this run does not configure
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: write_password.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/write_password.yml
   vars:
     _etcd_password_hosts: "{{ _etcd_peers.hosts | reject('in', ansible_play_hosts_all if _etcd_inventory.steps.conf else []) }}"
   when: inventory_hostname == _etcd_delegate

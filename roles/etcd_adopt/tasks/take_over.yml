@@ -7,11 +7,7 @@
         state: takeover_prepared
 
     - name: Copy the certificates
-      ansible.builtin.import_role:
-        name: quorum.etcd.etcd_common
-        tasks_from: copy_certificates.yml
-        rolespec_validate: false
-        public: false
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/copy_certificates.yml
       when: not ansible_check_mode
 
     # The data keeps its owner while the old process runs.

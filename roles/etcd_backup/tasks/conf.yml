@@ -1,10 +1,6 @@
 ---
 - name: Plan the jobs
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: plan_jobs.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/plan_jobs.yml
 
 - name: Refuse timers that could only fail
   quorum.etcd.etcd_plan:

@@ -2,11 +2,7 @@
 - name: Run a drill with the snapshot
   block:
     - name: Bring the snapshot to a member
-      ansible.builtin.import_role:
-        name: quorum.etcd.etcd_common
-        tasks_from: lend_snapshot.yml
-        rolespec_validate: false
-        public: false
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/lend_snapshot.yml
 
     - name: Restore it on a scratch server
       quorum.etcd.etcd_backup:

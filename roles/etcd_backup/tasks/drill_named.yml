@@ -1,10 +1,6 @@
 ---
 - name: Choose the snapshot, and a copy from each destination
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: choose_snapshot.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/choose_snapshot.yml
   vars:
     _etcd_snapshot_purpose: drill
 

@@ -1,10 +1,6 @@
 ---
 - name: Obtain the snapshot
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: obtain_snapshot.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/obtain_snapshot.yml
   vars:
     _etcd_usable_on: []
 

@@ -1,9 +1,5 @@
 ---
 - name: List the snapshots
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: list_snapshots.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/list_snapshots.yml
   vars:
     _etcd_chooses: false

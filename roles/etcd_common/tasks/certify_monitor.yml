@@ -5,9 +5,6 @@
   become: "{{ not _etcd_on_controller | default(false) }}"
   block:
     - name: Certify the server
-      ansible.builtin.include_role:
-        name: quorum.etcd.etcd_common
-        tasks_from: certify.yml
-        rolespec_validate: false
+      ansible.builtin.include_tasks: ../../etcd_common/tasks/certify.yml
       vars:
         _etcd_certificate: "{{ _etcd_scraper.1 }}"

@@ -2,7 +2,7 @@
 # `_etcd_snapshot_purpose` is the option `purpose` of the plan.
 - name: Choose the snapshot
   ansible.builtin.include_tasks:
-    file: list_snapshots.yml
+    file: ../../etcd_common/tasks/list_snapshots.yml
     apply:
       tags: [always]
   vars:

@@ -1,7 +1,7 @@
 ---
 # Makes `etcd_snapshot` a plain file on one member, also in check mode. The caller removes `_etcd_lent` from that host.
 - name: Obtain the snapshot
-  ansible.builtin.import_tasks: obtain_snapshot.yml
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/obtain_snapshot.yml
   vars:
     _etcd_usable_on: "{{ ansible_play_batch }}"
 

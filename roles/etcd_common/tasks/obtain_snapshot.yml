@@ -2,7 +2,7 @@
 # Makes a plain file of `etcd_snapshot`, also in check mode. `_etcd_obtained` then has its `host`, which is empty for this machine, its
 # `path`, and its `origin`. `_etcd_usable_on` has the hosts on which a plain file may stay.
 - name: Choose the snapshot, unless the caller has
-  ansible.builtin.import_tasks: choose_snapshot.yml
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/choose_snapshot.yml
   when: _etcd_chosen is not defined
 
 - name: Bring it to this machine

@@ -32,4 +32,4 @@
   tags: [always, etcd_assert]
 
 - name: Read the inventory with the addresses
-  ansible.builtin.import_tasks: read_inventory.yml
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/read_inventory.yml

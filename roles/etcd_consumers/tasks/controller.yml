@@ -1,10 +1,8 @@
 ---
 # For applications on hosts that Ansible does not manage. They get the files in another way.
 - name: Certify the consumer
-  ansible.builtin.include_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: certify.yml
-    rolespec_validate: false
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/certify.yml
     apply:
       delegate_to: localhost
       connection: local

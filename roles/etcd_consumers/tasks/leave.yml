@@ -16,10 +16,8 @@
     _etcd_consumers_leaving: "{{ _etcd_remove_plan.leaving }}"
 
 - name: Create or change their users and roles
-  ansible.builtin.include_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: update_users.yml
-    rolespec_validate: false
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/update_users.yml
     apply:
       delegate_to: "{{ _etcd_consumers_delegate }}"
   vars:

@@ -12,10 +12,8 @@
 
 # First, because the files get the names of the users.
 - name: Create or change their users and roles
-  ansible.builtin.include_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: update_users.yml
-    rolespec_validate: false
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/update_users.yml
     apply:
       tags: [etcd_auth, etcd_consumers]
   # The tag etcd_auth alone makes no plan.

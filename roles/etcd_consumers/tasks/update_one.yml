@@ -1,9 +1,7 @@
 ---
 - name: Certify the consumer
-  ansible.builtin.include_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: certify.yml
-    rolespec_validate: false
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/certify.yml
     apply:
       delegate_to: "{{ _etcd_consumer.item.host }}"
   vars:

@@ -45,11 +45,7 @@
       tags: [etcd_maintain_conf]
       block:
         - name: Plan the job
-          ansible.builtin.import_role:
-            name: quorum.etcd.etcd_common
-            tasks_from: plan_jobs.yml
-            rolespec_validate: false
-            public: false
+          ansible.builtin.import_tasks: ../../etcd_common/tasks/plan_jobs.yml
 
         - name: Carry out the plan of the jobs
           ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml

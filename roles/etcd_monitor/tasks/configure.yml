@@ -1,9 +1,7 @@
 ---
 - name: Certify the servers
-  ansible.builtin.include_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: certify_monitor.yml
-    rolespec_validate: false
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/certify_monitor.yml
     apply:
       tags: [etcd_monitor_conf]
   vars:

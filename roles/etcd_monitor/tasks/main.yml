@@ -22,11 +22,7 @@
       timeout: "{{ _etcd_parsed_timeout }}"
   block:
     - name: Plan the timer that exports the status of the member
-      ansible.builtin.import_role:
-        name: quorum.etcd.etcd_common
-        tasks_from: plan_jobs.yml
-        rolespec_validate: false
-        public: false
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/plan_jobs.yml
       # So that one run names what the servers lack too.
       ignore_errors: true  # noqa: ignore-errors
       tags: [etcd_metrics]

@@ -20,9 +20,5 @@
         state: started
 
 - name: Write the new root password
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: write_password.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/write_password.yml
   when: inventory_hostname in _etcd_step.hosts

@@ -1,10 +1,6 @@
 ---
 - name: Leave the cluster
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: leave.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/leave.yml
   vars:
     _etcd_leaving: "{{ _etcd_remove_plan.leaving }}"
   tags: [etcd_leave]

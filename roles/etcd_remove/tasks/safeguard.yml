@@ -9,11 +9,7 @@
   register: _etcd_remove_seen
 
 - name: Query the cluster from the remaining members
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: inspect_others.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_others.yml
   vars:
     _etcd_ask: "{{ _etcd_inventory.removal.ask }}"
 

@@ -15,10 +15,8 @@
 - name: Put keys back
   block:
     - name: Bring the snapshot to a member
-      ansible.builtin.include_role:
-        name: quorum.etcd.etcd_common
-        tasks_from: lend_snapshot.yml
-        rolespec_validate: false
+      ansible.builtin.include_tasks:
+        file: ../../etcd_common/tasks/lend_snapshot.yml
         apply:
           tags: [always]
       when: _etcd_restore_reads

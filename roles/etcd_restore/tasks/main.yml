@@ -21,10 +21,8 @@
   tags: [never, etcd_keys]
 
 - name: Obtain the snapshot
-  ansible.builtin.include_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: obtain_snapshot.yml
-    rolespec_validate: false
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/obtain_snapshot.yml
     apply:
       tags: [always]
   vars:

@@ -22,11 +22,7 @@
   tags: [never, etcd_perf]
 
 - name: Check whether the hosts are ready for etcd
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: preflight.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/preflight.yml
   tags: [never, etcd_preflight]
 
 - name: Show whether the hosts are ready for etcd

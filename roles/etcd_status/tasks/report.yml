@@ -29,11 +29,7 @@
   when: _etcd_inventory.consumers[_etcd_parsed_cluster] is defined
 
 - name: Inspect the monitoring hosts
-  ansible.builtin.import_role:
-    name: quorum.etcd.etcd_common
-    tasks_from: inspect_monitors.yml
-    rolespec_validate: false
-    public: false
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_monitors.yml
   ignore_errors: true  # noqa: ignore-errors
 
 - name: Find out what the clusters need
