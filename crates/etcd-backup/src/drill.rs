@@ -14,13 +14,13 @@ mod server;
 
 use crate::config::Config;
 use crate::status::backup_status;
-use crate::stored::{self, Whole};
+use crate::stored;
 use crate::taken::DAMAGED;
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure};
 use compare::differences;
 use etcd_advice::refused;
-use etcd_facts::backup::Drill;
+use etcd_facts::backup::{Drill, Snapshot};
 use etcd_history::Lineage;
 use etcd_snapshots::database::Fingerprint;
 pub use known::drill_status;
@@ -64,15 +64,14 @@ pub(crate) fn drill(config: &Config) -> Result<String, Failure> {
 /// When the snapshot is damaged, cannot be restored, or differs from what the scratch server returns.
 pub fn drill_file(config: &Config, path: &Path, origin: &str) -> Result<(String, Drill), Failure> {
     stored::verify(path)?;
-    let drilled =
-        restore_and_compare(config, path, None).map(|drilled| Drill { path: origin.to_owned(), ..drilled })?;
+    let drilled = Drill { path: origin.to_owned(), ..restore_and_compare(config, path, "")? };
     known::write_chosen(config, &drilled)?;
     Ok((summary(&drilled), drilled))
 }
 
 /// The message, and the record of the drill if there was one.
 fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
-    let found = stored::find(config)?;
+    let found = stored::list(config)?;
     let damaged = found.damaged.join("; ");
     let failed = |msg: String| refused!(InvalidSnapshot; "{msg}").with(DAMAGED, true);
     let Some(whole) = found.newest else {
@@ -83,12 +82,12 @@ fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
             format!("{} contains no snapshot of cluster {}: nothing to restore", config.dir.display(), config.cluster);
         return Ok((said, None));
     };
-    let drilled = match restore_and_compare(config, &whole.path, Some(whole.taken_at)) {
+    let drilled = match restore_and_compare(config, Path::new(&whole.path), &whole.taken_at) {
         // After a downgrade, it may be long before this member takes another one.
         Err(failure)
             if failure.kind == ErrorKind::VersionGate && damaged.is_empty() && is_superseded(config, &whole) =>
         {
-            let path = whole.path.display();
+            let path = whole.path;
             return Ok((
                 format!("{path} is from a newer etcd, and another member has a later backup: nothing to restore"),
                 None,
@@ -104,16 +103,16 @@ fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
 }
 
 /// Whether the cluster's last backup is a later one on another member.
-fn is_superseded(config: &Config, whole: &Whole) -> bool {
+fn is_superseded(config: &Config, whole: &Snapshot) -> bool {
     let last = backup_status(config).and_then(|status| status.last);
     last.is_some_and(|last| {
         let is_same_id = Lineage::of_path(&last.path).id() == Some(&whole.cluster_id);
-        last.member != config.member && (!is_same_id || last.revision > whole.snapshot.contents.revision)
+        last.member != config.member && (!is_same_id || last.revision > whole.revision)
     })
 }
 
-/// Restores, serves, compares and cleans up. Returns the record.
-fn restore_and_compare(config: &Config, path: &Path, taken_at: Option<jiff::Timestamp>) -> Result<Drill, Failure> {
+/// Restores, serves, compares and cleans up. Returns the record. `taken_at` is empty if it is unknown.
+fn restore_and_compare(config: &Config, path: &Path, taken_at: &str) -> Result<Drill, Failure> {
     let name = path.display();
     let begin = Instant::now();
     let owner = owner(config)?;
@@ -146,7 +145,7 @@ fn restore_and_compare(config: &Config, path: &Path, taken_at: Option<jiff::Time
     Ok(Drill {
         member: config.member.clone(),
         path: path.to_string_lossy().into_owned(),
-        taken_at: taken_at.map(|time| time.to_string()).unwrap_or_default(),
+        taken_at: taken_at.to_owned(),
         finished_at: clock::now().to_string(),
         revision: expected.revision,
         total_keys: expected.total_keys,

@@ -55,29 +55,6 @@ fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
     is_backup.then_some(Saved { lineage, entry, item: path })
 }
 
-/// An undamaged snapshot.
-pub(crate) struct Whole {
-    pub(crate) path: PathBuf,
-    pub(crate) taken_at: Timestamp,
-    pub(crate) snapshot: Snapshot,
-    /// The first digits of its cluster's ID.
-    pub(crate) cluster_id: String,
-}
-
-/// The result of looking for the newest undamaged snapshot.
-#[derive(Default)]
-pub(crate) struct Found {
-    pub(crate) newest: Option<Whole>,
-    /// What is wrong with newer ones.
-    pub(crate) damaged: Vec<String>,
-    /// Those with a time in the future.
-    ahead: Vec<String>,
-    /// The newest ones of other cluster IDs with the name, unverified.
-    others: Vec<Other>,
-    /// The cluster ID of the member's data, and the earlier ones.
-    held: Lineage,
-}
-
 /// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
 /// backup has another one.
 fn held(config: &Config) -> Option<Lineage> {
@@ -88,57 +65,40 @@ fn held(config: &Config) -> Option<Lineage> {
     Some(if restored.id() == own.id() { restored } else { own })
 }
 
-/// Looks for the newest undamaged snapshot in the history of the member's data, or else of the last backup.
-///
-/// # Errors
-///
-/// When the directory cannot be read.
-pub(crate) fn find(config: &Config) -> Result<Found, Failure> {
-    let (mut found, now) = (Found::default(), clock::now());
-    let last = status::backup_status(config).and_then(|status| status.last);
-    let (last, held) = (last.and_then(|last| Saved::of_path(&last.path)), held(config).unwrap_or_default());
-    let known = last.iter().map(|last| last.lineage.clone()).chain([held.clone()]);
-    let histories = histories(config, known.collect(), now)?;
-    let usable = histories.usable(held.id(), last.as_ref());
-    for saved in &usable {
-        match verify(&saved.item) {
-            Ok(snapshot) => {
-                let (taken_at, cluster_id) = (saved.entry.taken, saved.id().to_owned());
-                found.newest = Some(Whole { path: saved.item.clone(), taken_at, snapshot, cluster_id });
-                break;
-            }
-            Err(failure) => found.damaged.push(failure.msg),
-        }
-    }
-    let ahead = usable.iter().filter(|saved| saved.entry.is_ahead(now));
-    found.ahead = ahead.map(|saved| saved.item.to_string_lossy().into_owned()).collect();
-    let others = histories.newest().into_iter().filter(|saved| usable.iter().all(|own| own.id() != saved.id()));
-    found.others.extend(others.map(|saved| Other {
-        cluster_id: saved.id().to_owned(),
-        path: saved.item.to_string_lossy().into_owned(),
-        taken_at: saved.entry.taken.to_string(),
-    }));
-    found.held = held;
-    Ok(found)
-}
-
 /// The newest undamaged snapshot on this host, and what may make it the wrong one: damaged newer ones, those with a time in the future,
-/// those of other clusters with the name, and the last backup that this host knows.
+/// those of other clusters with the name, and the last backup that this host knows. It looks in the history of the member's data, or else of
+/// that backup.
 ///
 /// # Errors
 ///
 /// When the directory cannot be read.
 pub fn list(config: &Config) -> Result<Listing, Failure> {
-    let Found { newest, damaged, ahead, others, held } = find(config)?;
-    let newest = newest.map(|Whole { path, taken_at, snapshot, cluster_id }| backup::Snapshot {
-        path: path.to_string_lossy().into_owned(),
-        size: snapshot.size,
-        sha256: snapshot.sha256,
-        revision: snapshot.contents.revision,
-        taken_at: taken_at.to_string(),
-        cluster_id,
+    let (last, now) = (status::backup_status(config).and_then(|status| status.last), clock::now());
+    let (last_saved, held) =
+        (last.as_ref().and_then(|last| Saved::of_path(&last.path)), held(config).unwrap_or_default());
+    let known = last_saved.iter().map(|last| last.lineage.clone()).chain([held.clone()]);
+    let histories = histories(config, known.collect(), now)?;
+    let usable = histories.usable(held.id(), last_saved.as_ref());
+    let mut damaged = Vec::new();
+    let newest = usable.iter().find_map(|saved| {
+        let snapshot = verify(&saved.item).map_err(|failure| damaged.push(failure.msg)).ok()?;
+        Some(backup::Snapshot {
+            path: saved.item.to_string_lossy().into_owned(),
+            size: snapshot.size,
+            sha256: snapshot.sha256,
+            revision: snapshot.contents.revision,
+            taken_at: saved.entry.taken.to_string(),
+            cluster_id: saved.id().to_owned(),
+        })
     });
-    let last = status::backup_status(config).and_then(|status| status.last);
+    let ahead = usable.iter().filter(|saved| saved.entry.is_ahead(now));
+    let ahead = ahead.map(|saved| saved.item.to_string_lossy().into_owned()).collect();
+    let others = histories.newest().into_iter().filter(|saved| usable.iter().all(|own| own.id() != saved.id()));
+    let others = Vec::from_iter(others.map(|saved| Other {
+        cluster_id: saved.id().to_owned(),
+        path: saved.item.to_string_lossy().into_owned(),
+        taken_at: saved.entry.taken.to_string(),
+    }));
     Ok(Listing { newest, damaged, ahead, others, held: held.ids().to_vec(), last })
 }
 
