@@ -1,11 +1,10 @@
 //! Requests to an application's own HTTP or HTTPS server.
 
-use etcd_http::{Client, Response, address};
-use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
-use rustls::crypto::{WebPkiSupportedAlgorithms, ring, verify_tls12_signature, verify_tls13_signature};
+use etcd_http::{Client, Response, address, trust};
+use rustls::ClientConfig;
+use rustls::crypto::ring;
 use rustls::pki_types::pem::PemObject;
-use rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
-use rustls::{ClientConfig, DigitallySignedStruct, SignatureScheme};
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use std::io::{Error, Result};
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -43,55 +42,14 @@ fn request(url: &str, certificate: Option<&Files>) -> Result<Response> {
 
 fn tls(certificate: Option<&Files>) -> Result<ClientConfig> {
     let provider = Arc::new(ring::default_provider());
-    let verifier = Arc::new(AnyServer(provider.signature_verification_algorithms));
+    // The request has no secret, and applications have authorities of their own, and rarely a certificate for the loopback address.
+    let verifier = trust::any_server(provider.signature_verification_algorithms);
     let builder = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
     let builder = builder.map_err(Error::other)?.dangerous().with_custom_certificate_verifier(verifier);
     let Some([_, certificate, key]) = certificate else { return Ok(builder.with_no_client_auth()) };
     let certificate = CertificateDer::from_pem_file(certificate).map_err(Error::other)?;
     let key = PrivateKeyDer::from_pem_file(key).map_err(Error::other)?;
     builder.with_client_auth_cert(vec![certificate], key).map_err(Error::other)
-}
-
-/// Accepts every certificate. The request has no secret, and applications have authorities of their own, and rarely a certificate for
-/// the loopback address.
-#[derive(Debug)]
-struct AnyServer(WebPkiSupportedAlgorithms);
-
-type Verified<T> = std::result::Result<T, rustls::Error>;
-
-impl ServerCertVerifier for AnyServer {
-    fn verify_server_cert(
-        &self,
-        _: &CertificateDer<'_>,
-        _: &[CertificateDer<'_>],
-        _: &ServerName<'_>,
-        _: &[u8],
-        _: UnixTime,
-    ) -> Verified<ServerCertVerified> {
-        Ok(ServerCertVerified::assertion())
-    }
-
-    fn verify_tls12_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Verified<HandshakeSignatureValid> {
-        verify_tls12_signature(message, certificate, signature, &self.0)
-    }
-
-    fn verify_tls13_signature(
-        &self,
-        message: &[u8],
-        certificate: &CertificateDer<'_>,
-        signature: &DigitallySignedStruct,
-    ) -> Verified<HandshakeSignatureValid> {
-        verify_tls13_signature(message, certificate, signature, &self.0)
-    }
-
-    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.0.supported_schemes()
-    }
 }
 
 #[cfg(test)]

@@ -5,6 +5,7 @@
 
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{WebPkiServerVerifier, verify_server_name};
+use rustls::crypto::{WebPkiSupportedAlgorithms, verify_tls12_signature, verify_tls13_signature};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::server::ParsedCertificate;
 use rustls::{CertificateError, DigitallySignedStruct, Error, RootCertStore, SignatureScheme};
@@ -21,15 +22,28 @@ pub fn verifier(roots: &[CertificateDer<'static>]) -> Result<Arc<dyn ServerCertV
     let mut store = RootCertStore::empty();
     store.add_parsable_certificates(roots.iter().cloned());
     let provider = Arc::new(crate::crypto::provider());
+    let algorithms = provider.signature_verification_algorithms;
     let strict = WebPkiServerVerifier::builder_with_provider(Arc::new(store), provider).build();
     let strict = strict.map_err(|_| Error::InvalidCertificate(CertificateError::BadEncoding))?;
-    Ok(Arc::new(Verifier { strict, roots: roots.to_vec() }))
+    Ok(Arc::new(Verifier { trust: Trust::Roots { strict, roots: roots.to_vec() }, algorithms }))
+}
+
+/// A verifier that accepts every certificate. Only for requests without a secret.
+#[must_use]
+pub fn any_server(algorithms: WebPkiSupportedAlgorithms) -> Arc<dyn ServerCertVerifier> {
+    Arc::new(Verifier { trust: Trust::AnyServer, algorithms })
 }
 
 #[derive(Debug)]
 struct Verifier {
-    strict: Arc<WebPkiServerVerifier>,
-    roots: Vec<CertificateDer<'static>>,
+    trust: Trust,
+    algorithms: WebPkiSupportedAlgorithms,
+}
+
+#[derive(Debug)]
+enum Trust {
+    Roots { strict: Arc<WebPkiServerVerifier>, roots: Vec<CertificateDer<'static>> },
+    AnyServer,
 }
 
 impl ServerCertVerifier for Verifier {
@@ -41,13 +55,17 @@ impl ServerCertVerifier for Verifier {
         ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, Error> {
-        let strict = self.strict.verify_server_cert(end_entity, intermediates, server_name, ocsp_response, now);
+        let (strict, roots) = match &self.trust {
+            Trust::Roots { strict, roots } => (strict, roots),
+            Trust::AnyServer => return Ok(ServerCertVerified::assertion()),
+        };
+        let strict = strict.verify_server_cert(end_entity, intermediates, server_name, ocsp_response, now);
         let (Err(_), Ok((_, certificate))) = (&strict, parse_x509_certificate(end_entity)) else { return strict };
-        if !self.roots.iter().any(|root| root == end_entity) {
+        if !roots.iter().any(|root| root == end_entity) {
             if !certificate.is_ca() {
                 return strict;
             }
-            if !self.roots.iter().any(|root| has_issued(root, &certificate)) {
+            if !roots.iter().any(|root| has_issued(root, &certificate)) {
                 return Err(CertificateError::UnknownIssuer.into());
             }
         }
@@ -62,7 +80,7 @@ impl ServerCertVerifier for Verifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.strict.verify_tls12_signature(message, certificate, signature)
+        verify_tls12_signature(message, certificate, signature, &self.algorithms)
     }
 
     fn verify_tls13_signature(
@@ -71,11 +89,11 @@ impl ServerCertVerifier for Verifier {
         certificate: &CertificateDer<'_>,
         signature: &DigitallySignedStruct,
     ) -> Result<HandshakeSignatureValid, Error> {
-        self.strict.verify_tls13_signature(message, certificate, signature)
+        verify_tls13_signature(message, certificate, signature, &self.algorithms)
     }
 
     fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
-        self.strict.supported_verify_schemes()
+        self.algorithms.supported_schemes()
     }
 }
 
