@@ -28,45 +28,70 @@ use archive::Archive;
 use etcd_host::files::write_atomic;
 use etcd_host::systemd::{self, Unit};
 use secrets::Secrets;
+use serde::Deserialize;
 use serde_json::Value;
 use std::fs::DirBuilder;
 use std::os::unix::fs::DirBuilderExt;
-use std::path::Path;
+use std::path::PathBuf;
+
+/// The options.
+#[derive(Deserialize)]
+pub struct Params {
+    state: State,
+    name: String,
+    unit: String,
+    binary: String,
+    data_dir: String,
+    wal_dir: Option<String>,
+    config_file: String,
+    runtime_dir: String,
+    login_password: Option<String>,
+    passwords: Vec<String>,
+    clusters: Object,
+    collected: Value,
+    observed: Value,
+    #[serde(default)]
+    dir: PathBuf,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum State {
+    Collected,
+    Written,
+}
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
 /// # Errors
 ///
 /// The failure to report.
-pub fn run(options: Object, context: &Context) -> Result<Outcome, Failure> {
-    if text(&options, "state") == "written" { write(&options, context) } else { collect(&options) }
-}
-
-/// An option, or empty if it is not set.
-fn text<'a>(options: &'a Object, name: &str) -> &'a str {
-    options.get(name).and_then(Value::as_str).unwrap_or_default()
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let passwords: Vec<&str> = params.passwords.iter().chain(&params.login_password).map(String::as_str).collect();
+    match params.state {
+        State::Collected => collect(&params, &passwords),
+        State::Written => write(&params, &passwords, context),
+    }
 }
 
 /// The log as it is shared.
 #[doc(hidden)] // Public for tests/live.
 #[must_use]
-pub fn shared_log(journal: &str, options: &Object) -> String {
-    Secrets::of(options).remove_from_log(&selection::shareable(journal))
+pub fn shared_log(journal: &str, passwords: &[&str]) -> String {
+    Secrets::new(passwords).remove_from_log(&selection::shareable(journal))
 }
 
 /// Reads the host. A part that cannot be read has the reason in its file.
-fn collect(options: &Object) -> Result<Outcome, Failure> {
+fn collect(params: &Params, passwords: &[&str]) -> Result<Outcome, Failure> {
     let failed = |error| Failure::io("compress the files", error);
-    let name = text(options, "unit");
-    let unit = systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure));
-    let secrets = Secrets::of(options);
+    let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
+    let secrets = Secrets::new(passwords);
     let mut archive = Archive::default();
-    let directory = text(options, "name");
-    let mut add = |file: &str, text: &str| archive.add(&format!("{directory}/{file}"), text).map_err(failed);
-    for (file, text) in parts::read(options, &unit) {
+    let mut add = |file: &str, text: &str| archive.add(&format!("{}/{file}", params.name), text).map_err(failed);
+    for (file, text) in parts::read(params, &unit) {
         add(file, &secrets.remove_from_settings(&text))?;
     }
-    let [before, since] = log::read(&unit).map(|text| shared_log(&text, options));
+    let [before, since] = log::read(&unit).map(|text| shared_log(&text, passwords));
     add(log::BEFORE, &before)?;
     add(log::SINCE, &since)?;
     let findings = patterns::count(before.lines().chain(since.lines()));
@@ -81,18 +106,17 @@ fn collect(options: &Object) -> Result<Outcome, Failure> {
 }
 
 /// Writes one file for each cluster.
-fn write(options: &Object, context: &Context) -> Result<Outcome, Failure> {
+fn write(params: &Params, passwords: &[&str], context: &Context) -> Result<Outcome, Failure> {
     let time = clock::compact(clock::now());
-    let dir = Path::new(text(options, "dir"));
     let (mut files, mut report) = (Vec::new(), Vec::new());
-    for (name, cluster) in options.get("clusters").and_then(Value::as_object).into_iter().flatten() {
-        let path = dir.join(format!("{name}-{time}.tar.gz"));
-        let hosts = readme::hosts(cluster, options);
+    for (name, cluster) in &params.clusters {
+        let path = params.dir.join(format!("{name}-{time}.tar.gz"));
+        let hosts = readme::hosts(cluster, params);
         let (text, headlines) = readme::readme(&format!("etcd cluster {name}, {time}"), &hosts);
         if !context.check_mode {
-            let written = archive::join(&text, &hosts, &Secrets::of(options)).and_then(|bytes| {
+            let written = archive::join(&text, &hosts, &Secrets::new(passwords)).and_then(|bytes| {
                 // The log has names of keys.
-                DirBuilder::new().recursive(true).mode(0o700).create(dir)?;
+                DirBuilder::new().recursive(true).mode(0o700).create(&params.dir)?;
                 write_atomic(&path, &bytes, None, 0o600)
             });
             written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))?;

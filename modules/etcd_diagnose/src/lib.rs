@@ -4,4 +4,4 @@
 /// The option table and documentation.
 mod spec;
 
-ansible_protocol::module!(EtcdDiagnose, spec::SPEC, ansible_protocol::Object, etcd_report::diagnose::run);
+ansible_protocol::module!(EtcdDiagnose, spec::SPEC, etcd_report::diagnose::Params, etcd_report::diagnose::run);

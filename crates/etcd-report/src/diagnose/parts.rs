@@ -1,9 +1,8 @@
 //! The host's files and the output of its programs.
 
-use ansible_protocol::Object;
+use crate::diagnose::Params;
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
-use serde_json::Value;
 
 /// The file names with their contents, and with their sources. A source is a path, or a command. `{pid}` is the
 /// main process, and other words in braces are options.
@@ -52,13 +51,17 @@ pub(crate) const PARTS: [(&str, &str, &[&str]); 10] = [
 ];
 
 /// Reads all parts. Those that cannot be read have the reason instead.
-pub(crate) fn read(options: &Object, unit: &Unit) -> impl Iterator<Item = (&'static str, String)> {
-    let word = |(name, value): (&String, &Value)| Some((format!("{{{name}}}"), value.as_str()?.to_owned()));
-    let mut words: Vec<(String, String)> = options.iter().filter_map(word).collect();
-    words.push(("{pid}".to_owned(), unit.main_pid.to_string()));
-    let etcd = options.get("binary").and_then(Value::as_str).and_then(programs::etcd);
-    // The first replacement of a word counts.
-    words.splice(..0, etcd.map(|etcd| ("{binary}".to_owned(), etcd.display().to_string())));
+pub(crate) fn read(params: &Params, unit: &Unit) -> impl Iterator<Item = (&'static str, String)> {
+    let etcd = programs::etcd(&params.binary).map(|etcd| etcd.display().to_string());
+    let mut words = vec![
+        ("{binary}", etcd.unwrap_or_else(|| params.binary.clone())),
+        ("{unit}", params.unit.clone()),
+        ("{data_dir}", params.data_dir.clone()),
+        ("{config_file}", params.config_file.clone()),
+        ("{runtime_dir}", params.runtime_dir.clone()),
+        ("{pid}", unit.main_pid.to_string()),
+    ];
+    words.extend(params.wal_dir.clone().map(|wal_dir| ("{wal_dir}", wal_dir)));
     PARTS.iter().map(move |(file, _, sources)| {
         let mut text = String::new();
         for source in *sources {

@@ -1,19 +1,8 @@
 //! Known problems in the log of etcd 3.4 to 3.7. Up to 3.4, the log may be plain text, with other words.
 
+use crate::text::Urgency::{self, Critical, Note, Warning};
 use etcd_advice::Playbook;
 use serde::Serialize;
-
-/// How urgent a finding is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Urgency {
-    /// Clients suffer, or data may be lost.
-    Critical,
-    /// It may become critical.
-    Warning,
-    /// It is normal, unless it happens often.
-    Note,
-}
-use Urgency::{Critical, Note, Warning};
 
 /// A known problem.
 pub(crate) struct Pattern {

@@ -1,9 +1,10 @@
 //! The first file: table of contents, hosts that could not be asked, and the findings in the logs of all members.
 
+use crate::diagnose::Params;
 use crate::diagnose::log::{BEFORE, SINCE};
 use crate::diagnose::parts::PARTS;
-use crate::diagnose::patterns::{PATTERNS, Urgency};
-use ansible_protocol::Object;
+use crate::diagnose::patterns::PATTERNS;
+use crate::text::Urgency;
 use serde_json::Value;
 
 /// A host, and what the tasks returned for it: null if it is not in the run.
@@ -17,12 +18,11 @@ pub(crate) struct Host<'a> {
 }
 
 /// The hosts of a cluster.
-pub(crate) fn hosts<'a>(cluster: &'a Value, options: &'a Object) -> Vec<Host<'a>> {
-    let result = |option: &str, host: &str| options.get(option).map_or(&Value::Null, |results| &results[host]);
+pub(crate) fn hosts<'a>(cluster: &'a Value, params: &'a Params) -> Vec<Host<'a>> {
     let members = cluster["members"].as_array().into_iter().flatten();
     let host = |member: &'a Value| {
         let name = member["host"].as_str()?;
-        let (collected, observed) = (result("collected", name), result("observed", name));
+        let (collected, observed) = (&params.collected[name], &params.observed[name]);
         Some(Host { name, member: member["name"].as_str()?, collected, observed })
     };
     members.filter_map(host).collect()
@@ -89,12 +89,7 @@ pub(crate) fn readme(title: &str, hosts: &[Host<'_>]) -> (String, Vec<String>) {
         if found.is_empty() {
             continue;
         }
-        let urgency = match pattern.urgency {
-            Urgency::Critical => "CRITICAL",
-            Urgency::Warning => "WARNING",
-            Urgency::Note => "NOTE",
-        };
-        let line = format!("{urgency}: {}. Next: {}", pattern.meaning, (pattern.next)());
+        let line = format!("{}: {}. Next: {}", pattern.urgency.word(), pattern.meaning, (pattern.next)());
         text.extend([line.as_str(), "\n"]);
         for (host, finding) in found {
             let word = |name: &str| finding[name].as_str().unwrap_or_default();

@@ -1,8 +1,7 @@
 //! Removes stored values, passwords, tokens and private keys from what leaves the host.
 
 use crate::diagnose::{units, values};
-use ansible_protocol::{Masker, Object};
-use serde_json::Value;
+use ansible_protocol::Masker;
 
 const STARS: &str = "********";
 /// Words in the names of secrets.
@@ -36,12 +35,6 @@ impl Secrets {
         let mut masker = Masker::default();
         masker.learn(&passwords.clone().into());
         Self { passwords, masker }
-    }
-
-    /// The passwords in the module's options.
-    pub(crate) fn of(options: &Object) -> Self {
-        let others = options.get("passwords").and_then(Value::as_array).into_iter().flatten();
-        Self::new(&others.chain(options.get("login_password")).filter_map(Value::as_str).collect::<Vec<_>>())
     }
 
     /// Removes secrets from configuration files, units and similar. A value may have several words, and several lines.

@@ -47,7 +47,7 @@ fn the_shared_log_has_no_stored_values() {
         let log = cluster.member(0).log();
         assert!(version == Version::V3_4 || log.contains("hunter2"), "etcd {version:?} no longer logs values");
         let journal: String = log.lines().map(|line| format!("2026-01-02T03:04:05Z a etcd[7]: {line}\n")).collect();
-        let shared = etcd_report::diagnose::shared_log(&journal, &serde_json::Map::new());
+        let shared = etcd_report::diagnose::shared_log(&journal, &[]);
         assert!(!shared.contains("hunter2") && shared.contains("added a user"), "{shared}");
         assert!(version <= Version::V3_5 || shared.contains("/nested"), "{shared}");
     }
