@@ -91,9 +91,8 @@ fn is_trusted_group(path: &Path, gid: u32) -> bool {
 /// The same for all unpacked releases, and for the directory of their links. Each path is named once.
 #[must_use]
 pub fn exposed_releases(releases: &Releases) -> Vec<Obstruction> {
-    let entries = std::fs::read_dir(&releases.directory).into_iter().flatten().flatten();
-    let unpacked =
-        entries.filter(|entry| entry.file_name().to_str().is_some_and(|name| name.parse::<Version>().is_ok()));
+    let unpacked = files::entries(&releases.directory)
+        .filter(|entry| entry.file_name().to_str().is_some_and(|name| name.parse::<Version>().is_ok()));
     let programs = unpacked.flat_map(|entry| PROGRAMS.map(|name| entry.path().join(name)));
     let paths = [releases.directory.clone(), releases.bin_dir.clone()].into_iter().chain(programs);
     let mut named = BTreeSet::new();

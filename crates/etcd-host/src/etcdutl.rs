@@ -1,5 +1,6 @@
 //! Finds the etcdutl that checks a member's data before an upgrade. Some installers copy only etcd and etcdctl.
 
+use crate::files::entries;
 use crate::release::Releases;
 use etcd_config::version::Version;
 use std::path::{Path, PathBuf};
@@ -10,8 +11,7 @@ const NAME: &str = "etcdutl";
 #[must_use]
 pub fn of(etcd: &Path, version: Version, releases: &Releases) -> Option<PathBuf> {
     let beside = etcd.canonicalize().ok().map(|etcd| etcd.with_file_name(NAME));
-    let entries = std::fs::read_dir(&releases.directory).into_iter().flatten().flatten();
-    let unpacked = entries.filter_map(|entry| entry.file_name().to_str()?.parse::<Version>().ok());
+    let unpacked = entries(&releases.directory).filter_map(|entry| entry.file_name().to_str()?.parse::<Version>().ok());
     let newer = unpacked.filter(|other| other.series() == version.series() && *other > version);
     let candidates = std::iter::once(releases.program(version, NAME)).chain(beside);
     candidates.chain(newer.map(|other| releases.program(other, NAME))).find(|path| path.is_file())

@@ -1,7 +1,7 @@
 //! Finds the programs of a member that fapolicyd would not let the user `etcd` execute. It trusts those of packages.
 
 use crate::release::Releases;
-use crate::systemd;
+use crate::{files, systemd};
 use etcd_facts::{Part, Untrusted};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -17,7 +17,7 @@ pub fn observe(etcd: Option<&Path>) -> Option<Untrusted> {
         return None;
     }
     let rules = read(["compiled.rules", "fapolicyd.rules"].map(|name| directory.join(name)));
-    let lists = fs::read_dir(directory.join("trust.d")).into_iter().flatten().flatten().map(|entry| entry.path());
+    let lists = files::entries(directory.join("trust.d")).map(|entry| entry.path());
     let trusted = read(lists.chain([directory.join("fapolicyd.trust")]));
     let Releases { directory: releases, bin_dir } = Releases::of_members();
     let etcd = etcd.and_then(|etcd| etcd.canonicalize().ok());

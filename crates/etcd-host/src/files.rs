@@ -10,7 +10,7 @@ use crate::temporary;
 use nix::fcntl::OFlag;
 use serde_json::Value;
 use std::fmt::Display;
-use std::fs::{DirBuilder, File, OpenOptions, Permissions};
+use std::fs::{DirBuilder, DirEntry, File, OpenOptions, Permissions};
 use std::io::{self, Write};
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, PermissionsExt, chown, fchown};
 use std::path::{Path, PathBuf};
@@ -145,6 +145,11 @@ pub fn existing<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 #[must_use]
 pub fn is_missing(error: &io::Error) -> bool {
     matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::NotADirectory)
+}
+
+/// The entries of a directory, in no order. What cannot be read is left out.
+pub fn entries(directory: impl AsRef<Path>) -> impl Iterator<Item = DirEntry> {
+    std::fs::read_dir(directory).into_iter().flatten().flatten()
 }
 
 /// Reads and parses a text file. `None` if it does not exist.

@@ -113,8 +113,7 @@ fn wanted(root: &Path) -> Vec<PathBuf> {
     };
     let mut points: Vec<PathBuf> = fstab.split(|byte| *byte == b'\n').filter_map(fields).collect();
     for directory in ["etc/systemd/system", "run/systemd/system", "run/systemd/generator"] {
-        let Ok(entries) = std::fs::read_dir(root.join(directory)) else { continue };
-        let units = entries.flatten().map(|entry| entry.path());
+        let units = crate::files::entries(root.join(directory)).map(|entry| entry.path());
         let units = units.filter(|path| path.extension().is_some_and(|extension| extension == "mount"));
         points.extend(units.filter_map(|unit| std::fs::read_to_string(unit).ok()).filter_map(|text| {
             let place = text.lines().find_map(|line| line.trim().strip_prefix("Where")?.trim().strip_prefix('='))?;

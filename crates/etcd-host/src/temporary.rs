@@ -36,11 +36,10 @@ pub fn create(dir: &Path, name: &str, end: &str) -> io::Result<NamedTempFile> {
 /// The files that killed runs left in the directory, for one target or for all.
 #[must_use]
 pub fn left(dir: &Path, name: Option<&str>, end: &str) -> Vec<PathBuf> {
-    // If the directory cannot be listed, there is nothing to remove.
-    let Ok(entries) = std::fs::read_dir(dir) else { return Vec::new() };
     let is_meant = |found: &str| target(found, end).is_some_and(|target| name.is_none_or(|name| name == target));
     let is_free = |path: &PathBuf| OpenOptions::new().write(true).open(path).is_ok_and(|file| file.try_lock().is_ok());
-    let meant = entries.flatten().filter(|entry| entry.file_name().to_str().is_some_and(is_meant));
+    // If the directory cannot be listed, there is nothing to remove.
+    let meant = crate::files::entries(dir).filter(|entry| entry.file_name().to_str().is_some_and(is_meant));
     let mut left: Vec<PathBuf> = meant.map(|entry| entry.path()).filter(is_free).collect();
     left.sort();
     left

@@ -1,6 +1,6 @@
 //! Finds what another installer would start a member with: a manifest, or a unit. These are there while the member is down too.
 
-use crate::unit_file;
+use crate::{files, unit_file};
 use etcd_facts::Installer;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -139,8 +139,7 @@ fn resolved(path: &Path) -> PathBuf {
 }
 
 fn entries(directory: &Path) -> Vec<PathBuf> {
-    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
-    let mut paths: Vec<PathBuf> = entries.map(|entry| entry.path()).collect();
+    let mut paths: Vec<PathBuf> = files::entries(directory).map(|entry| entry.path()).collect();
     paths.sort();
     paths
 }

@@ -4,7 +4,7 @@
 
 use super::{ALL, Active, Call, Range, Rules, range};
 use crate::facts::addresses;
-use crate::{programs, systemd};
+use crate::{files, programs, systemd};
 use ansible_protocol::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
 use std::fs;
@@ -189,7 +189,7 @@ impl<'a> Listed<'a> {
 
 fn has_rules_outside_of_zones() -> bool {
     Path::new("/etc/firewalld/direct.xml").exists()
-        || fs::read_dir("/etc/firewalld/policies").into_iter().flatten().flatten().any(|policy| {
+        || files::entries("/etc/firewalld/policies").any(|policy| {
             fs::read_to_string(policy.path()).is_ok_and(|text| text.contains(r#"<egress-zone name="HOST""#))
         })
 }

@@ -3,7 +3,7 @@
 use super::observe::Seen;
 use super::processes::processes_with;
 use super::work::refuse_restore_at_work;
-use crate::files::{is_missing, open_unfollowed};
+use crate::files::{entries, is_missing, open_unfollowed};
 use ansible_protocol::Failure;
 use etcd_advice::refused;
 use nix::errno::Errno;
@@ -62,9 +62,8 @@ fn lock(path: &Path) -> io::Result<Option<Flock<File>>> {
 
 /// The device and inode of all readable files below the directory.
 fn files(directory: PathBuf) -> Vec<(u64, u64)> {
-    let Ok(entries) = std::fs::read_dir(directory) else { return Vec::new() };
     let mut found = Vec::new();
-    for entry in entries.flatten() {
+    for entry in entries(directory) {
         match entry.metadata() {
             Ok(metadata) if metadata.is_dir() => found.extend(files(entry.path())),
             Ok(metadata) => found.push((metadata.dev(), metadata.ino())),

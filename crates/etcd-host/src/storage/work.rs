@@ -3,7 +3,7 @@
 
 use super::observe::{Place, Seen};
 use super::processes::processes_with;
-use crate::files::parent;
+use crate::files::{entries, parent};
 use ansible_protocol::Failure;
 use etcd_advice::refused;
 use std::collections::BTreeSet;
@@ -29,8 +29,7 @@ impl Place {
 pub fn restores_beside(home: &Path, name: &str) -> Vec<PathBuf> {
     let start = format!(".{name}{RESTORE_MARK}");
     // If the directory cannot be listed, no restore can run there.
-    let entries = std::fs::read_dir(home).into_iter().flatten().flatten();
-    let paths = entries.filter(|entry| entry.file_name().to_str().is_some_and(|name| name.starts_with(&start)));
+    let paths = entries(home).filter(|entry| entry.file_name().to_str().is_some_and(|name| name.starts_with(&start)));
     paths.map(|entry| entry.path()).collect()
 }
 

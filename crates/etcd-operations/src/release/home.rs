@@ -2,7 +2,7 @@
 //!
 //! One run at a time changes it. Whatever a killed run has left there is removed by the next one that changes anything.
 
-use etcd_host::files::{END, sync_dir};
+use etcd_host::files::{END, entries, sync_dir};
 use etcd_host::release::create;
 use std::fs::File;
 use std::io;
@@ -54,7 +54,7 @@ impl Drop for Home {
 }
 
 fn sweep(directory: &Path) {
-    for entry in std::fs::read_dir(directory).into_iter().flatten().flatten() {
+    for entry in entries(directory) {
         if entry.file_name().to_str().is_some_and(|name| name.starts_with(START)) {
             // What cannot be removed does no harm.
             let _ = std::fs::remove_dir_all(entry.path());

@@ -5,7 +5,7 @@ use crate::release::{archive, user};
 use etcd_config::version::Version;
 use etcd_facts::Obstruction;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
-use etcd_host::{access, programs};
+use etcd_host::{access, files, programs};
 use std::collections::{BTreeMap, BTreeSet};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -83,8 +83,7 @@ pub(crate) fn observe(params: &Params) -> Observed {
 }
 
 fn releases(directory: &Path) -> BTreeMap<Version, Executables> {
-    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
-    let found = entries.filter_map(|entry| {
+    let found = files::entries(directory).filter_map(|entry| {
         let name = entry.file_name().into_string().ok()?;
         let version = name.parse::<Version>().ok().filter(|version| version.to_string() == name)?;
         let is_there = |name: &&str| entry.path().join(name).is_file();

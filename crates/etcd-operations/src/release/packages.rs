@@ -234,9 +234,8 @@ fn is_version(found: &str, wanted: &str) -> bool {
 
 /// Whether there are no package lists, or only old ones.
 fn is_outdated(lists: &Path) -> bool {
-    let mut entries = std::fs::read_dir(lists).into_iter().flatten().flatten();
     let is_list = |name: &OsStr| !["lock", "partial", "auxfiles"].iter().any(|other| name == *other);
-    let has_some = entries.any(|entry| is_list(&entry.file_name()));
+    let has_some = files::entries(lists).any(|entry| is_list(&entry.file_name()));
     let time = lists.metadata().and_then(|metadata| metadata.modified());
     let is_recent = time.is_ok_and(|time| time.elapsed().is_ok_and(|age| age < LIST_AGE));
     !has_some || !is_recent

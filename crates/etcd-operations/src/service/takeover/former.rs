@@ -22,8 +22,7 @@ ExecStart=/bin/true
 
 /// The files of those that do not run.
 pub(super) fn units() -> Vec<PathBuf> {
-    let entries = std::fs::read_dir(UNITS).into_iter().flatten().flatten();
-    let former = entries.filter(|entry| {
+    let former = files::entries(UNITS).filter(|entry| {
         let name = entry.file_name().to_string_lossy().into_owned();
         name != unit_file::NAME
             && std::fs::read_to_string(entry.path()).is_ok_and(|text| text.starts_with(INTERIM))

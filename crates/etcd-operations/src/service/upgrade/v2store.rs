@@ -12,6 +12,7 @@ use etcd_cluster::view::{ClusterView, status};
 use etcd_config::file;
 use etcd_config::version::Version;
 use etcd_facts::Force;
+use etcd_host::files;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -255,9 +256,8 @@ fn run(command: &mut Command, what: &str) -> Result<String, Failure> {
 
 /// The index of the last entry in the newest raft snapshot, which is the second number in the name of its file.
 fn newest_snapshot(data_dir: &Path) -> Option<u64> {
-    let files = std::fs::read_dir(data_dir.join("member/snap")).ok()?;
     let index = |name: &str| u64::from_str_radix(name.strip_suffix(".snap")?.split_once('-')?.1, 16).ok();
-    files.filter_map(|file| index(file.ok()?.file_name().to_str()?)).max()
+    files::entries(data_dir.join("member/snap")).filter_map(|file| index(file.file_name().to_str()?)).max()
 }
 
 /// The message about content that remains, and how to remove it.
