@@ -87,7 +87,7 @@ fn names(config: &Config, place: &Place) -> Option<Vec<String>> {
         Place::Host { host, path } => remote::names(host, path, until).ok(),
         Place::Bucket(bucket) => {
             let objects = Client::new(bucket, &config.credentials().ok()?, until).ok()?.current().ok()?;
-            Some(objects.into_iter().map(|(name, _)| name).collect())
+            Some(objects.into_keys().collect())
         }
     }
 }

@@ -9,9 +9,9 @@ use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Playbook, refused};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
+use etcd_cluster::hex;
 use etcd_cluster::leader;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
-use etcd_cluster::{block_on, hex};
 use etcd_config::version::Version;
 use etcd_facts::backup::{Backup, Copied};
 use jiff::Timestamp;
@@ -45,16 +45,7 @@ pub(crate) struct Mine {
 /// # Errors
 ///
 /// When the cluster cannot be reached, has no leader, does not list this member, or no member takes the snapshot.
-pub(crate) fn turn(
-    config: &Config,
-    known: Option<&Backup>,
-    copied: &[Copied],
-    begun: Timestamp,
-) -> Result<Turn, Failure> {
-    block_on(await_turn(config, known, copied, begun))
-}
-
-async fn await_turn(
+pub(crate) async fn turn(
     config: &Config,
     known: Option<&Backup>,
     copied: &[Copied],

@@ -116,17 +116,11 @@ impl Config {
         Ok(config)
     }
 
-    /// The name of this host's member.
-    #[must_use]
-    pub fn member(&self) -> &str {
-        &self.member
-    }
-
     /// Options of the snapshots are checked by module `etcd_snapshot`.
     fn check(mut object: Object) -> Result<Self, Failure> {
         // Templates write an empty string for an unset option.
         object.retain(|_, value| value != "");
-        let mut given = read_arguments(&SPEC, object).0?.options;
+        let given = read_arguments(&SPEC, object).0?.options;
         let mut problems = Vec::new();
         let mut seconds = |name: &str| {
             let seconds = count(&given, name).unwrap_or(0);
@@ -137,15 +131,8 @@ impl Config {
         };
         let (timeout, window, grace) = (seconds("timeout"), seconds("window"), seconds("grace"));
         let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days"), tiers: [0; 4] };
-        let (mut copy_to, mut unusable) = (Vec::new(), Vec::new());
-        if let Some(Value::Array(values)) = given.shift_remove("copy_to") {
-            for value in values {
-                match Destination::read(&value) {
-                    Ok(destination) => copy_to.push(destination),
-                    Err(problem) => unusable.push(format!("copy_to {problem}")),
-                }
-            }
-        }
+        let items = given.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
+        let (copy_to, unusable) = stores::read_destinations("copy_to", items);
         for name in ["cluster", "member"] {
             if !text(&given, name).is_some_and(|word| Series::is_word(&word)) {
                 problems.push(format!(
@@ -167,7 +154,7 @@ impl Config {
             reports: Reports::of(&given),
             user: text(&given, "user"),
             retention,
-            copy_to: Destination::together(copy_to),
+            copy_to,
             unusable,
             timeout,
             window,

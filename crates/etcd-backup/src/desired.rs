@@ -9,7 +9,7 @@ use crate::status::backup_status;
 use crate::untried::{copy_in, probe};
 use ansible_protocol::Failure;
 use etcd_advice::{Findings, refusal};
-use etcd_snapshots::stores::{Client, Credentials};
+use etcd_snapshots::stores::{Client, Credentials, read_destinations};
 use etcd_variables::{Bucket, Destination, Place};
 use serde_json::Value;
 use std::path::Path;
@@ -29,14 +29,7 @@ impl DesiredCopies {
     ///
     /// Refuses all that cannot be used.
     pub fn read(copy_to: &[Value], credentials: &str, timeout: Duration) -> Result<Self, Failure> {
-        let (mut destinations, mut problems) = (Vec::new(), Vec::new());
-        for item in copy_to {
-            match Destination::read(item) {
-                Ok(destination) => destinations.push(destination),
-                Err(problem) => problems.push(format!("etcd_backup_copy_to {problem}")),
-            }
-        }
-        let copy_to = Destination::together(destinations);
+        let (copy_to, mut problems) = read_destinations("etcd_backup_copy_to", copy_to);
         for Destination { place, packing, .. } in &copy_to {
             let problem = etcd_snapshots::stores::check_recipients(packing).err();
             problems.extend(problem.map(|problem| format!("cannot encrypt for {place}: {problem}")));
@@ -56,7 +49,7 @@ impl DesiredCopies {
     ///
     /// # Errors
     ///
-    /// Those of [`Self::check_apart_from`] for `dir`, and of [`Self::check_against`].
+    /// Refuses a destination that is `dir`, and those of [`Self::check_against`].
     pub fn check(&self, dir: Option<&Path>, config: &Path) -> Result<Vec<String>, Failure> {
         dir.iter().try_for_each(|dir| self.check_apart_from(dir))?;
         let Ok(installed) = Config::read(config) else { return Ok(Vec::new()) };
@@ -65,11 +58,7 @@ impl DesiredCopies {
     }
 
     /// Refuses a destination that is this directory of the member's own snapshots.
-    ///
-    /// # Errors
-    ///
-    /// The refusal.
-    pub fn check_apart_from(&self, own: &Path) -> Result<(), Failure> {
+    fn check_apart_from(&self, own: &Path) -> Result<(), Failure> {
         refuse(self.copy_to.iter().filter_map(|destination| is_no_copy(&destination.place, own)))
     }
 
@@ -105,8 +94,7 @@ impl DesiredCopies {
     }
 
     /// Warns of each installed destination that gets no more copies.
-    #[must_use]
-    pub fn dropped_from(&self, installed: &Config) -> Vec<String> {
+    fn dropped_from(&self, installed: &Config) -> Vec<String> {
         let desired: Vec<String> = self.copy_to.iter().map(|destination| destination.place.to_string()).collect();
         let places = installed.copy_to.iter().map(|destination| destination.place.to_string());
         let warning = |place| {

@@ -125,14 +125,14 @@ fn upload(
     let client = Client::new(bucket, &config.credentials()?, taken.until)?;
     let sent = client.upload(taken.name, |output| pack(taken.path, taken.sha256, packing, output))?;
     let (objects, address) = (client.current()?, client.address(taken.name));
-    if !objects.iter().any(|(name, size)| name == taken.name && *size == sent.size) {
+    if objects.get(taken.name) != Some(&sent.size) {
         let msg = format!(
             "the store has accepted {address}, but does not list it with its {} bytes; check the store",
             sent.size
         );
         return Err(Failure::new(Fault::Io, msg));
     }
-    let deleted = client.delete(&taken.expired(objects.iter().map(|(name, _)| name.as_str()), warnings));
+    let deleted = client.delete(&taken.expired(objects.keys().map(String::as_str), warnings));
     warnings.extend(
         deleted.err().map(|failure| format!("{failure}; if the bucket forbids that, let its own rules delete them")),
     );

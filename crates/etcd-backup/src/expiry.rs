@@ -4,6 +4,7 @@ use crate::stored;
 use crate::taken::Taken;
 use ansible_protocol::clock;
 use etcd_host::files::{existing, remove};
+use etcd_snapshots::disk::file_names;
 use etcd_snapshots::series::{Entry, Retention};
 use std::path::Path;
 
@@ -34,11 +35,9 @@ pub(crate) fn make_room(
 }
 
 fn names(dir: &Path, warnings: &mut Vec<String>) -> Vec<String> {
-    let listed =
-        std::fs::read_dir(dir).map_err(|error| warnings.push(format!("cannot list {}: {error}", dir.display())));
-    let files =
-        listed.into_iter().flatten().flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
-    files.filter_map(|entry| entry.file_name().into_string().ok()).collect()
+    file_names(dir)
+        .map_err(|error| warnings.push(format!("cannot list {}: {error}", dir.display())))
+        .unwrap_or_default()
 }
 
 fn delete(dir: &Path, names: &[String], warnings: &mut Vec<String>) {

@@ -77,7 +77,7 @@ fn run_with(
         State::Taken => {
             let config = read(&params.config)?;
             let ended = start("etcd-backup", &systemctl, || backup_status(&config));
-            let status = ended.map_err(|failure| failure.context(format_args!("no backup on {}", config.member())))?;
+            let status = ended.map_err(|failure| failure.context(format_args!("no backup on {}", config.member)))?;
             // Others may have taken it, or this member an earlier one.
             let took = |last: &Backup| last.member == status.member && last.begun_at == status.last_attempt;
             let changed = status.last.as_ref().is_some_and(took);
@@ -95,7 +95,7 @@ fn run_with(
             }
             let ended = start("etcd-drill", &systemctl, || drill_status(&config));
             let status =
-                ended.map_err(|failure| failure.context(format_args!("the drill on {} failed", config.member())))?;
+                ended.map_err(|failure| failure.context(format_args!("the drill on {} failed", config.member)))?;
             Ok(Outcome::new(false).with("message", status.message).with("drill", status.last))
         }
         State::Listed => Ok(Outcome::new(false).with("snapshots", list(&read(&params.config)?)?)),

@@ -7,6 +7,7 @@ use crate::{arrivals, status, take, to_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
+use etcd_cluster::block_on;
 use etcd_facts::backup::{Backup, Copied};
 use jiff::Timestamp;
 use serde_json::{Value, json};
@@ -38,7 +39,7 @@ fn attempt(
     copied: &[Copied],
     begun: Timestamp,
 ) -> Result<(String, Backup), Failure> {
-    let mine = match cluster::turn(config, known, copied, begun)? {
+    let mine = match block_on(cluster::turn(config, known, copied, begun))? {
         Turn::Done(last) => {
             let last = read_record(last)?;
             let window = format!("it counts for {} s (etcd_backup_window)", config.window.as_secs());

@@ -85,10 +85,7 @@ pub(crate) fn and_then(said: Result<String, Failure>, written: Result<(), Failur
     match (said, written) {
         (said, Ok(())) => said,
         (Ok(said), Err(failure)) => Err(failure.context(said)),
-        (Err(mut failure), Err(other)) => {
-            failure.msg = format!("{}; {}", failure.msg, other.msg);
-            Err(failure)
-        }
+        (Err(failure), Err(other)) => Err(Failure::joined(vec![failure, other], |_| true)),
     }
 }
 

@@ -11,7 +11,7 @@ use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::settings;
 use etcd_host::files::existing;
 use etcd_snapshots::database::{self, Snapshot};
-use etcd_snapshots::origin;
+use etcd_snapshots::{disk, origin};
 use jiff::Timestamp;
 use nix::fcntl::{PosixFadviseAdvice, posix_fadvise};
 use serde_json::Value;
@@ -37,12 +37,10 @@ pub(crate) fn evict(path: &Path) {
 
 /// The snapshots of all clusters with the name, with their paths.
 fn histories(config: &Config, known: Vec<Lineage>, now: Timestamp) -> Result<Histories<PathBuf>, Failure> {
-    let listing = existing(std::fs::read_dir(&config.dir));
+    let listing = existing(disk::file_names(&config.dir));
     let listing = listing.map_err(|error| Failure::io(format_args!("list {}", config.dir.display()), error))?;
-    let files =
-        listing.into_iter().flatten().flatten().filter(|file| file.file_type().is_ok_and(|kind| kind.is_file()));
     let stem = format!("{}-{}", config.prefix, config.cluster);
-    let snapshots = files.filter_map(|file| saved(&stem, file.path()));
+    let snapshots = listing.into_iter().flatten().filter_map(|name| saved(&stem, config.dir.join(name)));
     Ok(Histories::new(snapshots, known, now))
 }
 

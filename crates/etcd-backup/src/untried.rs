@@ -55,9 +55,6 @@ pub(crate) fn probe(
     match &destination.place {
         Place::Directory { path, anywhere } => copy::check(path, *anywhere).map(|()| None),
         Place::Host { host, path } => remote::check(host, path, until).map(|()| None),
-        Place::Bucket(bucket) => {
-            let objects = Client::new(bucket, keys, until)?.current()?;
-            Ok(Some(objects.into_iter().map(|(name, _)| name).collect()))
-        }
+        Place::Bucket(bucket) => Ok(Some(Client::new(bucket, keys, until)?.current()?.into_keys().collect())),
     }
 }

@@ -43,22 +43,20 @@ impl Change {
         let after = updated(file, before.as_deref(), content);
         let after = after.map_err(|problem| failure(format!("{} {problem}", path.display())))?;
         let present = path.metadata().ok();
-        let (uid, gid, present_mode) = present
-            .as_ref()
-            .map_or((None, None, None), |one| (Some(one.uid()), Some(one.gid()), Some(one.mode() & 0o7777)));
+        let present_owner = present.as_ref().map(|one| (one.uid(), one.gid()));
+        let present_mode = present.map(|one| one.mode() & 0o7777);
         let invalid = |problem: String| failure(format!("{}: {problem}", path.display()));
         let user = file.owner.as_deref().unwrap_or(&owner.0);
         let group = file.group.as_deref().or(file.owner.as_deref()).unwrap_or(&owner.1);
-        let named = || resolve_owner(user, group).map_err(invalid);
-        let wanted = match (uid, gid, &file.owner, &file.group) {
-            (Some(uid), Some(gid), None, None) => (uid, gid),
-            _ => named()?,
+        let wanted = match (present_owner, &file.owner, &file.group) {
+            (Some(present), None, None) => present,
+            _ => resolve_owner(user, group).map_err(invalid)?,
         };
         let mode = match &file.mode {
             Some(mode) => read_mode(mode).map_err(invalid)?,
             None => present_mode.unwrap_or(MODE),
         };
-        let same = Some(wanted) == uid.zip(gid) && Some(mode) == present_mode;
+        let same = Some(wanted) == present_owner && Some(mode) == present_mode;
         if after.is_none() && same {
             return Ok(None);
         }

@@ -1,7 +1,6 @@
 //! Paths, directories and free space on the host.
 
 use crate::database::is_other_file;
-use crate::series::{Entry, Series};
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_host::files::{is_missing, parent, sync_dir};
@@ -101,18 +100,12 @@ pub(crate) fn check_room_with(
     Err(Failure::new(Fault::Io, msg))
 }
 
-/// The snapshots of the series in the directory, newest first. Empty if the directory is missing.
+/// The names of the regular files in the directory.
 ///
 /// # Errors
 ///
-/// Kind `io` if the directory cannot be listed.
-pub fn entries(dir: &Path, series: &Series) -> Result<Vec<Entry>, Failure> {
-    let listing = match std::fs::read_dir(dir) {
-        Err(error) if is_missing(&error) => return Ok(Vec::new()),
-        listing => listing.map_err(|error| Failure::io(format_args!("list {}", dir.display()), error))?,
-    };
-    let files = listing.flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
-    let mut found: Vec<Entry> = files.filter_map(|entry| series.entry(entry.file_name().to_str()?)).collect();
-    found.sort_by(|a, b| b.cmp(a));
-    Ok(found)
+/// Fails if it cannot be listed.
+pub fn file_names(dir: &Path) -> io::Result<Vec<String>> {
+    let files = std::fs::read_dir(dir)?.flatten().filter(|entry| entry.file_type().is_ok_and(|kind| kind.is_file()));
+    Ok(files.filter_map(|entry| entry.file_name().into_string().ok()).collect())
 }

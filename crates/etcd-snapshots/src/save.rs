@@ -12,7 +12,7 @@ use etcd_advice::refused;
 use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Sink, Streamed, stream};
-use etcd_host::files::{parent, sync_dir};
+use etcd_host::files::{is_missing, parent, sync_dir};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::io::{self, Write};
@@ -95,8 +95,16 @@ impl Target {
         }
     }
 
+    /// The snapshots of the series, newest first. Empty if the directory is missing.
     fn entries(&self) -> Result<Vec<Entry>, Failure> {
-        self.series.as_ref().map_or_else(|| Ok(Vec::new()), |series| disk::entries(&self.dir, series))
+        let Some(series) = &self.series else { return Ok(Vec::new()) };
+        let names = match disk::file_names(&self.dir) {
+            Err(error) if is_missing(&error) => Vec::new(),
+            names => names.map_err(|error| Failure::io(format_args!("list {}", self.dir.display()), error))?,
+        };
+        let mut found: Vec<Entry> = names.iter().filter_map(|name| series.entry(name)).collect();
+        found.sort_by(|a, b| b.cmp(a));
+        Ok(found)
     }
 
     /// The snapshots that have expired once the new file exists.

@@ -27,6 +27,7 @@ mod versioning;
 
 use ansible_protocol::{Context, Failure, Outcome};
 pub use bucket::Client;
+pub use copy_to::read_destinations;
 pub use credentials::Credentials;
 pub use pack::{Digest, check_recipients, digest, fingerprint, pack};
 use serde::Deserialize;

@@ -1,5 +1,6 @@
 //! The ECDSA keys and signatures that Go accepts and ring lacks: the curve P-521, and SHA-512 with the other curves.
 
+use super::Algorithm;
 use p521::ecdsa::signature::Signer as _;
 use p521::ecdsa::signature::hazmat::PrehashVerifier;
 use p521::pkcs8::DecodePrivateKey;
@@ -24,10 +25,8 @@ pub(super) fn has_signed(key: &[u8], certificate: &X509Certificate<'_>) -> bool 
 }
 
 /// The algorithms with the hash of a scheme, or all.
-pub(super) fn algorithms(
-    scheme: Option<SignatureScheme>,
-) -> impl Iterator<Item = &'static dyn SignatureVerificationAlgorithm> {
-    ADDED.iter().filter(move |ecdsa| scheme.is_none_or(|scheme| ecdsa.hash.scheme() == scheme)).map(Ecdsa::erased)
+pub(super) fn algorithms(scheme: Option<SignatureScheme>) -> impl Iterator<Item = Algorithm> {
+    ADDED.iter().filter(move |ecdsa| scheme.is_none_or(|scheme| ecdsa.hash.scheme() == scheme)).map(|ecdsa| ecdsa as _)
 }
 
 pub(super) const P521_SCHEME: SignatureScheme = SignatureScheme::ECDSA_NISTP521_SHA512;
@@ -99,12 +98,6 @@ impl Hash {
 struct Ecdsa {
     curve: Curve,
     hash: Hash,
-}
-
-impl Ecdsa {
-    fn erased(&'static self) -> &'static dyn SignatureVerificationAlgorithm {
-        self
-    }
 }
 
 impl SignatureVerificationAlgorithm for Ecdsa {

@@ -1,5 +1,6 @@
 //! Go accepts RSA keys of 1024 to 8192 bits. ring verifies none below 2048, and signs only with 2048, 3072 and 4096.
 
+use super::Algorithm;
 use rsa::pkcs1::{DecodeRsaPrivateKey, DecodeRsaPublicKey};
 use rsa::pkcs8::{DecodePrivateKey, EncodePublicKey};
 use rsa::{PrivateKey, PublicKey};
@@ -32,9 +33,7 @@ const SCHEME: SignatureScheme = SignatureScheme::RSA_PSS_SHA256;
 const SHORTEST_OF_RING: usize = 2048 / 8;
 
 /// Extends an algorithm of ring, if it is one for RSA. rustls tries only the first algorithm that fits a signature.
-pub(super) fn with_short_keys(
-    of_ring: &'static dyn SignatureVerificationAlgorithm,
-) -> &'static dyn SignatureVerificationAlgorithm {
+pub(super) fn with_short_keys(of_ring: Algorithm) -> Algorithm {
     match VERIFIERS.into_iter().find(|(id, _)| *id == of_ring.signature_alg_id()) {
         Some((_, verify)) => Box::leak(Box::new(Rsa { of_ring, verify })),
         None => of_ring,
@@ -54,7 +53,7 @@ fn is_of_short_key(verify: Verify, key: &[u8], message: &[u8], signature: &[u8])
 
 #[derive(Debug)]
 struct Rsa {
-    of_ring: &'static dyn SignatureVerificationAlgorithm,
+    of_ring: Algorithm,
     verify: Verify,
 }
 

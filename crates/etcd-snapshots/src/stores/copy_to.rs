@@ -4,9 +4,20 @@ use ansible_protocol::Failure;
 use etcd_variables::Destination;
 use serde_json::Value;
 
+/// The valid destinations, and the problems of the other items. Those begin with the name of the `option`.
+#[must_use]
+pub fn read_destinations(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
+    let (mut destinations, mut problems) = (Vec::new(), Vec::new());
+    for item in items {
+        match Destination::read(item) {
+            Ok(destination) => destinations.push(destination),
+            Err(problem) => problems.push(format!("{option} {problem}")),
+        }
+    }
+    (Destination::together(destinations), problems)
+}
+
 pub(super) fn destinations(copy_to: &[Value]) -> Result<Vec<Destination>, Failure> {
-    let read = |item| {
-        Destination::read(item).map_err(|problem| Failure::invalid_option(format!("etcd_backup_copy_to {problem}")))
-    };
-    copy_to.iter().map(read).collect::<Result<_, _>>().map(Destination::together)
+    let (destinations, problems) = read_destinations("etcd_backup_copy_to", copy_to);
+    problems.first().map_or(Ok(destinations), |problem| Err(Failure::invalid_option(problem)))
 }

@@ -90,7 +90,7 @@ impl Client {
     /// # Errors
     ///
     /// Like [`Self::list`].
-    pub fn current(&self) -> Result<Vec<(String, u64)>, Failure> {
+    pub fn current(&self) -> Result<BTreeMap<String, u64>, Failure> {
         let objects = self.objects(("list-type", "2"), "")??;
         Ok(objects.into_iter().map(|object| (object.key, object.size)).collect())
     }
