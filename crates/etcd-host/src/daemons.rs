@@ -1,5 +1,7 @@
 //! Other programs that run as services of systemd, such as Prometheus, and how they were started.
 
+use crate::facts::settings;
+use crate::process::Process;
 use crate::systemd;
 use nix::unistd::geteuid;
 use std::path::{Path, PathBuf};
@@ -32,35 +34,32 @@ pub struct Daemon {
 /// not change the files that their arguments name.
 #[must_use]
 pub fn named(programs: &[&str]) -> Vec<Daemon> {
-    let processes = std::fs::read_dir("/proc").into_iter().flatten().flatten();
-    let pids = processes.filter_map(|entry| entry.file_name().to_str()?.parse().ok());
-    let mut found: Vec<Daemon> = pids.filter_map(|pid| read(pid, programs)).collect();
+    let processes = Process::all().into_iter().flatten();
+    let mut found: Vec<Daemon> = processes.filter_map(|process| read(process, programs)).collect();
     found.sort_by(|one, other| one.unit.cmp(&other.unit));
     found
 }
 
-fn read(pid: i32, programs: &[&str]) -> Option<Daemon> {
-    let path = |name: &str| Path::new("/proc").join(pid.to_string()).join(name);
-    let text = |name: &str| Some(String::from_utf8_lossy(&std::fs::read(path(name)).ok()?).into_owned());
+fn read(process: Process, programs: &[&str]) -> Option<Daemon> {
     // A package may have been updated since the start.
-    let executable = PathBuf::from(std::fs::read_link(path("exe")).ok()?.to_str()?.trim_end_matches(" (deleted)"));
+    let executable =
+        PathBuf::from(std::fs::read_link(process.path("exe")).ok()?.to_str()?.trim_end_matches(" (deleted)"));
     let program = executable.file_name()?.to_str().filter(|name| programs.contains(name))?.to_owned();
-    let unit = service(&text("cgroup")?)?;
-    let status = text("status")?;
+    let unit = service(&process.text("cgroup")?)?;
+    let status = process.text("status")?;
     let field = |name: &str| status.lines().find_map(|line| line.strip_prefix(name)).map(str::split_whitespace);
     let number = |name: &str| field(name)?.next()?.parse::<u32>().ok();
     // The unit may start it through a script.
     let main = systemd::show(&unit).ok()?.main_pid;
     [number("Pid:")?, number("PPid:")?].contains(&main).then_some(())?;
-    let variable = |entry: &str| entry.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
     Some(Daemon {
-        pid,
+        pid: process.pid.cast_signed(),
         unit,
         program,
         executable,
-        arguments: text("cmdline")?.split_terminator('\0').skip(1).map(ToOwned::to_owned).collect(),
-        environment: text("environ")?.split('\0').filter_map(variable).collect(),
-        directory: std::fs::read_link(path("cwd")).ok()?,
+        arguments: process.command().into_iter().skip(1).collect(),
+        environment: process.environment()?,
+        directory: std::fs::read_link(process.path("cwd")).ok()?,
         owner: (number("Uid:")?, number("Gid:")?),
         groups: field("Groups:")?.collect::<Vec<_>>().join(","),
     })
@@ -81,14 +80,7 @@ impl Daemon {
     /// The values of a flag, which may have one dash or two, and its value in the same argument or the next.
     #[must_use]
     pub fn flags(&self, name: &str) -> Vec<String> {
-        let value = |(at, argument): (usize, &String)| {
-            let flag = argument.strip_prefix("--").or_else(|| argument.strip_prefix('-'))?;
-            match flag.strip_prefix(name)? {
-                "" => self.arguments.get(at + 1).cloned(),
-                rest => rest.strip_prefix('=').map(ToOwned::to_owned),
-            }
-        };
-        self.arguments.iter().enumerate().filter_map(value).collect()
+        settings::flags(&self.arguments, name)
     }
 
     /// Whether it has a flag without a value.

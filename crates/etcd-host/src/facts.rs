@@ -16,6 +16,8 @@ mod processes;
 /// The settings of a member.
 pub mod settings;
 
+pub use processes::running;
+
 use crate::datadir::{self, DataDir};
 use crate::systemd::Unit;
 use crate::{files, mounts};
@@ -102,15 +104,6 @@ pub struct Running {
     pub data_dir: PathBuf,
     /// The same for a separate WAL directory.
     pub wal_dir: Option<PathBuf>,
-}
-
-/// All processes that run as etcd members.
-///
-/// # Errors
-///
-/// Fails if `/proc` cannot be read.
-pub fn running() -> std::io::Result<Vec<Running>> {
-    processes::running()
 }
 
 fn configured(path: &Path) -> Fact<Option<Configured>> {

@@ -26,6 +26,8 @@ pub mod mark;
 pub mod mounts;
 /// The record of a host's member.
 pub mod own;
+/// Running processes.
+pub mod process;
 /// Executables on the host.
 pub mod programs;
 /// The releases of etcd.

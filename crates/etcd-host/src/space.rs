@@ -1,6 +1,7 @@
 //! Free space, and how much of it must be left to etcd, which exits if it cannot create its next WAL file.
 
 use crate::facts::settings;
+use crate::process::Process;
 use etcd_facts::{Settings, Space};
 use nix::sys::statvfs::statvfs;
 use std::io;
@@ -107,11 +108,9 @@ fn devices_of_etcd() -> Vec<u64> {
 
 /// The databases and WAL files that etcd processes have open, as paths in `/proc`.
 fn open_files() -> impl Iterator<Item = PathBuf> {
-    let entries =
-        |directory: PathBuf| std::fs::read_dir(directory).into_iter().flatten().flatten().map(|entry| entry.path());
-    let is_etcd = |process: &PathBuf| std::fs::read(process.join("comm")).is_ok_and(|name| name.starts_with(b"etcd"));
+    let is_etcd = |process: &Process| process.text("comm").is_some_and(|name| name.starts_with("etcd"));
     let is_data = |file: PathBuf| file.ends_with("member/snap/db") || file.extension().is_some_and(|end| end == "wal");
-    let descriptors = entries("/proc".into()).filter(is_etcd).flat_map(move |process| entries(process.join("fd")));
+    let descriptors = Process::all().into_iter().flatten().filter(is_etcd).flat_map(Process::open_files);
     descriptors.filter(move |descriptor| std::fs::read_link(descriptor).is_ok_and(is_data))
 }
 

@@ -8,8 +8,6 @@ mod apply;
 mod observe;
 /// Planning the steps.
 mod plan;
-/// Finding processes by their open files.
-mod processes;
 /// Giving renamed data its name again.
 mod restore;
 #[cfg(test)]

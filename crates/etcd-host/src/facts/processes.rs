@@ -2,9 +2,9 @@
 
 use super::{Running, Wanted, holds, settings};
 use crate::beside;
+use crate::process::{Process, file_id};
 use crate::systemd::{self, Unit};
 use etcd_facts::{EtcdProcess, Fact, Place, Settings};
-use std::collections::BTreeMap;
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -20,18 +20,18 @@ const DATABASE: &str = "member/snap/db";
 ///
 /// Fails if `/proc` cannot be read.
 pub(super) fn observe(wanted: &Wanted<'_>, unit: &Unit) -> io::Result<Vec<EtcdProcess>> {
-    let mut found = Vec::new();
-    for entry in std::fs::read_dir("/proc")?.flatten() {
-        let Some(pid) = entry.file_name().to_str().and_then(|name| name.parse().ok()) else { continue };
-        // Skips processes that have exited meanwhile.
-        found.extend(Process { pid }.read(wanted, unit));
-    }
-    found.sort_by_key(|process: &EtcdProcess| process.pid);
+    // Skips processes that have exited meanwhile.
+    let mut found: Vec<EtcdProcess> = Process::all()?.filter_map(|process| process.read(wanted, unit)).collect();
+    found.sort_by_key(|process| process.pid);
     Ok(found)
 }
 
-/// The same without a member to compare them with.
-pub(super) fn running() -> io::Result<Vec<Running>> {
+/// All processes that run as etcd members.
+///
+/// # Errors
+///
+/// Fails if `/proc` cannot be read.
+pub fn running() -> io::Result<Vec<Running>> {
     let nowhere = Path::new("");
     let none = Wanted { data_dir: nowhere, wal_dir: None, config_file: nowhere, runtime_dir: nowhere };
     let describe = |found: EtcdProcess| {
@@ -42,7 +42,7 @@ pub(super) fn running() -> io::Result<Vec<Running>> {
         let wal_dir =
             found.settings.known().and_then(|settings| settings.wal_dir.as_deref()).map(|wal| process.inside(wal));
         Running {
-            environment: process.environment(),
+            environment: process.environment().unwrap_or_default(),
             directory: std::fs::read_link(process.path("cwd")).unwrap_or_default(),
             config: found.config_file.as_ref().map(read),
             data_dir: process.inside(&found.data_dir),
@@ -53,39 +53,17 @@ pub(super) fn running() -> io::Result<Vec<Running>> {
     Ok(observe(&none, &Unit::default())?.into_iter().map(describe).collect())
 }
 
-#[derive(Clone, Copy)]
-struct Process {
-    pid: u32,
-}
-
 impl Process {
-    fn path(self, name: &str) -> PathBuf {
-        PathBuf::from(format!("/proc/{}/{name}", self.pid))
-    }
-
-    fn list(self, name: &str) -> Vec<String> {
-        let bytes = std::fs::read(self.path(name)).unwrap_or_default();
-        // An empty argument is the value of a flag.
-        let words = bytes.split_inclusive(|byte| *byte == 0).map(|word| word.strip_suffix(&[0]).unwrap_or(word));
-        words.map(|word| String::from_utf8_lossy(word).into_owned()).collect()
-    }
-
-    fn environment(self) -> BTreeMap<String, String> {
-        let variables = self.list("environ");
-        let pairs = variables.iter().filter_map(|pair| pair.split_once('='));
-        pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
-    }
-
     fn read(self, wanted: &Wanted<'_>, unit: &Unit) -> Option<EtcdProcess> {
         let main = unit.main_pid == self.pid;
         if !main && !self.may_be_etcd() {
             return None;
         }
-        let command = self.list("cmdline");
+        let command = self.command();
         if !is_member(&command) || (main && !self.may_be_etcd() && unit.sub_state != "running") || self.is_scratch() {
             return None;
         }
-        let environment = self.environment();
+        let environment = self.environment().unwrap_or_default();
         let file = settings::config_file(&command, &environment);
         let told = match &file {
             Some(file) => self.of_file(file, main.then_some(wanted)),
@@ -118,7 +96,7 @@ impl Process {
     /// Whether the process or its executable is named `etcd`, or like `etcd-3.6.1`.
     fn may_be_etcd(self) -> bool {
         // This check is cheap, and excludes almost all processes.
-        let comm = std::fs::read_to_string(self.path("comm")).unwrap_or_default();
+        let comm = self.text("comm").unwrap_or_default();
         is_named(comm.trim())
             || std::fs::read_link(self.path("exe")).is_ok_and(|exe| {
                 exe.file_name().is_some_and(|name| is_named(name.to_string_lossy().trim_end_matches(" (deleted)")))
@@ -141,27 +119,24 @@ impl Process {
         let copy = copy.and_then(|wanted| Some(wanted.runtime_dir.join(wanted.config_file.file_name()?)));
         let text = copy.map(std::fs::read_to_string).and_then(Result::ok);
         let text = text.map_or_else(|| std::fs::read_to_string(self.inside(file)), Ok);
-        let text = text.map_err(|error| format!("{}: {error}", file.display()));
-        Fact::from(
-            text.and_then(|text| settings::of_file(&text).map_err(|error| format!("{}: {error}", file.display()))),
-        )
+        let settings = text.and_then(|text| settings::of_file(&text).map_err(io::Error::other));
+        settings.map_err(|error| format!("{}: {error}", file.display())).into()
     }
 
     /// The path of its open database, and the device and inode.
     fn database(self) -> Option<(PathBuf, (u64, u64))> {
-        let entries = std::fs::read_dir(self.path("fd")).ok()?;
-        entries.flatten().take(FILES).find_map(|entry| {
-            let link = std::fs::read_link(entry.path()).ok()?.to_string_lossy().into_owned();
+        self.open_files().take(FILES).find_map(|descriptor| {
+            let link = std::fs::read_link(&descriptor).ok()?.to_string_lossy().into_owned();
             let path = PathBuf::from(link.trim_end_matches(" (deleted)"));
-            let file = std::fs::metadata(entry.path()).ok().filter(|_| path.ends_with(DATABASE))?;
-            Some((path, (file.dev(), file.ino())))
+            let file = file_id(&descriptor).filter(|_| path.ends_with(DATABASE))?;
+            Some((path, file))
         })
     }
 
     /// The unit whose main process this is. Processes that were started from a login session belong to a unit, but are
     /// not its main process.
     fn unit(self) -> Option<String> {
-        let groups = std::fs::read_to_string(self.path("cgroup")).ok()?;
+        let groups = self.text("cgroup")?;
         let paths = groups.lines().filter(|line| line.starts_with("0::") || line.contains(":name=systemd:"));
         let name = paths.filter_map(|line| line.rsplit('/').next()).find(|name| name.ends_with(".service"))?;
         let unit = systemd::show(name).ok()?;
@@ -186,10 +161,9 @@ fn is_member(command: &[String]) -> bool {
 
 /// Compares the data directories. Without an open database, only the paths are compared.
 fn place(ours: &Path, theirs: &Path, open: Option<(u64, u64)>) -> Place {
-    let file = |directory: &Path| std::fs::metadata(directory.join(DATABASE)).map(|file| (file.dev(), file.ino())).ok();
     let resolved = |path: &Path| path.canonicalize().unwrap_or_else(|_| path.components().collect());
     match open {
-        Some(open) if file(ours) == Some(open) => Place::Here,
+        Some(open) if file_id(&ours.join(DATABASE)) == Some(open) => Place::Here,
         Some(_) if resolved(ours) == resolved(theirs) => Place::Beneath,
         None if resolved(ours) == resolved(theirs) => Place::Here,
         _ => Place::Elsewhere,

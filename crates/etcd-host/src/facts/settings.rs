@@ -39,7 +39,7 @@ pub(crate) fn of_config(config: &Object) -> Settings {
 
 /// The settings of a command line. Flags take precedence over `ETCD_` variables.
 pub(super) fn of_command(arguments: &[String], environment: &BTreeMap<String, String>) -> Settings {
-    of(|key| flag(arguments, key).or_else(|| variable(environment, key)))
+    of(|key| value(arguments, environment, key))
 }
 
 fn of(get: impl Fn(&str) -> Option<String>) -> Settings {
@@ -67,24 +67,25 @@ fn of(get: impl Fn(&str) -> Option<String>) -> Settings {
 
 /// The configuration file that the command line or environment names. If there is one, etcd ignores all other flags and variables.
 pub(super) fn config_file(arguments: &[String], environment: &BTreeMap<String, String>) -> Option<PathBuf> {
-    let file = flag(arguments, "config-file").or_else(|| variable(environment, "config-file"));
-    file.filter(|file| !file.is_empty()).map(PathBuf::from)
+    value(arguments, environment, "config-file").filter(|file| !file.is_empty()).map(PathBuf::from)
 }
 
-/// The value of a Go flag: with one or two hyphens, and the value after an equals sign or as the next argument. The last one counts.
-fn flag(arguments: &[String], key: &str) -> Option<String> {
-    let value = |(place, argument): (usize, &String)| {
+/// The values of a Go flag: with one or two hyphens, and the value after an equals sign or as the next argument.
+pub(crate) fn flags(arguments: &[String], name: &str) -> Vec<String> {
+    let value = |(at, argument): (usize, &String)| {
         let flag = argument.strip_prefix("--").or_else(|| argument.strip_prefix('-'))?;
-        match flag.split_once('=') {
-            Some((name, value)) => (name == key).then(|| value.to_owned()),
-            None => (flag == key).then(|| arguments.get(place + 1).cloned().unwrap_or_default()),
+        match flag.strip_prefix(name)? {
+            "" => arguments.get(at + 1).cloned(),
+            rest => rest.strip_prefix('=').map(ToOwned::to_owned),
         }
     };
-    arguments.iter().enumerate().rev().find_map(value)
+    arguments.iter().enumerate().filter_map(value).collect()
 }
 
-fn variable(environment: &BTreeMap<String, String>, key: &str) -> Option<String> {
-    environment.get(&format!("ETCD_{}", key.to_uppercase().replace('-', "_"))).cloned()
+/// The last flag with this name, or else its variable.
+fn value(arguments: &[String], environment: &BTreeMap<String, String>, key: &str) -> Option<String> {
+    let variable = format!("ETCD_{}", key.to_uppercase().replace('-', "_"));
+    flags(arguments, key).pop().or_else(|| environment.get(&variable).cloned())
 }
 
 #[cfg(test)]

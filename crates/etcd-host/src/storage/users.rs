@@ -1,9 +1,9 @@
 //! Finds processes that use the data.
 
 use super::observe::Seen;
-use super::processes::processes_with;
 use super::work::refuse_restore_at_work;
 use crate::files::{entries, is_missing, open_unfollowed};
+use crate::process;
 use ansible_protocol::Failure;
 use etcd_advice::refused;
 use nix::errno::Errno;
@@ -32,7 +32,7 @@ impl Guard {
         let member = seen.data.path.join("member");
         let wal = seen.wal.as_ref().map(|wal| wal.path.clone());
         let files = BTreeSet::from_iter([Some(member.clone()), wal].into_iter().flatten().flat_map(files));
-        let users = processes_with(&files);
+        let users = process::with_open(&files);
         let refused = |who: &str| {
             Err(refused!(StillRunning;
                 "{data_dir} was not changed: {who}; stop that first, then run the same command again"))

@@ -2,8 +2,8 @@
 //! creates data there holds a lock on the directory until it has moved the data to its target.
 
 use super::observe::{Place, Seen};
-use super::processes::processes_with;
 use crate::files::{entries, parent};
+use crate::process;
 use ansible_protocol::Failure;
 use etcd_advice::refused;
 use std::collections::BTreeSet;
@@ -47,7 +47,7 @@ pub fn refuse_restore_at_work(seen: &Seen) -> Result<(), Failure> {
     let mut at_work =
         places.filter_map(|path| Some((File::open(&path).ok().filter(is_locked)?.metadata().ok()?, path)));
     let Some((metadata, path)) = at_work.next() else { return Ok(()) };
-    let who = processes_with(&BTreeSet::from_iter([(metadata.dev(), metadata.ino())]));
+    let who = process::with_open(&BTreeSet::from_iter([(metadata.dev(), metadata.ino())]));
     let who = if who.is_empty() { "a process that is not visible from here".to_owned() } else { who.join(", ") };
     Err(refused!(RestoreRunning;
         "{} was not changed: a restore into it is still running in {}, perhaps of an interrupted run: {who}; wait \

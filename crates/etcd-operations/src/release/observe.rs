@@ -5,9 +5,8 @@ use crate::release::{archive, user};
 use etcd_config::version::Version;
 use etcd_facts::Obstruction;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
-use etcd_host::{access, files, programs};
-use std::collections::{BTreeMap, BTreeSet};
-use std::os::unix::fs::MetadataExt;
+use etcd_host::{access, files, process, programs};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 /// The names of a release's executables.
@@ -99,21 +98,8 @@ fn users(params: &Params, version: Version) -> Vec<String> {
     let releases = Releases { directory: params.directory.clone(), bin_dir: params.bin_dir.clone() };
     let unfinished = releases.previous().filter(|previous| *previous == version);
     let upgrade = unfinished.map(|_| "an unfinished upgrade".to_owned());
-    processes(&params.directory.join(version.to_string())).into_iter().chain(upgrade).collect()
-}
-
-/// The processes that run an executable of the directory, as `etcd (process 42)`.
-fn processes(directory: &Path) -> Vec<String> {
-    let file = |path: &Path| std::fs::metadata(path).map(|metadata| (metadata.dev(), metadata.ino())).ok();
-    let own: BTreeSet<(u64, u64)> = PROGRAMS.iter().filter_map(|name| file(&directory.join(name))).collect();
-    let entries = std::fs::read_dir("/proc").into_iter().flatten().flatten();
-    let found = entries.filter_map(|entry| {
-        let id: u32 = entry.file_name().to_str()?.parse().ok()?;
-        let runs = file(&entry.path().join("exe")).is_some_and(|file| own.contains(&file));
-        let name = std::fs::read_to_string(entry.path().join("comm")).unwrap_or_default();
-        runs.then(|| format!("{} (process {id})", name.trim()))
-    });
-    found.collect()
+    let executables = PROGRAMS.iter().filter_map(|name| process::file_id(&releases.program(version, name)));
+    process::executing(&executables.collect()).into_iter().chain(upgrade).collect()
 }
 
 #[cfg(test)]
