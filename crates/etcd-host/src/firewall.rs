@@ -41,12 +41,9 @@ impl Call {
     /// Fails with its message.
     pub fn run(&self) -> Result<String, Failure> {
         let what = format!("run {self}");
-        let output = programs::command(self.program).args(&self.arguments).output();
-        let output = output.map_err(|error| Failure::io(&what, error))?;
-        if !output.status.success() {
-            return Err(Failure::io(what, String::from_utf8_lossy(&output.stderr).trim().replace('\n', " ")));
-        }
-        Ok(String::from_utf8_lossy(&output.stdout).into_owned())
+        programs::run(programs::command(self.program).args(&self.arguments))
+            .map_err(|error| Failure::io(&what, error))?
+            .map_err(|said| Failure::io(what, said.replace('\n', " ")))
     }
 }
 

@@ -43,6 +43,17 @@ pub fn command(program: &str) -> Command {
     command
 }
 
+/// Runs a command. Returns its output or, if it fails, its trimmed error output.
+///
+/// # Errors
+///
+/// Fails if it cannot be started.
+pub fn run(command: &mut Command) -> std::io::Result<Result<String, String>> {
+    let output = command.output()?;
+    let [stdout, stderr] = [&output.stdout, &output.stderr].map(|bytes| String::from_utf8_lossy(bytes));
+    Ok(if output.status.success() { Ok(stdout.into_owned()) } else { Err(stderr.trim().to_owned()) })
+}
+
 /// The full path of the member's etcd. A name without a path stands for the first of these that has that name: the
 /// release that this collection has installed, the executable in the member's unit, and one in [`directories`].
 #[must_use]

@@ -1,7 +1,7 @@
 //! Queries systemd with systemctl, which also works on hosts without a D-Bus daemon.
 
 use crate::files::{existing, sync_dir};
-use crate::programs::command;
+use crate::programs::{command, run};
 use ansible_protocol::clock;
 use ansible_protocol::{Failure, Fault};
 use std::collections::HashMap;
@@ -173,21 +173,16 @@ fn booted_at() -> Option<u64> {
 ///
 /// Fails with kind `io` and the error output of systemctl.
 pub fn systemctl(arguments: &[&str]) -> Result<String, Failure> {
-    let output = command("systemctl")
-        .args(arguments)
-        .args(["--no-pager", "--no-ask-password"])
-        .output()
-        .map_err(|error| Failure::io("run systemctl, which manages the member", error))?;
-    if output.status.success() {
-        if matches!(arguments.first(), Some(&("enable" | "disable"))) {
-            sync_links(Path::new(UNITS)).map_err(|error| Failure::io(format_args!("sync {UNITS}"), error))?;
-        }
-        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
+    let output = run(command("systemctl").args(arguments).args(["--no-pager", "--no-ask-password"]))
+        .map_err(|error| Failure::io("run systemctl, which manages the member", error))?
+        .map_err(|said| {
+            let words: Vec<&str> = arguments.iter().filter(|word| !word.starts_with("--")).copied().collect();
+            Failure::new(Fault::Io, format!("systemctl {} failed: {}", words.join(" "), said.replace('\n', " ")))
+        })?;
+    if matches!(arguments.first(), Some(&("enable" | "disable"))) {
+        sync_links(Path::new(UNITS)).map_err(|error| Failure::io(format_args!("sync {UNITS}"), error))?;
     }
-    let said = String::from_utf8_lossy(&output.stderr);
-    let said = said.trim().replace('\n', " ");
-    let words: Vec<&str> = arguments.iter().filter(|word| !word.starts_with("--")).copied().collect();
-    Err(Failure::new(Fault::Io, format!("systemctl {} failed: {said}", words.join(" "))))
+    Ok(output)
 }
 
 /// Syncs the directories with the links that enable units, which systemctl does not do.
@@ -208,11 +203,8 @@ fn sync_links(units: &Path) -> io::Result<()> {
 ///
 /// Returns the error message of systemd.
 pub fn read_calendar(time: &str) -> Result<(), String> {
-    let output = command("systemd-analyze").args(["calendar", "--", time]).env("SYSTEMD_COLORS", "0").output();
-    match output {
-        Ok(output) if !output.status.success() => {
-            Err(String::from_utf8_lossy(&output.stderr).trim().replace('\n', " "))
-        }
+    match run(command("systemd-analyze").args(["calendar", "--", time]).env("SYSTEMD_COLORS", "0")) {
+        Ok(Err(said)) => Err(said.replace('\n', " ")),
         _ => Ok(()),
     }
 }

@@ -31,14 +31,9 @@ fn add(user: &str) -> io::Result<()> {
     }
     let has_group = files::resolve_owner("0", user).is_ok();
     let group = if has_group { format!("--gid={user}") } else { "--user-group".to_owned() };
-    let output = programs::command("useradd")
-        .args(["--system", "--no-create-home", "--home-dir", HOME, "--shell", "/usr/sbin/nologin"])
-        .args([group.as_str(), user])
-        .output()?;
-    if output.status.success() {
-        return Ok(());
-    }
-    Err(io::Error::other(String::from_utf8_lossy(&output.stderr).trim().replace('\n', " ")))
+    let mut useradd = programs::command("useradd");
+    useradd.args(["--system", "--no-create-home", "--home-dir", HOME, "--shell", "/usr/sbin/nologin", &group, user]);
+    programs::run(&mut useradd)?.map(drop).map_err(|said| io::Error::other(said.replace('\n', " ")))
 }
 
 /// Lets systemd-sysusers create the user, which needs no other program.

@@ -96,10 +96,9 @@ async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
     bound::stop(&params.name, &saved.unit)?;
     let mut chown = programs::command("chown");
     chown.args(["-R", "-H", &format!("{USER}:"), "--"]).args(saved::directories(params));
-    let output = chown.output().map_err(|error| Failure::io("run chown", error))?;
-    if !output.status.success() {
-        return Err(Failure::io(format!("give the data to {USER}"), String::from_utf8_lossy(&output.stderr).trim()));
-    }
+    programs::run(&mut chown)
+        .map_err(|error| Failure::io("run chown", error))?
+        .map_err(|said| Failure::io(format!("give the data to {USER}"), said))?;
     saved.install_unit()?;
     let warnings = finish(params, saved).await?;
     Ok([guarded.warnings, warnings].concat())

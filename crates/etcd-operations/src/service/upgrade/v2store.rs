@@ -12,7 +12,7 @@ use etcd_cluster::view::{ClusterView, status};
 use etcd_config::file;
 use etcd_config::version::Version;
 use etcd_facts::Force;
-use etcd_host::files;
+use etcd_host::{files, programs};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -119,8 +119,8 @@ struct Content {
 fn find(params: &Params, etcdutl: &Path) -> Result<Option<Content>, Failure> {
     let mut command = Command::new(etcdutl);
     command.args(["check", "v2store", "--data-dir"]).arg(&params.data_dir).arg("--wal-dir").arg(wal_dir(params));
-    let output = command.output().map_err(|error| Failure::io("run etcdutl", error))?;
-    if output.status.success() { Ok(None) } else { content(&String::from_utf8_lossy(&output.stderr)).map(Some) }
+    let output = programs::run(&mut command).map_err(|error| Failure::io("run etcdutl", error))?;
+    output.err().as_deref().map(content).transpose()
 }
 
 fn wal_dir(params: &Params) -> PathBuf {
@@ -247,11 +247,8 @@ fn v2(etcdctl: &Path) -> Command {
 }
 
 fn run(command: &mut Command, what: &str) -> Result<String, Failure> {
-    let output = command.output().map_err(|error| Failure::io("run etcdctl", error))?;
-    if output.status.success() {
-        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
-    }
-    Err(refused!(V2Store; "cannot {what}: etcdctl: {}", String::from_utf8_lossy(&output.stderr).trim()))
+    let output = programs::run(command).map_err(|error| Failure::io("run etcdctl", error))?;
+    output.map_err(|said| refused!(V2Store; "cannot {what}: etcdctl: {said}"))
 }
 
 /// The index of the last entry in the newest raft snapshot, which is the second number in the name of its file.
