@@ -21,7 +21,8 @@ use etcd_host::programs;
 use etcd_host::systemd::Unit;
 use serde_json::json;
 use std::time::Duration;
-use tokio::time::Instant;
+
+const POLL: Duration = Duration::from_millis(100);
 
 /// Makes the stopped member the only one of its cluster. It is stopped again afterwards.
 ///
@@ -66,49 +67,33 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
     datadir::mark_force_new_cluster(&params.data_dir).map_err(marking)?;
     let mut member = Transient::start(params, &etcd, "alone", isolate)?;
-    let result = block_on(until_only_member(&mut member, params, &identity));
-    member.etcd.stop();
-    result?;
+    block_on(until_only_member(&mut member, params, &identity))?;
     Ok(outcome.with("cluster_id", hex(identity.cluster_id)))
 }
 
 async fn until_only_member(member: &mut Transient, params: &Params, identity: &Identity) -> Result<(), Failure> {
     let session = Session::new(&member.connection(params))?;
-    let mut poll = etcd_cluster::polling(Duration::from_millis(100));
-    loop {
-        poll.tick().await;
-        let trouble = match attempt(member, &session, identity).await {
-            Ok(true) => return Ok(()),
-            Ok(false) => "it still has other members".to_owned(),
-            // Waiting does not help against a wrong password.
-            Err(failure) if failure.kind == ErrorKind::Auth => {
-                let msg = format!(
-                    "cannot check the result of force-new-cluster on {}: {}; {}",
-                    params.data_dir.display(),
-                    failure.msg,
-                    next_steps(&params.host)
-                );
-                return Err(Failure::new(Fault::Auth, msg));
-            }
-            Err(failure) => failure.msg,
-        };
-        if member.etcd.ended().is_some() || Instant::now() >= session.deadline() {
-            let said = member.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
-            let msg = format!(
-                "force-new-cluster failed on {}: {trouble}{said}; {}",
-                params.data_dir.display(),
-                next_steps(&params.host)
-            );
-            return Err(Failure::new(Fault::Io, msg));
-        }
-    }
+    let url = member.url.clone();
+    let checked = member.retry(&session, POLL, async || match attempt(&url, &session, identity).await {
+        Ok(true) => Ok(Ok(())),
+        Ok(false) => Err(Failure::new(Fault::Timeout, "it still has other members")),
+        // Waiting does not help against a wrong password.
+        Err(failure) if failure.kind == ErrorKind::Auth => Ok(Err(failure)),
+        Err(failure) => Err(failure),
+    });
+    let (fault, what, cause) = match checked.await {
+        Ok(Ok(())) => return Ok(()),
+        Ok(Err(failure)) => (Fault::Auth, "cannot check the result of force-new-cluster", failure.msg),
+        Err(failure) => (Fault::Io, "force-new-cluster failed", failure.msg),
+    };
+    Err(Failure::new(fault, format!("{what} on {}: {cause}; {}", params.data_dir.display(), next_steps(&params.host))))
 }
 
 /// Whether the member is the leader, is the only one in the member list, and commits writes. A request for alarms proves
 /// the latter, because etcd handles it like a write. Older versions keep lost members in the list, which are
 /// removed here.
-async fn attempt(member: &Transient, session: &Session, identity: &Identity) -> Result<bool, Failure> {
-    let client = session.connect(&member.url).await?;
+async fn attempt(url: &str, session: &Session, identity: &Identity) -> Result<bool, Failure> {
+    let client = session.connect(url).await?;
     let (id, status) = view::status(&client).await?;
     if id != identity.member_id || status.leader != id {
         return Ok(false);

@@ -18,7 +18,6 @@ use etcd_host::programs;
 use etcd_host::systemd::Unit;
 use secrecy::{ExposeSecret, SecretString};
 use std::time::Duration;
-use tokio::time::{Instant, sleep};
 
 const ROOT: &str = "root";
 
@@ -47,35 +46,22 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
             "{0} is {1}: stop it first: systemctl stop {0}", unit.name, unit.active_state));
     }
     let mut transient = Transient::start(params, &etcd, "reset", |_, _| ())?;
-    let result = block_on(async {
+    block_on(async {
         let session =
             Session::new(&Connection { login_user: None, login_password: None, ..transient.connection(params) })?;
         let client = until_serving(&mut transient, &session).await?;
         set_password(params, &client, password).await
-    });
-    transient.etcd.stop();
-    result.map(|()| outcome)
+    })?;
+    Ok(outcome)
 }
 
 async fn until_serving(transient: &mut Transient, session: &Session) -> Result<MemberClient, Failure> {
-    loop {
-        let attempt = async {
-            let client = session.connect_any().await?;
-            client.with_deadline(session.soon()).read_linearizable().await?;
-            Ok::<_, Failure>(client)
-        };
-        let failure = match attempt.await {
-            Ok(client) => return Ok(client),
-            Err(failure) => failure,
-        };
-        if transient.etcd.ended().is_some() || Instant::now() >= session.deadline() {
-            let said = transient.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
-            let msg =
-                format!("root's password was not reset, because the member does not serve: {}{said}", failure.msg);
-            return Err(Failure { msg, ..failure });
-        }
-        sleep(Duration::from_millis(100)).await;
-    }
+    let served = transient.retry(session, Duration::from_millis(100), async || {
+        let client = session.connect_any().await?;
+        client.with_deadline(session.soon()).read_linearizable().await?;
+        Ok(client)
+    });
+    served.await.map_err(|failure| failure.context("root's password was not reset, because the member does not serve"))
 }
 
 async fn set_password(params: &Params, client: &MemberClient, password: &SecretString) -> Result<(), Failure> {

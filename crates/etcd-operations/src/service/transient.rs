@@ -3,7 +3,7 @@
 use crate::service::Params;
 use ansible_protocol::{Failure, Fault, Object};
 use etcd_advice::refused;
-use etcd_cluster::connection::Connection;
+use etcd_cluster::connection::{Connection, Session};
 use etcd_config::file;
 use etcd_host::beside::{self, Beside};
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
@@ -13,11 +13,14 @@ use std::fs::{DirBuilder, OpenOptions};
 use std::io::Write;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, chown};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
+use tokio::time::Instant;
 
-/// etcd, which listens for clients only on loopback, and only for a new certificate of root. That and the copy are deleted when this is dropped.
+/// etcd, which listens for clients only on loopback, and only for a new certificate of root.
+/// When this is dropped, etcd is stopped, and that certificate and the copy are deleted.
 pub(crate) struct Transient {
     directory: PathBuf,
-    pub(crate) etcd: Beside,
+    etcd: Beside,
     /// Its client URL.
     pub(crate) url: String,
 }
@@ -59,6 +62,27 @@ impl Transient {
         Ok(Self { directory, etcd, url })
     }
 
+    /// Repeats an attempt until it succeeds. If etcd exits or the time is over, returns the last failure with etcd's log.
+    pub(crate) async fn retry<T>(
+        &mut self,
+        session: &Session,
+        period: Duration,
+        mut attempt: impl AsyncFnMut() -> Result<T, Failure>,
+    ) -> Result<T, Failure> {
+        let mut poll = etcd_cluster::polling(period);
+        loop {
+            poll.tick().await;
+            match attempt().await {
+                Err(failure) if self.etcd.ended().is_some() || Instant::now() >= session.deadline() => {
+                    let said = self.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
+                    return Err(Failure { msg: failure.msg + &said, ..failure });
+                }
+                Err(_) => {}
+                done => return done,
+            }
+        }
+    }
+
     /// A connection with this process as its only endpoint.
     pub(crate) fn connection(&self, params: &Params) -> Connection {
         let file = |name: &str| Some(self.directory.join(name));
@@ -74,7 +98,7 @@ impl Transient {
 
 impl Drop for Transient {
     fn drop(&mut self) {
-        // etcd is stopped, or the run has failed, so the files are no longer needed.
+        self.etcd.stop();
         let _ = std::fs::remove_dir_all(&self.directory);
     }
 }

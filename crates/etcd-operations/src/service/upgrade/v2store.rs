@@ -4,7 +4,7 @@
 use super::reported;
 use crate::service::transient::Transient;
 use crate::service::{Params, own_id};
-use ansible_protocol::{Failure, clock};
+use ansible_protocol::{Failure, Fault, clock};
 use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
@@ -17,7 +17,6 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
-use tokio::time::Instant;
 
 const POLL: Duration = Duration::from_millis(50);
 
@@ -159,50 +158,30 @@ async fn rewrite(
     })?;
     let connection = etcd.connection(params);
     let session = Session::new(&connection)?;
-    let mut poll = etcd_cluster::polling(POLL);
+    // The last entry of the v2 store, which may be the deletion of its keys.
     let mut last = None;
-    let result = loop {
-        poll.tick().await;
-        let trouble = match attempt(params, &session, &mut last, || {
-            if deletes { delete_keys(params, &programs.etcdctl, &connection, warnings) } else { Ok(()) }
-        })
-        .await
-        {
-            Ok(true) => break Ok(()),
-            Ok(false) => "etcd has saved no snapshot".to_owned(),
-            Err(failure) => failure.msg,
-        };
-        if etcd.etcd.ended().is_some() || Instant::now() >= session.deadline() {
-            let said = etcd.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
-            break Err(refused!(V2Store, longer = etcd_advice::Command::wait_longer();
-                "its data has content of the v2 store, which could not be removed: {trouble}{said}; if the data \
-                 takes long to load: {longer}"));
+    let saved = etcd.retry(&session, POLL, async || {
+        let client = session.connect_any().await?;
+        client.read_linearizable().await?;
+        if last.is_none() {
+            if deletes {
+                delete_keys(params, &programs.etcdctl, &connection, warnings)?;
+            }
+            last = Some(status(&client).await?.1.raft_applied_index);
         }
-    };
-    etcd.etcd.stop();
-    result
-}
-
-/// Whether a snapshot has replaced all entries of the v2 store, the `last` of which may be the deletion of its keys.
-async fn attempt(
-    params: &Params,
-    session: &Session,
-    last: &mut Option<u64>,
-    delete: impl FnOnce() -> Result<(), Failure>,
-) -> Result<bool, Failure> {
-    let client = session.connect_any().await?;
-    client.read_linearizable().await?;
-    let last = match *last {
-        Some(last) => last,
-        None => {
-            delete()?;
-            *last.insert(status(&client).await?.1.raft_applied_index)
+        // etcd appends an entry to the log for this request, and saves a snapshot after every second one.
+        let alarms = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
+        client.call("commit a write", alarms).await?;
+        if newest_snapshot(&params.data_dir) < last {
+            return Err(Failure::new(Fault::Timeout, "etcd has saved no snapshot"));
         }
-    };
-    // etcd appends an entry to the log for this request, and saves a snapshot after every second one.
-    let alarms = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
-    client.call("commit a write", alarms).await?;
-    Ok(newest_snapshot(&params.data_dir).is_some_and(|index| index >= last))
+        Ok(())
+    });
+    saved.await.map_err(|failure| {
+        refused!(V2Store, longer = etcd_advice::Command::wait_longer();
+            "its data has content of the v2 store, which could not be removed: {}; if the data takes long to load: \
+             {longer}", failure.msg)
+    })
 }
 
 /// Copies the v2 store, and deletes all its keys in the whole cluster.
