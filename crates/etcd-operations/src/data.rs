@@ -126,11 +126,11 @@ fn outcome(state: Become, seen: &Seen, plan: &Plan) -> Outcome {
         DataDir::Absent | DataDir::Unreadable { .. } => None,
     };
     // Results keep the names that they were released with.
-    let state = match (plan.has_data, state) {
-        (_, Become::Restored) => "back",
-        (false, _) => "absent",
-        (true, Become::Absent) => "removed",
-        (true, Become::Renamed) => "aside",
+    let (state, after) = match (plan.has_data, state) {
+        (_, Become::Restored) => ("back", "the data that was renamed before\n"),
+        (false, _) => ("absent", ""),
+        (true, Become::Absent) => ("removed", ""),
+        (true, Become::Renamed) => ("aside", "renamed\n"),
     };
     let mut outcome = Outcome::new(!plan.steps.is_empty()).with(
         "data",
@@ -148,11 +148,6 @@ fn outcome(state: Become, seen: &Seen, plan: &Plan) -> Outcome {
             unreadable @ DataDir::Unreadable { .. } => format!("{unreadable}\n"),
             DataDir::Absent if plan.has_data => "an empty member directory\n".into(),
             DataDir::Absent => "an empty directory, or the rest of an interrupted removal\n".into(),
-        };
-        let after = match state {
-            "aside" => "renamed\n",
-            "back" => "the data that was renamed before\n",
-            _ => "",
         };
         outcome.diff.push(Diff::of(seen.data.path.to_string_lossy(), before, after));
     }

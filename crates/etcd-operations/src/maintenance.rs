@@ -45,17 +45,17 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     }
     let mut result = maintain(&params, context);
     if !context.check_mode
-        && let Err(unwritten) = params.metrics.write(&result)
+        && let Err(unwritten) = params.metrics.write(result.as_ref().map(|done| done.sizes.as_slice()))
     {
         match &mut result {
-            Ok(outcome) => outcome.warnings.push(unwritten.msg),
+            Ok(done) => done.warnings.push(unwritten.msg),
             Err(failure) => failure.msg = format!("{}; {}", failure.msg, unwritten.msg),
         }
     }
-    result
+    result.map(outcome)
 }
 
-fn maintain(params: &Params, context: &Context) -> Result<Outcome, Failure> {
+fn maintain(params: &Params, context: &Context) -> Result<apply::Done, Failure> {
     let session = Session::new(&params.connection)?;
     block_on(async {
         let mut work = apply::Work::begin(&session, &params.wanted).await?;
@@ -64,27 +64,25 @@ fn maintain(params: &Params, context: &Context) -> Result<Outcome, Failure> {
         } else {
             work.run().await?;
         }
-        let done = work.done;
-        let mut outcome = Outcome::new(!done.is_empty())
-            .with("actions", done.actions())
-            .with("members", done.sizes.iter().map(apply::Sizes::to_value).collect::<Vec<_>>())
-            .with("revision", done.compacted)
-            .with(
-                "disarmed",
-                done.disarmed
-                    .iter()
-                    .map(|(id, alarm)| json!({ "alarm": alarm, "member_id": hex(*id) }))
-                    .collect::<Vec<_>>(),
-            );
-        outcome.warnings.extend(done.warnings);
+        let mut done = work.done;
         if !done.unchecked.is_empty() {
-            let names = Vec::from_iter(done.unchecked).join(", ");
-            outcome.warn(format!(
+            let names = Vec::from_iter(done.unchecked.iter().cloned()).join(", ");
+            done.warnings.push(format!(
                 "the free disk space of {names} was not checked, and a full disk can crash a member: pass it in the option space"
             ));
         }
-        Ok(outcome)
+        Ok(done)
     })
+}
+
+fn outcome(done: apply::Done) -> Outcome {
+    let disarmed = done.disarmed.iter().map(|(id, alarm)| json!({ "alarm": alarm, "member_id": hex(*id) }));
+    let outcome = Outcome::new(!done.is_empty())
+        .with("actions", done.actions())
+        .with("members", done.sizes)
+        .with("revision", done.compacted)
+        .with("disarmed", Vec::from_iter(disarmed));
+    Outcome { warnings: done.warnings, ..outcome }
 }
 
 /// The current view of the cluster, and a client for its leader.

@@ -13,24 +13,20 @@ use etcd_cluster::quota::Quotas;
 use etcd_cluster::turn::{self, Asked, Purpose};
 use etcd_cluster::view::{self, ClusterView, MemberView};
 use etcd_cluster::{hex, leader};
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::Value;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::Instant;
 
 /// A member's database before and after, in bytes.
+#[derive(Serialize)]
 pub(crate) struct Sizes {
-    id: u64,
-    name: String,
-    before: i64,
+    pub(crate) id: String,
+    pub(crate) name: String,
+    pub(crate) before: i64,
     /// None in check mode.
-    after: Option<i64>,
-}
-
-impl Sizes {
-    pub(crate) fn to_value(&self) -> Value {
-        json!({ "id": hex(self.id), "name": self.name, "before": self.before, "after": self.after })
-    }
+    pub(crate) after: Option<i64>,
 }
 
 /// What was done.
@@ -101,7 +97,7 @@ impl<'a> Work<'a> {
             for member in &self.view.members {
                 plan::may_pause(&self.view, member.id)?;
                 if self.is_due(member) {
-                    self.done.sizes.push(Sizes { after: None, ..sizes(member) });
+                    self.done.sizes.push(sizes(member));
                 }
             }
         }
@@ -216,7 +212,7 @@ impl<'a> Work<'a> {
         self.view = self.until_all_serve(id).await?;
         drop(turn);
         let after = self.view.member(id).and_then(|member| member.status.as_ref()).map(|status| status.db_size);
-        match self.done.sizes.iter_mut().find(|sizes| sizes.id == id) {
+        match self.done.sizes.iter_mut().find(|sizes| sizes.id == before.id) {
             Some(sizes) => sizes.after = after,
             None => self.done.sizes.push(Sizes { after, ..before }),
         }
@@ -274,8 +270,8 @@ impl<'a> Work<'a> {
     async fn raised(&self) -> Result<Vec<(u64, Alarm)>, Failure> {
         let all = async |mut etcd: Client| etcd.alarm(AlarmAction::Get, AlarmType::None, None).await;
         let answer = self.client.call("list the alarms", all).await?;
-        let known = answer.alarms().iter().filter_map(|raised| Some((raised.member_id(), Alarm::of(raised.alarm())?)));
-        Ok(known.filter(|(_, alarm)| self.wanted.disarm.contains(alarm)).collect())
+        let wanted = |kind| self.wanted.disarm.iter().copied().find(|alarm| alarm.kind() == kind);
+        Ok(answer.alarms().iter().filter_map(|raised| Some((raised.member_id(), wanted(raised.alarm())?))).collect())
     }
 
     async fn disarm(&mut self) -> Result<(), Failure> {
@@ -321,5 +317,5 @@ async fn backup(client: &MemberClient) -> Result<Option<String>, Failure> {
 
 fn sizes(member: &MemberView) -> Sizes {
     let before = member.status.as_ref().map_or(0, |status| status.db_size);
-    Sizes { id: member.id, name: member.name.clone(), before, after: None }
+    Sizes { id: hex(member.id), name: member.name.clone(), before, after: None }
 }

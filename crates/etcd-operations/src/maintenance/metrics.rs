@@ -1,6 +1,7 @@
 //! The result of the last run as metrics, so that scheduled runs that fail cause an alert.
 
-use ansible_protocol::{Failure, Outcome, clock};
+use super::apply::Sizes;
+use ansible_protocol::{Failure, clock};
 use etcd_host::exposition::exposition;
 use etcd_host::files::write_atomic;
 use serde::Deserialize;
@@ -23,23 +24,21 @@ impl Metrics {
     /// # Errors
     ///
     /// Kind `io`, with the file.
-    pub(crate) fn write(&self, result: &Result<Outcome, Failure>) -> Result<(), Failure> {
+    pub(crate) fn write(&self, result: Result<&[Sizes], &Failure>) -> Result<(), Failure> {
         let Some(dir) = self.metrics_dir.as_ref().filter(|dir| !dir.as_os_str().is_empty()) else { return Ok(()) };
         let file = dir.join(FILE);
         let written = write_atomic(&file, self.text(result, clock::now().as_second()).as_bytes(), None, 0o644);
         written.map_err(|error| Failure::io(format_args!("write {}", file.display()), error))
     }
 
-    fn text(&self, result: &Result<Outcome, Failure>, now: i64) -> String {
-        let members = result.as_ref().ok().and_then(|outcome| outcome.values["members"].as_array());
-        let size = |sizes: &serde_json::Value, when: &str| sizes[when].as_i64().unwrap_or(0);
-        let released = members.into_iter().flatten().map(|sizes| size(sizes, "before") - size(sizes, "after"));
+    fn text(&self, result: Result<&[Sizes], &Failure>, now: i64) -> String {
+        let released = result.unwrap_or_default().iter().map(|sizes| sizes.before - sizes.after.unwrap_or(0));
         let values = [
             ("last_attempt_timestamp_seconds", "When this member last ran.", now.to_string()),
             ("last_run_success", "Whether the last run succeeded.", u8::from(result.is_ok()).to_string()),
             ("released_bytes", "How much space the last run released.", released.sum::<i64>().to_string()),
         ];
-        let error = result.as_ref().err().map_or("", |failure| &failure.msg);
+        let error = result.err().map_or("", |failure| &failure.msg);
         let labels = [("cluster", self.cluster.as_str()), ("member", self.member.as_str())];
         exposition("etcd_defrag", &labels, &values, ("The last error.", &[("error", error)]))
     }
@@ -49,9 +48,8 @@ impl Metrics {
 mod tests {
     use super::*;
     use ansible_protocol::Fault;
-    use serde_json::json;
 
-    fn lines(result: &Result<Outcome, Failure>) -> Vec<String> {
+    fn lines(result: Result<&[Sizes], &Failure>) -> Vec<String> {
         let metrics = Metrics { metrics_dir: None, cluster: "main".into(), member: "etcd-1".into() };
         let text = metrics.text(result, 7);
         text.lines().filter(|line| !line.starts_with('#')).map(ToOwned::to_owned).collect()
@@ -59,8 +57,8 @@ mod tests {
 
     #[test]
     fn a_run_tells_what_it_released_or_why_it_failed() {
-        let sizes = json!([{ "before": 900, "after": 100 }, { "before": 500, "after": 400 }]);
-        let done = lines(&Ok(Outcome::new(true).with("members", sizes)));
+        let sizes = |before, after| Sizes { id: String::new(), name: String::new(), before, after: Some(after) };
+        let done = lines(Ok(&[sizes(900, 100), sizes(500, 400)]));
         assert_eq!(
             done[1..3],
             [
@@ -68,7 +66,7 @@ mod tests {
                 r#"etcd_defrag_released_bytes{cluster="main",member="etcd-1"} 900"#
             ]
         );
-        let failed = lines(&Err(Failure::new(Fault::NoLeader, "no leader")));
+        let failed = lines(Err(&Failure::new(Fault::NoLeader, "no leader")));
         assert_eq!(
             failed,
             [

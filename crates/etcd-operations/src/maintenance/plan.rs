@@ -40,15 +40,6 @@ pub(crate) enum Alarm {
 }
 
 impl Alarm {
-    /// None if etcd reports no type.
-    pub(crate) fn of(kind: AlarmType) -> Option<Self> {
-        match kind {
-            AlarmType::Nospace => Some(Self::Nospace),
-            AlarmType::Corrupt => Some(Self::Corrupt),
-            AlarmType::None => None,
-        }
-    }
-
     pub(crate) fn kind(self) -> AlarmType {
         match self {
             Self::Nospace => AlarmType::Nospace,

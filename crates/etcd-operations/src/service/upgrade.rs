@@ -17,7 +17,7 @@ mod older;
 mod v2store;
 
 use crate::service::restart::{self, Guarded};
-use crate::service::wait::{self, Run};
+use crate::service::wait::{self, Run, Trouble};
 use crate::service::{Params, bound, start};
 use ansible_protocol::{Context, Diff, Failure, Outcome};
 use etcd_advice::{Command, Playbook, Setting, refused};
@@ -31,7 +31,6 @@ use etcd_host::systemd::{self, Unit, systemctl};
 use etcd_host::{etcdutl, programs};
 use files::{Configuration, UnitFile};
 use nix::fcntl::Flock;
-use serde_json::Value;
 use std::fs::File;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -310,7 +309,8 @@ impl<'a, C: Control> Upgrade<'a, C> {
         }
         let view = guarded.and_then(|guarded| guarded.view.as_ref());
         let served = match self.attempt(&found.unit, starting, view, warnings).await {
-            Err(cause) if self.params.wait && !is_loading(&cause) => return Err(self.put_back(cause).await),
+            Err(Trouble::Loading(cause)) => return Err(cause),
+            Err(cause) if self.params.wait => return Err(self.put_back(cause.into()).await),
             served => served?,
         };
         if served.is_some() {
@@ -326,7 +326,7 @@ impl<'a, C: Control> Upgrade<'a, C> {
         starting: bool,
         view: Option<&ClusterView>,
         warnings: &mut Vec<String>,
-    ) -> Result<Option<(ClusterView, u64)>, Failure> {
+    ) -> Result<Option<(ClusterView, u64)>, Trouble> {
         if !starting {
             self.control.stop().await?;
             if let Some(from) = self.from.filter(|_| self.params.check_v2_store) {
@@ -359,16 +359,15 @@ impl<'a, C: Control> Upgrade<'a, C> {
         if first { Ok(()) } else { config.write() }
     }
 
-    async fn until_serving(&self, run: Run<'_>, version: Version) -> Result<(ClusterView, u64), Failure> {
+    async fn until_serving(&self, run: Run<'_>, version: Version) -> Result<(ClusterView, u64), Trouble> {
         let state = || self.control.show();
-        let served = wait::until_serving(self.params, &self.params.session()?, run, &state).await;
-        let (view, id) = served.map_err(Failure::from)?;
+        let (view, id) = wait::until_serving(self.params, &self.params.session()?, run, &state).await?;
         let found = view.member(id).and_then(reported);
         if found == Some(version) {
             return Ok((view, id));
         }
         let found = found.map_or_else(|| "an unknown version".to_owned(), |found| format!("etcd {found}"));
-        Err(refused!(VerificationFailed; "{} starts {found} instead of etcd {version}", self.params.name))
+        Err(refused!(VerificationFailed; "{} starts {found} instead of etcd {version}", self.params.name).into())
     }
 
     /// The program of the old release that checks the data.
@@ -414,9 +413,4 @@ async fn own_version(session: &Session) -> Option<Version> {
 /// The version that a member reports.
 fn reported(member: &MemberView) -> Option<Version> {
     member.status.as_ref()?.version.parse().ok()
-}
-
-/// Whether the member still loads its data, which must not be interrupted.
-fn is_loading(cause: &Failure) -> bool {
-    cause.details.get("loading").and_then(Value::as_bool) == Some(true)
 }

@@ -37,6 +37,8 @@ pub enum Run<'a> {
 pub enum Trouble {
     /// The process that was already starting has exited. It may have read a configuration that was corrected since.
     EarlierRunEnded(Box<Unit>),
+    /// The member still loads its data, which must not be interrupted.
+    Loading(Failure),
     /// Any other problem.
     Failed(Failure),
 }
@@ -50,7 +52,7 @@ impl From<Failure> for Trouble {
 impl From<Trouble> for Failure {
     fn from(trouble: Trouble) -> Self {
         match trouble {
-            Trouble::Failed(failure) => failure,
+            Trouble::Loading(failure) | Trouble::Failed(failure) => failure,
             Trouble::EarlierRunEnded(unit) => {
                 Self::new(Fault::Io, format!("{} does not stay up (systemd: {})", unit.name, unit.active_state))
             }
@@ -109,7 +111,7 @@ pub async fn until_serving(
             }
         }
         if !in_time {
-            return Err(too_late(params, &state, trouble).into());
+            return Err(too_late(params, &state, trouble));
         }
         if view::wants_new_login(&trouble.msg) {
             session = session.afresh();
@@ -180,7 +182,7 @@ async fn attempt(
     }
 }
 
-fn too_late(params: &Params, unit: &Unit, trouble: Failure) -> Failure {
+fn too_late(params: &Params, unit: &Unit, trouble: Failure) -> Trouble {
     let (name, state) = (&params.name, &unit.active_state);
     let lines = systemd::journal_of_run(name, &unit.invocation_id, LINES);
     if let Some(stage) = startup::loading(&unit.sub_state, &lines) {
@@ -189,12 +191,12 @@ fn too_late(params: &Params, unit: &Unit, trouble: Failure) -> Failure {
             "{name} is {state}: {stage}, which takes longer than {seconds} s; it continues by itself, and the next run waits for it again; to wait longer: {longer}",
             longer = Command::wait_longer()
         );
-        return tried(Failure::new(Fault::Timeout, msg), false, true);
+        return Trouble::Loading(tried(Failure::new(Fault::Timeout, msg), false, true));
     }
     let cause = format!("{}{}", trouble.msg, cause_in_log(&lines, &params.host, params.state));
     let msg = format!("{name} is {state} but the member does not serve in time: {cause}");
     let kind = if trouble.kind == ErrorKind::Unreachable { ErrorKind::Timeout } else { trouble.kind };
-    tried(Failure { kind, msg, ..trouble }, startup::is_damaged(&lines), false)
+    tried(Failure { kind, msg, ..trouble }, startup::is_damaged(&lines), false).into()
 }
 
 fn failed(params: &Params, unit: &Unit) -> Failure {

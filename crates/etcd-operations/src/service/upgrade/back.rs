@@ -1,7 +1,7 @@
 //! Puts the old release back if the member does not serve with the new one.
 
-use super::{Control, Upgrade, is_loading, reported};
-use crate::service::wait::Run;
+use super::{Control, Upgrade, reported};
+use crate::service::wait::{Run, Trouble};
 use ansible_protocol::Failure;
 use etcd_advice::Playbook;
 use etcd_cluster::view::ClusterView;
@@ -27,15 +27,15 @@ impl<C: Control> Upgrade<'_, C> {
                         self.copied()
                     )
                 }
-                Err(failure) if is_loading(&failure) => format!(
+                Err(Trouble::Loading(_)) => format!(
                     "{host} was not upgraded to etcd {to} ({}); etcd {from} is installed again, and still loads the member's data, which continues by itself: run the same command again{}",
                     cause.msg,
                     self.copied()
                 ),
-                Err(failure) => format!(
+                Err(trouble) => format!(
                     "{host} does not serve with etcd {to} ({}), nor with etcd {from}, which is installed again ({}): correct that, then run {recover}",
                     cause.msg,
-                    failure.msg,
+                    Failure::from(trouble).msg,
                     recover = Playbook::Recover
                 ),
             },
@@ -43,7 +43,7 @@ impl<C: Control> Upgrade<'_, C> {
         Failure { msg, ..cause }.with("changed", true)
     }
 
-    async fn start_again(&self, from: Version) -> Result<ClusterView, Failure> {
+    async fn start_again(&self, from: Version) -> Result<ClusterView, Trouble> {
         self.control.stop().await?;
         let before = self.control.show()?;
         self.switch(from)?;
