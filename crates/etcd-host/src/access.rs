@@ -3,6 +3,7 @@
 
 use crate::programs::quoted;
 use crate::release::{CURRENT, PROGRAMS, Releases};
+use crate::unit_file::USER;
 use crate::{files, mark};
 use etcd_advice::{Refusal, refusal};
 use etcd_config::version::Version;
@@ -17,7 +18,6 @@ pub mod named;
 /// What a user may do with a file.
 mod user;
 
-use user::NAME as USER;
 pub use user::{NOBODY, User};
 
 /// Observes the paths of a member, and those of the collection's own files.

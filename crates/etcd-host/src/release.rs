@@ -3,7 +3,7 @@
 //!
 //! So a single rename switches the release that members start with.
 
-use crate::files::{existing, parent, sync_dir, write_atomic};
+use crate::files::{existing, parent, remove, sync_dir, write_atomic};
 use crate::{mark, programs};
 use etcd_advice::Command;
 use etcd_config::upgrade;
@@ -113,7 +113,7 @@ impl Releases {
         let path = self.directory.join(PREVIOUS);
         match previous {
             Some(version) => link(Path::new(&version.to_string()), &path),
-            None => existing(std::fs::remove_file(&path))?.map_or(Ok(()), |()| sync_dir(&self.directory)),
+            None => existing(remove(&path)).map(drop),
         }
     }
 

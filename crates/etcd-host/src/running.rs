@@ -70,8 +70,7 @@ pub fn prefer_running(member: &str, endpoints: &mut Vec<String>) {
 }
 
 fn prefer_started(copy: &Path, member: &str, endpoints: &mut Vec<String>) {
-    let started = std::fs::read_to_string(copy).ok().and_then(|text| settings::of_file(&text).ok());
-    let url = started
+    let url = crate::space::configured(copy)
         .filter(|started| started.name == member)
         .and_then(|started| started.advertise_client_urls.into_iter().next());
     if let Some(url) = url.filter(|url| !endpoints.contains(url)) {
@@ -137,9 +136,6 @@ fn started_with(files: &Files, path: &Path) -> Option<String> {
 
 fn config_keys(path: &Path, started: &str) -> Vec<String> {
     let Ok(now) = std::fs::read_to_string(path) else { return Vec::new() };
-    if now == started {
-        return Vec::new();
-    }
     // The keys of an invalid file cannot be compared. `etcd_conf` never writes one.
     file::pending_restart(&now, started).unwrap_or_else(|_| vec!["configuration".into()])
 }

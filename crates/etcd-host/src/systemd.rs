@@ -107,7 +107,7 @@ const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileS
 /// The option of `systemctl stop` that leaves the units running which require the stopped one. No later start would bring them back.
 pub const ALONE: &str = "--job-mode=ignore-requirements";
 /// The directory of the host's own units.
-const UNITS: &str = "/etc/systemd/system";
+pub const UNITS: &str = "/etc/systemd/system";
 /// A second in microseconds.
 const SECOND: u64 = 1_000_000;
 

@@ -7,16 +7,23 @@ use std::path::{Path, PathBuf};
 pub const NAME: &str = "etcd.service";
 /// The path of the file that the collection writes.
 pub const PATH: &str = "/etc/systemd/system/etcd.service";
+/// The user of the unit, and its group.
+pub const USER: &str = "etcd";
 /// The start of its first line.
 pub const HEADER: &str = "# Managed by quorum.etcd";
 /// Where a takeover keeps its record, the new unit, and below `before` the old files with their paths.
 pub const TAKEOVER: &str = "/var/lib/etcd-takeover";
 
+/// Whether the collection has written the unit.
+#[must_use]
+pub fn is_ours() -> bool {
+    std::fs::read_to_string(PATH).is_ok_and(|text| text.starts_with(HEADER))
+}
+
 /// Whether the collection's unit has replaced that of another installer.
 #[must_use]
 pub fn is_taken_over() -> bool {
-    let is_ours = std::fs::read_to_string(PATH).is_ok_and(|text| text.starts_with(HEADER));
-    is_ours && Path::new(TAKEOVER).join("before").is_dir()
+    is_ours() && Path::new(TAKEOVER).join("before").is_dir()
 }
 
 /// The drop-ins that apply only to this unit.

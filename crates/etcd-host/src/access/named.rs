@@ -1,8 +1,9 @@
 //! The files of the user that a configuration names, such as a log or the keys for tokens. No run changes their owner.
 
-use super::user::{NAME, User, group_id};
+use super::user::{User, group_id};
 use super::{closed, words};
 use crate::programs::quoted;
+use crate::unit_file::USER;
 use ansible_protocol::Object;
 use etcd_facts::Denied;
 use serde_json::Value;
@@ -50,10 +51,10 @@ fn remedy(path: &Path, writes: bool, user: &User) -> String {
     let file = quoted(&path.to_string_lossy());
     let directories = words(&Vec::from_iter(&closed(path, user))).join(" ");
     let commands = [
-        (group_id(NAME).is_none(), format!("groupadd --system {NAME}")),
+        (group_id(USER).is_none(), format!("groupadd --system {USER}")),
         (!directories.is_empty(), format!("chmod a+x {directories}")),
         (!path.exists(), format!("touch {file}")),
-        (true, format!("chgrp {NAME} {file}")),
+        (true, format!("chgrp {USER} {file}")),
         (true, format!("chmod g+{} {file}", if writes { "w" } else { "r" })),
     ];
     Vec::from_iter(commands.into_iter().filter_map(|(is_needed, command)| is_needed.then_some(command))).join(" && ")

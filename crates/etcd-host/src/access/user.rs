@@ -6,8 +6,6 @@ use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Command, ExitStatus};
 
-/// The user of the member's unit, and its group.
-pub(super) const NAME: &str = "etcd";
 /// Stands for a user or a group that is yet to be created.
 pub const NOBODY: u32 = 65_534;
 
@@ -31,8 +29,8 @@ impl User {
     /// The user of the member's unit, as it is or would be created.
     #[must_use]
     pub fn etcd() -> Self {
-        let uid = files::resolve_owner(NAME, "0").map_or(NOBODY, |(uid, _)| uid);
-        Self::of((uid, group_id(NAME).unwrap_or(NOBODY)))
+        let uid = files::resolve_owner(unit_file::USER, "0").map_or(NOBODY, |(uid, _)| uid);
+        Self::of((uid, group_id(unit_file::USER).unwrap_or(NOBODY)))
     }
 
     /// The same with the groups that a drop-in of the member's unit adds.

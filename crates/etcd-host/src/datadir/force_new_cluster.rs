@@ -3,7 +3,7 @@
 //! It is a file in the `member` directory, so it moves with the data. etcd ignores it, because it reads only
 //! `member/snap` and `member/wal` there.
 
-use crate::files::{existing, is_missing, sync_dir};
+use crate::files::{existing, is_missing, remove, sync_dir};
 use std::fs::OpenOptions;
 use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
@@ -41,7 +41,7 @@ pub fn mark_force_new_cluster(data_dir: &Path) -> io::Result<()> {
 ///
 /// Fails if it cannot be removed.
 pub fn unmark_force_new_cluster(data_dir: &Path) -> io::Result<()> {
-    existing(std::fs::remove_file(mark(data_dir)))?.map_or(Ok(()), |()| sync_dir(&data_dir.join("member")))
+    existing(remove(&mark(data_dir))).map(drop)
 }
 
 #[cfg(test)]

@@ -57,11 +57,8 @@ fn read_segment(segment: &Path) -> std::io::Result<(Option<Place>, Option<u64>)>
 
 /// The segments of the log, oldest first.
 pub(super) fn segments(wal: &Path) -> std::io::Result<Vec<PathBuf>> {
-    let mut segments: Vec<PathBuf> = match std::fs::read_dir(wal) {
-        Ok(entries) => entries.flatten().map(|entry| entry.path()).collect(),
-        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
-        Err(error) => return Err(error),
-    };
+    let Some(entries) = crate::files::existing(std::fs::read_dir(wal))? else { return Ok(Vec::new()) };
+    let mut segments: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     segments.retain(|path| path.extension().is_some_and(|extension| extension == "wal"));
     segments.sort();
     Ok(segments)

@@ -1,13 +1,12 @@
 //! Finds files of a member that do not belong to etcd's user, which may be unable to read or replace them.
 
 use crate::files;
+use crate::unit_file::USER;
 use etcd_facts::Owners;
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-/// The user of the member's unit.
-const USER: &str = "etcd";
 /// The maximum number of files to inspect. A member has a few dozen.
 const MOST: usize = 10_000;
 /// The maximum number of paths to return.

@@ -50,14 +50,13 @@ pub fn restore(former: &Former, seen: &Seen, now: &str) -> Result<Plan, Failure>
     match (kept, former.is_there(seen) && data.names.contains(MEMBER)) {
         (false, true) => return Ok(Plan::default()),
         (true, true) => {
-            return conflict(format!("it holds the same data as {}: check both", hex_or_unknown(former)));
+            return conflict(format!("it holds the same data as the data that was renamed to {suffix}: check both"));
         }
         (false, false) => {
-            let what = format!(
-                "there is no {}.{suffix} to put back; nothing was changed",
-                data.path.file_name().unwrap_or_default().to_string_lossy()
-            );
-            return conflict(what);
+            return conflict(format!(
+                "there is no {} to put back; nothing was changed",
+                with_suffix(&data.path, &suffix)
+            ));
         }
         (true, false) => {}
     }
@@ -94,10 +93,6 @@ pub fn restore(former: &Former, seen: &Seen, now: &str) -> Result<Plan, Failure>
         None => planned.steps.push(Step::Move { from: data.path.join(inside), to: data.path.join(MEMBER) }),
     }
     Ok(planned)
-}
-
-fn hex_or_unknown(former: &Former) -> String {
-    format!("the data that was renamed to {}", former.suffix())
 }
 
 /// The path of a directory that was renamed as a whole.

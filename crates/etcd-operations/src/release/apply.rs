@@ -8,7 +8,7 @@ use ansible_protocol::Failure;
 use etcd_config::version::Version;
 use etcd_host::files::{parent, sync_dir};
 use etcd_host::mark;
-use etcd_host::release::{CURRENT, create, link};
+use etcd_host::release::{create, link};
 use etcd_host::storage::in_order;
 use std::fs::rename;
 use std::io;
@@ -46,8 +46,7 @@ fn carry_out(step: &Step, params: &Params, stage: &Path) -> io::Result<()> {
             rename(stage.join(NEW), &target)?;
             sync_dir(directory)
         }
-        // A relative link is valid wherever the directory is mounted.
-        Step::Switch { to, .. } => link(Path::new(&known(*to)?.to_string()), &directory.join(CURRENT)),
+        Step::Switch { to, .. } => params.releases().switch(known(*to)?),
         Step::Link { path, to, former } => {
             create(parent(path))?;
             if *former != Entry::Missing {

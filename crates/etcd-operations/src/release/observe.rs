@@ -4,7 +4,7 @@ use crate::release::params::{Asked, Params, State};
 use crate::release::{archive, user};
 use etcd_config::version::Version;
 use etcd_facts::Obstruction;
-use etcd_host::release::{CURRENT, PROGRAMS, Releases};
+use etcd_host::release::{CURRENT, PROGRAMS};
 use etcd_host::{access, files, process, programs};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -74,7 +74,7 @@ pub(crate) fn observe(params: &Params) -> Observed {
         current,
         links: PROGRAMS.into_iter().map(|name| (name, Entry::at(&params.bin_dir.join(name)))).collect(),
         used: programs::used(&params.binary, &params.bin_dir),
-        exposed: access::exposed_releases(&Releases { directory: directory.clone(), bin_dir: params.bin_dir.clone() }),
+        exposed: access::exposed_releases(&params.releases()),
         has_user: user::exists(&params.user),
         named: params.archive.as_deref().filter(|_| params.version.is_none()).and_then(archive::named_version),
         users: removed.and_then(Asked::version).map(|version| users(params, version)).unwrap_or_default(),
@@ -95,7 +95,7 @@ fn releases(directory: &Path) -> BTreeMap<Version, Executables> {
 
 /// What needs a release: processes, and an upgrade that may return to it.
 fn users(params: &Params, version: Version) -> Vec<String> {
-    let releases = Releases { directory: params.directory.clone(), bin_dir: params.bin_dir.clone() };
+    let releases = params.releases();
     let unfinished = releases.previous().filter(|previous| *previous == version);
     let upgrade = unfinished.map(|_| "an unfinished upgrade".to_owned());
     let executables = PROGRAMS.iter().filter_map(|name| process::file_id(&releases.program(version, name)));

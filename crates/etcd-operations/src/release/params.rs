@@ -2,6 +2,7 @@
 
 use ansible_protocol::Failure;
 use etcd_config::version::{NotAVersion, Version};
+use etcd_host::release::Releases;
 use serde::Deserialize;
 use std::fmt;
 use std::path::PathBuf;
@@ -79,6 +80,10 @@ impl fmt::Display for Asked {
 }
 
 impl Params {
+    pub(crate) fn releases(&self) -> Releases {
+        Releases { directory: self.directory.clone(), bin_dir: self.bin_dir.clone() }
+    }
+
     /// Refuses options that contradict each other.
     pub(crate) fn check(&self) -> Result<(), Failure> {
         for (name, path) in [("directory", &self.directory), ("bin_dir", &self.bin_dir)] {

@@ -58,7 +58,7 @@ pub(super) async fn carry_out(
     }
     if plan.has(Step::Start) || plan.has(Step::RestartNotServing) {
         turn.as_ref().map_or(Ok(()), Turn::proved)?;
-        start::start(params, &plan.unit).await?;
+        start::start(params, &params.name, &plan.unit).await?;
     }
     if let (Some(guarded), true) = (&guarded, plan.has(Step::Restart)) {
         outcome.warnings.extend(restart::restart(&plan.unit, &session, guarded).await?);
@@ -91,7 +91,7 @@ async fn until_serving(params: &Params, plan: &Plan, session: &Session) -> Resul
     let run = if plan.unit.is_active() { Run::Any } else { Run::Earlier(before) };
     match wait::until_serving(params, session, run, &state).await {
         Err(wait::Trouble::EarlierRunEnded(unit)) => {
-            start::start(params, &unit).await?;
+            start::start(params, &params.name, &unit).await?;
             wait::until_serving(params, session, Run::Replaced(&unit.invocation_id), &state)
                 .await
                 .map_err(wait::Trouble::into)

@@ -152,8 +152,7 @@ async fn endpoint_with_previous_ca(params: &Params) -> Result<Option<String>, Fa
     }
     let session = Session::new(&Connection { ca_cert: Some(replaced), ..params.connection.clone() })?;
     for endpoint in session.endpoints() {
-        let answer = async { session.connect(endpoint).await?.with_deadline(session.soon()).has_leader().await };
-        if answer.await.is_ok() {
+        if has_leader(&session, std::slice::from_ref(endpoint)).await.is_some() {
             return Ok(Some(endpoint.clone()));
         }
     }
@@ -180,12 +179,7 @@ async fn has_leader(session: &Session, urls: &[String]) -> Option<bool> {
 /// # Errors
 ///
 /// Kind `io`, with the message of systemctl.
-pub(crate) async fn start(params: &Params, unit: &Unit) -> Result<(), Failure> {
-    start_unit(params, &params.name, unit).await
-}
-
-/// The same for any unit.
-pub(crate) async fn start_unit(params: &Params, name: &str, unit: &Unit) -> Result<(), Failure> {
+pub(crate) async fn start(params: &Params, name: &str, unit: &Unit) -> Result<(), Failure> {
     bound::mark_due(&params.name);
     if has_failed_before(unit) {
         systemctl(&["reset-failed", name])?;

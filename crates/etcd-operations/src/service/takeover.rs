@@ -16,17 +16,19 @@ use etcd_advice::{Playbook, refused};
 use etcd_cluster::block_on;
 use etcd_facts::{Place, Restart};
 use etcd_host::facts::{self, Wanted};
+use etcd_host::programs;
 use etcd_host::systemd::{self, systemctl};
-use etcd_host::{programs, unit_file};
+use etcd_host::unit_file::{self, USER};
 use saved::Saved;
-
-const USER: &str = "etcd";
 
 pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure> {
     let outcome = |action: Option<&str>| {
         Outcome::new(action.is_some()).with("actions", Vec::from_iter(action)).with_fields(Restart::default())
     };
-    if params.state == State::TakeoverSettled && !Saved::exists() && (!is_switched() || former::units().is_empty()) {
+    if params.state == State::TakeoverSettled
+        && !Saved::exists()
+        && (!unit_file::is_ours() || former::units().is_empty())
+    {
         return Ok(outcome(None));
     }
     if context.check_mode {
@@ -46,7 +48,7 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
             warnings = block_on(Box::pin(switch(params, &saved)))?;
             Some("takeover")
         }
-        (State::TakeoverSettled, Some(saved)) if is_switched() => {
+        (State::TakeoverSettled, Some(saved)) if unit_file::is_ours() => {
             warnings = block_on(Box::pin(finish(params, &saved)))?;
             Some("takeover")
         }
@@ -59,10 +61,6 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
         _ => None,
     };
     Ok(Outcome { warnings, ..outcome(action) })
-}
-
-fn is_switched() -> bool {
-    std::fs::read_to_string(unit_file::PATH).is_ok_and(|text| text.starts_with(unit_file::HEADER))
 }
 
 /// The unit that runs etcd with the member's data.
@@ -155,7 +153,7 @@ async fn serve(params: &Params, name: &str) -> Result<(), Failure> {
     let unit = systemd::show(name)?;
     let starts = unit.main_pid == 0;
     if starts {
-        start::start_unit(params, name, &unit).await?;
+        start::start(params, name, &unit).await?;
     }
     let run = if starts { Run::Replaced(&unit.invocation_id) } else { Run::Any };
     wait::until_serving(params, &params.session()?, run, &|| systemd::show(name)).await.map(drop).map_err(Into::into)

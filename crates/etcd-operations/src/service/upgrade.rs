@@ -70,7 +70,7 @@ impl Control for Systemd<'_> {
     }
 
     async fn start(&self) -> Result<(), Failure> {
-        start::start(self.0, &self.show()?).await
+        start::start(self.0, &self.0.name, &self.show()?).await
     }
 }
 

@@ -7,11 +7,9 @@ use etcd_config::version::Version;
 use etcd_facts::Force;
 use etcd_facts::Log;
 use etcd_host::programs;
+use etcd_host::systemd::UNITS;
 use etcd_snapshots::member;
 use std::path::{Path, PathBuf};
-
-/// The directory for the host's own units and their drop-ins.
-const UNITS: &str = "/etc/systemd/system";
 
 /// Refuses during a restore. Its drop-in keeps the unit from starting, but would not affect a start outside of systemd.
 ///

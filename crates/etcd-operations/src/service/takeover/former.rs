@@ -1,8 +1,8 @@
 //! Old units with another name than the new one. Whatever depends on that name would start a second etcd with the member's data.
 
-use super::saved::{INTERIM, UNITS};
+use super::saved::INTERIM;
 use ansible_protocol::Failure;
-use etcd_host::systemd::{self, systemctl};
+use etcd_host::systemd::{self, UNITS, systemctl};
 use etcd_host::{files, unit_file};
 use std::path::PathBuf;
 

@@ -3,7 +3,7 @@
 use crate::service::Params;
 use ansible_protocol::Failure;
 use etcd_facts::Job;
-use etcd_host::systemd::{Unit, systemctl};
+use etcd_host::systemd::{UNITS, Unit, systemctl};
 use etcd_host::{files, mark, unit_file};
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File, Permissions};
@@ -12,7 +12,6 @@ use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
 
 pub(super) const DIRECTORY: &str = unit_file::TAKEOVER;
-pub(super) const UNITS: &str = "/etc/systemd/system";
 /// The first line of the old unit during a takeover.
 pub(super) const INTERIM: &str = "# The unit from before a takeover by quorum.etcd, until the next run finishes that.";
 /// What a takeover may write beside the configuration file.
@@ -105,7 +104,7 @@ impl Saved {
 
     /// Makes the old unit the one that starts at boot.
     pub(super) fn restore_units(&self) -> Result<(), Failure> {
-        let is_ours = fs::read_to_string(unit_file::PATH).is_ok_and(|text| text.starts_with(unit_file::HEADER));
+        let is_ours = unit_file::is_ours();
         self.write_independent().map_err(failed)?;
         systemctl(&["daemon-reload"])?;
         if is_ours && (self.unit != unit_file::NAME || !self.enabled) {
