@@ -20,19 +20,12 @@ pub const NAME: &str = "etcd-check";
 
 /// Runs the program with its command-line arguments.
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
-    let matches = match command().try_get_matches_from(std::iter::once(NAME.into()).chain(words)) {
-        Ok(matches) => matches,
-        Err(error) => {
-            // Errors of a closed terminal are ignored.
-            let _ = error.print();
-            return ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2));
-        }
-    };
+    let matches = command().get_matches_from(std::iter::once(NAME.into()).chain(words));
     let config_file = matches.get_one::<PathBuf>("config-file").cloned().unwrap_or_default();
     match check(&config_file) {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
-            // So are those of a closed journal.
+            // Errors of a closed journal are ignored.
             let _ = writeln!(std::io::stderr(), "{MARK}{problem}");
             ExitCode::FAILURE
         }

@@ -28,7 +28,6 @@ const ENDING: Duration = Duration::from_secs(10);
 pub struct Beside {
     child: Child,
     log: File,
-    status: Option<ExitStatus>,
 }
 
 impl Beside {
@@ -53,15 +52,12 @@ impl Beside {
         let log = File::from(log);
         let output = || log.try_clone().map_err(failed);
         let child = command.stdin(Stdio::null()).stdout(output()?).stderr(output()?).spawn().map_err(failed)?;
-        Ok(Self { child, log, status: None })
+        Ok(Self { child, log })
     }
 
     /// The exit status. `None` while it runs.
     pub fn ended(&mut self) -> Option<ExitStatus> {
-        if let Ok(Some(status)) = self.child.try_wait() {
-            self.status = Some(status);
-        }
-        self.status
+        self.child.try_wait().ok()?
     }
 
     /// Whether its log contains this string.

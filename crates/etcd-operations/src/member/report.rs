@@ -59,11 +59,7 @@ fn named<'a>(view: &'a ClusterView, desired: &Desired) -> Vec<(String, &'a Membe
     let mut named: Vec<(String, &MemberView)> = Vec::new();
     let first = view.members.iter().filter(|member| Some(member.id) == own);
     for member in first.chain(view.members.iter().filter(|member| Some(member.id) != own)) {
-        let name = if Some(member.id) == own {
-            name(member, desired, desired.name.as_ref())
-        } else {
-            name(member, desired, None)
-        };
+        let name = name(member, desired, desired.name.as_ref().filter(|_| Some(member.id) == own));
         let taken = named.iter().any(|(other, _)| *other == name);
         named.push((if taken { hex(member.id) } else { name }, member));
     }
@@ -81,25 +77,16 @@ fn name(member: &MemberView, desired: &Desired, own: Option<&String>) -> String 
 
 /// Natural sort order: `etcd-2` before `etcd-10`.
 fn natural(one: &str, other: &str) -> Ordering {
-    let (mut a, mut b) = (one, other);
-    loop {
-        let digits = |text: &str| text.len() - text.trim_start_matches(|digit: char| digit.is_ascii_digit()).len();
-        let (number, other_number) = (digits(a), digits(b));
-        let order = if number > 0 && other_number > 0 {
-            let (x, y) = (a[..number].trim_start_matches('0'), b[..other_number].trim_start_matches('0'));
-            (a, b) = (&a[number..], &b[other_number..]);
-            x.len().cmp(&y.len()).then_with(|| x.cmp(y))
-        } else {
-            let (mut rest, mut other_rest) = (a.chars(), b.chars());
-            let order = rest.next().cmp(&other_rest.next());
-            (a, b) = (rest.as_str(), other_rest.as_str());
-            order
-        };
-        if order.is_ne() || (a.is_empty() && b.is_empty()) {
-            // Equal numbers may have different leading zeros.
-            return order.then_with(|| one.cmp(other));
-        }
-    }
+    // Equal numbers may have different leading zeros.
+    sort_key(one).cmp(sort_key(other)).then_with(|| one.cmp(other))
+}
+
+/// Each byte, except that a number counts as one digit, followed by its length and its digits without leading zeros.
+fn sort_key(name: &str) -> impl Iterator<Item = (u8, usize, &[u8])> {
+    name.as_bytes().chunk_by(|one, next| one.is_ascii_digit() && next.is_ascii_digit()).map(|part| {
+        let zeros = part.iter().take_while(|byte| **byte == b'0').count();
+        (if part[0].is_ascii_digit() { b'0' } else { part[0] }, part.len() - zeros, &part[zeros..])
+    })
 }
 
 #[cfg(test)]

@@ -50,8 +50,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     if !unit.is_running() && !to_be_stopped {
         checks::no_loss(params)?;
     }
-    let mut outcome =
-        Outcome::new(true).with("actions", [Step::ForceNewCluster.verb()]).with_fields(Restart::default());
+    let mut outcome = Outcome::new(true).with("actions", [Step::ForceNewCluster]).with_fields(Restart::default());
     outcome.diff.push(Diff::of(
         params.data_dir.to_string_lossy(),
         "one of several members\n".to_owned(),

@@ -22,9 +22,7 @@ impl Plan {
     pub(super) fn outcome(&self) -> Outcome {
         let mut outcome = Outcome::new(!self.steps.is_empty());
         outcome.diff.extend(diff(self));
-        outcome
-            .with("actions", self.steps.iter().map(|step| step.verb()).collect::<Vec<_>>())
-            .with_fields(self.restart(false))
+        outcome.with("actions", &self.steps).with_fields(self.restart(false))
     }
 
     /// What decides about restarts, once this is carried out.

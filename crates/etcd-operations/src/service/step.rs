@@ -1,32 +1,19 @@
 //! What a task can do to the unit.
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
 pub(crate) enum Step {
     Enable,
     Disable,
     Start,
     Restart,
     /// A restart of a member that does not serve.
+    #[serde(rename = "restart")]
     RestartNotServing,
     Stop,
     Reset,
+    #[serde(rename = "alone")]
     ForceNewCluster,
     Unmark,
     Note,
-}
-
-impl Step {
-    pub(super) fn verb(self) -> &'static str {
-        match self {
-            Self::Enable => "enable",
-            Self::Disable => "disable",
-            Self::Start => "start",
-            Self::Restart | Self::RestartNotServing => "restart",
-            Self::Stop => "stop",
-            Self::Reset => "reset",
-            Self::ForceNewCluster => "alone",
-            Self::Unmark => "unmark",
-            Self::Note => "note",
-        }
-    }
 }
