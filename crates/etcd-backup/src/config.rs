@@ -8,7 +8,6 @@ use etcd_host::running;
 use etcd_snapshots::series::{Retention, Series};
 use etcd_snapshots::stores;
 use etcd_variables::{Destination, Place};
-use secrecy::SecretString;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -75,13 +74,14 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
 /// The configuration, checked.
 #[derive(Clone, Debug)]
 pub struct Config {
-    /// All options that have a value.
-    given: Object,
     pub(crate) cluster: String,
     pub(crate) member: String,
     /// The configuration file of a member that the collection manages, beside this one.
     pub(crate) member_file: Option<PathBuf>,
-    endpoints: Vec<String>,
+    /// Without the password, which is read for each connection.
+    connection: Connection,
+    password_file: Option<PathBuf>,
+    credentials_file: PathBuf,
     pub(crate) dir: PathBuf,
     pub(crate) prefix: String,
     pub(crate) retention: Retention,
@@ -90,6 +90,8 @@ pub struct Config {
     pub(crate) unusable: Vec<String>,
     pub(crate) reports: Reports,
     pub(crate) user: Option<String>,
+    pub(crate) etcd: String,
+    pub(crate) tool: Option<PathBuf>,
     pub(crate) timeout: Duration,
     pub(crate) window: Duration,
     pub(crate) grace: Duration,
@@ -111,12 +113,11 @@ impl Config {
         };
         let mut config = Self::check(object).map_err(|failure| failure.context(name))?;
         config.member_file = Some(path.with_file_name("etcd.conf"));
-        running::prefer_running(&config.member, &mut config.endpoints);
-        config.given.insert("endpoints".into(), config.endpoints.clone().into());
+        running::prefer_running(&config.member, &mut config.connection.endpoints);
         Ok(config)
     }
 
-    /// Options of the snapshots are checked by module `etcd_snapshot`.
+    /// Options of the snapshots are checked when one is saved.
     fn check(mut object: Object) -> Result<Self, Failure> {
         // Templates write an empty string for an unset option.
         object.retain(|_, value| value != "");
@@ -144,22 +145,35 @@ impl Config {
             return Err(Failure::invalid_option(format!("invalid options of {NAME}: {}", problems.join("; "))));
         }
         let word = |name: &str| text(&given, name).unwrap_or_default();
+        let path = |name: &str| text(&given, name).map(PathBuf::from);
         Ok(Self {
             cluster: word("cluster"),
             member: word("member"),
             member_file: None,
-            endpoints: serde_json::from_value(given["endpoints"].clone()).unwrap_or_default(),
+            connection: Connection {
+                endpoints: serde_json::from_value(given["endpoints"].clone()).unwrap_or_default(),
+                ca_cert: path("ca_cert"),
+                client_cert: path("client_cert"),
+                client_key: path("client_key"),
+                login_user: text(&given, "login_user"),
+                login_password: None,
+                timeout: timeout.as_secs(),
+                dial_timeout: 5,
+            },
+            password_file: path("password_file"),
+            credentials_file: word("credentials_file").into(),
             dir: word("dir").into(),
             prefix: word("prefix"),
             reports: Reports::of(&given),
             user: text(&given, "user"),
+            etcd: word("etcd"),
+            tool: path("tool"),
             retention,
             copy_to,
             unusable,
             timeout,
             window,
             grace,
-            given,
         })
     }
 
@@ -169,40 +183,21 @@ impl Config {
     ///
     /// Kind `io` when the password cannot be read.
     pub(crate) fn connection(&self) -> Result<Connection, Failure> {
-        let path = |name: &str| text(&self.given, name).map(PathBuf::from);
-        let password = match path("password_file") {
-            Some(path) => Some(
-                std::fs::read_to_string(&path)
-                    .map_err(|error| Failure::io(format_args!("read the password in {}", path.display()), error))?,
-            ),
-            None => None,
-        };
-        Ok(Connection {
-            endpoints: self.endpoints.clone(),
-            ca_cert: path("ca_cert"),
-            client_cert: path("client_cert"),
-            client_key: path("client_key"),
-            login_user: text(&self.given, "login_user"),
-            // Like a shell, ignore newlines at the end.
-            login_password: password.map(|password| SecretString::from(password.trim_end_matches('\n').to_owned())),
-            timeout: self.timeout.as_secs(),
-            dial_timeout: 5,
-        })
+        let Some(path) = &self.password_file else { return Ok(self.connection.clone()) };
+        let password = std::fs::read_to_string(path)
+            .map_err(|error| Failure::io(format_args!("read the password in {}", path.display()), error))?;
+        // Like a shell, ignore newlines at the end.
+        Ok(Connection { login_password: Some(password.trim_end_matches('\n').into()), ..self.connection.clone() })
     }
 
     /// The keys for object stores.
     pub(crate) fn credentials(&self) -> Result<Vec<stores::Credentials>, Failure> {
-        stores::Credentials::read(Path::new(&text(&self.given, "credentials_file").unwrap_or_default()))
+        stores::Credentials::read(&self.credentials_file)
     }
 
     /// Those that a destination may need. A file that is invalid concerns only buckets.
     pub(crate) fn credentials_for(&self, destination: &Destination) -> Result<Vec<stores::Credentials>, Failure> {
         if matches!(destination.place, Place::Bucket(_)) { self.credentials() } else { Ok(Vec::new()) }
-    }
-
-    /// The value of an option.
-    pub(crate) fn value(&self, name: &str) -> Value {
-        self.given.get(name).cloned().unwrap_or_default()
     }
 
     /// The cluster's name with part of its ID. It distinguishes the files of clusters with the same name, such as a recreated one, or

@@ -17,17 +17,17 @@ use crate::status::backup_status;
 use crate::stored;
 use crate::taken::DAMAGED;
 use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure};
+use ansible_protocol::{Context, ErrorKind, Failure};
 use compare::differences;
 use etcd_advice::refused;
 use etcd_facts::backup::{Drill, Snapshot};
 use etcd_history::Lineage;
 use etcd_snapshots::database::Fingerprint;
+use etcd_snapshots::{Params, Restore};
 pub use known::drill_status;
 pub(crate) use known::not_started;
 use nix::unistd::User;
 use scratch::Scratch;
-use serde_json::json;
 use server::Answer;
 use std::fs::File;
 use std::path::Path;
@@ -187,21 +187,21 @@ fn restore(config: &Config, path: &Path, scratch: &Path, owner: Option<(u32, u32
     let url = "http://127.0.0.1:2380";
     // The scratch server must not use the ID of another cluster.
     let token = format!("drill-{}-{}", clock::compact(clock::now()), std::process::id());
-    let options = json!({
-        "state": "restored",
-        "path": path.to_string_lossy(),
-        "data_dir": scratch.join(DATA).to_string_lossy(),
-        "name": MEMBER,
-        "initial_cluster": format!("{MEMBER}={url}"),
-        "initial_cluster_token": token,
+    let params = Restore {
+        path: path.to_owned(),
+        data_dir: scratch.join(DATA),
+        name: MEMBER.to_owned(),
+        initial_cluster: format!("{MEMBER}={url}"),
+        initial_cluster_token: token,
         // Unchanged, because revisions are compared.
-        "bump_revision": 0,
-        "owner": owner.map(|(user, _)| user.to_string()),
-        "group": owner.map(|(_, group)| group.to_string()),
-        "tool": config.value("tool"),
-        "binary": config.value("etcd"),
-    });
-    etcd_snapshots::with_options(options.as_object().cloned().unwrap_or_default()).map(drop)
+        bump_revision: 0,
+        owner: owner.map(|(user, _)| user.to_string()),
+        group: owner.map(|(_, group)| group.to_string()),
+        tool: config.tool.clone(),
+        binary: config.etcd.clone(),
+        ..Restore::default()
+    };
+    etcd_snapshots::run(Params::Restored(params), &Context::default()).map(drop)
 }
 
 /// `etcd-1 restored /x/a.db in 1.2 s, and the restored data matches the snapshot: 3 keys at revision 7, 1 user, 1 role`.

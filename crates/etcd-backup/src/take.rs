@@ -5,28 +5,23 @@ use crate::config::Config;
 use crate::taken::{DAMAGED, Taken};
 use crate::{destinations, expiry, keys, stored};
 use ansible_protocol::clock;
-use ansible_protocol::{ErrorKind, Failure, Fault};
+use ansible_protocol::{Context, ErrorKind, Failure, Fault};
 use etcd_cluster::{block_on, hex};
 use etcd_facts::backup::Backup;
 use etcd_host::files;
 use etcd_snapshots::database::Snapshot;
 use etcd_snapshots::origin;
 use etcd_snapshots::series::Series;
-use etcd_snapshots::stores;
+use etcd_snapshots::{Save, Saved, Written, stores};
 use jiff::Timestamp;
-use secrecy::ExposeSecret;
-use serde_json::{Value, json};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Instant;
-
-/// Options with the same name in the module and in the configuration.
-const SAME: &[&str] = &["endpoints", "ca_cert", "client_cert", "client_key", "login_user", "dir", "prefix"];
 
 /// Saves the snapshot, verifies it on the disk, and copies it, all before `until`. Returns its record.
 ///
 /// # Errors
 ///
-/// Those of the module, and of the copies. Saved files are kept.
+/// Those of saving it, and of the copies. Saved files are kept.
 pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instant) -> Result<Backup, Failure> {
     let connection = config.connection()?;
     let series = config.series(mine.cluster_id);
@@ -35,26 +30,15 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         warnings.push(format!("the name of the snapshot does not say whether the cluster was restored: {failure}"));
         config.label(mine.cluster_id)
     });
-    let mut options = json!({
-        "login_password": connection.login_password.as_ref().map(ExposeSecret::expose_secret),
-        "timeout": connection.timeout,
-        "dial_timeout": connection.dial_timeout,
-        "cluster_name": label,
-        "from": "first",
-    });
-    for name in SAME {
-        options[*name] = config.value(name);
-    }
-    let save = || etcd_snapshots::with_options(options.as_object().cloned().unwrap_or_default());
-    let mut outcome = save().or_else(|failure| {
+    let params = Save::in_dir(connection, config.dir.clone(), config.prefix.clone(), label);
+    let save = || block_on(etcd_snapshots::save(&params, &Context::default()));
+    let (Saved { path, taken_at, written, .. }, mut outcome) = save().or_else(|failure| {
         let is_freed = failure.kind == ErrorKind::Io
             && expiry::make_room(&config.dir, config.retention, |name| series.entry(name), &mut warnings);
         if is_freed { save() } else { Err(failure) }
     })?;
-    let snapshot = outcome.values.shift_remove("snapshot").unwrap_or_default();
-    let path = PathBuf::from(snapshot["path"].as_str().unwrap_or_default());
     let name = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
-    let found = check(&path, &snapshot["sha256"])?;
+    let found = check(&path, written.as_ref())?;
     let taken = Taken {
         series: &series,
         retention: config.retention,
@@ -67,7 +51,6 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
     warnings.append(&mut outcome.warnings);
     // Not earlier: if the new one is damaged, the old ones are needed.
     expiry::rotate(&config.dir, &taken, &mut warnings);
-    let taken_at = snapshot["taken_at"].as_str().unwrap_or_default().to_owned();
     let copies = destinations::copy_to_all(config, &taken, &taken_at, &mut warnings)?;
     Ok(Backup {
         cluster: config.cluster.clone(),
@@ -97,9 +80,9 @@ fn label(config: &Config, mine: &Mine) -> Result<String, Failure> {
 }
 
 /// Verifies the snapshot on the disk, and deletes a damaged one.
-fn check(path: &Path, sha256: &Value) -> Result<Snapshot, Failure> {
+fn check(path: &Path, written: Option<&Written>) -> Result<Snapshot, Failure> {
     let trouble = match stored::verify(path) {
-        Ok(found) if *sha256 == found.sha256.as_str() => return Ok(found),
+        Ok(found) if written.is_some_and(|written| written.sha256 == found.sha256) => return Ok(found),
         Ok(found) => format!("{} differs from what was written to it: its SHA-256 is {}", path.display(), found.sha256),
         Err(failure) => failure.msg,
     };

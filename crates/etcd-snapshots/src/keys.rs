@@ -1,12 +1,23 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
 use crate::database::{self, Keys, Stored};
-use crate::params::Params;
 use ansible_protocol::{Failure, Outcome};
+use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::fs::File;
-use std::path::Path;
+use std::path::{Path, PathBuf};
+
+/// The options of both states.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    path: PathBuf,
+    #[serde(default)]
+    other: PathBuf,
+    key_prefix: String,
+    without_hash: bool,
+    show_values: bool,
+}
 
 /// Verifies a file, and reads its keys with this prefix. Returns its revision too.
 pub(crate) fn read(path: &Path, prefix: &str, without_hash: bool) -> Result<(i64, Keys), Failure> {
@@ -52,7 +63,7 @@ fn described(stored: &Stored, values: bool) -> Value {
 }
 
 pub(crate) fn list(params: &Params) -> Result<Outcome, Failure> {
-    let (_, keys) = read(params.file(), &params.key_prefix, params.without_hash)?;
+    let (_, keys) = read(&params.path, &params.key_prefix, params.without_hash)?;
     let item = |(key, stored): (&Vec<u8>, &Stored)| {
         let mut item = described(stored, params.show_values);
         item["key"] = shown(key).into();
@@ -63,7 +74,7 @@ pub(crate) fn list(params: &Params) -> Result<Outcome, Failure> {
 
 pub(crate) fn compare(params: &Params) -> Result<Outcome, Failure> {
     let read = |path: &Path| read(path, &params.key_prefix, params.without_hash).map(|(_, keys)| keys);
-    let (then, now) = (read(params.file())?, read(params.other.as_deref().unwrap_or(Path::new("")))?);
+    let (then, now) = (read(&params.path)?, read(&params.other)?);
     let side = |stored: Option<&Stored>| stored.map(|stored| described(stored, params.show_values));
     let item =
         |one: &Difference<'_>| json!({ "key": shown(one.key), "before": side(one.then), "after": side(one.now) });

@@ -1,6 +1,6 @@
 //! Saves, verifies, restores and expires snapshots of a cluster.
 //!
-//! A snapshot gets its final name only after it is complete, synced and verified ([`part`], [`save`]). The choice of
+//! A snapshot gets its final name only after it is complete, synced and verified ([`part`], [`save()`]). The choice of
 //! the member ([`choose`]) and of expired snapshots ([`series`]) is pure. A restored data directory gets its final name
 //! only after it is complete ([`restore`]).
 
@@ -14,11 +14,9 @@ pub mod disk;
 mod keys;
 /// The facts in the database of a member.
 pub mod member;
-/// The options.
-mod options;
 /// Where the data of a cluster or a snapshot came from.
 pub mod origin;
-/// The options, checked.
+/// The options of the state `saved`.
 mod params;
 /// A snapshot file under a temporary name.
 pub mod part;
@@ -34,23 +32,27 @@ mod source;
 pub mod stores;
 
 pub use etcd_history::series;
-pub use params::Params;
+pub use params::Save;
+pub use restore::Restore;
+pub use save::{Saved, Written, save};
 
 use crate::database::{SavedMember, Snapshot};
-use crate::params::State;
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::{block_on, hex};
-pub use options::TABLE;
+use serde::Deserialize;
 use serde_json::json;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
-/// Like the module with these options, for programs.
-///
-/// # Errors
-///
-/// The failure that Ansible would get.
-pub fn with_options(options: ansible_protocol::Object) -> Result<Outcome, Failure> {
-    run(TABLE.parameters(options).0?, &Context::default())
+/// The parameters, with a variant for each `state`.
+#[derive(Debug, Deserialize)]
+#[serde(tag = "state", rename_all = "snake_case")]
+#[expect(missing_docs, reason = "the table of the module describes them")]
+pub enum Params {
+    Saved(Save),
+    Listed(keys::Params),
+    Compared(keys::Params),
+    Verified { path: PathBuf, without_hash: bool },
+    Restored(Restore),
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -59,18 +61,17 @@ pub fn with_options(options: ansible_protocol::Object) -> Result<Outcome, Failur
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    match params.state {
-        State::Saved => block_on(save::save(&params, context)),
-        State::Listed => keys::list(&params),
-        State::Compared => keys::compare(&params),
-        State::Verified => verify(&params),
-        State::Restored => restore::restore(&params, context),
+    match params {
+        Params::Saved(params) => block_on(save(&params, context)).map(|(saved, rest)| rest.with("snapshot", saved)),
+        Params::Listed(params) => keys::list(&params),
+        Params::Compared(params) => keys::compare(&params),
+        Params::Verified { path, without_hash } => verify(&path, without_hash),
+        Params::Restored(params) => restore::restore(&params, context),
     }
 }
 
-fn verify(params: &Params) -> Result<Outcome, Failure> {
-    let path = params.file();
-    let found = database::verify(path, params.without_hash)?;
+fn verify(path: &Path, without_hash: bool) -> Result<Outcome, Failure> {
+    let found = database::verify(path, without_hash)?;
     let mut outcome = Outcome::new(false);
     describe(path, &found, origin::saved(path)?.ids(), &mut outcome);
     Ok(outcome)

@@ -1,4 +1,4 @@
-//! The module's options, and their checks.
+//! The options of the state `saved`, and their checks.
 
 use crate::choose::From;
 use crate::series::{Retention, Series};
@@ -7,14 +7,13 @@ use etcd_cluster::connection::Connection;
 use etcd_host::files::read_mode;
 use serde::Deserialize;
 use serde_json::Value;
-use std::path::{Component, Path, PathBuf};
+use std::path::{Component, PathBuf};
 
 /// The options.
 #[derive(Debug, Deserialize)]
-pub struct Params {
+pub struct Save {
     #[serde(flatten)]
     pub(crate) connection: Connection,
-    pub(crate) state: State,
     path: Option<PathBuf>,
     dir: Option<PathBuf>,
     prefix: String,
@@ -23,35 +22,7 @@ pub struct Params {
     keep: Option<i64>,
     keep_days: Option<i64>,
     mode: Value,
-    pub(crate) without_hash: bool,
     pub(crate) force: bool,
-    pub(crate) data_dir: Option<PathBuf>,
-    pub(crate) wal_dir: Option<PathBuf>,
-    pub(crate) name: Option<String>,
-    pub(crate) initial_cluster: Option<String>,
-    pub(crate) initial_cluster_token: Option<String>,
-    pub(crate) bump_revision: i64,
-    pub(crate) owner: Option<String>,
-    pub(crate) group: Option<String>,
-    pub(crate) rename_time: Option<String>,
-    pub(crate) predicted: Vec<Value>,
-    pub(crate) tool: Option<PathBuf>,
-    pub(crate) binary: String,
-    pub(crate) restore_record: Option<PathBuf>,
-    pub(crate) strict_check: bool,
-    pub(crate) key_prefix: String,
-    pub(crate) other: Option<PathBuf>,
-    pub(crate) show_values: bool,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum State {
-    Saved,
-    Verified,
-    Restored,
-    Listed,
-    Compared,
 }
 
 /// Where to save.
@@ -71,10 +42,22 @@ pub(crate) struct Wanted {
     pub(crate) mode: u32,
 }
 
-impl Params {
-    /// The file to verify or to restore from.
-    pub(crate) fn file(&self) -> &Path {
-        self.path.as_deref().unwrap_or(Path::new(""))
+impl Save {
+    /// Saves the member at the first endpoint to a new file in the directory, and deletes none.
+    #[must_use]
+    pub fn in_dir(connection: Connection, dir: PathBuf, prefix: String, cluster_name: String) -> Self {
+        Self {
+            connection,
+            path: None,
+            dir: Some(dir),
+            prefix,
+            cluster_name: Some(cluster_name),
+            from: From::First,
+            keep: None,
+            keep_days: None,
+            mode: "0600".into(),
+            force: false,
+        }
     }
 
     /// The checked options of the state `saved`.

@@ -17,7 +17,6 @@ mod tool;
 mod wanted;
 
 use crate::database::{self, Contents, Damage, SavedMember, Snapshot};
-use crate::params::Params;
 use ansible_protocol::clock;
 use ansible_protocol::{Context, Diff, Failure, Outcome};
 use etcd_advice::{Setting, refused};
@@ -35,13 +34,14 @@ use std::io;
 use std::path::Path;
 use std::time::Instant;
 use tool::Tool;
+pub use wanted::Restore;
 use wanted::Wanted;
 
-pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Failure> {
     let begin = Instant::now();
     // In check mode, an earlier task may only have predicted the installation of the package that creates the user.
     let wanted = Wanted::read(params, context.check_mode && !params.strict_check)?;
-    let path = params.file();
+    let path = params.path.as_path();
     let (snapshot, comes) = match context.check_mode.then(|| predicted_snapshot(params)).flatten() {
         Some(snapshot) if !path.exists() => (snapshot, true),
         _ => (database::verify(path, params.without_hash)?, false),
@@ -129,7 +129,7 @@ pub(crate) fn restore(params: &Params, context: &Context) -> Result<Outcome, Fai
 }
 
 /// The file as an earlier task has verified it elsewhere, and would have copied it here.
-fn predicted_snapshot(params: &Params) -> Option<Snapshot> {
+fn predicted_snapshot(params: &Restore) -> Option<Snapshot> {
     let told = params.predicted.iter().find_map(|told| etcd_facts::Snapshot::deserialize(&told["snapshot"]).ok())?;
     let member =
         |told: &etcd_facts::SavedMember| Some(SavedMember { id: parse_id(&told.id)?, ..SavedMember::default() });
@@ -166,7 +166,7 @@ fn is_there(wanted: &Wanted, seen: &Seen) -> Result<bool, Failure> {
 /// Refuses if the existing data is from another snapshot or has other revisions, because all members of a cluster must
 /// be restored from the same one. The term of a restored member is 1 until it is started, and its revision may be
 /// higher after that.
-fn check_origin(params: &Params, wanted: &Wanted, seen: &Seen, snapshot: &Snapshot) -> Result<(), Failure> {
+fn check_origin(params: &Restore, wanted: &Wanted, seen: &Seen, snapshot: &Snapshot) -> Result<(), Failure> {
     let wal = seen.wal.as_ref().map(|wal| wal.path.as_path());
     let started = datadir::wal_end(&wanted.data_dir, wal).is_none_or(|end| end.term > 1);
     let database = wanted.data_dir.join("member/snap/db");
@@ -189,7 +189,7 @@ fn check_origin(params: &Params, wanted: &Wanted, seen: &Seen, snapshot: &Snapsh
         "{} already contains a restored {}, but not from {}, which has revision {saved}{raised}: {found}; use the \
          snapshot that it was restored from and the same {bump}, or another initial_cluster_token for all members; \
          nothing was changed",
-        wanted.data_dir.display(), wanted.identity(), params.file().display(), bump = Setting::RestoreBump))
+        wanted.data_dir.display(), wanted.identity(), params.path.display(), bump = Setting::RestoreBump))
 }
 
 /// Refuses the token of the saved cluster, because members of both clusters would have the same IDs.

@@ -2,7 +2,7 @@
 
 use crate::database::{Contents, Damage, read_contents};
 use crate::disk;
-use crate::params::{Params, Place, Wanted};
+use crate::params::{Place, Save, Wanted};
 use crate::part::{Part, sweep};
 use crate::series::{Entry, Series};
 use crate::source::Source;
@@ -14,7 +14,8 @@ use etcd_cluster::hex;
 use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Sink, Streamed, stream};
 use etcd_host::files::{is_missing, parent, sync_dir};
 use jiff::Timestamp;
-use serde_json::{Value, json};
+use serde::Serialize;
+use serde_json::json;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 use std::thread;
@@ -23,7 +24,40 @@ use std::time::{Duration, Instant};
 /// The longest accepted pause while a member sends a snapshot.
 const SILENCE: Duration = Duration::from_secs(30);
 
-pub(crate) async fn save(params: &Params, context: &Context) -> Result<Outcome, Failure> {
+/// A snapshot that was saved or, in check mode, would be.
+#[derive(Debug, Serialize)]
+pub struct Saved {
+    /// The file.
+    pub path: PathBuf,
+    size: u64,
+    revision: i64,
+    cluster_id: String,
+    member: String,
+    member_id: String,
+    version: String,
+    /// When it was taken.
+    pub taken_at: String,
+    /// None in check mode.
+    #[serde(flatten)]
+    pub written: Option<Written>,
+}
+
+/// What only the file itself shows.
+#[derive(Debug, Serialize)]
+pub struct Written {
+    /// In hexadecimal.
+    pub sha256: String,
+    total_keys: u64,
+    cluster_version: Option<String>,
+    duration_seconds: f64,
+}
+
+/// Saves a snapshot and deletes the expired ones or, in check mode, predicts that.
+///
+/// # Errors
+///
+/// The failure to report. Nothing was deleted then.
+pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), Failure> {
     let wanted = params.wanted()?;
     match &wanted.place {
         Place::File(path) => disk::check_file(path)?,
@@ -33,34 +67,39 @@ pub(crate) async fn save(params: &Params, context: &Context) -> Result<Outcome, 
     let source = Source::find(params, &session).await?;
     let target = Target::of(&wanted, &source);
     let before = target.names()?;
-    if context.check_mode {
-        return predict(&wanted, &source, &target, before);
-    }
-    let begin = Instant::now();
-    let taken = clock::now();
-    disk::make_dir(&target.dir, 0o700)?;
-    sweep(&target.dir);
-    let patience = Patience { deadline: session.deadline(), silence: SILENCE };
-    let Fetched { part, streamed, contents } = Fetched::fetch(&source, &target, wanted.mode, patience).await?;
-    let name = place(part, &target, taken, contents.revision)?;
-    let path = target.dir.join(&name);
-    let mut snapshot = json!({
-        "path": path,
-        "size": streamed.size,
-        "sha256": streamed.sha256,
-        "revision": contents.revision,
-        "total_keys": contents.total_keys,
-        "cluster_version": contents.cluster_version,
-    });
-    extend(&mut snapshot, source.to_value());
-    snapshot["taken_at"] = taken.to_string().into();
-    snapshot["duration_seconds"] = ((begin.elapsed().as_secs_f64() * 1000.0).round() / 1000.0).into();
-    let mut outcome = Outcome::new(true).with("snapshot", snapshot);
-    source.doubts().into_iter().for_each(|doubt| outcome.warn(doubt));
+    let (begin, taken) = (Instant::now(), clock::now());
+    let mut outcome = Outcome::new(true);
+    let (name, size, revision, written) = if context.check_mode {
+        let size = source.database + SEAL_LENGTH as u64;
+        check_room(&target.dir, size)?;
+        let name = target.series.as_ref().map(|series| series.name(taken, source.revision));
+        (name.unwrap_or_else(|| target.stem.clone()), size, source.revision, None)
+    } else {
+        disk::make_dir(&target.dir, 0o700)?;
+        sweep(&target.dir);
+        let patience = Patience { deadline: session.deadline(), silence: SILENCE };
+        let (part, Streamed { size, sha256, .. }, contents) = fetch(&source, &target, wanted.mode, patience).await?;
+        let Contents { revision, total_keys, cluster_version, .. } = contents;
+        let name = place(part, &target, taken, revision)?;
+        let duration_seconds = (begin.elapsed().as_secs_f64() * 1000.0).round() / 1000.0;
+        outcome.warnings = source.doubts();
+        (name, size, revision, Some(Written { sha256, total_keys, cluster_version, duration_seconds }))
+    };
     let expired = target.expired(&wanted, &name)?;
-    let deleted = delete(&target.dir, expired, &mut outcome);
+    let deleted = if context.check_mode { expired } else { delete(&target.dir, expired, &mut outcome) };
     report(&target, &before, &name, deleted, &mut outcome);
-    Ok(outcome)
+    let saved = Saved {
+        path: target.dir.join(name),
+        size,
+        revision,
+        cluster_id: hex(source.cluster_id),
+        member: source.member.name,
+        member_id: hex(source.member.id),
+        version: source.version,
+        taken_at: taken.to_string(),
+        written,
+    };
+    Ok((saved, outcome))
 }
 
 /// The target of a snapshot.
@@ -130,34 +169,31 @@ impl Target {
     }
 }
 
-/// A snapshot that is complete and synced, but still has its temporary name.
-struct Fetched {
-    part: Part,
-    streamed: Streamed,
-    contents: Contents,
-}
-
-impl Fetched {
-    async fn fetch(source: &Source, target: &Target, mode: u32, patience: Patience) -> Result<Self, Failure> {
-        let part = Part::create(&target.dir, &target.stem).map_err(|error| target.failure("create a file", &error))?;
-        let mut sink = ToDisk { part: &part, target };
-        let streamed = stream(&source.client, patience, &mut sink).await?;
-        // Reads the file from memory while it is synced.
-        let (written, contents) = thread::scope(|scope| {
-            let written = scope.spawn(|| part.complete(mode));
-            let contents = read_contents(part.file());
-            (written.join(), contents)
-        });
-        let written = written.map_err(|_| Failure::new(Fault::Internal, "writing the snapshot failed"))?;
-        written.map_err(|error| target.failure("write the snapshot", &error))?;
-        let contents = contents.map_err(|damage| damaged(source, target, damage))?;
-        if contents.revision < source.revision {
-            return Err(refused!(MemberNotReady;
-                "the snapshot of {} has revision {}, but the member was already at {}: save from another member",
-                source.label(), contents.revision, source.revision));
-        }
-        Ok(Self { part, streamed, contents })
+/// Returns a snapshot that is complete and synced, but still has its temporary name.
+async fn fetch(
+    source: &Source,
+    target: &Target,
+    mode: u32,
+    patience: Patience,
+) -> Result<(Part, Streamed, Contents), Failure> {
+    let part = Part::create(&target.dir, &target.stem).map_err(|error| target.failure("create a file", &error))?;
+    let mut sink = ToDisk { part: &part, target };
+    let streamed = stream(&source.client, patience, &mut sink).await?;
+    // Reads the file from memory while it is synced.
+    let (written, contents) = thread::scope(|scope| {
+        let written = scope.spawn(|| part.complete(mode));
+        let contents = read_contents(part.file());
+        (written.join(), contents)
+    });
+    let written = written.map_err(|_| Failure::new(Fault::Internal, "writing the snapshot failed"))?;
+    written.map_err(|error| target.failure("write the snapshot", &error))?;
+    let contents = contents.map_err(|damage| damaged(source, target, damage))?;
+    if contents.revision < source.revision {
+        return Err(refused!(MemberNotReady;
+            "the snapshot of {} has revision {}, but the member was already at {}: save from another member",
+            source.label(), contents.revision, source.revision));
     }
+    Ok((part, streamed, contents))
 }
 
 /// Gives the file its final name.
@@ -212,21 +248,6 @@ impl Sink for ToDisk<'_> {
     }
 }
 
-/// Predicts what would be saved and deleted.
-fn predict(wanted: &Wanted, source: &Source, target: &Target, before: Vec<String>) -> Result<Outcome, Failure> {
-    let size = source.database + SEAL_LENGTH as u64;
-    check_room(&target.dir, size)?;
-    let now = clock::now();
-    let name = target.series.as_ref().map_or_else(|| target.stem.clone(), |series| series.name(now, source.revision));
-    let mut snapshot = json!({ "path": target.dir.join(&name), "size": size, "revision": source.revision });
-    extend(&mut snapshot, source.to_value());
-    snapshot["taken_at"] = now.to_string().into();
-    let mut outcome = Outcome::new(true).with("snapshot", snapshot);
-    let deleted = target.expired(wanted, &name)?;
-    report(target, &before, &name, deleted, &mut outcome);
-    Ok(outcome)
-}
-
 /// Deletes expired snapshots. The new one is already saved, so errors are only warnings.
 fn delete(dir: &Path, expired: Vec<String>, outcome: &mut Outcome) -> Vec<String> {
     let mut deleted = Vec::new();
@@ -253,10 +274,4 @@ fn report(target: &Target, before: &[String], name: &str, deleted: Vec<String>, 
     outcome.diff.push(Diff::of(target.dir.to_string_lossy(), list(old().collect()), after));
     let deleted: Vec<PathBuf> = deleted.iter().map(|name| target.dir.join(name)).collect();
     outcome.values.insert("deleted".into(), json!(deleted));
-}
-
-fn extend(value: &mut Value, more: Value) {
-    if let (Value::Object(value), Value::Object(more)) = (value, more) {
-        value.extend(more);
-    }
 }

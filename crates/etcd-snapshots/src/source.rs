@@ -1,24 +1,22 @@
 //! The member to save from, with a connection.
 
 use crate::choose::{From, choose};
-use crate::params::Params;
+use crate::params::Save;
 use ansible_protocol::Failure;
 use etcd_advice::{Playbook, refused};
 use etcd_client::{ResponseHeader, StatusResponse};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
-use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
 use etcd_facts::{V2_ADVICE, V2_KEYS};
-use serde_json::{Value, json};
 
 /// The chosen member, with a connection.
 pub(crate) struct Source {
     pub(crate) client: MemberClient,
     pub(crate) cluster_id: u64,
-    member: MemberView,
-    version: String,
+    pub(crate) member: MemberView,
+    pub(crate) version: String,
     /// The member's revision before the snapshot.
     pub(crate) revision: i64,
     /// The size of its database, in bytes.
@@ -30,7 +28,7 @@ pub(crate) struct Source {
 
 impl Source {
     /// Reads the state of the cluster, and chooses a member.
-    pub(crate) async fn find(params: &Params, session: &Session) -> Result<Self, Failure> {
+    pub(crate) async fn find(params: &Save, session: &Session) -> Result<Self, Failure> {
         let view = ClusterView::observe(session).await?;
         let first = match (params.from, session.endpoints().first()) {
             (From::First, Some(endpoint)) => Some(ask(session.connect(endpoint).await?).await?),
@@ -77,16 +75,6 @@ impl Source {
         });
         let v2 = self.has_v2_keys.then(|| format!("{} has {V2_KEYS}: {V2_ADVICE}", self.label()));
         version.into_iter().chain(corruption).chain(v2).collect()
-    }
-
-    /// Its part of the result.
-    pub(crate) fn to_value(&self) -> Value {
-        json!({
-            "cluster_id": hex(self.cluster_id),
-            "member": self.member.name,
-            "member_id": hex(self.member.id),
-            "version": self.version,
-        })
     }
 }
 

@@ -1,6 +1,6 @@
 //! The Ansible module `etcd_snapshot`: saves, verifies, restores and expires snapshots of a cluster.
 
-/// The documentation.
+/// The option table and documentation.
 mod spec;
 
 ansible_protocol::module!(EtcdSnapshot, spec::SPEC, etcd_snapshots::Params, etcd_snapshots::run);

@@ -1,7 +1,6 @@
 //! The host's etcdutl, or an older etcdctl that can restore.
 
-use super::wanted::Wanted;
-use crate::params::Params;
+use super::wanted::{Restore, Wanted};
 use ansible_protocol::{Failure, Fault};
 use etcd_config::version::Version;
 use etcd_host::programs;
@@ -21,7 +20,7 @@ pub(crate) struct Tool {
 impl Tool {
     /// The tool in the options, or the first one that is found: in the directory of etcd, so that the versions match,
     /// then in the usual directories.
-    pub(crate) fn of(params: &Params) -> Result<Self, Failure> {
+    pub(crate) fn of(params: &Restore) -> Result<Self, Failure> {
         let failure = |msg: String| Failure::new(Fault::Io, format!("{msg}; nothing was changed"));
         if let Some(path) = &params.tool {
             let next = "use the etcdutl of etcd 3.5 or later, or the etcdctl of 3.5 or earlier";

@@ -1,12 +1,35 @@
 //! The checked options of a restore, and the IDs that result from them.
 
-use crate::params::Params;
 use ansible_protocol::Failure;
 use etcd_cluster::hex;
 use etcd_facts::MAX_BUMP;
 use etcd_host::datadir::{Identity, founding_cluster_id, founding_member_id};
 use etcd_host::files::resolve_owner;
+use serde::Deserialize;
+use serde_json::Value;
 use std::path::PathBuf;
+
+/// The options of the state `restored`.
+#[derive(Debug, Default, Deserialize)]
+#[expect(missing_docs, reason = "the table of the module describes them")]
+pub struct Restore {
+    pub path: PathBuf,
+    pub without_hash: bool,
+    pub data_dir: PathBuf,
+    pub wal_dir: Option<PathBuf>,
+    pub name: String,
+    pub initial_cluster: String,
+    pub initial_cluster_token: String,
+    pub bump_revision: i64,
+    pub owner: Option<String>,
+    pub group: Option<String>,
+    pub rename_time: Option<String>,
+    pub predicted: Vec<Value>,
+    pub tool: Option<PathBuf>,
+    pub binary: String,
+    pub restore_record: Option<PathBuf>,
+    pub strict_check: bool,
+}
 
 /// The member to restore.
 #[derive(Debug)]
@@ -34,11 +57,10 @@ impl Wanted {
     /// # Errors
     ///
     /// Kind `invalid_option`, with all problems that do not depend on the host.
-    pub(crate) fn read(params: &Params, allow_missing_owner: bool) -> Result<Self, Failure> {
+    pub(crate) fn read(params: &Restore, allow_missing_owner: bool) -> Result<Self, Failure> {
         let mut problems = Vec::new();
-        let text = |text: &Option<String>| text.as_deref().unwrap_or_default().trim().to_owned();
-        let (name, token) = (text(&params.name), text(&params.initial_cluster_token));
-        let members = members(&text(&params.initial_cluster)).unwrap_or_else(|problem| {
+        let (name, token) = (params.name.trim().to_owned(), params.initial_cluster_token.trim().to_owned());
+        let members = members(&params.initial_cluster).unwrap_or_else(|problem| {
             problems.push(problem);
             Vec::new()
         });
@@ -54,7 +76,7 @@ impl Wanted {
             problems.push(format!("bump_revision must be between 0 and {MAX_BUMP}, got {}", params.bump_revision));
             0
         });
-        let data_dir = params.data_dir.clone().unwrap_or_default();
+        let data_dir = params.data_dir.clone();
         let member = data_dir.join("member");
         let wal_dir = params.wal_dir.clone().filter(|wal_dir| *wal_dir != member.join("wal"));
         if wal_dir.as_ref().is_some_and(|wal_dir| wal_dir.starts_with(&member)) {
