@@ -62,6 +62,7 @@ pub(crate) async fn turn(
         no_space: false,
         cluster_id: 0,
         trouble: String::new(),
+        is_corrupt: false,
         copied: copied.to_vec(),
         known: known.cloned(),
         version: None,
@@ -103,6 +104,8 @@ struct Memory {
     cluster_id: u64,
     /// Why this member cannot take it; empty where it can.
     trouble: String,
+    /// Whether that is the alarm CORRUPT.
+    is_corrupt: bool,
     /// What earlier runs have learnt about the destinations.
     copied: Vec<Copied>,
     /// The last backup that they know of.
@@ -164,6 +167,7 @@ async fn look(session: &Session, config: &Config, memory: &mut Memory) -> Result
     memory.no_space = alarms.into_iter().any(|alarm| alarm.contains("NOSPACE"));
     memory.cluster_id = view.id;
     memory.version = member.status.as_ref().and_then(|status| status.version.parse().ok());
+    memory.is_corrupt = member.health.is_healthy() && member.is_voter() && view.corruption().is_some();
     memory.trouble = match &member.health {
         Health::Healthy if !member.is_voter() => "it is a learner and may lag behind".to_owned(),
         // The alarm may name the wrong member, and the cluster refuses to write a claim.
@@ -257,15 +261,16 @@ async fn next(
         Step::Nobody => {
             let failed = keys.failed.as_ref().filter(|_| seen.failed.is_some_and(|at| at >= begun.as_second()));
             let failed = failed.map(|failed| format!("{}: {}", text(failed, "member"), text(failed, "error")));
-            Err(refused!(BackupNotTaken; "{}", nobody(&config.member, &memory.trouble, failed.as_deref())))
+            let msg = nobody(&config.member, &memory.trouble, memory.is_corrupt, failed.as_deref());
+            Err(refused!(BackupNotTaken; "{msg}"))
         }
     }
 }
 
 /// Why no member takes the snapshot, and the next step.
-fn nobody(member: &str, trouble: &str, failed: Option<&str>) -> String {
+fn nobody(member: &str, trouble: &str, is_corrupt: bool, failed: Option<&str>) -> String {
     let next = match failed {
-        _ if trouble.contains("CORRUPT") => &format!(
+        _ if is_corrupt => &format!(
             "a cluster with this alarm refuses to write, so its members cannot agree on a backup; save the data of a member \
              that has the right data with etcd_snapshot, from: first and force: true, then repair the cluster with {}",
             Playbook::Recover
@@ -282,12 +287,12 @@ mod tests {
 
     #[test]
     fn the_message_has_the_reason() {
-        let corrupt = nobody("etcd-1", "cluster 1 has the alarm CORRUPT, which names no member", None);
+        let corrupt = nobody("etcd-1", "cluster 1 has the alarm CORRUPT, which names no member", true, None);
         assert!(
             corrupt.contains("etcd-1 cannot (cluster 1 has the alarm CORRUPT, which names no member): a cluster with")
         );
         assert!(corrupt.contains("from: first and force: true") && corrupt.ends_with("./etcd-recover.yml"));
         let wanted = "no member has taken a snapshot, and etcd-1 cannot (down): etcd-2: no room";
-        assert_eq!(nobody("etcd-1", "down", Some("etcd-2: no room")), wanted);
+        assert_eq!(nobody("etcd-1", "down", false, Some("etcd-2: no room")), wanted);
     }
 }
