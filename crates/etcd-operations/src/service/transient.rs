@@ -72,7 +72,7 @@ impl Transient {
         let mut poll = etcd_cluster::polling(period);
         loop {
             poll.tick().await;
-            match attempt().await {
+            match Box::pin(attempt()).await {
                 Err(failure) if self.etcd.ended().is_some() || Instant::now() >= session.deadline() => {
                     let said = self.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
                     return Err(Failure { msg: failure.msg + &said, ..failure });
