@@ -1,11 +1,11 @@
 //! Outcomes and failures, and their JSON.
 
 use crate::Object;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// The kind of a failure. Playbooks may test `error.kind`; the set is closed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ErrorKind {
     /// No endpoint answered.

@@ -169,7 +169,7 @@ async fn ask(instance: &mut Instance) -> Result<bool, Failure> {
             .into_iter()
             .map(|member| Listed { id: member.id, name: member.name, peer_urls: member.peer_urls })
             .collect();
-        if live.auth.as_deref() == Some("off") {
+        if live.auth == Some(AuthState::Off) {
             return Ok(false);
         }
     }

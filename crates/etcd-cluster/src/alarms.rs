@@ -1,13 +1,12 @@
 //! Alarms, parsed from the errors in a member's status. Each member reports the alarms of the whole cluster.
 
-/// The alarm that etcd raises when the data of members differs.
-pub const CORRUPT: &str = "CORRUPT";
+use etcd_facts::AlarmKind;
 
 /// An active alarm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Alarm {
-    /// `NOSPACE` or `CORRUPT`.
-    pub kind: String,
+    /// Its cause.
+    pub kind: AlarmKind,
     /// The ID of the member that the alarm names. `None` if etcd does not know which member is at fault.
     pub member_id: Option<u64>,
 }
@@ -27,9 +26,14 @@ fn read(trouble: &str) -> Option<Alarm> {
         let (_, rest) = trouble.split_once(name)?;
         rest.trim_start().split(|c: char| !c.is_alphanumeric()).next()
     };
-    let kind = field("alarm:").filter(|kind| !kind.is_empty())?;
+    let kind = match field("alarm:")? {
+        "" => return None,
+        "CORRUPT" => AlarmKind::Corrupt,
+        "NOSPACE" => AlarmKind::NoSpace,
+        _ => AlarmKind::Unknown,
+    };
     let member_id = field("memberID:").and_then(|id| id.parse().ok()).filter(|id| *id != 0);
-    Some(Alarm { kind: kind.to_owned(), member_id })
+    Some(Alarm { kind, member_id })
 }
 
 #[cfg(test)]
@@ -37,15 +41,15 @@ mod tests {
     use super::*;
     use test_case::test_case;
 
-    #[test_case("memberID:10501334649042878790 alarm:NOSPACE ", Some(("NOSPACE", Some(10_501_334_649_042_878_790))); "named")]
-    #[test_case("memberID:7  alarm:CORRUPT", Some(("CORRUPT", Some(7))); "with more space")]
-    #[test_case("alarm:CORRUPT ", Some(("CORRUPT", None)); "nobody")]
-    #[test_case("memberID:0 alarm:CORRUPT", Some(("CORRUPT", None)); "nobody, with a number")]
+    #[test_case("memberID:10501334649042878790 alarm:NOSPACE ", Some((AlarmKind::NoSpace, Some(10_501_334_649_042_878_790))); "named")]
+    #[test_case("memberID:7  alarm:CORRUPT", Some((AlarmKind::Corrupt, Some(7))); "with more space")]
+    #[test_case("alarm:CORRUPT ", Some((AlarmKind::Corrupt, None)); "nobody")]
+    #[test_case("memberID:0 alarm:CORRUPT", Some((AlarmKind::Corrupt, None)); "nobody, with a number")]
+    #[test_case("alarm:NEW", Some((AlarmKind::Unknown, None)); "of a later release")]
     #[test_case("etcdserver: no leader", None; "another trouble")]
     #[test_case("alarm:", None; "cut short")]
-    fn alarms_are_read(trouble: &str, wanted: Option<(&str, Option<u64>)>) {
-        let wanted: Vec<Alarm> =
-            wanted.into_iter().map(|(kind, member_id)| Alarm { kind: kind.to_owned(), member_id }).collect();
+    fn alarms_are_read(trouble: &str, wanted: Option<(AlarmKind, Option<u64>)>) {
+        let wanted: Vec<Alarm> = wanted.into_iter().map(|(kind, member_id)| Alarm { kind, member_id }).collect();
         let trouble = trouble.to_owned();
         // Every member reports the alarm.
         assert_eq!(among([&trouble, &trouble]), wanted);

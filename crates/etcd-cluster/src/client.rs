@@ -12,6 +12,7 @@ mod pages;
 mod transport;
 
 pub use crate::channel::AuthStatus;
+pub use etcd_facts::AuthState;
 
 use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, normalise};
@@ -23,26 +24,6 @@ use secrecy::{ExposeSecret, SecretString};
 use std::sync::Arc;
 use tokio::time::Instant;
 use tonic::Status;
-
-/// Whether authentication is enabled.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum AuthState {
-    /// Clients need no login.
-    Off,
-    /// Clients have to log in.
-    On,
-}
-
-impl AuthState {
-    /// The value in module results.
-    #[must_use]
-    pub fn as_str(self) -> &'static str {
-        match self {
-            Self::Off => "off",
-            Self::On => "on",
-        }
-    }
-}
 
 /// The result of checking a password.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 /// Members that do not answer where they advertise.
 mod unadvertised;
 
-use crate::alarms::{self, Alarm, CORRUPT};
+use crate::alarms::{self, Alarm};
 use crate::client::{AuthState, MemberClient};
 use crate::connection::Session;
 use crate::errors::is_refused_by_learner;
@@ -11,7 +11,7 @@ use crate::hex;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::{Member, MemberListResponse, ResponseHeader};
-use etcd_facts::{Live, LiveMember, Trouble};
+use etcd_facts::{AlarmKind, Live, LiveMember, Trouble};
 use std::collections::BTreeMap;
 
 /// The health of a member.
@@ -149,7 +149,7 @@ impl MemberView {
             healthy: self.health.is_healthy(),
             corrupt,
             error: match &self.health {
-                Health::Unhealthy(kind, reason) => Some(Trouble { kind: kind.to_string(), reason: reason.clone() }),
+                Health::Unhealthy(kind, reason) => Some(Trouble { kind: *kind, reason: reason.clone() }),
                 Health::Healthy | Health::Unstarted => None,
             },
             status: self.status.clone().map(Into::into),
@@ -223,20 +223,20 @@ impl ClusterView {
     #[must_use]
     pub fn corruption(&self) -> Option<String> {
         let named = |alarm: Alarm| alarm.member_id.map(|id| self.label(id));
-        let alarms: Vec<Alarm> = self.alarms().into_iter().filter(|alarm| alarm.kind == CORRUPT).collect();
+        let alarms: Vec<Alarm> = self.alarms().into_iter().filter(|alarm| alarm.kind == AlarmKind::Corrupt).collect();
         if alarms.is_empty() {
             return None;
         }
         let named: Vec<String> = alarms.into_iter().filter_map(named).collect();
         let of = if named.is_empty() { "which names no member".to_owned() } else { format!("of {}", named.join(", ")) };
-        Some(format!("cluster {} has the alarm {CORRUPT}, {of}", hex(self.id)))
+        Some(format!("cluster {} has the alarm CORRUPT, {of}", hex(self.id)))
     }
 
     /// Whether a `CORRUPT` alarm names this member. That does not affect its health: it may still serve, and etcd may
     /// name the wrong member.
     #[must_use]
     pub fn is_corrupt(&self, id: u64) -> bool {
-        self.alarms().iter().any(|alarm| alarm.kind == CORRUPT && alarm.member_id == Some(id))
+        self.alarms().iter().any(|alarm| alarm.kind == AlarmKind::Corrupt && alarm.member_id == Some(id))
     }
 
     /// The member with this ID for module results.
@@ -252,7 +252,7 @@ impl ClusterView {
         Live {
             id: hex(self.id),
             leader: self.leader.map(hex),
-            auth: self.auth.map(|auth| auth.as_str().to_owned()),
+            auth: self.auth,
             endpoint: self.endpoint.clone(),
             members: self.members.iter().map(|member| member.facts(self.is_corrupt(member.id))).collect(),
             alarms: self.alarms().into_iter().map(alarm).collect(),

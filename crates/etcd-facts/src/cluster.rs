@@ -1,7 +1,9 @@
 //! A live cluster as reported by its members. `etcd_info` returns it; `etcd_member` and `etcd_service` return single members of it.
 
+use ansible_protocol::ErrorKind;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::fmt;
 
 /// A live cluster. IDs are in hexadecimal, as etcdctl prints them.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
@@ -11,9 +13,9 @@ pub struct Live {
     /// The leader's member ID. `None` if the cluster has no leader.
     #[serde(deserialize_with = "Option::deserialize")]
     pub leader: Option<String>,
-    /// Whether authentication is enabled: `on` or `off`. `None` if that is unknown.
+    /// Whether authentication is enabled. `None` if that is unknown.
     #[serde(deserialize_with = "Option::deserialize")]
-    pub auth: Option<String>,
+    pub auth: Option<AuthState>,
     /// The endpoint that returned the member list.
     pub endpoint: String,
     /// The members, sorted by name.
@@ -34,6 +36,16 @@ pub struct Live {
     pub usage: Option<Usage>,
     /// Whether the endpoint serves keys of the v2 API.
     pub v2_keys: bool,
+}
+
+/// Whether authentication is enabled.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum AuthState {
+    /// Clients need no login.
+    Off,
+    /// Clients have to log in.
+    On,
 }
 
 /// What a snapshot lacks, for messages.
@@ -80,8 +92,8 @@ impl LiveMember {
 /// Why a member or a cluster does not answer.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Trouble {
-    /// The kind of failure, such as `unreachable`.
-    pub kind: String,
+    /// The kind of failure.
+    pub kind: ErrorKind,
     /// The error message.
     pub reason: String,
 }
@@ -111,11 +123,29 @@ pub struct Status {
 /// An active alarm.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Alarm {
-    /// `NOSPACE` or `CORRUPT`.
-    pub kind: String,
+    /// Its cause.
+    pub kind: AlarmKind,
     /// The ID of the member that the alarm names. `None` if etcd does not know which member is at fault.
     #[serde(deserialize_with = "Option::deserialize")]
     pub member_id: Option<String>,
+}
+
+/// The cause of an alarm.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(rename_all = "UPPERCASE")]
+pub enum AlarmKind {
+    /// The data of members differs.
+    Corrupt,
+    /// A database has reached its quota.
+    NoSpace,
+    /// One that a later release of etcd has added.
+    Unknown,
+}
+
+impl fmt::Display for AlarmKind {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(formatter)
+    }
 }
 
 /// The hashes of all keys at one revision (etcd's `HashKV`). Maps are keyed by member ID.
@@ -152,8 +182,8 @@ pub struct Usage {
     pub watchers: u64,
     /// The number of writes during the inspection, which takes at least a second.
     pub writes: u64,
-    /// Descriptions of the clients, such as `Patroni cluster pg-main in /service`.
-    pub clients: Vec<String>,
+    /// The clients that are recognized by their keys.
+    pub clients: Vec<Client>,
     /// The number of keys. Unless `complete`, it may include deleted ones that have not been compacted.
     pub keys: u64,
     /// Whether all keys were inspected, and not only those with well-known prefixes.
@@ -162,13 +192,48 @@ pub struct Usage {
     pub revision: i64,
 }
 
-impl Usage {
-    /// The prefix of the keys of one of [`Self::clients`].
+/// A well-known client. As JSON, it is its description, such as `Patroni cluster pg-main in /service`.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(from = "String", into = "String")]
+pub enum Client {
+    /// The API server of Kubernetes.
+    Kubernetes,
+    /// A Patroni cluster.
+    #[expect(missing_docs, reason = "they are Patroni's settings")]
+    Patroni { scope: String, namespace: String },
+    /// A description in which a password was masked.
+    Masked(String),
+}
+
+impl Client {
+    /// The prefix of its keys.
     #[must_use]
-    pub fn prefix_of(client: &str) -> String {
-        let (who, namespace) = client.rsplit_once(" in ").unwrap_or((client, ""));
-        let scope = who.strip_prefix("Patroni cluster ").map(|scope| format!("{scope}/")).unwrap_or_default();
-        format!("{}/{scope}", namespace.trim_end_matches('/'))
+    pub fn prefix(&self) -> String {
+        match self {
+            Self::Kubernetes => "/registry/".to_owned(),
+            Self::Patroni { scope, namespace } => format!("{}/{scope}/", namespace.trim_end_matches('/')),
+            Self::Masked(_) => "/".to_owned(),
+        }
+    }
+}
+
+impl From<Client> for String {
+    fn from(client: Client) -> Self {
+        match client {
+            Client::Kubernetes => "Kubernetes in /registry".to_owned(),
+            Client::Patroni { scope, namespace } => format!("Patroni cluster {scope} in {namespace}"),
+            Client::Masked(text) => text,
+        }
+    }
+}
+
+impl From<String> for Client {
+    fn from(text: String) -> Self {
+        match text.strip_prefix("Patroni cluster ").and_then(|rest| rest.rsplit_once(" in ")) {
+            Some((scope, namespace)) => Self::Patroni { scope: scope.into(), namespace: namespace.into() },
+            None if text.starts_with("Kubernetes") => Self::Kubernetes,
+            None => Self::Masked(text),
+        }
     }
 }
 

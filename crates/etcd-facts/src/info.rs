@@ -57,6 +57,8 @@ pub struct Facts {
     /// The changes that `etcd_auth` would make. `None` if that was not requested, or only the module itself can tell.
     #[serde(deserialize_with = "Option::deserialize")]
     pub authentication_changes: Option<Vec<String>>,
+    /// What those changes mean for clients.
+    pub authentication_effects: AuthEffects,
     /// Whom the member lets in. `None` if that was not requested, or it does not serve or is a learner.
     #[serde(deserialize_with = "Option::deserialize")]
     pub logins: Option<Fact<crate::Logins>>,
@@ -313,9 +315,21 @@ pub struct CertificateRequest {
     pub error: Option<String>,
 }
 
+/// The changes of `etcd_auth` that the planner checks first.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct AuthEffects {
+    /// Whether it would enable authentication.
+    pub enables: bool,
+    /// Whether it would create a user, or set a password.
+    pub sets_password: bool,
+}
+
+/// The path of the [`MemberRecord`].
+pub const MEMBER_RECORD: &str = "/etc/etcd/member.json";
+
 /// The record of a host's member, which is stored outside of the data directory.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Note {
+pub struct MemberRecord {
     /// The cluster ID.
     pub cluster_id: String,
     /// The member ID.
@@ -324,15 +338,43 @@ pub struct Note {
     pub data_dir: PathBuf,
     /// The WAL directory.
     pub wal_dir: PathBuf,
-    /// The mount point of the data directory.
+    /// The mount point of the data directory; `/` if it is on the root file system.
     pub data_mount: PathBuf,
     /// The mount point of the WAL directory.
     pub wal_mount: PathBuf,
+}
+
+impl MemberRecord {
+    /// Describes the member, for messages.
+    #[must_use]
+    pub fn whose(&self) -> String {
+        format!("member {} of cluster {}", self.member_id, self.cluster_id)
+    }
+}
+
+/// The record, compared with the current data.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Note {
+    /// The record.
+    #[serde(flatten)]
+    pub record: MemberRecord,
     /// Whether the record matches the current data.
     pub current: bool,
-    /// How the current data contradicts the record: `unmounted`, `absent` or `other`.
+    /// How the current data contradicts the record.
     #[serde(deserialize_with = "Option::deserialize")]
-    pub contradiction: Option<String>,
+    pub contradiction: Option<Mismatch>,
+}
+
+/// How data contradicts the record of a member.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Mismatch {
+    /// Its mount point is not mounted.
+    Unmounted,
+    /// There is none.
+    Absent,
+    /// It belongs to another member.
+    Other,
 }
 
 /// The settings that a member bootstraps with.

@@ -3,6 +3,7 @@
 use crate::{Force, Job, Rotation, Security};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::fmt;
 use std::net::IpAddr;
 
 /// A cluster of the inventory.
@@ -118,8 +119,8 @@ pub struct Member {
     pub wal_dir: Option<String>,
     /// The requested version or series of etcd.
     pub version: Option<String>,
-    /// `etcd_install_method`: how etcd is installed, `package`, `archive` or `none`.
-    pub install_method: String,
+    /// `etcd_install_method`: how etcd is installed.
+    pub install_method: InstallMethod,
     /// Whether `etcd_archive` names an archive for every release, and not only for one.
     pub any_release: bool,
     /// The values of `etcd_force`, each of which overrides a refusal.
@@ -176,6 +177,25 @@ pub struct Member {
     /// TLS and authentication.
     #[serde(default)]
     pub security: Security,
+}
+
+/// How etcd is installed.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum InstallMethod {
+    /// With the host's package manager.
+    #[default]
+    Package,
+    /// From a release archive.
+    Archive,
+    /// Not by the collection.
+    None,
+}
+
+impl fmt::Display for InstallMethod {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        self.serialize(formatter)
+    }
 }
 
 impl Member {

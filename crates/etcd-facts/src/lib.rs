@@ -55,7 +55,8 @@ mod space;
 mod timer;
 
 pub use cluster::{
-    Alarm, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage, V2_ADVICE, V2_KEYS,
+    Alarm, AlarmKind, AuthState, Client, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage,
+    V2_ADVICE, V2_KEYS,
 };
 pub use desired_jobs::{DesiredJob, Difference, JobMember, JobRun, Jobs, Presence};
 pub use fact::Fact;
@@ -64,12 +65,12 @@ pub use force::Force;
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
 pub use info::{
-    Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log, Note, Unit,
-    UnitEtcd,
+    AuthEffects, Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log,
+    MEMBER_RECORD, MemberRecord, Mismatch, Note, Unit, UnitEtcd,
 };
 pub use installer::Installer;
 pub use instance::{Access, Instance};
-pub use inventory::{Cluster, Member, Steps, Trust};
+pub use inventory::{Cluster, InstallMethod, Member, Steps, Trust};
 pub use job::{Job, JobRole, JobSpec};
 pub use logins::Logins;
 pub use lookup::Lookup;

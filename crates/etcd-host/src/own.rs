@@ -8,7 +8,7 @@
 use crate::datadir::{self, DataDir, Identity};
 use crate::{files, mounts};
 use etcd_cluster::hex;
-use serde::{Deserialize, Serialize};
+use etcd_facts::MemberRecord;
 use std::fmt;
 use std::io;
 use std::os::unix::fs::MetadataExt;
@@ -16,23 +16,6 @@ use std::path::{Path, PathBuf};
 
 /// The prefix of the message with which the check rejects a start.
 pub const MARK: &str = "etcd is not started: ";
-
-/// The record of a host's member.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Note {
-    /// The cluster ID in hexadecimal, as etcdctl prints it.
-    pub cluster_id: String,
-    /// The member ID in hexadecimal.
-    pub member_id: String,
-    /// The data directory.
-    pub data_dir: PathBuf,
-    /// The WAL directory.
-    pub wal_dir: PathBuf,
-    /// The mount point of the data directory; `/` if it is on the root file system.
-    pub data_mount: PathBuf,
-    /// The mount point of the WAL directory.
-    pub wal_mount: PathBuf,
-}
 
 /// How the current data contradicts the record.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,14 +26,6 @@ pub enum Contradiction {
     Absent(PathBuf),
     /// The directory holds the data of another member.
     Other(PathBuf, Identity),
-}
-
-impl Note {
-    /// Describes the member, for messages.
-    #[must_use]
-    pub fn whose(&self) -> String {
-        format!("member {} of cluster {}", self.member_id, self.cluster_id)
-    }
 }
 
 impl fmt::Display for Contradiction {
@@ -76,17 +51,17 @@ pub fn path(config_file: &Path) -> PathBuf {
 /// # Errors
 ///
 /// Returns the path and the cause if it cannot be read.
-pub fn read(path: &Path) -> Result<Option<Note>, String> {
+pub fn read(path: &Path) -> Result<Option<MemberRecord>, String> {
     files::read_parsed(path, |text| serde_json::from_str(text))
 }
 
 /// Creates the record for the observed data. `None` if there is no data of a member.
 #[must_use]
-pub fn of(data: &DataDir, data_dir: &Path, wal_dir: Option<&Path>) -> Option<Note> {
+pub fn of(data: &DataDir, data_dir: &Path, wal_dir: Option<&Path>) -> Option<MemberRecord> {
     let DataDir::Member(identity) = data else { return None };
     let (data_dir, wal_dir) = places(data_dir, wal_dir);
     let mount = |directory: &Path| mounts::holding(directory).unwrap_or_else(|_| "/".into());
-    Some(Note {
+    Some(MemberRecord {
         cluster_id: hex(identity.cluster_id),
         member_id: hex(identity.member_id),
         data_mount: mount(&data_dir),
@@ -117,7 +92,12 @@ pub fn write(config_file: &Path, data_dir: &Path, wal_dir: Option<&Path>) -> io:
 /// How the observed data contradicts the record. `None` if it does not, or if only etcd can tell. The data may have
 /// been moved to another directory or file system. But data below a missing mount may be an old copy.
 #[must_use]
-pub fn contradiction(note: &Note, data: &DataDir, data_dir: &Path, wal_dir: Option<&Path>) -> Option<Contradiction> {
+pub fn contradiction(
+    note: &MemberRecord,
+    data: &DataDir,
+    data_dir: &Path,
+    wal_dir: Option<&Path>,
+) -> Option<Contradiction> {
     let (data_dir, wal_dir) = places(data_dir, wal_dir);
     let missing = [(&note.data_dir, &data_dir, &note.data_mount), (&note.wal_dir, &wal_dir, &note.wal_mount)];
     let missing = missing.into_iter().find(|(noted, now, point)| noted == now && !is_mounted(point));
@@ -155,12 +135,12 @@ mod tests {
 
     const IDENTITY: Identity = Identity { member_id: 1, cluster_id: 2, had_leader: true, by_etcd: true };
 
-    fn noted(data_mount: &str) -> Note {
+    fn noted(data_mount: &str) -> MemberRecord {
         let note = of(&DataDir::Member(IDENTITY), Path::new("/nowhere/etcd/"), None).unwrap();
-        Note { data_mount: data_mount.into(), ..note }
+        MemberRecord { data_mount: data_mount.into(), ..note }
     }
 
-    fn found(note: &Note, data: &DataDir) -> Option<Contradiction> {
+    fn found(note: &MemberRecord, data: &DataDir) -> Option<Contradiction> {
         contradiction(note, data, Path::new("/nowhere//etcd"), None)
     }
 
@@ -191,7 +171,7 @@ mod tests {
         let wal = scratch.path().join("member/wal");
         std::fs::create_dir_all(&wal).unwrap();
         let unreadable = DataDir::Unreadable { reason: "x".into() };
-        let found = |note: &Note| contradiction(note, &unreadable, scratch.path(), None);
+        let found = |note: &MemberRecord| contradiction(note, &unreadable, scratch.path(), None);
         assert_eq!(found(&noted("/")), Some(Contradiction::Absent(wal.clone())));
         std::fs::write(wal.join("0000000000000000-0000000000000000.wal"), "garbage").unwrap();
         assert_eq!(found(&noted("/")), None);

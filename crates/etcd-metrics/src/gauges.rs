@@ -3,7 +3,7 @@
 use crate::memory::Memory;
 use crate::settings::Settings;
 use ansible_protocol::clock;
-use etcd_facts::{Backups, Facts, Job, Live};
+use etcd_facts::{AlarmKind, AuthState, Backups, Facts, Job, Live};
 use etcd_host::exposition::{family, gauge};
 use etcd_host::space;
 use std::fmt::Display;
@@ -65,8 +65,9 @@ impl File<'_> {
     }
 
     fn cluster(&mut self, live: &Live, settings: &Settings, memory: &Memory, now: i64) {
-        let has = |kind| (kind, u8::from(live.alarms.iter().any(|alarm| alarm.kind == kind)));
-        self.each("alarm", "Whether the cluster has this alarm.", "kind", ["NOSPACE", "CORRUPT"].map(has));
+        let has = |kind| u8::from(live.alarms.iter().any(|alarm| alarm.kind == kind));
+        let alarms = [("NOSPACE", has(AlarmKind::NoSpace)), ("CORRUPT", has(AlarmKind::Corrupt))];
+        self.each("alarm", "Whether the cluster has this alarm.", "kind", alarms);
         let voters = || live.members.iter().filter(|member| !member.is_learner);
         self.one("members", "The members of the cluster.", live.members.len());
         self.one("voters", "The members that vote.", voters().count());
@@ -80,7 +81,7 @@ impl File<'_> {
             self.flag("hashes_agree", "Whether all members had the same hash of their keys.", agree);
         }
         if settings.authentication {
-            let is_safe = live.auth.as_deref() != Some("off") && !memory.has_empty_password;
+            let is_safe = live.auth != Some(AuthState::Off) && !memory.has_empty_password;
             self.flag("logins_safe", "Whether authentication is enabled, and no password is empty.", is_safe);
         }
     }

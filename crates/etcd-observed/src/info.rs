@@ -26,7 +26,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, hex, turn};
-use etcd_facts::{Hashes, Live, Place, Trouble};
+use etcd_facts::{AuthState, Hashes, Live, Place, Trouble};
 use etcd_host::datadir::{self, DataDir};
 use host::Host;
 pub use options::TABLE;
@@ -130,7 +130,7 @@ async fn connect(connection: &Connection) -> Result<MemberClient, Failure> {
 }
 
 fn trouble(failure: Failure) -> Trouble {
-    Trouble { kind: failure.kind.to_string(), reason: failure.msg }
+    Trouble { kind: failure.kind, reason: failure.msg }
 }
 
 /// The metrics of the host's own member, and the hash of its keys, or the reasons why they are unknown.
@@ -192,8 +192,7 @@ async fn ask_cluster(params: &Params, host: &mut Host) -> Said {
     let own = cluster.as_ref().and_then(|cluster| cluster.local_member.as_ref());
     let mut running = own.filter(|own| own.healthy).and_then(|own| Some(own.status.as_ref()?.version.clone()));
     let mut learner = own.is_some_and(|own| own.is_learner);
-    let is_rejected =
-        |trouble: Option<&Trouble>| trouble.is_some_and(|trouble| trouble.kind == ErrorKind::Auth.to_string());
+    let is_rejected = |trouble: Option<&Trouble>| trouble.is_some_and(|trouble| trouble.kind == ErrorKind::Auth);
     let rejected = is_rejected(cluster_error.as_ref());
     // A member that rejects the login may serve all the same.
     if running.is_none()
@@ -259,7 +258,7 @@ async fn describe(
     if let DataDir::Member(identity) = &host.data {
         live.local_member = view.member_facts(identity.member_id);
     }
-    if live.auth.as_deref() == Some("on") && !session.has_logged_in() {
+    if live.auth == Some(AuthState::On) && !session.has_logged_in() {
         let writes_password = host.facts.unmanaged().is_none();
         logins::check_password(&params.connection, session, view, writes_password).await?;
     }
@@ -271,7 +270,7 @@ async fn describe(
         live.contents = contents::contents(session, view, revision).await?;
     }
     // Enabling authentication locks out the clients that it has by then.
-    if params.usage || params.authentication.is_some() && live.auth.as_deref() == Some("off") {
+    if params.usage || params.authentication.is_some() && live.auth == Some(AuthState::Off) {
         live.usage = usage::usage(session, view).await?;
     }
     Ok(())

@@ -6,12 +6,12 @@ mod ending;
 use crate::answers::Answers;
 use crate::authorities;
 use crate::observed::{LiveMember, Observed, read};
+use crate::restoring::restored_at;
 use ending::{Ending, Leaving, Moving};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
-use etcd_facts::Cluster;
+use etcd_facts::{AuthState, Cluster};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The request, with the facts.
@@ -183,7 +183,7 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
         endpoints.retain(|url| voters.iter().any(|voter| voter.client_urls.contains(url)));
         let serving: BTreeSet<&String> =
             voters.iter().filter(|voter| voter.healthy).flat_map(|voter| &voter.client_urls).collect();
-        let auth = view.and_then(|live| live.auth.as_deref());
+        let auth = view.and_then(|live| live.auth);
         let results = inspected(cluster, &request.consumers);
         let hosts = |has: fn(&Inspected) -> bool| -> BTreeSet<&str> {
             results.iter().filter(|result| has(result)).map(|result| result.item.host.as_str()).collect()
@@ -197,8 +197,8 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
             restored_at: seen.values().find_map(restored_at).unwrap_or_default(),
             etcd_version: newest_version(&seen).map(|version| version.to_string()).unwrap_or_default(),
             // In check mode, the cluster may not exist yet. Authentication that is off stays off.
-            creates_users: !check_mode && auth != Some("off") && cluster.authenticates(),
-            deletes_users: !check_mode || auth == Some("on"),
+            creates_users: !check_mode && auth != Some(AuthState::Off) && cluster.authenticates(),
+            deletes_users: !check_mode || auth == Some(AuthState::On),
             due: due.map(|result| Due { item: &result.item, certify: result.certify }).collect(),
             controller: applications.map(|desired| desired.controller.as_slice()).unwrap_or_default(),
             waits: Vec::new(),
@@ -250,11 +250,4 @@ fn decide<'a>(
 
 fn newest_version(seen: &BTreeMap<&str, Observed>) -> Option<Version> {
     seen.values().filter_map(|seen| seen.version.as_deref()?.parse().ok()).max()
-}
-
-/// The time in the host's record of a restore, once its members may serve.
-fn restored_at(seen: &Observed) -> Option<String> {
-    let record: &Value = seen.restore.as_ref()?;
-    let serves = record["phase"] == "starting" || record["phase"] == "restored";
-    record["time"].as_str().filter(|_| serves).map(str::to_owned)
 }

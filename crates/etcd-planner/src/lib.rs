@@ -15,8 +15,6 @@ mod catalogue;
 mod consumers;
 /// The newest snapshot of each cluster.
 mod fetching;
-/// Files in the format of `etcd_conf`.
-mod files;
 /// Interrupted runs of force-new-cluster.
 mod force_new_cluster;
 /// Checks of the hosts.

@@ -2,8 +2,9 @@
 
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_cluster::alarms;
 use etcd_cluster::membership::address;
-use etcd_facts::{Cluster, Live, LiveMember, Member};
+use etcd_facts::{AlarmKind, Cluster, Live, LiveMember, Member};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
@@ -16,7 +17,7 @@ pub(crate) trait Listing {
     fn healthy(&self) -> usize;
     fn has(&self, id: Option<&str>) -> bool;
     /// Whether an alarm of this type is active, for any member.
-    fn has_alarm(&self, kind: &str) -> bool;
+    fn has_alarm(&self, kind: AlarmKind) -> bool;
     /// Whether a `CORRUPT` alarm names this member, or no member.
     fn accuses(&self, listed: &LiveMember) -> bool;
 }
@@ -38,12 +39,12 @@ impl Listing for Live {
         self.members.iter().any(|member| Some(member.id.as_str()) == id)
     }
 
-    fn has_alarm(&self, kind: &str) -> bool {
+    fn has_alarm(&self, kind: AlarmKind) -> bool {
         self.alarms.iter().any(|alarm| alarm.kind == kind)
     }
 
     fn accuses(&self, listed: &LiveMember) -> bool {
-        let of_nobody = self.alarms.iter().any(|alarm| alarm.kind == "CORRUPT" && alarm.member_id.is_none());
+        let of_nobody = self.alarms.iter().any(|alarm| alarm.kind == AlarmKind::Corrupt && alarm.member_id.is_none());
         listed.corrupt || of_nobody
     }
 }
@@ -54,8 +55,8 @@ pub(crate) fn is_at(known: &LiveMember, peer_url: &str) -> bool {
 }
 
 /// Whether the member reports an alarm of this type for any member. If it does, it has applied all earlier writes.
-pub(crate) fn tells_of(known: &LiveMember, kind: &str) -> bool {
-    known.status.as_ref().is_some_and(|status| status.errors.iter().any(|text| text.contains(kind)))
+pub(crate) fn tells_of(known: &LiveMember, kind: AlarmKind) -> bool {
+    known.status.as_ref().is_some_and(|status| alarms::among(&status.errors).iter().any(|alarm| alarm.kind == kind))
 }
 
 /// The host whose view has the most healthy members. `None` if no host knows a leader. Fails if the hosts belong to two

@@ -12,7 +12,7 @@ use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
 use crate::steps::{Name, StepList, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Force, Member};
+use etcd_facts::{AlarmKind, Client, Cluster, Force, Member};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -92,7 +92,7 @@ pub(crate) struct Turn {
     unused_above: i64,
     /// The free space of the members whose hosts were inspected. The others are not defragmented.
     space: Spaces,
-    disarm: Vec<&'static str>,
+    disarm: Vec<AlarmKind>,
     /// The ID of the member that becomes the leader; empty if the leader stays.
     leader: String,
     quota: i64,
@@ -253,8 +253,7 @@ impl ClusterStatus<'_> {
     /// Why a cluster is not compacted.
     fn compacted_by(&self) -> Option<Refusal> {
         let clients = &self.live.as_ref()?.usage.as_ref()?.clients;
-        let kubernetes = clients.iter().any(|client| client.starts_with("Kubernetes"));
-        (kubernetes && !self.cluster.is_forced(Force::Compact)).then(|| {
+        (clients.contains(&Client::Kubernetes) && !self.cluster.is_forced(Force::Compact)).then(|| {
             refusal!(KubernetesCompacts, self.cluster.name, force = Force::Compact;
                 "cluster {} belongs to Kubernetes, whose API server compacts it every five minutes if its user has the role root, as with the preset kube_apiserver of etcd_consumers; to compact it now: {force}",
                 self.cluster.name)
@@ -264,12 +263,12 @@ impl ClusterStatus<'_> {
     fn disarm(&self, turn: &mut Turn, rows: &mut Vec<Row>, findings: &mut Findings) {
         let Some(live) = &self.live else { return };
         let name = &self.cluster.name;
-        if live.has_alarm("CORRUPT") {
+        if live.has_alarm(AlarmKind::Corrupt) {
             findings.problems.push(refusal!(CorruptAlarm, name, recover = Playbook::Recover;
                 "members of cluster {name} have different data: {recover} replaces the damaged ones, and disarms CORRUPT then"));
         }
-        if live.has_alarm("NOSPACE") {
-            turn.disarm.push("NOSPACE");
+        if live.has_alarm(AlarmKind::NoSpace) {
+            turn.disarm.push(AlarmKind::NoSpace);
             rows.push(Row::new(
                 &turn.host,
                 format!("disarm NOSPACE of cluster {name}"),

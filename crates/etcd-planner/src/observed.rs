@@ -1,9 +1,10 @@
 //! The facts of the hosts and their clusters.
 
 use crate::answers::Answers;
+use ansible_protocol::ErrorKind;
 use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
-use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Force, Listed, Member, Place, Settings};
+use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Force, Listed, Member, Mismatch, Place, Settings};
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
 use serde::Deserialize;
 use std::collections::BTreeMap;
@@ -108,7 +109,7 @@ impl Observed {
     /// The message about a missing mount, if the member's data may be on it.
     pub(crate) fn unmounted(&self, host: &str) -> Option<Refusal> {
         let path = self.data.unmounted.as_ref()?.display();
-        let first = if self.contradicts("unmounted") {
+        let first = if self.contradicts(Mismatch::Unmounted) {
             format!("remove it from /etc/fstab, and delete the host's record: rm /etc/etcd/member.json on {host}")
         } else {
             "remove it from /etc/fstab first".to_owned()
@@ -137,7 +138,7 @@ impl Observed {
 fn unreached(live: &Live) -> Option<&str> {
     let errors = || live.members.iter().filter_map(|listed| listed.error.as_ref());
     let answers = live.members.iter().any(|listed| listed.status.is_some())
-        || errors().any(|error| !matches!(error.kind.as_str(), "unreachable" | "tls" | "conflict"));
+        || errors().any(|error| !matches!(error.kind, ErrorKind::Unreachable | ErrorKind::Tls | ErrorKind::Conflict));
     errors().next().filter(|_| !answers).map(|error| error.reason.as_str())
 }
 
@@ -193,7 +194,7 @@ pub(crate) fn in_use(code: Code, name: &str, seen: &BTreeMap<&str, Observed>, ac
     // Keys stay when their clients stop.
     let next =
         if live.is_empty() { "it has their keys, although no client is active now" } else { "stop its clients first" };
-    let users = [usage.clients.clone(), live].concat().join(", ");
+    let users = [usage.clients.iter().cloned().map(String::from).collect(), live].concat().join(", ");
     (!users.is_empty()).then(|| anyway(format!("cluster {name} is in use by {users}: {next}")))
 }
 

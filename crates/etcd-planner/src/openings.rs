@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 pub(crate) fn wider(name: &str, new: &[&Member], old: &[&Member], kept: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     let model = &old.first()?.host;
     let mut causes = Vec::new();
-    let mut advice = format!("give it the settings of {model} in etcd_config_extra, with its own address");
+    let mut has_plain_clients = false;
     for member in new.iter().filter(|member| !member.is_forced(Force::Weaken)) {
         let mut more = member.security.openings.clone();
         more.retain(|opening| !old.iter().any(|other| allows(other, kept.get(other.host.as_str()), *opening)));
@@ -18,10 +18,10 @@ pub(crate) fn wider(name: &str, new: &[&Member], old: &[&Member], kept: &BTreeMa
         if !effects.is_empty() {
             causes.push(format!("{} would {}", member.host, effects.join(", and ")));
         }
-        if member.security.plain_clients && more.contains(&Opening::PlainClients) && !advice.starts_with("remove") {
-            advice = format!("remove etcd_plain_clients from the inventory, and {advice}");
-        }
+        has_plain_clients |= member.security.plain_clients && more.contains(&Opening::PlainClients);
     }
+    let first = if has_plain_clients { "remove etcd_plain_clients from the inventory, and " } else { "" };
+    let advice = format!("{first}give it the settings of {model} in etcd_config_extra, with its own address");
     (!causes.is_empty()).then(|| {
         refusal!(Weakens, name, force = Force::Weaken; "a new member would be more open than the other members of cluster {name}, because {}: {advice}; to let it join as it is: {force}", causes.join("; "))
     })

@@ -1,7 +1,7 @@
 //! Determines which member a host is or was, from its record and its configuration, and the token of its cluster.
 
 use crate::observed::Observed;
-use etcd_facts::{Cluster, DataState, Fact, Founding, Member, Note};
+use etcd_facts::{Cluster, DataState, Fact, Founding, Member, Mismatch, Note};
 use etcd_host::datadir;
 use std::collections::BTreeMap;
 
@@ -14,7 +14,7 @@ impl Observed {
         }
         let noted = self.note.as_ref().map(|note| match note {
             Fact::Known(note) => {
-                format!("member {} of cluster {} by its /etc/etcd/member.json", note.member_id, note.cluster_id)
+                format!("{} by its /etc/etcd/member.json", note.record.whose())
             }
             Fact::Unknown(error) => format!("its note cannot be read, {error}"),
         });
@@ -31,8 +31,8 @@ impl Observed {
     }
 
     /// Whether the data contradicts the record in this way.
-    pub(crate) fn contradicts(&self, how: &str) -> bool {
-        self.note().is_some_and(|note| note.contradiction.as_deref() == Some(how))
+    pub(crate) fn contradicts(&self, how: Mismatch) -> bool {
+        self.note().is_some_and(|note| note.contradiction == Some(how))
     }
 }
 

@@ -3,7 +3,7 @@
 use crate::observed::{Live, Observed};
 use etcd_advice::{Command, Refusal, refusal};
 use etcd_config::version::Version;
-use etcd_facts::{Cluster, DataState, Member};
+use etcd_facts::{Cluster, DataState, InstallMethod, Member};
 use etcd_host::release;
 use std::collections::BTreeSet;
 
@@ -43,11 +43,11 @@ pub(crate) fn other_series(
     };
     let wanted = member.version.as_deref();
     let stays = seen.version.as_deref().filter(|_| !seen.other_version(wanted));
-    let right = match (stays, member.install_method.as_str()) {
+    let right = match (stays, member.install_method) {
         (Some(installed), _) => fits(installed),
-        (None, "archive") => wanted.is_some_and(fits) && names_archive(member),
+        (None, InstallMethod::Archive) => wanted.is_some_and(fits) && names_archive(member),
         // Installed packages are not replaced.
-        (None, "package") => seen.version.is_none() && !archives && wanted.is_none_or(fits),
+        (None, InstallMethod::Package) => seen.version.is_none() && !archives && wanted.is_none_or(fits),
         (None, _) => false,
     };
     (!right).then(|| {
@@ -55,7 +55,7 @@ pub(crate) fn other_series(
         let has = seen.version.as_ref().map_or_else(|| "no etcd".to_owned(), |version| format!("etcd {version}"));
         let wanted = wanted.map_or_else(|| "not set".to_owned(), |wanted| format!("{wanted:?}"));
         refusal!(SeriesMismatch, member.host,
-            option = Command::again().set("etcd_version", newest.to_string()).set("etcd_install_method", "archive").set("etcd_archive", archive);
+            option = Command::again().set("etcd_version", newest.to_string()).set("etcd_install_method", InstallMethod::Archive).set("etcd_archive", archive);
             "{} has {has}, and could not join cluster {} with another series than {}.{} (etcd_version is {wanted}): run the same command again with {option}, or better put these variables into the inventory",
             member.host, cluster.name, newest.major, newest.minor)
     })

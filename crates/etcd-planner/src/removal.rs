@@ -11,7 +11,6 @@ mod staying;
 mod steps;
 
 use crate::answers::Answers;
-use crate::files::File;
 use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
 use crate::observed::{Live, Observed, read};
@@ -19,7 +18,7 @@ use crate::steps::{StepList, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Code, Command, Findings, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
-use etcd_facts::{Cluster, Member};
+use etcd_facts::{Cluster, File, Member};
 use etcd_facts::{DataState, Force, Steps};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -25,7 +25,7 @@ mod tasks;
 pub(crate) use checks::without;
 use etcd_advice::{Findings, Playbook, refusal};
 use note::Note;
-pub(crate) use note::under_way;
+pub(crate) use note::{restored_at, under_way};
 pub(crate) use proof::{Moved, prove};
 pub(crate) use ready::{Replies, ready};
 pub(crate) use request::Input;

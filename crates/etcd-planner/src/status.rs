@@ -17,6 +17,7 @@ use crate::answers::Answers;
 use crate::hosts;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read, runs};
+use ansible_protocol::ErrorKind;
 use applications::Inspections;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
@@ -196,7 +197,8 @@ impl<'a> ClusterStatus<'a> {
     fn is_unreached(&self) -> bool {
         let started = self.seen.values().filter(|seen| has_process(seen) && seen.unit.active_state != "activating");
         let voters = self.cluster.members.iter().filter(|member| !member.learns).count();
-        let failed = |seen: &Observed| seen.cluster_error.as_ref().is_some_and(|error| error.kind == "unreachable");
+        let failed =
+            |seen: &Observed| seen.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Unreachable);
         started.count() >= quorum(voters) && self.seen.values().all(failed)
     }
 
@@ -226,10 +228,11 @@ impl<'a> ClusterStatus<'a> {
     fn denied(&self) -> Option<String> {
         self.seen.iter().find_map(|(host, seen)| {
             // Any cluster rejects a host without a certificate.
-            let refused =
-                |kind: &str| kind == "auth" || kind == "tls" && (has_process(seen) || seen.certificate.is_some());
+            let refused = |kind: ErrorKind| {
+                kind == ErrorKind::Auth || kind == ErrorKind::Tls && (has_process(seen) || seen.certificate.is_some())
+            };
             let members = seen.cluster.iter().flat_map(|live| &live.members).filter_map(|listed| listed.error.as_ref());
-            let error = seen.cluster_error.iter().chain(members).find(|error| refused(&error.kind))?;
+            let error = seen.cluster_error.iter().chain(members).find(|error| refused(error.kind))?;
             Some(format!("{host}: {}", error.reason))
         })
     }

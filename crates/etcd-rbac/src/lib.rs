@@ -38,6 +38,7 @@ use ansible_protocol::{Context, Diff, Failure, Outcome, Preview};
 use etcd_cluster::block_on;
 use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::Session;
+use etcd_facts::AuthEffects;
 pub use options::TABLE;
 use std::path::Path;
 
@@ -59,22 +60,23 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 /// The changes that the module would make to this cluster. `None` if it would fail, or the record of the last run is
 /// missing, which only the module itself writes.
 #[must_use]
-pub fn changes(params: &Params, cluster_id: Option<u64>) -> Option<Preview> {
+pub fn changes(params: &Params, cluster_id: Option<u64>) -> Option<(Preview, AuthEffects)> {
     let desired = params.desired().ok()?;
     let found = block_on(async {
         if is_recorded(params, &desired, cluster_id).await? {
-            return Ok(Some(Preview::default()));
+            return Ok(Some((Preview::default(), AuthEffects::default())));
         }
         let login = Login::new(params, &desired).await?;
         if login.recorded(&desired).is_some() {
-            return Ok(Some(Preview::default()));
+            return Ok(Some((Preview::default(), AuthEffects::default())));
         }
         let mut before = observe::observe(&login.client, login.root, &desired).await?;
         let desired = consumers::resolve(Some(&login.client), &mut before, &desired).await?;
         let steps = plan::plan(&before, &desired).map_err(|problems| params::invalid(&problems))?;
         let changes: Vec<String> = steps.iter().filter(|step| step.changes()).map(Step::to_string).collect();
         let unrecorded = changes.is_empty() && login.start.is_some();
-        Ok((!unrecorded).then(|| Preview { changes, warnings: unchecked(&before, &desired).into_iter().collect() }))
+        let preview = Preview { changes, warnings: unchecked(&before, &desired).into_iter().collect() };
+        Ok((!unrecorded).then(|| (preview, Step::effects(&steps))))
     });
     found.ok()?
 }

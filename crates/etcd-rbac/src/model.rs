@@ -2,6 +2,7 @@
 
 use crate::consumers::Consumers;
 use crate::range::{Access, Range};
+use etcd_facts::AuthEffects;
 use secrecy::SecretString;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
@@ -155,6 +156,15 @@ impl Step {
     /// Whether the step is a change.
     pub(crate) fn changes(&self) -> bool {
         !matches!(self, Self::VerifyLogin(_))
+    }
+
+    pub(crate) fn effects(steps: &[Self]) -> AuthEffects {
+        AuthEffects {
+            enables: steps.contains(&Self::Enable),
+            sets_password: steps
+                .iter()
+                .any(|step| matches!(step, Self::AddUser(_) | Self::RecreateUser { .. } | Self::SetPassword(_))),
+        }
     }
 
     /// By how much the step raises etcd's auth revision.

@@ -3,6 +3,7 @@
 use crate::model::{Credential, Current, Desired, DesiredUser, LoginMethod, Purge, ROOT, Step, User, new_role};
 use crate::plan::plan;
 use crate::range::{Access, Range};
+use etcd_facts::AuthEffects;
 use proptest::prelude::*;
 use secrecy::ExposeSecret;
 use std::collections::{BTreeMap, BTreeSet};
@@ -382,4 +383,16 @@ fn root_is_created_before_authentication_is_enabled() {
     enable authentication
     check the login of root
     ");
+}
+
+#[test]
+fn steps_report_their_effects() {
+    let recreate = Step::RecreateUser { name: "app".into(), roles: [].into() };
+    for step in [Step::AddUser("app".into()), Step::SetPassword("root".into()), recreate] {
+        assert_eq!(Step::effects(&[step]), AuthEffects { enables: false, sets_password: true });
+    }
+    assert_eq!(
+        Step::effects(&[Step::AddRole("app".into()), Step::Enable]),
+        AuthEffects { enables: true, sets_password: false }
+    );
 }

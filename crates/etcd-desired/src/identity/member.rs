@@ -120,7 +120,9 @@ pub(super) fn read(
         learns: flag(variables, "etcd_learner") == Some(true),
         wal_dir: wal_dir(variables),
         version: text(variables, "etcd_version"),
-        install_method: text_or_default(variables, "etcd_install_method"),
+        // An invalid value is already reported.
+        install_method: serde_json::from_value(text_or_default(variables, "etcd_install_method").into())
+            .unwrap_or_default(),
         any_release: text(variables, "etcd_archive").is_some_and(|archive| archive.contains(VERSION)),
         forced: variables::forced(variables),
         keeps_data: flag(variables, "etcd_rm_data") == Some(false),

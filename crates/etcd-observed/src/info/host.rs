@@ -7,7 +7,7 @@ use etcd_cluster::hex;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
-use etcd_facts::{Backups, Data, DataState, Fact, Facts, Installed, Log};
+use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::Wanted;
 use etcd_host::files::read_parsed;
@@ -125,6 +125,7 @@ impl Host {
             perf: None,
             configuration_changes: None,
             authentication_changes: None,
+            authentication_effects: AuthEffects::default(),
             logins: None,
             restore: self.restore,
             host: self.facts,

@@ -3,7 +3,7 @@
 use crate::info::Params;
 use ansible_protocol::Object;
 use etcd_config::file;
-use etcd_facts::{Fact, Founding, Note};
+use etcd_facts::{Fact, Founding, MemberRecord, Mismatch, Note};
 use etcd_host::datadir::DataDir;
 use etcd_host::files::read_parsed;
 use etcd_host::own::{self, Contradiction};
@@ -12,7 +12,7 @@ use std::path::PathBuf;
 
 /// The record and the configuration. An unreadable file is an error, not a missing one.
 pub(crate) struct Own {
-    note: Result<Option<own::Note>, String>,
+    note: Result<Option<MemberRecord>, String>,
     config: Result<Option<Object>, String>,
 }
 
@@ -44,20 +44,14 @@ impl Own {
             Ok(Some(note)) => note,
         };
         let contradiction = self.contradiction(params, data).map(|found| match found {
-            Contradiction::Unmounted(_) => "unmounted",
-            Contradiction::Absent(_) => "absent",
-            Contradiction::Other(..) => "other",
+            Contradiction::Unmounted(_) => Mismatch::Unmounted,
+            Contradiction::Absent(_) => Mismatch::Absent,
+            Contradiction::Other(..) => Mismatch::Other,
         });
-        let own::Note { cluster_id, member_id, data_dir, wal_dir, data_mount, wal_mount } = note.clone();
         Some(Fact::Known(Note {
-            cluster_id,
-            member_id,
-            data_dir,
-            wal_dir,
-            data_mount,
-            wal_mount,
+            record: note.clone(),
             current: own::of(data, &params.data_dir, params.wal_dir.as_deref()).as_ref() == Some(note),
-            contradiction: contradiction.map(str::to_owned),
+            contradiction,
         }))
     }
 

@@ -40,7 +40,9 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
         let connection = params.own_connection(&facts.client_urls);
         let look = |mut params: etcd_rbac::Params| {
             params.connection = connection;
-            etcd_rbac::changes(&params, facts.data.cluster_id.as_deref().and_then(parse_id))
+            let (preview, effects) = etcd_rbac::changes(&params, facts.data.cluster_id.as_deref().and_then(parse_id))?;
+            facts.authentication_effects = effects;
+            Some(preview)
         };
         facts.authentication_changes = changes(etcd_rbac::TABLE.preview(options, look));
     }

@@ -2,6 +2,7 @@
 
 use super::{Inspected, Place, Plan, Request, inspected};
 use crate::observed::Observed;
+use ansible_protocol::ErrorKind;
 use etcd_advice::{Code, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Force, Member};
 use serde::Deserialize;
@@ -73,7 +74,7 @@ impl<'a> Ending<'a> {
             None => "the query has failed on its host",
             Some(seen) => {
                 let error = seen.cluster_error.as_ref()?;
-                if error.kind == "auth" {
+                if error.kind == ErrorKind::Auth {
                     return Some(
                         refusal!(LoginRejected, name, change = Playbook::Etcd.run().limit(name).tag("etcd_auth");
                         "{}. If that password is meant to be a new one, change it first with {change}, and run the same command again",

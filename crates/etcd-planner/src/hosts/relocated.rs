@@ -30,8 +30,8 @@ impl HostCheck<'_> {
         if log_now != new_log {
             moves.push(format!("install -d {0} && mv {1}/*.wal {0}", word(&new_log), word(&log_now)));
         }
+        let occupied = old != new && self.seen.data.state == DataState::Member;
         let (setting, old, new) = if old == new { ("wal-dir", &*old_log, &*new_log) } else { ("etcd_data", old, new) };
-        let occupied = setting == "etcd_data" && self.seen.data.state == DataState::Member;
         let first = if occupied { format!("move the data in {} away, and ", new.display()) } else { String::new() };
         let (old, new, moves) = (old.display(), new.display(), moves.join(" && "));
         Some(refusal!(DirectoryChanged, host, converge = Playbook::Etcd.run().limit(host);

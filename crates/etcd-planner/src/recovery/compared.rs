@@ -5,7 +5,7 @@ use super::{Delegation, Hashes, Recovery};
 use crate::live::{Listing, tells_of};
 use crate::observed::{Live, LiveMember};
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::Member;
+use etcd_facts::{AlarmKind, Member};
 use std::collections::BTreeMap;
 
 /// The result of comparing the members' data.
@@ -41,7 +41,7 @@ impl ClusterRecovery<'_> {
         // A single voter has nothing to be compared with. If there are more, a quorum means that at least two serve, even if only one can
         // be reached.
         let healthy = live.members.iter().filter(|listed| listed.healthy);
-        if healthy.count() < 2 && voters().count() < 2 && !live.has_alarm("CORRUPT") {
+        if healthy.count() < 2 && voters().count() < 2 && !live.has_alarm(AlarmKind::Corrupt) {
             return Compared::Known(Sameness::default());
         }
         let Some(delegate) = self.delegate(live, &|_| true) else {
@@ -121,7 +121,7 @@ impl ClusterRecovery<'_> {
         recovery: &mut Recovery,
     ) {
         let name = &self.cluster.name;
-        if !live.has_alarm("CORRUPT") {
+        if !live.has_alarm(AlarmKind::Corrupt) {
             return;
         }
         let stays = |listed: &LiveMember| !gone.iter().any(|(_, goes)| goes.id == listed.id);
@@ -156,10 +156,10 @@ impl Hashes {
     /// look equal, because its hash matches at an older revision.
     fn held(&self, live: &Live, listed: &LiveMember) -> Option<Held> {
         let hash = *self.members.get(&listed.id)?;
-        if !live.has_alarm("CORRUPT") {
+        if !live.has_alarm(AlarmKind::Corrupt) {
             return Some((hash, None));
         }
-        tells_of(listed, "CORRUPT").then(|| (hash, self.revisions.get(&listed.id).copied()))
+        tells_of(listed, AlarmKind::Corrupt).then(|| (hash, self.revisions.get(&listed.id).copied()))
     }
 
     /// The hashes of all members, for messages.

@@ -8,6 +8,7 @@ use crate::force_new_cluster;
 use crate::moved::Moved;
 use crate::observed::{Observed, Trouble};
 use crate::restoring;
+use ansible_protocol::ErrorKind;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::{Force, Member};
@@ -112,11 +113,11 @@ impl ClusterRecovery<'_> {
         let (host, reason) = self.seen.iter().find_map(|(host, seen)| {
             // Any cluster rejects a host without a certificate, so that proves nothing.
             let asks = seen.unit.active_state == "active" || seen.certificate.is_some();
-            let refused = |kind: &str| kind == "auth" || (kind == "tls" && asks);
-            let of_all = seen.cluster_error.as_ref().filter(|error| refused(&error.kind));
+            let refused = |kind: ErrorKind| kind == ErrorKind::Auth || (kind == ErrorKind::Tls && asks);
+            let of_all = seen.cluster_error.as_ref().filter(|error| refused(error.kind));
             let members = seen.cluster.iter().flat_map(|live| &live.members);
             let mut of_one =
-                members.filter_map(|listed| listed.error.as_ref()).filter(|error: &&Trouble| refused(&error.kind));
+                members.filter_map(|listed| listed.error.as_ref()).filter(|error: &&Trouble| refused(error.kind));
             of_all.or_else(|| of_one.next()).map(|error| (*host, error.reason.as_str()))
         })?;
         Some(refusal!(AccessDenied, self.cluster.name;

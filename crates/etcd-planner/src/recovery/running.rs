@@ -9,7 +9,7 @@ use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
 use crate::{openings, releases, room};
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Force, Member, Part};
+use etcd_facts::{AlarmKind, Force, Member, Part};
 
 /// The repairs that the members need.
 #[derive(Default)]
@@ -179,14 +179,16 @@ impl ClusterRecovery<'_> {
     /// Plans to free space, once all members serve and need no other repair.
     fn out_of_space(&self, live: &Live, acts: bool, waits: bool, recovery: &mut Recovery) {
         let name = &self.cluster.name;
-        let Some(delegate) = self.delegate(live, &|_| true).filter(|_| live.has_alarm("NOSPACE")) else { return };
+        let Some(delegate) = self.delegate(live, &|_| true).filter(|_| live.has_alarm(AlarmKind::NoSpace)) else {
+            return;
+        };
         let found = format!("cluster {name} rejects writes: it has the alarm NOSPACE");
         let all_up = live.members.iter().all(|listed| listed.healthy);
         if acts {
             recovery.found.push(format!("{found}; space is freed once all members serve"));
             return;
         }
-        if waits || !all_up || live.has_alarm("CORRUPT") {
+        if waits || !all_up || live.has_alarm(AlarmKind::Corrupt) {
             recovery.left.push(refusal!(RepairIncomplete, name;
                 "{found}; space is only freed while all members serve and have the same data"));
             return;

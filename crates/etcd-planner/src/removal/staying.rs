@@ -1,9 +1,8 @@
 //! Reports what a removal leaves on the hosts, and finds the scrape targets to delete.
 
 use super::{ClusterRemoval, HostRemoval, Removal};
-use crate::files::File;
 use etcd_advice::Playbook;
-use etcd_facts::{ClientFiles, Member};
+use etcd_facts::{ClientFiles, File, Member};
 
 impl ClusterRemoval<'_> {
     /// Adds the warnings, and the scrape targets to delete.
@@ -25,7 +24,7 @@ impl ClusterRemoval<'_> {
     /// All targets are in one directory. A name from the cluster may be anything.
     fn target(&self, member: &str) -> Option<File> {
         let any = self.request.targets.first().filter(|_| !member.is_empty() && !member.contains('/'))?;
-        Some(File::absent(any.path.with_file_name(self.cluster.target_file(member)).to_string_lossy()))
+        Some(File::absent(any.path.with_file_name(self.cluster.target_file(member))))
     }
 
     /// The warning about what remains on the host.

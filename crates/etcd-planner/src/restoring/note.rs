@@ -109,6 +109,12 @@ pub(super) fn read(noted: Option<&Value>) -> Result<Option<Note>, String> {
     serde_json::from_value(noted.clone()).map(Some).map_err(|error| error.to_string())
 }
 
+/// The time in the host's record of a restore, once its members may serve.
+pub(crate) fn restored_at(seen: &Observed) -> Option<String> {
+    let note = read(seen.restore.as_ref()).ok()??;
+    matches!(note.phase, Phase::Starting | Phase::Restored).then_some(note.time)
+}
+
 /// Refuses while a restore is in progress on any host, because no other run may start the members.
 pub(crate) fn under_way(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
     let name = &cluster.name;

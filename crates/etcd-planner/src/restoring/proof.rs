@@ -3,9 +3,9 @@
 use super::{Plan, Snapshot};
 use crate::answers::Answers;
 use crate::observed::{Contents, Live, Observed, read};
-use ansible_protocol::Failure;
+use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Findings, Playbook, refusal};
-use etcd_facts::{Cluster, Force, Member};
+use etcd_facts::{AuthState, Cluster, Force, Member};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -127,8 +127,10 @@ impl RestoredCluster<'_> {
         let hashes = views().find_map(|live| live.hashes.clone());
         let contents = views().find_map(|live| live.contents.clone());
         let live = views().find(|live| live.leader.is_some()).cloned();
-        let wrong =
-            self.seen.values().any(|seen| seen.cluster_error.as_ref().is_some_and(|error| error.kind == "auth"));
+        let wrong = self
+            .seen
+            .values()
+            .any(|seen| seen.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth));
         if wrong && hashes.is_none() {
             self.warnings.push(format!(
                 "cluster {name} serves, but its root password is that of the snapshot, not that of the inventory, so its data could not be compared. \
@@ -219,7 +221,7 @@ impl RestoredCluster<'_> {
         let name = &self.cluster.name;
         let wanted = if snapshot.auth { "on" } else { "off" };
         let mut other = Vec::new();
-        if live.auth.as_deref().is_some_and(|auth| auth != wanted) {
+        if live.auth.is_some_and(|auth| (auth == AuthState::On) != snapshot.auth) {
             other.push(format!("authentication is not {wanted} as in the snapshot"));
         } else if !snapshot.auth && self.cluster.authenticates() {
             self.warnings.push(format!(

@@ -2,7 +2,7 @@
 
 use super::Snapshot;
 use crate::answers::Answers;
-use ansible_protocol::clock;
+use ansible_protocol::{ErrorKind, clock};
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Force};
 use etcd_history::Lineage;
@@ -51,14 +51,20 @@ struct Verified {
     msg: String,
     error: Option<Kind>,
     /// The problem with a readable file.
-    #[serde(default)]
-    trouble: String,
+    trouble: Option<Flaw>,
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Flaw {
+    WithoutHash,
+    #[serde(other)]
+    Other,
 }
 
 #[derive(Debug, Deserialize)]
 struct Kind {
-    #[serde(default)]
-    kind: String,
+    kind: Option<ErrorKind>,
 }
 
 /// The location of the snapshot, as returned by `etcd_inventory`.
@@ -125,10 +131,10 @@ impl Verified {
         }
         let place = if host.is_empty() { "this machine" } else { host };
         let msg = &self.msg;
-        Some(match (self.error.as_ref().map(|error| error.kind.as_str()), self.trouble.as_str()) {
-            (_, "without_hash") => refusal!(InvalidSnapshot, host, force = Force::Unhashed;
+        Some(match (self.error.as_ref().and_then(|error| error.kind), &self.trouble) {
+            (_, Some(Flaw::WithoutHash)) => refusal!(InvalidSnapshot, host, force = Force::Unhashed;
                 "on {place}: {msg}: {force}"),
-            (Some("io"), _) => refusal!(InvalidSnapshot, host;
+            (Some(ErrorKind::Io), _) => refusal!(InvalidSnapshot, host;
                 "on {place}: {msg}; use etcd_snapshot=FILE for a file on this machine, or etcd_snapshot=HOST:/FILE for one on a host of the inventory"),
             _ => refusal!(InvalidSnapshot, host; "on {place}: {msg}"),
         })

@@ -3,9 +3,9 @@
 use self::Step::{Preparing, Replacing, Starting};
 use super::Plan;
 use super::note::{Note, Phase};
-use crate::files::{File, MEMBER_RECORD};
 use crate::steps::{StepList, Task};
 use ansible_protocol::{Context, Outcome};
+use etcd_facts::{File, MEMBER_RECORD};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -191,7 +191,7 @@ impl Note {
     fn file(&self, phase: Phase) -> File {
         let note = Self { phase, ..self.clone() };
         let content = serde_json::to_string_pretty(&note).unwrap_or_default() + "\n";
-        File::Present { path: NOTE.to_owned(), mode: "0600", content }
+        File::text(NOTE, content).mode("0600")
     }
 }
 
@@ -200,5 +200,5 @@ fn fence() -> File {
         "# Managed by quorum.etcd: a restore is in progress. Finish it with ./etcd-restore.yml, or undo it with its tag etcd_rollback.\n\
          [Unit]\nAssertPathExists=!{FENCE}\n"
     );
-    File::Present { path: FENCE.to_owned(), mode: "0644", content }
+    File::text(FENCE, content)
 }

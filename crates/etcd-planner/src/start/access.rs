@@ -5,13 +5,13 @@ use super::{ClusterStart, Scope};
 use crate::openings;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Fact, Force, Member, Usage};
+use etcd_facts::{Client, DataState, Fact, Force, Member};
 
 impl ClusterStart<'_> {
     /// Whether the run enables authentication on a cluster that serves.
     pub(super) fn enables_authentication(&self, scope: Scope<'_>) -> bool {
-        let mut changes = self.seen.values().flat_map(|seen| seen.authentication_changes.iter().flatten());
-        scope.steps.auth && self.cluster.authenticates() && changes.any(|change| change == "enable authentication")
+        let enables = self.seen.values().any(|seen| seen.authentication_effects.enables);
+        scope.steps.auth && self.cluster.authenticates() && enables
     }
 
     /// Refuses that while the cluster has clients for which the inventory has no user.
@@ -19,10 +19,10 @@ impl ClusterStart<'_> {
         let cluster = self.cluster;
         let usage = self.seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref());
         let usage = usage.filter(|_| self.enables_authentication(scope) && !cluster.is_forced(Force::InUse))?;
-        let has_user = |client: &&String| {
-            cluster.consumer_prefixes.iter().any(|prefix| Usage::prefix_of(client).starts_with(prefix))
-        };
-        let mut clients: Vec<String> = usage.clients.iter().filter(|client| !has_user(client)).cloned().collect();
+        let has_user =
+            |client: &Client| cluster.consumer_prefixes.iter().any(|prefix| client.prefix().starts_with(prefix));
+        let mut clients: Vec<String> =
+            usage.clients.iter().filter(|client| !has_user(client)).cloned().map(String::from).collect();
         let is_active = usage.leases.count > 0 || usage.watchers > 0 || usage.writes > 0;
         if clients.is_empty() && is_active && !cluster.has_users && cluster.consumer_prefixes.is_empty() {
             clients.push(format!(

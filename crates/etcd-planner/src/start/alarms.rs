@@ -4,12 +4,15 @@ use super::{ClusterStart, Scope};
 use crate::live::Listing;
 use crate::status::FULL;
 use etcd_advice::Playbook;
-use etcd_facts::Member;
+use etcd_facts::{AlarmKind, Member};
 
 impl ClusterStart<'_> {
     /// The host that disarms `NOSPACE`, once all members run with a quota that leaves room.
     pub(super) fn disarms(&self, scope: Scope<'_>) -> Option<&Member> {
-        let live = self.live.as_ref().filter(|live| live.has_alarm("NOSPACE") && !live.has_alarm("CORRUPT"))?;
+        let live = self
+            .live
+            .as_ref()
+            .filter(|live| live.has_alarm(AlarmKind::NoSpace) && !live.has_alarm(AlarmKind::Corrupt))?;
         let applies = scope.starts && scope.steps.conf && scope.steps.launch && self.outside().next().is_none();
         let quota = self.cluster.members.iter().map(|member| member.quota).filter(|quota| *quota >= 0).min();
         // etcd takes 0 for its default, and a negative quota for none.

@@ -4,7 +4,7 @@ use super::ClusterStart;
 use crate::live::Listing;
 use crate::observed::{Observed, most_common};
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{DataState, Member};
+use etcd_facts::{DataState, Member, Mismatch};
 
 impl ClusterStart<'_> {
     pub(super) fn unreadable(&self) -> impl Iterator<Item = Refusal> {
@@ -22,10 +22,9 @@ impl ClusterStart<'_> {
     /// Refuses data of another member than the one in the host's record, as after disks were swapped.
     pub(super) fn contradicted(&self) -> impl Iterator<Item = Refusal> {
         self.swapped().map(|(member, seen)| {
-            let note = seen.note();
-            let (id, cluster) = note.map(|note| (note.member_id.as_str(), note.cluster_id.as_str())).unwrap_or_default();
+            let recorded = seen.note().map(|note| note.record.whose()).unwrap_or_default();
             refusal!(RecordMismatch, member.host;
-                "{} of {host} holds the data of member {} of cluster {}, but {host} is member {id} of cluster {cluster}: mount its own disk there; if the data was replaced on purpose, delete the host's record: rm /etc/etcd/member.json on {host}",
+                "{} of {host} holds the data of member {} of cluster {}, but {host} is {recorded}: mount its own disk there; if the data was replaced on purpose, delete the host's record: rm /etc/etcd/member.json on {host}",
                 self.data_dir(&member.host), seen.data.member_id.as_deref().unwrap_or_default(),
                 seen.data.cluster_id.as_deref().unwrap_or_default(), host = member.host)
         })
@@ -34,7 +33,7 @@ impl ClusterStart<'_> {
     /// The hosts with such data. Members that serve get a new record, and removed members are about to join.
     fn swapped(&self) -> impl Iterator<Item = (&Member, &Observed)> {
         self.with_data().filter(|(member, seen)| {
-            seen.contradicts("other") && !seen.serving && !self.joining.entries.contains_key(&member.host)
+            seen.contradicts(Mismatch::Other) && !seen.serving && !self.joining.entries.contains_key(&member.host)
         })
     }
 

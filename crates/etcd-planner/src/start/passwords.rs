@@ -8,9 +8,6 @@ use etcd_cluster::series;
 use etcd_config::version::Version;
 use etcd_facts::Fact;
 
-/// The changes of `etcd_auth` that send a password, by their first words.
-const WITH_PASSWORD: [&str; 3] = ["add user ", "recreate user ", "set the password of "];
-
 /// Whether the host keeps its password file, without which its timers could not log in.
 pub(super) fn is_kept(seen: &Observed, scope: Scope<'_>) -> bool {
     let rejects = seen.logins.as_ref().and_then(Fact::known).is_some_and(|logins| logins.enabled && !logins.accepted);
@@ -33,8 +30,7 @@ impl ClusterStart<'_> {
 
     /// Refuses before any file has the new password. `etcd_auth` checks the members again, also those that are not in the run.
     pub(super) fn passwords_while_mixed(&self) -> Option<Refusal> {
-        let mut changes = self.seen.values().flat_map(|seen| seen.authentication_changes.iter().flatten());
-        let sets = changes.any(|change| WITH_PASSWORD.iter().any(|words| change.starts_with(words)));
+        let sets = self.seen.values().any(|seen| seen.authentication_effects.sets_password);
         let founds = self.live.is_none() && self.with_data().next().is_none();
         if !sets && !founds || !self.cluster.authenticates() {
             return None;

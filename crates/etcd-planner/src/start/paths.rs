@@ -4,7 +4,7 @@ use super::{ClusterStart, Scope};
 use crate::hosts::paths;
 use crate::observed::Observed;
 use etcd_advice::Refusal;
-use etcd_facts::{Force, Member, Part};
+use etcd_facts::{Force, InstallMethod, Member, Part};
 
 impl ClusterStart<'_> {
     /// Refuses the hosts on which a step would replace something of others.
@@ -15,7 +15,7 @@ impl ClusterStart<'_> {
 
     fn parts(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Vec<Part> {
         let steps = scope.steps;
-        let unpacks = steps.install && member.install_method == "archive" && self.installs(member, seen);
+        let unpacks = steps.install && member.install_method == InstallMethod::Archive && self.installs(member, seen);
         // That override permits it for the files of another instance.
         let protects = !member.is_forced(Force::Foreign);
         let parts = [

@@ -1,12 +1,11 @@
 //! The values that the steps on a host pass to modules.
 
 use super::{ClusterStart, Scope, passwords, peers};
-use crate::files::{File, MEMBER_RECORD};
 use crate::hosts;
 use crate::joining::Entry;
 use crate::observed::Observed;
 use ansible_protocol::Object;
-use etcd_facts::{DataState, Force, Member, PASSWORD_FILE};
+use etcd_facts::{DataState, File, Force, MEMBER_RECORD, Member, PASSWORD_FILE};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

@@ -7,7 +7,7 @@ use crate::live::Listing;
 use crate::observed::{Observed, runs};
 use crate::room;
 use crate::status::size;
-use etcd_facts::{DataState, Fact, Member, Rotation};
+use etcd_facts::{DataState, Fact, InstallMethod, Member, Rotation};
 
 type StepList = crate::steps::StepList<Action>;
 
@@ -70,10 +70,10 @@ impl ClusterStart<'_> {
         if !(scope.steps.install && self.installs(member, seen)) {
             return;
         }
-        let (action, source) = match member.install_method.as_str() {
-            "package" => (Action::InstallPackages, "the distribution's packages"),
-            "archive" => (Action::InstallArchive, "a release archive"),
-            _ => return,
+        let (action, source) = match member.install_method {
+            InstallMethod::Package => (Action::InstallPackages, "the distribution's packages"),
+            InstallMethod::Archive => (Action::InstallArchive, "a release archive"),
+            InstallMethod::None => return,
         };
         let why = match (&seen.version, &member.version) {
             (Some(installed), Some(wanted)) => format!("{installed} is installed, and etcd_version is {wanted}"),

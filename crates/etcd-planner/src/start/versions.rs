@@ -5,7 +5,7 @@ use crate::observed::{Live, Observed, is_wanted_version};
 use crate::{hosts, releases};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_config::version::{KNOWN, Version};
-use etcd_facts::{DataState, Member};
+use etcd_facts::{DataState, InstallMethod, Member};
 use etcd_host::release;
 use std::collections::BTreeSet;
 
@@ -23,7 +23,7 @@ fn is_not_found(seen: &Observed) -> bool {
 impl ClusterStart<'_> {
     /// Whether etcd is installed on the host. Members get another release only from role `etcd_upgrade`.
     pub(super) fn installs(&self, member: &Member, seen: &Observed) -> bool {
-        let replaces = is_too_old(seen) && member.install_method == "archive";
+        let replaces = is_too_old(seen) && member.install_method == InstallMethod::Archive;
         seen.version.is_none()
             || !self.stays(member, seen) && (replaces || seen.other_version(member.version.as_deref()))
     }
@@ -39,9 +39,9 @@ impl ClusterStart<'_> {
         let old = self.members_seen().filter(|(_, seen)| is_too_old(seen));
         old.filter_map(|(member, seen)| {
             let (major, minor) = KNOWN.oldest;
-            let archive = match (self.stays(member, seen), member.install_method.as_str()) {
+            let archive = match (self.stays(member, seen), member.install_method) {
                 (true, _) => String::new(),
-                (false, "archive") => return None,
+                (false, InstallMethod::Archive) => return None,
                 (false, _) => format!(", or install an official release: {}", release::options(&seen.architecture)),
             };
             let (version, host) = (seen.version.as_deref()?, &member.host);
@@ -111,8 +111,8 @@ impl ClusterStart<'_> {
     /// needs a version.
     pub(super) fn not_installed(&self) -> impl Iterator<Item = Refusal> {
         let due = self.members_seen().filter(|(member, seen)| !seen.serving && self.installs(member, seen));
-        due.filter_map(|(member, seen)| match member.install_method.as_str() {
-            "none" => {
+        due.filter_map(|(member, seen)| match member.install_method {
+            InstallMethod::None => {
                 let has = seen.version.as_ref().map(|version| format!("etcd {version}"));
                 let has = has.unwrap_or_else(|| "no etcd".to_owned());
                 let wanted = member.version.as_ref().map(|version| format!(" (etcd_version asks for {version})"));
@@ -120,7 +120,7 @@ impl ClusterStart<'_> {
                     "{} has {has}{} and etcd_install_method is none: install etcd first, or set etcd_install_method to package or archive; for one outside of the usual directories, set etcd_binary to its path",
                     member.host, wanted.unwrap_or_default()))
             }
-            "archive" if !releases::names_archive(member) => Some(refusal!(ExecutableMissing, member.host;
+            InstallMethod::Archive if !releases::names_archive(member) => Some(refusal!(ExecutableMissing, member.host;
                 "{} needs etcd, and etcd_archive has {{version}}: set etcd_version to the release, such as 3.6.14",
                 member.host)),
             _ => None,

@@ -15,7 +15,7 @@ use ansible_protocol::clock;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
-use etcd_facts::{DataState, Force, Member, Trust};
+use etcd_facts::{AlarmKind, DataState, Force, InstallMethod, Member, Trust};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl ClusterStatus<'_> {
@@ -68,7 +68,7 @@ impl ClusterStatus<'_> {
         }
         add(Urgency::Note, self.pending());
         // With the alarm, defragmentation alone does not help.
-        if !self.live.as_ref().is_some_and(|live| live.has_alarm("NOSPACE")) {
+        if !self.live.as_ref().is_some_and(|live| live.has_alarm(AlarmKind::NoSpace)) {
             add(Urgency::Warning, self.full().into_iter().collect());
             add(Urgency::Note, self.fragmented().into_iter().collect());
         }
@@ -195,12 +195,12 @@ impl ClusterStatus<'_> {
 
     pub(crate) fn alarms(&self) -> Vec<Refusal> {
         let alarms = self.live.iter().flat_map(|live| &live.alarms);
-        let kinds: BTreeSet<&str> = alarms.map(|alarm| alarm.kind.as_str()).collect();
-        let alarm = |kind: &str| {
+        let kinds: BTreeSet<AlarmKind> = alarms.map(|alarm| alarm.kind).collect();
+        let alarm = |kind: AlarmKind| {
             let effect = match kind {
-                "NOSPACE" => "it accepts no writes, because a database has reached its quota",
-                "CORRUPT" => "members have different data",
-                _ => "etcd has stopped some of its work",
+                AlarmKind::NoSpace => "it accepts no writes, because a database has reached its quota",
+                AlarmKind::Corrupt => "members have different data",
+                AlarmKind::Unknown => "etcd has stopped some of its work",
             };
             let name = &self.cluster.name;
             refusal!(Alarm, name, recover = Playbook::Recover;
@@ -440,8 +440,10 @@ impl ClusterStatus<'_> {
             count => format!("{count} known security problems"),
         };
         let mut upgrade = Playbook::Upgrade.run().limit(name);
-        if self.cluster.members.iter().any(|member| member.install_method != "archive") {
-            upgrade = upgrade.set("etcd_install_method", "archive").set("etcd_archive", releases::archive([seen]));
+        if self.cluster.members.iter().any(|member| member.install_method != InstallMethod::Archive) {
+            upgrade = upgrade
+                .set("etcd_install_method", InstallMethod::Archive)
+                .set("etcd_archive", releases::archive([seen]));
         }
         let next = seen.security_floor.as_ref().map_or_else(
             || "upgrade it to a newer series".to_owned(),

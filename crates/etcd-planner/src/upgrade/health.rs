@@ -4,7 +4,7 @@
 use super::{Candidate, ClusterUpgrade};
 use crate::observed::{Live, LiveMember};
 use etcd_advice::{Command, Playbook, Refusal, refusal};
-use etcd_facts::Force;
+use etcd_facts::{AlarmKind, Force};
 use std::collections::BTreeSet;
 
 impl ClusterUpgrade<'_> {
@@ -60,8 +60,8 @@ impl ClusterUpgrade<'_> {
     }
 
     fn alarms(&self, live: &Live) -> Option<Refusal> {
-        let kinds: BTreeSet<&str> = live.alarms.iter().map(|alarm| alarm.kind.as_str()).collect();
-        let kinds: Vec<&str> = kinds.into_iter().collect();
+        let kinds: BTreeSet<AlarmKind> = live.alarms.iter().map(|alarm| alarm.kind).collect();
+        let kinds: Vec<String> = kinds.iter().map(AlarmKind::to_string).collect();
         (!kinds.is_empty()).then(|| {
             refusal!(Alarm, self.cluster.name, recover = Playbook::Recover;
                 "cluster {} has the alarm {}: repair it first: {recover}", self.cluster.name, kinds.join(" and "))

@@ -8,7 +8,7 @@ use etcd_config::upgrade::{
     Defect, Gate, NoPath, Releases, Step, advisories, defect, is_newer, path, security_floor, without_defect,
 };
 use etcd_config::version::{KNOWN, Version};
-use etcd_facts::Force;
+use etcd_facts::{AuthState, Force, InstallMethod};
 use std::collections::BTreeSet;
 
 /// The way of a cluster to the requested version.
@@ -233,7 +233,7 @@ impl ClusterUpgrade<'_> {
                 "authentication of cluster {} {state}, and members with etcd 3.4 and 3.5 would then store different passwords, so they cannot be upgraded one by one: to stop all of them, and start them together with the new version, while the cluster does not serve: {force}",
                 self.cluster.name));
         }
-        if live.auth.as_deref() != Some("off") && !self.cluster.is_forced(Force::Release) {
+        if live.auth != Some(AuthState::Off) && !self.cluster.is_forced(Force::Release) {
             problems.extend(self.old_applications(route));
         }
         // It may not have applied all entries of the old format yet.
@@ -265,9 +265,9 @@ impl ClusterUpgrade<'_> {
 
     /// Refuses other sources than release archives, which are unpacked before a member stops, and kept for the way back.
     pub(super) fn without_archive(&self) -> Option<Refusal> {
-        let other = self.cluster.members.iter().find(|member| member.install_method != "archive")?;
+        let other = self.cluster.members.iter().find(|member| member.install_method != InstallMethod::Archive)?;
         Some(refusal!(ArchiveNeeded, self.cluster.name,
-            option = Command::again().set("etcd_install_method", "archive").set("etcd_archive", archive(self.seen.values()));
+            option = Command::again().set("etcd_install_method", InstallMethod::Archive).set("etcd_archive", archive(self.seen.values()));
             "etcd_install_method of cluster {} is {}, and upgrades need release archives, because packages replace the release to go back to: {option}",
             self.cluster.name, other.install_method))
     }
@@ -290,7 +290,7 @@ impl ClusterUpgrade<'_> {
         };
         let mut serving = live.members.iter().filter_map(|listed| listed.status.as_ref());
         let apart = live.members.len() > 1 && serving.any(|status| old(&status.version));
-        route.has(Gate::AuthenticationOff) && live.auth.as_deref() != Some("off") && apart
+        route.has(Gate::AuthenticationOff) && live.auth != Some(AuthState::Off) && apart
     }
 
     fn defective(&self, release: Version, defect: &Defect) -> Option<Refusal> {

@@ -132,6 +132,7 @@ fn authentication_does_not_lock_a_known_client_out() {
     let usage = Run::on("in_use").recording.result(FIRST, "usage")["etcd"]["cluster"]["usage"].take();
     let run = Run::on("healthy").edit(|_, facts| {
         facts["authentication_changes"] = json!(["enable authentication"]);
+        facts["authentication_effects"]["enables"] = json!(true);
         if let Some(live) = facts["cluster"].as_object_mut() {
             live.extend([("auth".to_owned(), Value::from("off")), ("usage".to_owned(), usage.clone())]);
         }

@@ -3,6 +3,7 @@
 //! etcd visits all keys of a range, whatever its limit is. So only a small cluster is read completely.
 
 use ansible_protocol::Failure;
+use etcd_facts::Client;
 use std::collections::BTreeSet;
 
 /// The number of keys in each response.
@@ -27,7 +28,7 @@ pub(super) struct Page {
 /// The result of inspecting the keys.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Found {
-    pub(super) clients: BTreeSet<String>,
+    pub(super) clients: BTreeSet<Client>,
     pub(super) total: u64,
     /// Whether all keys were inspected.
     pub(super) complete: bool,
@@ -70,9 +71,9 @@ fn after(mut last: Vec<u8>) -> Vec<u8> {
 
 /// The client that a key belongs to. Patroni has `NAMESPACE/SCOPE/initialize` and `NAMESPACE/SCOPE/leader`, and with
 /// Citus the number of the group after the scope.
-fn client_of(key: &[u8]) -> Option<String> {
+fn client_of(key: &[u8]) -> Option<Client> {
     if key.starts_with(KUBERNETES.0) {
-        return Some("Kubernetes in /registry".into());
+        return Some(Client::Kubernetes);
     }
     let key = String::from_utf8_lossy(key);
     let (above, last) = key.rsplit_once('/')?;
@@ -86,7 +87,7 @@ fn client_of(key: &[u8]) -> Option<String> {
     };
     let (namespace, scope) = above.rsplit_once('/').unwrap_or(("", above));
     let namespace = if namespace.is_empty() { "/" } else { namespace };
-    (!scope.is_empty()).then(|| format!("Patroni cluster {scope} in {namespace}"))
+    (!scope.is_empty()).then(|| Client::Patroni { scope: scope.into(), namespace: namespace.into() })
 }
 
 #[cfg(test)]
@@ -107,7 +108,7 @@ mod tests {
     #[test_case("leader", None)]
     #[test_case("/service/pg-main/leader/694d", None; "an election of another kind")]
     fn keys_betray_their_clients(key: &str, client: Option<&str>) {
-        assert_eq!(client_of(key.as_bytes()).as_deref(), client);
+        assert_eq!(client_of(key.as_bytes()).map(String::from).as_deref(), client);
     }
 
     /// The response of a member with these keys, for this page size.
@@ -128,7 +129,7 @@ mod tests {
             let keys: BTreeSet<Vec<u8>> = keys.into_iter().filter(|key| !key.is_empty()).map(String::into_bytes).collect();
             let mut asked = 0;
             let found = block_on(find(Some(50), async |from, to| { asked += 1; Ok(answer(&keys, &from, &to, size)) }));
-            let wanted: BTreeSet<String> = keys.iter().filter_map(|key| client_of(key)).collect();
+            let wanted: BTreeSet<Client> = keys.iter().filter_map(|key| client_of(key)).collect();
             prop_assert_eq!(found.unwrap(), Found { clients: wanted, total: keys.len() as u64, complete: true });
             prop_assert!(asked <= keys.len() / size + 1);
         }
@@ -146,7 +147,9 @@ mod tests {
             visited += page.count;
             Ok(page)
         }));
-        let clients = ["Kubernetes in /registry", "Patroni cluster pg-main in /service"].map(str::to_owned).into();
+        let clients = ["Kubernetes in /registry", "Patroni cluster pg-main in /service"]
+            .map(|text| Client::from(text.to_owned()))
+            .into();
         assert_eq!((found.unwrap(), visited), (Found { clients, total: 30_002, complete: false }, visits));
     }
 }

@@ -6,7 +6,7 @@ use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client};
 use etcd_cluster::client::AuthState;
 use etcd_cluster::guard;
 use etcd_cluster::view::{ClusterView, Health};
-use etcd_facts::Alarm;
+use etcd_facts::{Alarm, AlarmKind};
 use etcd_testbed::{Cluster, Options, Version};
 
 fn observe(cluster: &Cluster) -> ClusterView {
@@ -122,7 +122,7 @@ fn with_the_alarm_corrupt_each_member_is_checked_by_itself() {
             assert_eq!(view.is_corrupt(member.id), index == 2, "{version:?}");
             assert_eq!(facts.members[index].corrupt, index == 2, "{version:?}");
         }
-        let wanted = Alarm { kind: "CORRUPT".into(), member_id: Some(etcd_cluster::hex(odd)) };
+        let wanted = Alarm { kind: AlarmKind::Corrupt, member_id: Some(etcd_cluster::hex(odd)) };
         assert_eq!(facts.alarms, [wanted], "{version:?}");
         assert_ne!(guard::successor(&view, view.members[0].id), Some(odd), "{version:?}");
         assert!(guard::may_restart(&view, odd).is_err());
@@ -145,7 +145,7 @@ fn an_alarm_without_a_member_is_reported_as_such() {
     let cluster = Cluster::start(Version::V3_7, 1, Options::tls());
     raise_corrupt(&cluster, 0);
     let view = observe(&cluster);
-    assert_eq!(view.facts().alarms, [Alarm { kind: "CORRUPT".into(), member_id: None }]);
+    assert_eq!(view.facts().alarms, [Alarm { kind: AlarmKind::Corrupt, member_id: None }]);
     assert!(!view.is_corrupt(view.members[0].id) && view.corruption().unwrap().ends_with("which names no member"));
 }
 

@@ -57,21 +57,22 @@ fn between_two_runs_of_an_upgrade_nothing_is_installed() {
 
 #[test]
 fn no_password_is_set_while_3_4_and_newer_are_mixed() {
-    let plan = |versions: [&str; 3], change: &str| {
+    let plan = |versions: [&str; 3], change: &str, sets_password: bool| {
         let mut observed = [0, 1, 2].map(|index| (HOSTS[index], serving(index, json!(versions[index]))));
         observed[0].1["authentication_changes"] = json!([change]);
+        observed[0].1["authentication_effects"] = json!({ "enables": false, "sets_password": sets_password });
         planned(three(), &observed)
     };
     let mixed = ["3.5.16", "3.4.23", "3.4.23"];
     for change in ["set the password of root", "add user app", "recreate user app"] {
         refused(
-            plan(mixed, change),
+            plan(mixed, change, true),
             &[Code::MixedPasswords],
             &["no password can be set while etcd 3.4 (10.0.0.2, 10.0.0.3)", "etcd_version=3.5.16"],
         );
     }
-    assert!(plan(mixed, "add role app").is_ok());
-    assert!(plan(["3.6.17", "3.5.16", "3.5.16"], "add user app").is_ok());
+    assert!(plan(mixed, "add role app", false).is_ok());
+    assert!(plan(["3.6.17", "3.5.16", "3.5.16"], "add user app", true).is_ok());
     let new = [0, 1, 2].map(|index| {
         let mut seen = fresh();
         seen["version"] = json!(mixed[index]);
