@@ -270,7 +270,7 @@ impl Planner<'_> {
             "verified": {
                 "snapshot": snapshot,
                 "msg": text(&why["msg"]),
-                "error": { "kind": text(&why["kind"]) },
+                "error": { "kind": why["kind"].as_str().filter(|kind| !kind.is_empty()) },
                 "trouble": text(&why["trouble"]),
             },
             // It only becomes part of a path in the result.
