@@ -1,9 +1,8 @@
 //! A member that is removed from a cluster, in a removal or a recovery.
 
 use ansible_protocol::Context;
-use etcd_advice::{Code, Playbook, Refusal};
+use etcd_advice::Refusal;
 use etcd_cluster::membership::Roster;
-use etcd_facts::Force;
 use serde::{Serialize, Serializer};
 
 /// A member, and the host that removes it.
@@ -34,13 +33,5 @@ pub(crate) fn in_turn(mut leaving: Vec<Leaving>, context: &Context) -> Vec<Leavi
 
 /// The order in which these members leave, or the risk to the quorum that forbids it.
 pub(crate) fn order(cluster: &str, roster: &Roster, ids: &[u64], forced: bool) -> Result<Vec<u64>, Refusal> {
-    roster.removal_order(ids, forced).map_err(|failure| {
-        let refusal = |code| Refusal::new(code, cluster, failure.msg);
-        let stays = roster.peers.iter().any(|peer| peer.voter && !ids.contains(&peer.id));
-        match roster.removal_order(ids, true) {
-            Ok(_) => refusal(Code::VoterDown).suggesting([Force::Remove]),
-            Err(_) if stays => refusal(Code::QuorumLoss),
-            Err(_) => refusal(Code::LastMember).suggesting([Playbook::Remove]),
-        }
-    })
+    roster.removal_order(ids, forced).map_err(|refusal| Refusal { subject: cluster.to_owned(), ..refusal })
 }

@@ -1,7 +1,7 @@
 //! The order in which several members are removed.
 
 use super::{Peer, Roster, Standing};
-use ansible_protocol::Failure;
+use etcd_advice::Refusal;
 
 impl Roster {
     /// A safe order for removing these members one by one: first learners and members that have never started, then
@@ -11,7 +11,7 @@ impl Roster {
     /// # Errors
     ///
     /// Fails with the first error of [`Roster::remove`].
-    pub fn removal_order(&self, ids: &[u64], forced: bool) -> Result<Vec<u64>, Failure> {
+    pub fn removal_order(&self, ids: &[u64], forced: bool) -> Result<Vec<u64>, Refusal> {
         let mut order: Vec<u64> = Vec::new();
         for id in ids {
             if !order.contains(id) {

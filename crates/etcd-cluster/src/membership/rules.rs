@@ -3,7 +3,7 @@
 use super::{Peer, Roster, Standing};
 use crate::{guard, hex};
 use ansible_protocol::Failure;
-use etcd_advice::{Command, Playbook, refused};
+use etcd_advice::{Command, Playbook, Refusal, refusal, refused};
 use etcd_config::version::Version;
 use etcd_facts::Force;
 
@@ -39,7 +39,7 @@ impl Roster {
             } else {
                 format!("{serving} of {} voters would be below the quorum of {wanted}", voters + 1)
             };
-            return Err(self.refusal(&format!("{what}, because {rule}"), None));
+            return Err(self.refusal(&format!("{what}, because {rule}"), None).into());
         }
         Ok(())
     }
@@ -65,7 +65,7 @@ impl Roster {
         let serving = self.serving().count() + usize::from(peer.serves());
         if serving < guard::quorum(voters) {
             let why = format!("{what}, because {serving} of {voters} voters would be below the quorum");
-            return Err(self.refusal(&format!("{why} of {}", guard::quorum(voters)), Some(peer)));
+            return Err(self.refusal(&format!("{why} of {}", guard::quorum(voters)), Some(peer)).into());
         }
         Ok(())
     }
@@ -97,7 +97,7 @@ impl Roster {
     /// of the latter contains the option that overrides it.
     pub fn remove(&self, id: u64) -> Result<(), Failure> {
         self.remove_forced(id)?;
-        self.spare(&[id])
+        Ok(self.spare(&[id])?)
     }
 
     /// Checks whether etcd would accept the removal of this member, and the remaining voters would have a quorum.
@@ -106,11 +106,11 @@ impl Roster {
     ///
     /// Fails with kind `conflict` if there is no such member; with kind `quorum_risk` if it is the only voter, or too
     /// few voters serve before or after the removal.
-    pub fn remove_forced(&self, id: u64) -> Result<(), Failure> {
+    pub fn remove_forced(&self, id: u64) -> Result<(), Refusal> {
         let peer = self.known(id)?;
         let what = format!("cannot remove member {}", peer.label);
         if peer.voter && self.voters().count() == 1 {
-            return Err(refused!(LastMember, remove = Playbook::Remove;
+            return Err(refusal!(LastMember, "", remove = Playbook::Remove;
                 "{what}: it is the only voter, and its removal would delete the cluster with its data; to remove the \
                  whole cluster: {remove}"));
         }
@@ -129,19 +129,19 @@ impl Roster {
     }
 
     /// Checks whether all voters other than these members serve.
-    pub(super) fn spare(&self, going: &[u64]) -> Result<(), Failure> {
+    pub(super) fn spare(&self, going: &[u64]) -> Result<(), Refusal> {
         let Some(target) = going.iter().find_map(|id| self.peer(*id).filter(|peer| peer.voter)) else { return Ok(()) };
         let down: Vec<&Peer> = self.voters().filter(|peer| !peer.serves() && !going.contains(&peer.id)).collect();
         let Some(first) = down.first() else { return Ok(()) };
         let troubles: Vec<String> = down.iter().map(|peer| peer.trouble()).collect();
-        Err(refused!(VoterDown, remove = Command::remove_member(first.address()), force = Force::Remove;
+        Err(refusal!(VoterDown, "", remove = Command::remove_member(first.address()), force = Force::Remove;
             "cannot remove member {}: {}, and the cluster could not lose another member during the removal: {}, or \
              remove that one first: {remove}; to remove {} anyway: {force}",
             target.label, troubles.join("; "), way_back(first), target.label))
     }
 
     /// Checks whether the cluster has a quorum and a leader.
-    fn decides(&self, what: &str) -> Result<(), Failure> {
+    fn decides(&self, what: &str) -> Result<(), Refusal> {
         let (voters, serving) = (self.voters().count(), self.serving().count());
         if serving >= self.quorum() && self.leader.is_some() {
             return Ok(());
@@ -152,7 +152,7 @@ impl Roster {
     }
 
     /// The error, with all members that cause it and the next step.
-    fn refusal(&self, why: &str, beside: Option<&Peer>) -> Failure {
+    fn refusal(&self, why: &str, beside: Option<&Peer>) -> Refusal {
         let beside = beside.into_iter().filter(|peer| !peer.serves());
         let down: Vec<&Peer> = self.voters().filter(|peer| !peer.serves()).chain(beside).collect();
         let troubles: Vec<String> = down.iter().map(|peer| peer.trouble()).collect();
@@ -162,13 +162,13 @@ impl Roster {
             [..] => "bring them back first, then run the same command again".to_owned(),
         };
         let troubles = troubles.iter().fold(String::new(), |text, trouble| format!("{text}; {trouble}"));
-        refused!(QuorumLoss; "{why}{troubles}; {way}")
+        refusal!(QuorumLoss, ""; "{why}{troubles}; {way}")
     }
 
-    fn known(&self, id: u64) -> Result<&Peer, Failure> {
+    fn known(&self, id: u64) -> Result<&Peer, Refusal> {
         self.peer(id).ok_or_else(|| {
             let labels: Vec<&str> = self.peers.iter().map(|peer| peer.label.as_str()).collect();
-            refused!(NoSuchMember; "there is no member {}; the members are {}", hex(id), labels.join(", "))
+            refusal!(NoSuchMember, ""; "there is no member {}; the members are {}", hex(id), labels.join(", "))
         })
     }
 
