@@ -70,11 +70,20 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
         refused!(QuorumLoss; "{cause}")
     } else if has("request timed out") || status.code() == Code::DeadlineExceeded {
         Failure::new(Fault::Timeout, format!("{cause}; the cluster may have no leader, or slow disks"))
+    } else if causes(status).iter().any(|cause| cause.contains("without sending TLS close_notify")) {
+        // That is how a member that dies ends its connections, and no problem with certificates.
+        let cause = "it closed the connection, and may have died";
+        Failure::new(Fault::Unreachable, format!("cannot {what}: {endpoint} does not answer: {cause}"))
     } else if is_transport(status) {
         transport_failure(endpoint, None, status).context(format!("cannot {what}"))
     } else {
         refused!(RequestRejected; "{cause}")
     }
+}
+
+/// The messages of an error and of its sources.
+fn causes(error: &dyn std::error::Error) -> Vec<String> {
+    std::iter::successors(Some(error), |error| error.source()).map(ToString::to_string).collect()
 }
 
 fn is_transport(status: &Status) -> bool {
@@ -83,9 +92,7 @@ fn is_transport(status: &Status) -> bool {
 
 /// The error for a connection that the member accepts and then closes without an answer. With TLS, `rejection` says why it would.
 pub(crate) fn hung_up(endpoint: &str, rejection: Option<&str>, status: &Status) -> Failure {
-    let causes: Vec<String> = std::iter::successors(std::error::Error::source(status), |error| error.source())
-        .map(ToString::to_string)
-        .collect();
+    let causes = std::error::Error::source(status).map(causes).unwrap_or_default();
     let closed = ["connection closed", "broken pipe", "Connection reset", "connection error"];
     if !closed.iter().any(|part| causes.iter().any(|cause| cause.contains(part))) {
         return transport_failure(endpoint, rejection, status);
@@ -99,8 +106,7 @@ fn closed_by(endpoint: &str, cause: &str) -> Failure {
 
 /// The error for a failed connection, classified by its cause.
 pub(crate) fn transport_failure(endpoint: &str, rejection: Option<&str>, error: &dyn std::error::Error) -> Failure {
-    let causes: Vec<String> =
-        std::iter::successors(Some(error), |error| error.source()).map(ToString::to_string).collect();
+    let causes = causes(error);
     let all = causes.join(": ");
     let root = causes.last().map_or("", String::as_str);
     let has = |part: &str| all.contains(part);

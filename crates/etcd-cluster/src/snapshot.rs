@@ -6,7 +6,7 @@ pub use seal::{SEAL_LENGTH, Seal};
 
 use crate::client::MemberClient;
 use crate::errors::{etcd_failure, status_of};
-use ansible_protocol::{ErrorKind, Failure, Fault};
+use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::Client;
 use std::time::Duration;
@@ -64,8 +64,8 @@ pub async fn stream(client: &MemberClient, patience: Patience, sink: &mut dyn Si
         let first = messages.message().await?;
         Ok((messages, first))
     };
-    let answer = begin.ask(what, open).await.map_err(without_goodbye)?;
-    let refused = |status: Status| without_goodbye(etcd_failure(endpoint, what, &with_code(status)));
+    let answer = begin.ask(what, open).await?;
+    let refused = |status: Status| etcd_failure(endpoint, what, &with_code(status));
     let (mut messages, first) = answer.map_err(refused)?;
     let total = first.as_ref().map_or(0, |first| first.remaining_bytes() + first.blob().len() as u64);
     let mut receipt = Receipt { total, got: 0, hash: Seal::default(), seal: Vec::new() };
@@ -80,7 +80,7 @@ pub async fn stream(client: &MemberClient, patience: Patience, sink: &mut dyn Si
         let next = next.map_err(|_| receipt.late(endpoint, patience))?;
         message = next.map_err(|error| {
             let progress = format!("the snapshot was interrupted after {} of {} bytes", receipt.got, receipt.total);
-            without_goodbye(etcd_failure(endpoint, "continue", &status_of(error))).context(progress)
+            etcd_failure(endpoint, "continue", &status_of(error)).context(progress)
         })?;
     }
     receipt.check(endpoint)
@@ -89,15 +89,6 @@ pub async fn stream(client: &MemberClient, patience: Patience, sink: &mut dyn Si
 /// etcd 3.4 reports missing permissions for snapshots only in the message, not in the status code.
 fn with_code(status: Status) -> Status {
     if status.message().contains("permission denied") { Status::permission_denied(status.message()) } else { status }
-}
-
-/// A member that dies closes its connection without a TLS `close_notify`. That is no problem with certificates.
-fn without_goodbye(mut failure: Failure) -> Failure {
-    if let Some((start, _)) = failure.msg.split_once(": peer closed connection without sending TLS close_notify") {
-        failure.msg = format!("{start}: it closed the connection, and may have died");
-        failure.kind = ErrorKind::Unreachable;
-    }
-    failure
 }
 
 /// The progress of a transfer.
