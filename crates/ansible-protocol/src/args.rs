@@ -54,6 +54,17 @@ pub fn read_arguments(spec: &ModuleSpec, mut given: Object) -> (Result<Arguments
     (Ok(Arguments { options: resolved, context, masker: masker.clone(), inject_invocation }), masker)
 }
 
+impl ModuleSpec {
+    /// The problems of single options, for variables that have their names after a `prefix`. They quote no value of a wrong type,
+    /// because it may be a secret that the masker has not recognized.
+    #[must_use]
+    pub fn problems(&self, prefix: &str, given: Object) -> Vec<String> {
+        let mut check = Check { hides_values: true, ..Check::default() };
+        check.object(prefix, &self.all_options().collect::<Vec<_>>(), given);
+        check.problems
+    }
+}
+
 /// Removes the arguments that Ansible itself adds.
 fn take_control(given: &mut Object) -> Object {
     let (control, rest) = std::mem::take(given).into_iter().partition(|(name, _)| name.starts_with("_ansible_"));
@@ -66,6 +77,7 @@ struct Check {
     problems: Vec<String>,
     masker: Masker,
     unknown: bool,
+    hides_values: bool,
 }
 
 impl Check {
@@ -131,7 +143,8 @@ impl Check {
     fn value(&mut self, option: &Opt, name: &str, value: Value) -> Option<Value> {
         let value = match coerce::coerce(option.kind, value) {
             Ok(value) => value,
-            Err(error) => {
+            Err(coerce::WrongType { rule, got }) => {
+                let error = if self.hides_values { rule } else { format!("{rule}, got {got}") };
                 // Without the value: the masker does not know the secrets in the options of another module.
                 let error = if option.hidden { "must be a dict with the options of a module" } else { &error };
                 self.problems.push(format!("{name} {error}"));

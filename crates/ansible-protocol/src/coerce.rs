@@ -4,12 +4,17 @@
 use crate::table::Kind;
 use serde_json::{Number, Value};
 
+/// Why a value cannot be converted.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct WrongType {
+    /// The words that follow the option's name: `must be an int`.
+    pub(crate) rule: String,
+    /// The start of the value, which may be a secret.
+    pub(crate) got: String,
+}
+
 /// Converts the value to the kind.
-///
-/// # Errors
-///
-/// The problem, to follow the option's name: `must be an int, got "seven"`.
-pub(crate) fn coerce(kind: Kind, value: Value) -> Result<Value, String> {
+pub(crate) fn coerce(kind: Kind, value: Value) -> Result<Value, WrongType> {
     match kind {
         Kind::Raw => Ok(value),
         Kind::Str => to_text(value),
@@ -22,16 +27,16 @@ pub(crate) fn coerce(kind: Kind, value: Value) -> Result<Value, String> {
     }
 }
 
-fn wrong_type(wanted: &str, value: &Value) -> String {
+fn wrong_type(wanted: &str, value: &Value) -> WrongType {
     let mut shown = value.to_string();
     if let Some((end, _)) = shown.char_indices().nth(60) {
         shown.truncate(end);
         shown.push('…');
     }
-    format!("must be {wanted}, got {shown}")
+    WrongType { rule: format!("must be {wanted}"), got: shown }
 }
 
-fn to_text(value: Value) -> Result<Value, String> {
+fn to_text(value: Value) -> Result<Value, WrongType> {
     match value {
         Value::String(_) => Ok(value),
         Value::Number(number) => Ok(number.to_string().into()),
@@ -74,7 +79,7 @@ fn variable(text: &str) -> (&str, usize) {
     (&text[..end], end)
 }
 
-fn to_int(value: Value) -> Result<Value, String> {
+fn to_int(value: Value) -> Result<Value, WrongType> {
     let number = match &value {
         Value::Number(number) => number.as_i64().or_else(|| whole(number.as_f64()?)),
         Value::String(text) => text.trim().parse().ok(),
@@ -88,7 +93,7 @@ fn whole(number: f64) -> Option<i64> {
     (number.trunc() == number && number.abs() < 9e15).then_some(number as i64)
 }
 
-fn to_float(value: Value) -> Result<Value, String> {
+fn to_float(value: Value) -> Result<Value, WrongType> {
     let number = match &value {
         Value::Number(number) => number.as_f64(),
         Value::String(text) => text.trim().parse().ok(),
@@ -97,7 +102,7 @@ fn to_float(value: Value) -> Result<Value, String> {
     number.and_then(Number::from_f64).map(Value::Number).ok_or_else(|| wrong_type("a float", &value))
 }
 
-fn to_bool(value: Value) -> Result<Value, String> {
+fn to_bool(value: Value) -> Result<Value, WrongType> {
     boolean(&value).map(Value::Bool).ok_or_else(|| wrong_type("a bool", &value))
 }
 
@@ -120,7 +125,7 @@ pub fn boolean(value: &Value) -> Option<bool> {
     }
 }
 
-fn to_dict(value: Value) -> Result<Value, String> {
+fn to_dict(value: Value) -> Result<Value, WrongType> {
     match value {
         Value::Object(_) => Ok(value),
         Value::String(ref text) if text.trim_start().starts_with('{') => match serde_json::from_str(text) {
@@ -133,13 +138,13 @@ fn to_dict(value: Value) -> Result<Value, String> {
                 let (key, entry) = pair.split_once('=').ok_or_else(|| wrong_type("a dict", &value))?;
                 Ok((key.trim().to_owned(), Value::from(entry.trim())))
             })
-            .collect::<Result<crate::Object, String>>()
+            .collect::<Result<crate::Object, WrongType>>()
             .map(Value::Object),
         other => Err(wrong_type("a dict", &other)),
     }
 }
 
-fn to_list(element: Kind, value: Value) -> Result<Value, String> {
+fn to_list(element: Kind, value: Value) -> Result<Value, WrongType> {
     let items = match value {
         Value::Array(items) => items,
         Value::String(text) if text.is_empty() => Vec::new(),
@@ -150,7 +155,10 @@ fn to_list(element: Kind, value: Value) -> Result<Value, String> {
     items
         .into_iter()
         .enumerate()
-        .map(|(index, item)| coerce(element, item).map_err(|error| format!("element {index} {error}")))
+        .map(|(index, item)| {
+            coerce(element, item)
+                .map_err(|error| WrongType { rule: format!("element {index} {}", error.rule), ..error })
+        })
         .collect::<Result<Vec<_>, _>>()
         .map(Value::Array)
 }
@@ -186,6 +194,7 @@ mod tests {
     #[test_case(Kind::Dict, json!("x"), "must be a dict, got \"x\""; "dict")]
     #[test_case(Kind::List(&Kind::Int), json!("1,b"), "element 1 must be an int, got \"b\""; "list")]
     fn refuses(kind: Kind, given: Value, error: &str) {
-        assert_eq!(coerce(kind, given), Err(error.to_owned()));
+        let WrongType { rule, got } = coerce(kind, given).unwrap_err();
+        assert_eq!(format!("{rule}, got {got}"), error);
     }
 }

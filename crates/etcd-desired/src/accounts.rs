@@ -28,20 +28,12 @@ pub(crate) fn check(
             let problems = etcd_rbac::check(users.into(), roles.into(), consumers);
             problems.always.into_iter().for_each(|problem| found.entry(problem).or_default().push(host));
             for problem in problems.when_new {
-                let problem = problem.replace("add it to roles", "add it to etcd_roles");
                 if !cluster.bootstrap_problems.contains(&problem) {
                     cluster.bootstrap_problems.push(problem);
                 }
             }
         }
     }
-    let line = |(problem, hosts): (String, Vec<&str>)| {
-        let problem = if problem.starts_with("users") || problem.starts_with("roles") {
-            format!("etcd_{problem}")
-        } else {
-            problem.replace(" of users[", " of etcd_users[")
-        };
-        refusal!(InvalidAccounts, hosts.join(","); "{problem} (on {})", listed(&hosts))
-    };
+    let line = |(problem, hosts): (String, Vec<&str>)| refusal!(InvalidAccounts, hosts.join(","); "{problem} (on {})", listed(&hosts));
     found.into_iter().map(line).collect()
 }

@@ -2,8 +2,11 @@
 
 use crate::model::Current;
 use crate::plan;
-use ansible_protocol::{Failure, Object};
+use ansible_protocol::Object;
 use serde_json::Value;
+
+/// The variables are `etcd_users` and `etcd_roles`.
+const PREFIX: &str = "etcd_";
 
 /// The problems that the module would report, without passwords.
 #[derive(Debug, Default)]
@@ -23,21 +26,16 @@ pub fn check(users: Value, roles: Value, consumers: Vec<Value>) -> Problems {
     // It is required, and checked elsewhere. No message has this character.
     options.insert("login_password".into(), "\u{e000}".into());
     options.insert("login_user".into(), "root".into());
+    let invalid = crate::TABLE.problems(PREFIX, options.clone());
     let (params, masker) = crate::TABLE.parameters::<crate::Params>(options);
-    match params.and_then(|params| params.desired()) {
+    let params = params.map_err(|failure| if invalid.is_empty() { vec![failure.msg] } else { invalid });
+    match params.and_then(|params| params.desired(PREFIX)) {
         Ok(desired) => Problems {
             when_new: plan::plan(&Current::default(), &desired).err().unwrap_or_default(),
             always: Vec::new(),
         },
-        Err(Failure { msg, .. }) => {
-            let msg = msg.split_once(": ").map_or(msg.as_str(), |(_, problems)| problems);
-            let problems = msg.split("; ").filter(|problem| *problem != "nothing was changed");
-            // A value of the wrong type may be a password that the masker has not recognized.
-            let shown = problems.map(|problem| match problem.split_once(", got ") {
-                Some((start, _)) if !start.contains("must be one of") => start.to_owned(),
-                _ => masker.mask(problem),
-            });
-            Problems { always: shown.collect(), when_new: Vec::new() }
+        Err(problems) => {
+            Problems { always: problems.iter().map(|problem| masker.mask(problem)).collect(), when_new: Vec::new() }
         }
     }
 }

@@ -48,7 +48,7 @@ use std::path::Path;
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let desired = params.desired()?;
+    let desired = params.desired("").map_err(|problems| params::invalid(&problems))?;
     if context.check_mode && params.predicted_new {
         let mut empty = Current::default();
         let desired = block_on(consumers::resolve(None, &mut empty, &desired))?;
@@ -61,7 +61,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 /// missing, which only the module itself writes.
 #[must_use]
 pub fn changes(params: &Params, cluster_id: Option<u64>) -> Option<(Preview, AuthEffects)> {
-    let desired = params.desired().ok()?;
+    let desired = params.desired("").ok()?;
     let found = block_on(async {
         if is_recorded(params, &desired, cluster_id).await? {
             return Ok(Some((Preview::default(), AuthEffects::default())));

@@ -62,6 +62,8 @@ pub(crate) struct DesiredUser {
 /// The desired state of a cluster's authentication.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Desired {
+    /// What messages put before the names of options, if the values come from variables.
+    pub(crate) prefix: &'static str,
     pub(crate) enabled: bool,
     pub(crate) root_password: Option<SecretString>,
     /// The user that this task logs in as, if that is not root.

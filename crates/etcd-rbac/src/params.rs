@@ -7,6 +7,7 @@ use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::password;
 use etcd_consumers::{Consumer, State as Presence};
+use etcd_facts::State;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use serde_json::Value;
@@ -62,13 +63,6 @@ struct Permission {
     prefix: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum State {
-    Present,
-    Absent,
-}
-
 impl Params {
     /// The path of the record.
     pub(crate) fn record(&self) -> Option<&Path> {
@@ -99,8 +93,8 @@ impl Params {
     ///
     /// # Errors
     ///
-    /// Kind `invalid_option`, with all problems that do not depend on the cluster.
-    pub(crate) fn desired(&self) -> Result<Desired, Failure> {
+    /// All problems that do not depend on the cluster, with the `prefix` before `users` and `roles`.
+    pub(crate) fn desired(&self, prefix: &'static str) -> Result<Desired, Vec<String>> {
         let mut problems = Vec::new();
         if self.root_password().is_some_and(|password| password.expose_secret().is_empty()) {
             problems.push("root_password is empty".to_owned());
@@ -128,20 +122,21 @@ impl Params {
                 ..Consumers::default()
             },
             listed: None,
+            prefix,
         };
         for (index, user) in self.users.iter().enumerate().filter(|_| !self.retire) {
-            let mut wanted = user.desired(&format!("users[{index}]"), &mut problems);
+            let mut wanted = user.desired(&format!("{prefix}users[{index}]"), &mut problems);
             if let Some(wanted) = wanted.as_mut().filter(|_| self.exact) {
                 wanted.roles.get_or_insert_default();
             }
             if desired.users.insert(user.name.clone(), wanted).is_some() {
-                problems.push(format!("users lists {} twice", user.name));
+                problems.push(format!("{prefix}users lists {} twice", user.name));
             }
         }
         for (index, role) in self.roles.iter().enumerate().filter(|_| !self.retire) {
-            let wanted = role.desired(&format!("roles[{index}]"), &mut problems);
+            let wanted = role.desired(&format!("{prefix}roles[{index}]"), &mut problems);
             if desired.roles.insert(role.name.clone(), wanted).is_some() {
-                problems.push(format!("roles lists {} twice", role.name));
+                problems.push(format!("{prefix}roles lists {} twice", role.name));
             }
         }
         desired.listed = self.consumers.as_ref().filter(|_| !self.retire).map(|_| BTreeSet::new());
@@ -164,7 +159,7 @@ impl Params {
                 problems.push(format!("{} is a consumer, and also a user or role of its own", consumer.name));
             }
         }
-        if problems.is_empty() { Ok(desired) } else { Err(invalid(&problems)) }
+        if problems.is_empty() { Ok(desired) } else { Err(problems) }
     }
 }
 

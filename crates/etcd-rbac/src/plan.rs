@@ -59,7 +59,9 @@ fn role_problem(current: &Current, desired: &Desired, user: &str, role: &str) ->
         Some(Some(_)) => None,
         Some(None) => Some(format!("user {user} lists the role {role}, whose state is absent")),
         None if role == ROOT || current.roles.contains_key(role) => None,
-        None => Some(format!("user {user} lists the role {role}, which does not exist: add it to roles")),
+        None => {
+            Some(format!("user {user} lists the role {role}, which does not exist: add it to {}roles", desired.prefix))
+        }
     }
 }
 

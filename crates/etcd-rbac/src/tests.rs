@@ -227,6 +227,7 @@ prop_compose! {
             purge: Purge { users: purge.0, roles: purge.1, grants: purge.2, permissions: purge.3 },
             consumers: Default::default(),
             listed: None,
+prefix: "",
         }
     }
 }
