@@ -75,6 +75,10 @@ pub struct Failure {
     pub kind: ErrorKind,
     /// The message.
     pub msg: String,
+    /// The code of its first refusal.
+    pub code: Option<String>,
+    /// Its problems alone, if the message also speaks of the run.
+    pub cause: Option<String>,
     /// Further values of the result, such as the observed members.
     pub details: Box<Object>,
     /// Warnings from before the failure.
@@ -84,7 +88,8 @@ pub struct Failure {
 impl Failure {
     /// A failure of this kind with this message.
     pub fn new(fault: Fault, msg: impl Into<String>) -> Self {
-        Self { kind: fault.into(), msg: msg.into(), details: Box::default(), warnings: Vec::new() }
+        let (kind, msg) = (fault.into(), msg.into());
+        Self { kind, msg, code: None, cause: None, details: Box::default(), warnings: Vec::new() }
     }
 
     /// One failure with the messages of all. Its kind and details are those of the first that `decides`, or else of the last.
@@ -119,6 +124,12 @@ impl Failure {
     pub fn with_fields(mut self, fields: impl Serialize) -> Self {
         self.details.extend(object(fields));
         self
+    }
+
+    /// Adds the problems that the message lists.
+    #[must_use]
+    pub fn with_problems(self, problems: Vec<String>) -> Self {
+        Self { cause: Some(problems.join("; ")), ..self }.with("problems", problems)
     }
 
     /// Puts `context: ` before the sentence.

@@ -92,7 +92,8 @@ impl Display for Refusal {
 impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
         let (kind, msg) = (refusal.code.kind(), refusal.to_string());
-        Self { kind, msg, details: Box::default(), warnings: Vec::new() }.with("refusals", [refusal])
+        let code = Some(refusal.code.to_string());
+        Self { kind, msg, code, cause: None, details: Box::default(), warnings: Vec::new() }.with("refusals", [refusal])
     }
 }
 
@@ -151,8 +152,10 @@ impl Findings {
             Some(progress) => format!("{intro}{problems}{end} {progress}"),
             None => problems,
         };
-        let failure = Failure { kind, msg, details: Box::default(), warnings: self.warnings.clone() };
-        Err(failure.with("problems", Refusal::messages(&self.problems)).with("refusals", &self.problems))
+        let code = self.problems.first().map(|first| first.code.to_string());
+        let failure =
+            Failure { kind, msg, code, cause: None, details: Box::default(), warnings: self.warnings.clone() };
+        Err(failure.with_problems(Refusal::messages(&self.problems)).with("refusals", &self.problems))
     }
 }
 

@@ -22,6 +22,11 @@ impl Installed {
         Self(ours.filter_map(|path| Some((path.clone(), std::fs::read_to_string(path).ok()?))).collect())
     }
 
+    /// These files, and the inherited ones that the host lacks.
+    pub(crate) fn or_inherited(&self, inherited: &Self) -> Self {
+        Self(inherited.0.clone().into_iter().chain(self.0.clone()).collect())
+    }
+
     /// Whether the job has a timer, or had one.
     pub(crate) fn has(&self, job: Job) -> bool {
         self.0.contains_key(&job.timer_file()) || job.is_base() && self.0.contains_key(&job.settings_file())
@@ -62,4 +67,19 @@ fn timer(job: Job) -> Timer {
 
 fn show(name: &str) -> etcd_facts::Unit {
     systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure)).into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_settings_of_a_joining_host_win_over_inherited_ones() {
+        let (settings, timer) = (Job::Backup.settings_file(), Job::Backup.timer_file());
+        let own = Installed([(settings.clone(), r#"{"keep": 7}"#.into())].into());
+        let inherited = Installed([(settings, r#"{"keep": 100}"#.into()), (timer, "OnCalendar=daily\n".into())].into());
+        let known = own.or_inherited(&inherited);
+        assert_eq!(known.settings(Job::Backup).unwrap()["keep"], 7);
+        assert_eq!(known.schedule(Job::Backup), Some("daily"));
+    }
 }

@@ -2,7 +2,7 @@
 
 use crate::installed::Installed;
 use crate::node_exporter;
-use crate::plan::{Host, Plan, cause, compare};
+use crate::plan::{Host, Plan, compare};
 use ansible_protocol::{Context, Failure, Kind, Object, Opt, Outcome};
 use etcd_facts::{DesiredJob, Job, JobMember, JobRun, Jobs, Policy, Presence};
 use etcd_host::facts::{self, Wanted};
@@ -60,7 +60,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             "the scheduled {} of {} is not as the inventory has it: {}",
             job.spec().noun,
             jobs.member.member,
-            cause(&failure)
+            failure.cause.unwrap_or(failure.msg)
         ));
         left.push(job);
     }

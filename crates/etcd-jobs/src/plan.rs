@@ -37,27 +37,20 @@ pub(crate) struct Plan {
 pub fn differences(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Difference)> {
     let mut found = Vec::new();
     for (job, plan) in compare(jobs, host) {
-        let differences = plan.map_or_else(|failure| vec![blocked(&failure)], |plan| plan.differences);
+        let differences = plan.map_or_else(|failure| vec![blocked(failure)], |plan| plan.differences);
         found.extend(differences.into_iter().map(|difference| (job, difference)));
     }
     found
 }
 
-fn blocked(failure: &Failure) -> Difference {
-    let code = failure.details.get("refusals").and_then(|refusals| refusals[0]["code"].as_str());
-    Difference::Blocked { cause: cause(failure), code: code.map(str::to_owned) }
-}
-
-/// The problems of a failure, without what it says about the run.
-pub(crate) fn cause(failure: &Failure) -> String {
-    let problems = failure.details.get("problems").and_then(|problems| serde_json::from_value(problems.clone()).ok());
-    problems.map_or_else(|| failure.msg.clone(), |problems: Vec<String>| problems.join("; "))
+fn blocked(failure: Failure) -> Difference {
+    Difference::Blocked { cause: failure.cause.unwrap_or(failure.msg), code: failure.code }
 }
 
 /// The plans of the jobs that the host has, or gets. Removals come first, and in reverse, because a timer needs its service.
 pub(crate) fn compare(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Result<Plan, Failure>)> {
     let own = Installed::read();
-    let known = Installed(host.inherited.0.clone().into_iter().chain(own.0.clone()).collect());
+    let known = own.or_inherited(&host.inherited);
     let removed = jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent);
     let mut plans: Vec<_> = removed.map(|desired| (desired.job, Plan::removal(desired.job, &own))).collect();
     for desired in &jobs.desired {
