@@ -2,6 +2,8 @@
 
 /// Stops and starts whole clusters.
 mod outage;
+/// Results of earlier releases.
+mod released;
 
 use crate::answers::Answers;
 use crate::live::Listing;
@@ -75,9 +77,6 @@ struct Planned<'a> {
     table: Vec<String>,
     turns: Vec<Turn>,
     unmanaged: Vec<&'a str>,
-    // The roles do not read the others, which earlier releases returned.
-    outage: bool,
-    hosts: BTreeMap<&'a str, Flags>,
 }
 
 /// The work on a cluster, in the words of module `etcd_maintenance`.
@@ -98,14 +97,6 @@ pub(crate) struct Turn {
     quota: i64,
 }
 
-/// The steps of a host.
-#[derive(Serialize)]
-struct Flags {
-    saves: bool,
-    stops: bool,
-    starts: bool,
-}
-
 impl Request {
     /// What the tags ask for: without any, defragmentation.
     fn operations(&self) -> Vec<Operation> {
@@ -121,21 +112,9 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     findings.report()?;
     let mut tasks = steps.tasks(context.check_mode);
     tasks.extend(Task::printing(Name::Summarize, steps.summary(|_| !context.check_mode)));
-    let flags = |host| {
-        let [saves, stops, starts] =
-            [Action::Snapshot, Action::Stop, Action::Start].map(|action| steps.has(action, host));
-        (host, Flags { saves, stops, starts })
-    };
-    let hosts = request.clusters.values().flat_map(|cluster| &cluster.hosts).map(String::as_str).map(flags).collect();
-    let outage = steps.iter().any(|(action, _)| matches!(action, Action::Stop | Action::Start));
-    Ok(Outcome::new(false).with_fields(Planned {
-        steps: tasks,
-        table: steps.table(),
-        turns,
-        unmanaged: crate::hosts::unmanaged(&request.observed),
-        outage,
-        hosts,
-    }))
+    let unmanaged = crate::hosts::unmanaged(&request.observed);
+    let planned = Planned { steps: tasks, table: steps.table(), turns, unmanaged };
+    Ok(Outcome::new(false).with_fields(planned).with_fields(released::flags(&steps, request)))
 }
 
 /// Plans the maintenance of all clusters.

@@ -12,6 +12,8 @@ mod logins;
 mod lost;
 /// What each host of a running cluster needs.
 mod need;
+/// Results of earlier releases.
+mod released;
 /// The remaining data of a cluster.
 mod remains;
 /// Members that are recreated.
@@ -28,13 +30,14 @@ use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
 use crate::restoring::under_way;
 use crate::room::Spaces;
+use crate::steps::StepList;
 use cluster::ClusterRecovery;
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::Tried;
-use etcd_facts::{Cluster, Force};
+use etcd_facts::{Cluster, Force, Hashes, Tried};
 pub(crate) use request::Input;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use tasks::Action;
 pub(crate) use tasks::run;
 
 /// The options of the run, and the results of earlier steps.
@@ -63,19 +66,6 @@ const PASSES: u32 = 5;
 /// Values of `etcd_force` that may apply to only one cluster or member.
 const FOR_ONE: [Force; 5] = [Force::Replace, Force::Unreachable, Force::Remove, Force::Damaged, Force::RootPassword];
 
-/// The hashes of all keys at one revision, by member ID.
-#[derive(Clone, Debug, Deserialize)]
-#[serde(transparent)]
-struct Hashes(etcd_facts::Hashes);
-
-impl std::ops::Deref for Hashes {
-    type Target = etcd_facts::Hashes;
-
-    fn deref(&self) -> &Self::Target {
-        &self.0
-    }
-}
-
 /// The plan. Each pass gets the plan of the previous one.
 #[derive(Debug, Default, Serialize)]
 pub(crate) struct Recovery {
@@ -91,28 +81,17 @@ pub(crate) struct Recovery {
     left: Vec<Refusal>,
     /// The summary of this pass and the earlier ones.
     done: Vec<String>,
-    /// Whether there is anything to do.
-    acts: bool,
+    /// The repairs of this pass.
+    #[serde(skip)]
+    steps: StepList<Action>,
     /// Clusters whose members' data has to be compared before anything else is planned.
     compare: Vec<Delegation>,
-    /// Hosts that repair the logins of their cluster.
-    logins: Vec<String>,
-    /// Hosts through whose member root's password is reset.
-    reset: Vec<String>,
-    /// Hosts whose member is started, which may be enough.
-    start: Vec<String>,
-    /// Hosts whose member is stopped and disabled.
-    stop: BTreeSet<String>,
     /// Clusters whose `CORRUPT` alarm is disarmed.
     disarm: Vec<Delegation>,
     /// Members to remove from their cluster, in this order.
     leaving: Vec<Leaving>,
     /// Hosts whose data is renamed, and its owner.
     aside: BTreeMap<String, DataOwner>,
-    /// Hosts whose member is started with force-new-cluster.
-    alone: Vec<String>,
-    /// Hosts that join.
-    join: Vec<String>,
     /// Clusters that have to free space.
     space: Vec<Delegation>,
     /// The free space of their members, by cluster.
@@ -142,7 +121,7 @@ struct DataOwner {
 fn plan(asked: &Input, findings: &mut Findings) -> Recovery {
     let Input { clusters, observed, request } = asked;
     let recovery = diagnose(clusters, request, observed, findings);
-    let recovery = if request.passes >= PASSES && recovery.acts { recovery.given_up() } else { recovery };
+    let recovery = if request.passes >= PASSES && !recovery.steps.is_empty() { recovery.given_up() } else { recovery };
     Recovery { passes: request.passes, tried: request.tried.clone(), ..recovery }
 }
 
@@ -211,9 +190,8 @@ fn diagnose(
         };
         blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
     }
-    recovery.acts = !recovery.steps().is_empty();
     // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.
-    if request.passes > 0 || recovery.acts || !recovery.compare.is_empty() {
+    if request.passes > 0 || !recovery.steps.is_empty() || !recovery.compare.is_empty() {
         for (name, mut problem) in blocked {
             if clusters.len() > 1 {
                 let only = Command::again().limit(name);

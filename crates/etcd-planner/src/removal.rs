@@ -1,10 +1,14 @@
 //! Plans the removal of members and clusters. Data is deleted only after its member has left the cluster, or together
 //! with the whole cluster.
 
+/// The files that are deleted.
+mod cleanup;
 /// Removal of a whole cluster.
 mod ending;
 /// Removal of some members.
 mod leaving;
+/// Results of earlier releases.
+mod released;
 /// What remains on the hosts.
 mod staying;
 /// The steps of the role.
@@ -113,6 +117,7 @@ struct Planned {
     steps: Vec<Task<Action>>,
     table: Vec<String>,
     summary: Vec<String>,
+    cleanup: cleanup::Cleanup,
     #[serde(flatten)]
     removal: Removal,
 }
@@ -126,14 +131,8 @@ pub(crate) struct HostRemoval {
     gone: bool,
     /// Whether its whole cluster is removed.
     ends: bool,
-    /// Whether it restarts before any member leaves.
-    restarts: bool,
     /// Whether etcd is stopped without checks of the quorum.
     forced: bool,
-    /// What is deleted.
-    cleans: bool,
-    deletes_data: bool,
-    removes_packages: bool,
     /// The owner of the data.
     member_id: Option<String>,
     cluster_id: Option<String>,
@@ -169,11 +168,12 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     let mut summary = removal.steps.summary(|_| !context.check_mode);
     if !summary.is_empty() {
         summary.append(&mut removal.results);
-    } else if !context.check_mode && removal.hosts.values().any(|host| host.cleans) {
+    } else if !context.check_mode && removal.steps.iter().any(|(action, _)| action == Action::Clean) {
         summary.push("no member was left to remove".to_owned());
     }
     let (steps, table) = (removal.steps.tasks_with_table(context.check_mode), removal.steps.table());
-    Ok(Outcome::new(false).with_fields(Planned { steps, table, summary, removal }))
+    let planned = Planned { steps, table, summary, cleanup: cleanup::options(), removal };
+    Ok(Outcome::new(false).with_fields(released::result(&planned, request)))
 }
 
 /// Plans the removal for every cluster of the run.
@@ -209,8 +209,8 @@ fn plan(request: &Request, findings: &mut Findings) -> Removal {
         } else {
             planner.shrink(&mut removal, findings);
         }
-        planner.remark(&mut removal);
         planner.steps(&mut removal);
+        planner.remark(&mut removal);
     }
     // Some may have left in an interrupted run. If it is all of them, a name is probably mistyped.
     let mistyped = members.is_some_and(|members| members.len() == unknown.len());
@@ -275,16 +275,11 @@ impl<'a> ClusterRemoval<'a> {
 
     fn host(&self, member: &Member, gone: bool, ends: bool) -> HostRemoval {
         let seen = self.seen.get(member.host.as_str());
-        let cleans = gone && seen.is_some() && self.request.deletes();
         HostRemoval {
             reachable: seen.is_some(),
             gone,
             ends,
-            restarts: false,
             forced: gone || member.is_forced(Force::Restart),
-            cleans,
-            deletes_data: cleans && !member.keeps_data,
-            removes_packages: gone && seen.is_some() && member.removes_packages,
             member_id: seen.and_then(|seen| seen.data.member_id.clone()),
             cluster_id: seen.and_then(|seen| seen.data.cluster_id.clone()),
             monitors: Vec::new(),

@@ -17,6 +17,8 @@ mod note;
 mod proof;
 /// The check of all hosts before the first member stops.
 mod ready;
+/// Results of earlier releases.
+mod released;
 /// The request.
 mod request;
 /// The steps on each host.
@@ -30,47 +32,22 @@ pub(crate) use proof::{Moved, prove};
 pub(crate) use ready::{Replies, ready};
 pub(crate) use request::Input;
 use request::Request;
-pub(crate) use tasks::Progress;
+pub(crate) use tasks::{FENCE, NOTE, Progress};
 
 use crate::hosts::{self, Purpose};
 use crate::observed::{Live, Observed, read};
-use etcd_facts::{Cluster, DataState, Fact, SavedMember};
+use etcd_facts::{Cluster, DataState, Fact, SavedMember, Snapshot};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-/// A verified snapshot.
-#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
-#[serde(transparent)]
-pub(crate) struct Snapshot(etcd_facts::Snapshot);
-
-impl std::ops::Deref for Snapshot {
-    type Target = etcd_facts::Snapshot;
-
-    fn deref(&self) -> &Self::Target {
-        &self.0
-    }
-}
-
-impl Snapshot {
-    /// The snapshot with the path that the user has given.
-    fn named(self, path: String) -> Self {
-        Self(etcd_facts::Snapshot { path, ..self.0 })
-    }
-
-    /// The start of its SHA-256, which identifies it.
-    fn digest(&self) -> &str {
-        self.sha256.get(..16).unwrap_or(&self.sha256)
-    }
-
-    /// The members of the saved cluster, for messages.
-    fn members(&self) -> String {
-        let label = |member: &SavedMember| {
-            let name = if member.name.is_empty() { &member.id } else { &member.name };
-            format!("{name} at {}", member.peer_urls.join(","))
-        };
-        self.members.iter().map(label).collect::<Vec<_>>().join(", ")
-    }
+/// The members of the saved cluster, for messages.
+fn saved_members(snapshot: &Snapshot) -> String {
+    let label = |member: &SavedMember| {
+        let name = if member.name.is_empty() { &member.id } else { &member.name };
+        format!("{name} at {}", member.peer_urls.join(","))
+    };
+    snapshot.members.iter().map(label).collect::<Vec<_>>().join(", ")
 }
 
 /// The plan. The role passes it back to the module for the next steps.

@@ -9,6 +9,8 @@ mod interrupted;
 mod keys;
 /// The order of the members, and their steps.
 mod order;
+/// Results of earlier releases.
+mod released;
 /// The steps to the requested version, and their conditions.
 mod route;
 /// The etcdutl for members that lack it.
@@ -96,8 +98,6 @@ struct Upgrade {
     /// The plan for each host of the inventory.
     hosts: BTreeMap<String, HostPlan>,
     clusters: BTreeMap<String, ClusterPlan>,
-    /// The host on which a snapshot is saved before, for each cluster that serves.
-    saves: BTreeMap<String, String>,
     /// How many clusters of a single member have waves.
     singles: usize,
     /// Whether an interrupted upgrade is continued, after which the cluster has to be planned again.
@@ -115,24 +115,13 @@ struct Planned<'a> {
     clusters: &'a BTreeMap<String, ClusterPlan>,
     /// Whether the run goes on with another plan after this one.
     again: bool,
-    // The roles do not read the others, which earlier releases returned.
-    acts: bool,
-    saves: &'a BTreeMap<String, String>,
-    wave_count: usize,
-    waves: BTreeMap<&'a str, usize>,
 }
 
 /// The plan for one host.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(crate) struct HostPlan {
-    /// Whether its member is upgraded, or started with the version that it has.
-    upgrades: bool,
     /// Whether a downgrade of its cluster ends that was not carried out.
     ends_downgrade: bool,
-    /// Whether the version has to be unpacked there before.
-    installs: bool,
-    /// Whether that happens while all members of its cluster are stopped.
-    outage: bool,
     /// Whether it is restarted without a check of the other members: there is no leader to ask or, in check mode, a real
     /// run would have started the member that is down.
     unguarded: bool,
@@ -190,11 +179,9 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     let acts = request.previous.is_none_or(|previous| previous.again) && !upgrade.steps.is_empty();
     let remains = upgrade.resumes || upgrade.clusters.values().any(|cluster| !cluster.remaining.is_empty());
     let table = table(&[upgrade.steps.rows(), upgrade.later.clone()].concat());
-    let wave = |(action, host)| if let Action::Upgrade { wave } = action { Some((host, wave)) } else { None };
-    let waves: BTreeMap<&str, usize> = upgrade.steps.iter().filter_map(wave).collect();
     let mut tasks = upgrade.steps.tasks(context.check_mode);
     tasks.extend((!context.check_mode).then(|| Task::of_run(Action::PlanAgain)));
-    Ok(Outcome::new(false).with_fields(Planned {
+    let planned = Planned {
         steps: if acts { tasks } else { Vec::new() },
         report: if acts { table.clone() } else { upgrade.versions() },
         table,
@@ -202,11 +189,8 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         clusters: &upgrade.clusters,
         // In check mode, the next plan would be the same.
         again: !context.check_mode && request.pause_after == 0 && remains,
-        acts,
-        saves: &upgrade.saves,
-        wave_count: waves.values().max().map_or(0, |last| last + 1),
-        waves,
-    }))
+    };
+    Ok(Outcome::new(false).with_fields(released::result(&planned, &upgrade.steps, request)))
 }
 
 /// Plans the next step of all clusters.

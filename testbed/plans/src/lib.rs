@@ -19,3 +19,46 @@ pub fn assert_refused(failure: &Failure, codes: &[Code], parts: &[&str]) {
         assert!(failure.msg.contains(part), "{part:?} is not in: {failure}");
     }
 }
+
+fn all_steps(plan: &Value) -> impl Iterator<Item = &Value> {
+    assert!(plan["steps"].is_array(), "no steps in {plan}");
+    plan["steps"].as_array().into_iter().flatten()
+}
+
+fn steps<'a>(plan: &'a Value, name: &'a str) -> impl Iterator<Item = &'a Value> {
+    all_steps(plan).filter(move |step| step["name"] == name)
+}
+
+fn hosts(step: &Value) -> impl Iterator<Item = &str> {
+    step["hosts"].as_array().into_iter().flatten().filter_map(Value::as_str)
+}
+
+/// The list of the hosts that have this step.
+#[must_use]
+pub fn hosts_of(plan: &Value, name: &str) -> Value {
+    steps(plan, name).flat_map(hosts).collect()
+}
+
+/// Whether the host has this step.
+#[must_use]
+pub fn has_step(plan: &Value, name: &str, host: &str) -> bool {
+    steps(plan, name).flat_map(hosts).any(|other| other == host)
+}
+
+/// Whether any host has a step.
+#[must_use]
+pub fn acts(plan: &Value) -> bool {
+    all_steps(plan).flat_map(hosts).next().is_some()
+}
+
+/// The wave in which each host is upgraded.
+#[must_use]
+pub fn upgrade_waves(plan: &Value) -> Value {
+    steps(plan, "upgrade").flat_map(|step| hosts(step).map(|host| (host, step["wave"].clone()))).collect()
+}
+
+/// The number of those waves.
+#[must_use]
+pub fn wave_count(plan: &Value) -> u64 {
+    steps(plan, "upgrade").count() as u64
+}

@@ -1,7 +1,7 @@
 //! Finds members whose data differs.
 
 use super::cluster::ClusterRecovery;
-use super::{Delegation, Hashes, Recovery};
+use super::{Action, Delegation, Hashes, Recovery};
 use crate::live::{Listing, tells_of};
 use crate::observed::{Live, LiveMember};
 use etcd_advice::{Playbook, Refusal, refusal};
@@ -61,9 +61,12 @@ impl ClusterRecovery<'_> {
             }
             Some(Some(hashes)) => hashes,
         };
-        let held: BTreeMap<&str, Held> =
-            live.members.iter().filter_map(|listed| Some((listed.id.as_str(), hashes.held(live, listed)?))).collect();
-        let each = hashes.describe(live);
+        let held: BTreeMap<&str, Held> = live
+            .members
+            .iter()
+            .filter_map(|listed| Some((listed.id.as_str(), held_by(hashes, live, listed)?)))
+            .collect();
+        let each = describe(hashes, live);
         let mut counts: BTreeMap<Held, usize> = BTreeMap::new();
         for held in voters().filter_map(|listed| held.get(listed.id.as_str())) {
             *counts.entry(*held).or_default() += 1;
@@ -146,28 +149,27 @@ impl ClusterRecovery<'_> {
         } else {
             recovery.intends.push(format!("cluster {name}: disarm the alarm CORRUPT, once that member has left"));
         }
+        recovery.add(Action::Disarm, delegate, "disarm CORRUPT");
         recovery.disarm.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
     }
 }
 
-impl Hashes {
-    /// The data of a member for the comparison. `None` if it is unknown. During the alarm there are no writes, so all
-    /// members that report it must have the same newest revision. A member that lost its last writes would otherwise
-    /// look equal, because its hash matches at an older revision.
-    fn held(&self, live: &Live, listed: &LiveMember) -> Option<Held> {
-        let hash = *self.members.get(&listed.id)?;
-        if !live.has_alarm(AlarmKind::Corrupt) {
-            return Some((hash, None));
-        }
-        tells_of(listed, AlarmKind::Corrupt).then(|| (hash, self.revisions.get(&listed.id).copied()))
+/// The data of a member for the comparison. `None` if it is unknown. During the alarm there are no writes, so all
+/// members that report it must have the same newest revision. A member that lost its last writes would otherwise
+/// look equal, because its hash matches at an older revision.
+fn held_by(hashes: &Hashes, live: &Live, listed: &LiveMember) -> Option<Held> {
+    let hash = *hashes.members.get(&listed.id)?;
+    if !live.has_alarm(AlarmKind::Corrupt) {
+        return Some((hash, None));
     }
+    tells_of(listed, AlarmKind::Corrupt).then(|| (hash, hashes.revisions.get(&listed.id).copied()))
+}
 
-    /// The hashes of all members, for messages.
-    fn describe(&self, live: &Live) -> String {
-        let of_each = live.members.iter().filter_map(|listed| {
-            let newest = self.revisions.get(&listed.id).map(|revision| format!(" up to revision {revision}"));
-            Some(format!("{}: {:08x}{}", listed.label(), self.members.get(&listed.id)?, newest.unwrap_or_default()))
-        });
-        format!("at revision {}, {}", self.revision, of_each.collect::<Vec<_>>().join(", "))
-    }
+/// The hashes of all members, for messages.
+fn describe(hashes: &Hashes, live: &Live) -> String {
+    let of_each = live.members.iter().filter_map(|listed| {
+        let newest = hashes.revisions.get(&listed.id).map(|revision| format!(" up to revision {revision}"));
+        Some(format!("{}: {:08x}{}", listed.label(), hashes.members.get(&listed.id)?, newest.unwrap_or_default()))
+    });
+    format!("at revision {}, {}", hashes.revision, of_each.collect::<Vec<_>>().join(", "))
 }

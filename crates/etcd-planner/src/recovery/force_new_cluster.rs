@@ -1,8 +1,8 @@
 //! Plans force-new-cluster, which continues with the data of one member when the quorum is lost for good.
 
-use super::Recovery;
 use super::cluster::ClusterRecovery;
 use super::remains::{Remains, with_logs};
+use super::{Action, Recovery};
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Force, Member};
@@ -92,13 +92,13 @@ impl ClusterRecovery<'_> {
                 continue;
             }
             if member.host == from.host {
-                recovery.stop.insert(member.host.clone());
+                recovery.stop(&member.host);
             } else {
                 self.clear(member, recovery);
                 others.push(member.host.clone());
             }
         }
-        recovery.alone.push(from.host.clone());
+        recovery.add(Action::ForceNewCluster, &from.host, "force-new-cluster");
         let then = if others.is_empty() {
             String::new()
         } else {
@@ -113,7 +113,7 @@ impl ClusterRecovery<'_> {
             from.host,
             log.unwrap_or_default(),
         ));
-        recovery.join.extend(others);
+        others.iter().for_each(|host| recovery.join(host));
         recovery.left.extend(remains.foreign.iter().map(|(member, seen)| {
             refusal!(ForeignData, member.host, recover = Playbook::Recover;
                 "{} of {} holds the data of another cluster ({}, {}): {}; then run {recover} again", member.data_dir,

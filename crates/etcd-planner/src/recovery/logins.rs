@@ -1,7 +1,7 @@
 //! Plans the repair of logins. It comes first, because all other repairs log in.
 
-use super::Recovery;
 use super::cluster::ClusterRecovery;
+use super::{Action, Recovery};
 use crate::logins::{Problem, problems};
 use crate::observed::{Observed, runs};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
@@ -41,7 +41,7 @@ impl ClusterRecovery<'_> {
         } else {
             format!("cluster {name}: set these passwords again, on all members")
         });
-        recovery.logins.push(host.to_owned());
+        recovery.add(Action::RepairLogins, host, "try to repair the logins");
         recovery.logins_tried.insert(name.clone());
         Some(Vec::new())
     }
@@ -77,7 +77,7 @@ impl ClusterRecovery<'_> {
             "{}: stop its member, set root's password to etcd_root_password with a temporary certificate, start the member again, and write the password to the files of all members",
             member.host
         ));
-        recovery.reset.push(member.host.clone());
+        recovery.add(Action::ResetPassword, &member.host, "reset the password of root");
         recovery.logins_tried.insert(name.clone());
         Vec::new()
     }

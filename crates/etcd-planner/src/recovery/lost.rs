@@ -217,7 +217,7 @@ impl ClusterRecovery<'_> {
             }
         };
         recovery.intends.push(format!("{}: start the members, and wait until they serve; {then}", hosts.join(", ")));
-        recovery.start.extend(hosts.into_iter().map(ToOwned::to_owned));
+        hosts.into_iter().for_each(|host| recovery.start(host));
     }
 
     fn options(&self, found: &str, remains: &Remains<'_>) -> Refusal {

@@ -1,7 +1,7 @@
 //! Plans to recreate members: they are removed from the cluster, their data is renamed, and they join again.
 
 use super::cluster::ClusterRecovery;
-use super::{Leaving, Recovery};
+use super::{Action, Leaving, Recovery};
 use crate::observed::{Live, LiveMember};
 use etcd_advice::{Code, Refusal, refusal};
 use etcd_cluster::membership::{Roster, Standing};
@@ -70,7 +70,10 @@ impl ClusterRecovery<'_> {
 
     /// Plans to stop the member, and to rename its data directory.
     pub(super) fn clear(&self, member: &Member, recovery: &mut Recovery) {
-        recovery.stop.insert(member.host.clone());
-        recovery.aside.extend(self.owner(member).map(|owner| (member.host.clone(), owner)));
+        recovery.stop(&member.host);
+        if let Some(owner) = self.owner(member) {
+            recovery.aside.insert(member.host.clone(), owner);
+            recovery.add(Action::RenameData, &member.host, "rename the data directory");
+        }
     }
 }

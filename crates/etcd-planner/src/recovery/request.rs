@@ -90,14 +90,9 @@ impl From<Options> for Input {
         // In the first pass, registered results come from an earlier play.
         let (passes, tried) = recovery.map(|last| last.so_far(started)).unwrap_or_default();
         let results = compared.into_values().next().into_iter().flat_map(|compared| compared.results);
-        let hashes = results.map(|of| (of.item.cluster, Hashes::read(&of.etcd["cluster"]["hashes"]))).collect();
+        let hashes =
+            results.map(|of| (of.item.cluster, Hashes::deserialize(&of.etcd["cluster"]["hashes"]).ok())).collect();
         let request = Request { from, snapshot, tried, logins_tried, hashes, hosts, passes, done };
         Self { clusters, observed, request }
-    }
-}
-
-impl Hashes {
-    fn read(hashes: &Value) -> Option<Self> {
-        Self::deserialize(hashes).ok()
     }
 }

@@ -3,7 +3,7 @@
 use super::cluster::ClusterRecovery;
 use super::compared::Compared;
 use super::need::Need;
-use super::{Delegation, Recovery};
+use super::{Action, Delegation, Recovery};
 use crate::hosts::paths;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
@@ -52,7 +52,7 @@ impl ClusterRecovery<'_> {
                     let problem = (!replaced.is_empty()).then(|| self.replace(live, &replaced, recovery)).flatten();
                     if problem.is_none() {
                         if sameness.odd.len() < 2 {
-                            recovery.join.extend(replaced.iter().map(|(member, _)| member.host.clone()));
+                            replaced.iter().for_each(|(member, _)| recovery.join(&member.host));
                             self.join(&needs.joins, recovery);
                         }
                         self.disarm(live, &sameness, &replaced, recovery);
@@ -119,7 +119,7 @@ impl ClusterRecovery<'_> {
                 "{}: start its member, and wait until it serves; if its log reports damaged data, replace it",
                 member.host
             ));
-            recovery.start.push(member.host.clone());
+            recovery.start(&member.host);
         }
     }
 
@@ -132,7 +132,7 @@ impl ClusterRecovery<'_> {
             if *clears {
                 self.clear(member, recovery);
             }
-            recovery.join.push(host.clone());
+            recovery.join(host);
         }
     }
 
@@ -198,6 +198,7 @@ impl ClusterRecovery<'_> {
             "cluster {name}: compact to the newest revision, which deletes earlier values of keys; defragment the members one by one, the leader last; then disarm the alarm if there is enough space"
         ));
         recovery.disks.insert(name.clone(), room::spaces(self.cluster, &self.seen, live));
+        recovery.add(Action::FreeSpace, delegate, "compact, defragment and disarm NOSPACE");
         recovery.space.push(Delegation { cluster: name.clone(), host: delegate.to_owned() });
     }
 }

@@ -1,8 +1,8 @@
 //! The steps of role `etcd_recover`, and the report.
 
-use super::{DataOwner, Delegation, Input, Recovery};
+use super::{DataOwner, Input, Recovery, released};
 use crate::report::Row;
-use crate::steps::{StepList, Task};
+use crate::steps::Task;
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Findings, Refusal};
 use serde::Serialize;
@@ -40,13 +40,13 @@ pub(super) enum Action {
 
 /// The result of `state=recover`.
 #[derive(Serialize)]
-struct Planned<'a> {
+pub(super) struct Planned<'a> {
     steps: Vec<Task<Action>>,
     hosts: BTreeMap<&'a str, Host<'a>>,
     report: Vec<String>,
     remains: String,
     refusals: &'a [Refusal],
-    recovery: &'a Recovery,
+    pub(super) recovery: &'a Recovery,
 }
 
 /// Plans `state=recover`.
@@ -54,81 +54,68 @@ pub(crate) fn run(asked: &Input, context: &Context, findings: &mut Findings) -> 
     let mut recovery = super::plan(asked, findings);
     findings.report()?;
     recovery.leaving = crate::leaving::in_turn(recovery.leaving, context);
-    let mut steps = recovery.steps();
+    let steps = &mut recovery.steps;
+    for leaving in &recovery.leaving {
+        steps.add(Action::Leave, &leaving.delegate).rows([Row::new(&leaving.label, "leave the cluster", "")]);
+    }
     // A plan that compares data is not carried out.
     let repairs = steps.summary(|_| recovery.compare.is_empty());
     recovery.done = [asked.request.done.as_slice(), &repairs].concat();
     if context.check_mode {
+        let joining = steps.iter().filter(|(action, _)| *action == Action::Join);
+        let joining: Vec<String> = joining.map(|(_, host)| host.to_owned()).collect();
         steps.retain(|action| action != Action::Join);
-        steps.add_all(Action::PredictJoin, &recovery.join);
-    } else if recovery.acts && recovery.passes == 0 {
+        steps.add_all(Action::PredictJoin, &joining);
+    } else if !steps.is_empty() && recovery.passes == 0 {
         steps.add_all(Action::Pause, &asked.request.hosts);
     }
-    Ok(Outcome::new(false).with_fields(Planned {
-        steps: recovery.tasks(&steps, context.check_mode),
-        hosts: recovery.hosts(asked),
+    let hosts = &asked.request.hosts;
+    let planned = Planned {
+        steps: recovery.tasks(context.check_mode),
+        hosts: hosts.iter().map(|host| (host.as_str(), Host { data: recovery.aside.get(host) })).collect(),
         report: recovery.report(asked),
         remains: Refusal::join(&recovery.left),
         refusals: &recovery.left,
         recovery: &recovery,
-    }))
+    };
+    Ok(Outcome::new(false).with_fields(released::result(&planned, hosts)))
 }
 
-/// The plan for one host. The role reads only `data`; earlier releases returned the others.
+/// The plan for one host.
 #[derive(Debug, Serialize)]
-pub(crate) struct Host<'a> {
-    /// Whether the member is started, which may be enough.
-    starts: bool,
-    /// Whether the host repairs the logins of its cluster.
-    repairs_logins: bool,
-    /// Whether root's password is reset through the member.
-    resets_password: bool,
-    /// Whether the member is stopped and disabled.
-    stops: bool,
-    /// Whether the member is started with force-new-cluster.
-    survives: bool,
-    /// Whether the data directory is renamed, and the owner of the data.
-    moves: bool,
+struct Host<'a> {
+    /// The owner of the data that is renamed.
     data: Option<&'a DataOwner>,
-    /// Whether the host joins the cluster.
-    joins: bool,
 }
 
 impl Recovery {
-    /// The repairs of this pass.
-    pub(super) fn steps(&self) -> StepList<Action> {
-        fn delegates(clusters: &[Delegation]) -> Vec<&String> {
-            clusters.iter().map(|cluster| &cluster.host).collect()
+    /// Adds a repair, unless the host has it already.
+    pub(super) fn add(&mut self, action: Action, host: &str, what: &str) {
+        if !self.steps.has(action, host) {
+            self.steps.add(action, host).changes(what, "");
         }
-        // The role goes on if a login is not repaired, or a member does not start.
-        let all = [
-            (Action::RepairLogins, "try to repair the logins", Vec::from_iter(&self.logins)),
-            (Action::ResetPassword, "reset the password of root", Vec::from_iter(&self.reset)),
-            (Action::Start, "try to start etcd", Vec::from_iter(&self.start)),
-            (Action::Stop, "stop etcd", Vec::from_iter(&self.stop)),
-            (Action::ForceNewCluster, "force-new-cluster", Vec::from_iter(&self.alone)),
-            (Action::RenameData, "rename the data directory", self.aside.keys().collect()),
-            (Action::Disarm, "disarm CORRUPT", delegates(&self.disarm)),
-            (Action::FreeSpace, "compact, defragment and disarm NOSPACE", delegates(&self.space)),
-            (Action::Join, "join as a new member", Vec::from_iter(&self.join)),
-        ];
-        let mut steps = StepList::default();
-        for (action, what, hosts) in all {
-            hosts.into_iter().for_each(|host| _ = steps.add(action, host).changes(what, ""));
-        }
-        for leaving in &self.leaving {
-            steps.add(Action::Leave, &leaving.delegate).rows([Row::new(&leaving.label, "leave the cluster", "")]);
-        }
-        steps
+    }
+
+    /// The role goes on if the member does not start.
+    pub(super) fn start(&mut self, host: &str) {
+        self.add(Action::Start, host, "try to start etcd");
+    }
+
+    pub(super) fn stop(&mut self, host: &str) {
+        self.add(Action::Stop, host, "stop etcd");
+    }
+
+    pub(super) fn join(&mut self, host: &str) {
+        self.add(Action::Join, host, "join as a new member");
     }
 
     /// The repairs, and what follows them: another pass, or the end of the run.
-    fn tasks(&self, repairs: &StepList<Action>, check_mode: bool) -> Vec<Task<Action>> {
+    fn tasks(&self, check_mode: bool) -> Vec<Task<Action>> {
         if !self.compare.is_empty() {
             return vec![Task::of_run(Action::Compare)];
         }
-        let mut tasks = repairs.tasks(check_mode);
-        if repairs.is_empty() || check_mode {
+        let mut tasks = self.steps.tasks(check_mode);
+        if self.steps.is_empty() || check_mode {
             tasks.extend((!self.restore.is_empty()).then(|| Task::of_run(Action::Restore)));
             tasks.extend((!self.left.is_empty()).then(|| Task::of_run(Action::GiveUp)));
         } else {
@@ -137,26 +124,12 @@ impl Recovery {
         tasks
     }
 
-    fn hosts<'a>(&'a self, asked: &'a Input) -> BTreeMap<&'a str, Host<'a>> {
-        let task = |host: &String| Host {
-            starts: self.start.contains(host),
-            repairs_logins: self.logins.contains(host),
-            resets_password: self.reset.contains(host),
-            stops: self.stop.contains(host),
-            survives: self.alone.contains(host),
-            moves: self.aside.contains_key(host),
-            data: self.aside.get(host),
-            joins: self.join.contains(host),
-        };
-        asked.request.hosts.iter().map(|host| (host.as_str(), task(host))).collect()
-    }
-
     /// The report before each pass, and after the last one. Problems that only the user can solve are reported at the end.
     fn report(&self, asked: &Input) -> Vec<String> {
         if !self.compare.is_empty() {
             return Vec::new();
         }
-        if self.acts || !self.restore.is_empty() {
+        if !self.steps.is_empty() || !self.restore.is_empty() {
             let found = self
                 .found
                 .iter()

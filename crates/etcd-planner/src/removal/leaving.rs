@@ -71,14 +71,12 @@ impl<'a> ClusterRemoval<'a> {
         }
         self.leave(roster, &ids, removal, findings);
         removal.hosts.extend(self.going().map(|member| (member.host.clone(), self.host(member, left(member), false))));
-        if let Some(host) = self.last_known(roster, removal).and_then(|member| removal.hosts.get_mut(&member.host)) {
-            host.restarts = true;
-        }
     }
 
     /// The last one that leaves, if clients may know none of the members that stay, and these have a quorum without it. Clients
     /// such as Patroni ask for the members only after a connection has ended, and then one that they know must still be there.
-    fn last_known(&self, roster: &Roster, removal: &Removal) -> Option<&'a Member> {
+    pub(super) fn last_known(&self, removal: &Removal) -> Option<&'a Member> {
+        let roster = self.roster.as_ref()?;
         let last = removal.leaving.last().filter(|leaving| leaving.cluster == self.cluster.name)?;
         let peer = roster.peers.iter().find(|peer| etcd_cluster::hex(peer.id) == last.id)?;
         let token = own::token(self.cluster, self.seen.values().chain(self.outside.values()), false);

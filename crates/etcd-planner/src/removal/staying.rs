@@ -1,6 +1,7 @@
 //! Reports what a removal leaves on the hosts, and finds the scrape targets to delete.
 
-use super::{ClusterRemoval, HostRemoval, Removal};
+use super::{Action, ClusterRemoval, HostRemoval, Removal};
+use crate::steps::StepList;
 use etcd_advice::Playbook;
 use etcd_facts::{ClientFiles, File, Member};
 
@@ -9,7 +10,9 @@ impl ClusterRemoval<'_> {
     pub(super) fn remark(&self, removal: &mut Removal) {
         for member in self.going() {
             let Some(going) = removal.hosts.get(&member.host) else { continue };
-            removal.remarks.extend(self.stays(member, going).into_iter().chain(own_keys(member, going)));
+            removal
+                .remarks
+                .extend(self.stays(member, going, &removal.steps).into_iter().chain(own_keys(member, &removal.steps)));
             removal.targets.extend(self.target(&member.name));
         }
     }
@@ -28,7 +31,7 @@ impl ClusterRemoval<'_> {
     }
 
     /// The warning about what remains on the host.
-    fn stays(&self, member: &Member, going: &HostRemoval) -> Option<String> {
+    fn stays(&self, member: &Member, going: &HostRemoval, steps: &StepList<Action>) -> Option<String> {
         let host = &member.host;
         let data = [Some(member.data_dir.as_str()), member.wal_dir.as_deref()];
         let data = data.into_iter().flatten().collect::<Vec<_>>().join(" and ");
@@ -40,7 +43,7 @@ impl ClusterRemoval<'_> {
                 self.request.observed.why_unknown(host)
             ));
         }
-        let id = going.member_id.as_ref().filter(|_| going.cleans && !going.deletes_data)?;
+        let id = going.member_id.as_ref().filter(|_| steps.has(Action::Clean, host) && member.keeps_data)?;
         Some(format!(
             "{host} keeps the data of member {id} in {data}, because etcd_rm_data is false; to delete it: {remove}",
             remove = Playbook::Remove.run().limit(host).set("etcd_rm_data", true)
@@ -49,9 +52,9 @@ impl ClusterRemoval<'_> {
 }
 
 /// The warning about a member's key that is the user's file on the host, as after a takeover.
-fn own_keys(member: &Member, going: &HostRemoval) -> Option<String> {
+fn own_keys(member: &Member, steps: &StepList<Action>) -> Option<String> {
     let key = &member.security.files.client_key;
-    (going.cleans && *key != ClientFiles::default().client_key).then(|| {
+    (steps.has(Action::Clean, &member.host) && *key != ClientFiles::default().client_key).then(|| {
         format!(
             "{} keeps {key} and the files beside it, which are yours: delete them once nothing there uses them, because they \
              may include the keys of other members, and that of the CA",

@@ -8,6 +8,8 @@ use crate::steps::StepList;
 use etcd_advice::Playbook;
 use serde::Serialize;
 
+const SHRINKS: &str = "its cluster goes on without it";
+
 /// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
@@ -31,6 +33,7 @@ pub(super) enum Action {
 impl ClusterRemoval<'_> {
     /// Adds the steps for what was decided about the cluster and its hosts.
     pub(super) fn steps(&self, removal: &mut Removal) {
+        let last_known = self.last_known(removal).map(|member| member.host.as_str());
         let Removal { steps, hosts, leaving, snapshots, results, .. } = removal;
         let name = &self.cluster.name;
         for snapshot in snapshots.iter().filter(|snapshot| snapshot.cluster == *name) {
@@ -44,6 +47,15 @@ impl ClusterRemoval<'_> {
                 Row::new(&leaving.label, format!("leave cluster {name}"), format!("{} removes it", leaving.delegate));
             steps.add(Action::Leave, &leaving.delegate).rows([row]);
         }
+        for (host, seen) in &self.seen {
+            let Some(going) = hosts.get(*host) else { continue };
+            if last_known == Some(host) {
+                steps
+                    .add(Action::Restart, host)
+                    .changes("restart, so that its clients look for the remaining members", SHRINKS);
+            }
+            self.on_host(host, seen, going, steps);
+        }
         if let Some(roster) = self.roster.as_ref().filter(|_| !leaving.is_empty()) {
             let stays = roster.peers.iter().filter(|peer| leaving.iter().all(|leaving| leaving.label != peer.label));
             results.push(format!("cluster {name} has the members {}", super::labels(stays)));
@@ -51,39 +63,32 @@ impl ClusterRemoval<'_> {
             // A host that is not cleaned up yet has to stay in the inventory for that.
             if self.request.members.is_some() {
                 results.push(format!("to take the removed members out of the files of the others, run {converge}"));
-            } else if self.going().all(|member| hosts.get(&member.host).is_some_and(|going| going.cleans)) {
+            } else if self.going().all(|member| steps.has(Action::Clean, &member.host)) {
                 results.push(format!("delete the hosts of removed members from the inventory, then run {converge}"));
             }
             let in_run = self.going().map(|member| &member.host);
             steps.add_all(Action::UpdateConsumers, in_run.filter(|_| self.cluster.has_consumers));
         }
-        for (host, seen) in &self.seen {
-            if let Some(going) = hosts.get(*host) {
-                self.on_host(host, seen, going, steps);
-            }
-        }
     }
 
     /// The steps also run where nothing seems to be left, because an interrupted run may have left a part.
     fn on_host(&self, host: &str, seen: &Observed, going: &HostRemoval, steps: &mut StepList<Action>) {
-        let why = if going.ends { "its whole cluster is removed" } else { "its cluster goes on without it" };
+        let why = if going.ends { "its whole cluster is removed" } else { SHRINKS };
         let mut add = |action, what: &str, changes: bool| {
             steps.add(action, host).rows(changes.then(|| Row::new(host, what, why)));
         };
         let (all, tags) = (self.request.all, self.request.steps);
-        if going.restarts {
-            add(Action::Restart, "restart, so that its clients look for the remaining members", true);
-        }
         if all || tags.stop {
             add(Action::Stop, "stop and disable etcd", runs(seen) || seen.unit.unit_file_state == "enabled");
         }
-        if going.deletes_data {
+        let Some(member) = self.going().find(|member| going.gone && member.host == host) else { return };
+        if self.request.deletes() && !member.keeps_data {
             add(Action::DeleteData, "delete the data", going.member_id.is_some());
         }
-        if going.cleans {
+        if self.request.deletes() {
             add(Action::Clean, "delete the configuration", seen.configured().is_some());
         }
-        if going.removes_packages && (all || tags.packages) {
+        if member.removes_packages && (all || tags.packages) {
             add(Action::RemovePackages, "remove the packages", seen.version.is_some());
         }
     }

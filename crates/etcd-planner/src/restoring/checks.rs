@@ -1,6 +1,6 @@
 //! Checks whether the hosts, the cluster and the snapshot are ready for a restore. There is one function for each kind of risk.
 
-use super::{ClusterRestore, Note, Snapshot};
+use super::{ClusterRestore, Note, Snapshot, saved_members};
 use crate::observed::in_use;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
@@ -196,7 +196,7 @@ impl ClusterRestore<'_> {
         (!snapshot.members.iter().any(known)).then(|| {
             refusal!(ForeignSnapshot, self.name(), force = Force::OtherCluster;
                 "snapshot {} belongs to another cluster than {}: its members were {}; use a snapshot of the right cluster; to replace the data, users and passwords of {} with it anyway: {force}",
-                snapshot.path, self.name(), snapshot.members(), self.name())
+                snapshot.path, self.name(), saved_members(snapshot), self.name())
         })
     }
 }

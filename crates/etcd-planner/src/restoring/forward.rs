@@ -2,7 +2,7 @@
 
 use super::interrupted::Continuation;
 use super::note::Phase;
-use super::{ClusterRestore, Note, Plan, Snapshot};
+use super::{ClusterRestore, Note, Plan, Snapshot, saved_members};
 use crate::observed::Observed;
 use crate::{moved, own};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
@@ -57,7 +57,7 @@ impl ClusterRestore<'_> {
                 "{}-restored-{}-{}",
                 self.name(),
                 self.request.time,
-                &snapshot.digest()[..8.min(snapshot.digest().len())]
+                snapshot.sha256.get(..8).unwrap_or(&snapshot.sha256)
             ),
         };
         let (bump, revision) = match continuation {
@@ -99,7 +99,7 @@ impl ClusterRestore<'_> {
             hosts: self.cluster.hosts.clone(),
             source: self.source(),
             fetched: self.fetched(),
-            digest: snapshot.digest().to_owned(),
+            digest: snapshot.sha256.get(..16).unwrap_or(&snapshot.sha256).to_owned(),
             initial_cluster: self.cluster.initial_cluster.clone(),
             bump,
             revision: Some(revision),
@@ -205,7 +205,7 @@ impl ClusterRestore<'_> {
             Continuation::Continue(_) => "continues to restore",
             Continuation::Replace(_) => "replaces the interrupted restore, and restores",
         };
-        let members = snapshot.members();
+        let members = saved_members(snapshot);
         let of = if members.is_empty() { members } else { format!(", of a cluster with the members {members}") };
         let mut dirs: Vec<&str> = self.cluster.members.iter().map(|member| member.data_dir.as_str()).collect();
         dirs.sort();

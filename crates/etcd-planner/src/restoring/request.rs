@@ -115,7 +115,7 @@ impl From<Options> for Input {
             unverified,
             file,
             // Messages use the path that the user has given.
-            snapshot: verified.snapshot.map(|snapshot| snapshot.named(options.snapshot)),
+            snapshot: verified.snapshot.map(|snapshot| Snapshot { path: options.snapshot, ..snapshot }),
             time: options.time.unwrap_or_else(|| clock::compact(clock::now())),
             bump: options.bump.as_str().map_or_else(|| options.bump.to_string(), |bump| bump.trim().to_owned()),
         };

@@ -1,23 +1,23 @@
 //! The steps on each host in the format of the role, and the messages for failures.
 
 use self::Step::{Preparing, Replacing, Starting};
-use super::Plan;
 use super::note::{Note, Phase};
+use super::{Plan, released};
 use crate::steps::{StepList, Task};
 use ansible_protocol::{Context, Outcome};
-use etcd_facts::{File, MEMBER_RECORD};
+use etcd_facts::{Directory, File, MEMBER_RECORD};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// The record of a restore. It is kept after the restore, because it contains the location of the previous data.
-const NOTE: &str = "/var/lib/etcd-restore/restore.json";
+pub(crate) const NOTE: &str = "/var/lib/etcd-restore/restore.json";
 /// While this drop-in exists, the unit does not start, neither at boot nor manually nor by another run.
-const FENCE: &str = "/etc/systemd/system/etcd.service.d/restore.conf";
+pub(crate) const FENCE: &str = "/etc/systemd/system/etcd.service.d/restore.conf";
 
 /// A step in its phase. The advice after a failure depends on the phase.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "phase", rename_all = "snake_case")]
-enum Step {
+pub(super) enum Step {
     Preparing(Action),
     Replacing(Action),
     Starting(Action),
@@ -26,7 +26,7 @@ enum Step {
 /// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
-enum Action {
+pub(super) enum Action {
     /// Try the restore or the rollback in check mode, and plan with the result.
     Predict,
     /// Copy the snapshot to the host, and plan with the result.
@@ -63,26 +63,23 @@ pub(crate) enum Progress {
 
 /// The result of `state=restore` and `state=restore_ready`.
 #[derive(Serialize)]
-struct Planned<'a> {
+pub(super) struct Planned<'a> {
     steps: Vec<Task<Step>>,
-    restore: &'a Plan,
+    pub(super) restore: &'a Plan,
     hosts: BTreeMap<&'a str, Host<'a>>,
     failing: Failing,
+    /// The directories of the [`Files`].
+    directories: [Directory; 2],
 }
 
-/// The plan for one host. The role does not read `empties`, `starts` and `noted`, which earlier releases returned.
+/// The plan for one host.
 #[derive(Debug, Serialize)]
 pub(crate) struct Host<'a> {
     /// Whether the snapshot replaces its data.
     restores: bool,
     /// Whether its previous data is put back.
     returns: bool,
-    /// Whether the restored data is only renamed, because the host had no data before.
-    empties: bool,
-    /// Whether its member is started.
-    starts: bool,
-    /// Whether the host has a record, and what it contains about the previous data.
-    noted: bool,
+    /// What the host's record contains about the previous data.
     time: Option<&'a str>,
     former_member_id: Option<&'a str>,
     /// The queries to the cluster at the end, which one host makes for all.
@@ -111,12 +108,17 @@ impl Plan {
         let steps = self.steps(progress, context.check_mode);
         let delegate = self.hosts.iter().find(|host| steps.has(Starting(Action::Start), host));
         let hosts = self.hosts.iter().map(|host| (host.as_str(), self.host(host, &steps, delegate == Some(host))));
-        Outcome::new(false).with_fields(Planned {
+        let planned = Planned {
             steps: steps.tasks(context.check_mode),
             restore: self,
             hosts: hosts.collect(),
             failing: self.failing(context.check_mode),
-        })
+            directories: [
+                Directory::new("/var/lib/etcd-restore", "root", "0700"),
+                Directory::new("/etc/systemd/system/etcd.service.d", "root", "0755"),
+            ],
+        };
+        Outcome::new(false).with_fields(released::result(&planned, &steps))
     }
 
     fn steps(&self, progress: Progress, check_mode: bool) -> StepList<Step> {
@@ -151,9 +153,6 @@ impl Plan {
         Host {
             restores: steps.has(Replacing(Action::Restore), host),
             returns: steps.has(Replacing(Action::RollBack), host),
-            empties: steps.has(Replacing(Action::Empty), host),
-            starts: steps.has(Starting(Action::Start), host),
-            noted: note.is_some(),
             time: note.map(|note| note.time.as_str()),
             former_member_id: note.and_then(|note| note.former_member_id.as_deref()),
             hash: is_delegate,

@@ -36,8 +36,7 @@ impl ClusterUpgrade<'_> {
             upgrade.hosts.insert(host, plan);
         }
         let next = Some(version.to_owned());
-        let plan =
-            HostPlan { upgrades: true, unguarded: true, from: next.clone(), to: next.clone(), ..HostPlan::default() };
+        let plan = HostPlan { unguarded: true, from: next.clone(), to: next.clone(), ..HostPlan::default() };
         upgrade.hosts.insert(host.clone(), plan);
         let wave = upgrade.first_wave(self.cluster.members.len());
         let why = format!("its upgrade was interrupted, and cluster {name} has no leader without it");

@@ -67,7 +67,6 @@ impl ClusterUpgrade<'_> {
         let saves = serves.filter(|_| self.live.is_some()).map(|candidate| &candidate.member.host);
         if let Some(host) = saves {
             upgrade.steps.add(Action::Snapshot, host).announce(room::saving(Some(live)));
-            upgrade.saves.insert(self.cluster.name.clone(), host.clone());
         }
         for (wave, (turn, candidate)) in due.iter().enumerate() {
             let host = &candidate.member.host;
@@ -76,10 +75,7 @@ impl ClusterUpgrade<'_> {
             let keys = candidate.version.map(|from| self.keys(host, from, to)).unwrap_or_default();
             findings.problems.extend(keys.problems);
             let mut plan = HostPlan {
-                upgrades: true,
                 ends_downgrade: ends && candidate.version == Some(to),
-                installs: candidate.version != Some(to),
-                outage,
                 unguarded: self.check_mode && one_is_down && *turn != Turn::Down,
                 from: candidate.version.map(|version| version.to_string()),
                 to: Some(to.to_string()),
@@ -98,7 +94,7 @@ impl ClusterUpgrade<'_> {
                 let step = upgrade.steps.add(Action::InstallTools, host);
                 step.changes(format!("unpack etcd {release}"), "it has no etcdutl to check its data with");
             }
-            if plan.installs {
+            if candidate.version != Some(to) {
                 upgrade
                     .steps
                     .add(Action::Install, host)
@@ -113,9 +109,9 @@ impl ClusterUpgrade<'_> {
                     upgrade.steps.add(Action::CheckData, host);
                 }
             }
-            let step =
-                upgrade.steps.add(if outage { Action::StartAll } else { Action::Upgrade { wave: first + wave } }, host);
-            step.rows([plan.row(host, *turn, candidate.version == Some(to), route.verb())]);
+            let action = if outage { Action::StartAll } else { Action::Upgrade { wave: first + wave } };
+            let step = upgrade.steps.add(action, host);
+            step.rows([plan.row(host, *turn, action, route.verb())]);
             if !plan.translated.is_empty() {
                 step.changes("change its configuration", plan.translated.join(", "));
             }
@@ -150,10 +146,10 @@ impl Candidate<'_> {
 }
 
 impl HostPlan {
-    /// The step for the table of the plan. `has` is whether the host has the version already.
-    fn row(&self, host: &str, turn: Turn, has: bool, verb: &str) -> Row {
+    /// The step for the table of the plan.
+    fn row(&self, host: &str, turn: Turn, action: Action, verb: &str) -> Row {
         let to = self.to.as_deref().unwrap_or_default();
-        let step = match (has, self.checks_v2_store) {
+        let step = match (self.from == self.to, self.checks_v2_store) {
             (true, _) if turn == Turn::Down => format!("start etcd {to}"),
             (true, _) if self.ends_downgrade => "end the downgrade of the cluster".to_owned(),
             (true, _) => format!("finish the upgrade to etcd {to}"),
@@ -162,7 +158,7 @@ impl HostPlan {
         };
         let from = self.from.as_deref().unwrap_or("an unknown version");
         let why = match turn {
-            _ if self.outage => format!("it has {from}; all members are stopped meanwhile"),
+            _ if action == Action::StartAll => format!("it has {from}; all members are stopped meanwhile"),
             Turn::Down => format!("it has {from}, and is down, so it comes first"),
             Turn::Learner | Turn::Follower => format!("it has {from}"),
             Turn::Leader => format!("it has {from}, and is the leader, which comes last"),

@@ -2,6 +2,7 @@
 
 use crate::upgrade::scene::{Scene, down};
 use etcd_advice::Code;
+use etcd_plans::{acts, hosts_of};
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -12,12 +13,6 @@ fn cluster(unused: i64, tag: &str) -> Scene {
     let hosts = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
     let scene = Scene::new(&["3.6.17"; 3], "3.6").sizes(10 * GB, 10 * GB - unused);
     scene.ask("state", "maintain").ask("hosts", json!(hosts)).ask("tags", json!([tag]))
-}
-
-/// The hosts of which the plan says this.
-fn hosts<'a>(plan: &'a Value, step: &str) -> Vec<&'a str> {
-    let hosts = plan["hosts"].as_object().unwrap().iter();
-    hosts.filter(|(_, host)| host[step] == true).map(|(name, _)| name.as_str()).collect()
 }
 
 fn stopped(scene: Scene) -> Scene {
@@ -89,12 +84,13 @@ fn a_host_that_cannot_lead_is_named() {
 #[test]
 fn a_cluster_stops_as_a_whole_after_a_snapshot_and_starts_again() {
     let plan = cluster(0, "etcd_stop").force("in_use").plan();
-    assert_eq!((hosts(&plan, "stops").len(), hosts(&plan, "saves")), (3, vec!["10.0.0.1"]));
-    assert_eq!((hosts(&plan, "starts").len(), &plan["outage"]), (0, &json!(true)));
+    let all = json!(["10.0.0.1", "10.0.0.2", "10.0.0.3"]);
+    let hosts = |plan: &Value| json!(["snapshot", "stop", "start"].map(|step| hosts_of(plan, step)));
+    assert_eq!(hosts(&plan), json!([["10.0.0.1"], all, []]));
     let plan = stopped(cluster(0, "etcd_start")).plan();
-    assert_eq!((hosts(&plan, "starts").len(), hosts(&plan, "stops").len()), (3, 0));
+    assert_eq!(hosts(&plan), json!([[], [], all]));
     for done in [cluster(0, "etcd_start"), stopped(cluster(0, "etcd_stop"))] {
-        assert_eq!(done.plan()["outage"], false);
+        assert!(!acts(&done.plan()));
     }
 }
 
@@ -105,7 +101,7 @@ fn hosts_that_do_not_answer_are_not_taken_for_started() {
     };
     let arguments = |hosts| away(stopped(cluster(0, "etcd_start")), hosts).arguments(&[]);
     let some = crate::run(arguments(2..3)).unwrap();
-    assert_eq!(hosts(&some.values.into(), "starts").len(), 2);
+    assert_eq!(hosts_of(&some.values.into(), "start"), json!(["10.0.0.1", "10.0.0.2"]));
     assert!(
         some.warnings.iter().any(|warning| warning.starts_with("10.0.0.3 cannot be reached")),
         "{:?}",
@@ -142,4 +138,12 @@ fn a_cluster_whose_authority_has_expired_is_not_maintained() {
     let expired = json!({ "description": "CN=old", "trusted": [], "remaining_days": -1 });
     arguments["clusters"]["etcd"]["members"][0]["authority"] = expired;
     crate::refused(crate::run(arguments), &[Code::CertificateExpired], &["./etcd.yml -e etcd_force=renew_ca,restart"]);
+}
+
+#[test]
+fn the_results_of_earlier_releases_follow_the_steps() {
+    let plan = cluster(0, "etcd_stop").force("in_use").plan();
+    assert_eq!(plan["hosts"]["10.0.0.1"], json!({ "saves": true, "stops": true, "starts": false }));
+    assert_eq!(plan["outage"], true);
+    assert_eq!(cluster(0, "etcd_start").plan()["outage"], false);
 }

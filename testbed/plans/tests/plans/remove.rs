@@ -1,8 +1,9 @@
 //! `state=remove`, through the module's public interface: inventories and facts in, plans or refusals out.
 
 use crate::{run, run_in};
-use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
+use ansible_protocol::{Context, ErrorKind, Failure, Module, Outcome, read_arguments};
 use etcd_advice::Code;
+use etcd_plans::{has_step, hosts_of};
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 
@@ -148,7 +149,7 @@ impl Scene {
 fn leaving(removal: &Value) -> Vec<(String, String)> {
     let text = |value: &Value| value.as_str().unwrap().to_owned();
     let list = removal["leaving"].as_array().unwrap();
-    list.iter().map(|leaving| (text(&leaving["id"]), text(&leaving["speaker"]))).collect()
+    list.iter().map(|leaving| (text(&leaving["id"]), text(&leaving["delegate"]))).collect()
 }
 
 fn pairs(list: &[(&str, &str)]) -> Vec<(String, String)> {
@@ -191,11 +192,8 @@ fn members_leave_in_an_order_that_keeps_the_quorum() {
 /// Its clients then find the others, while it is still there.
 #[test]
 fn the_last_one_that_leaves_restarts_first() {
-    let restarts = |scene: &Scene| -> Vec<String> {
-        let removal = scene.removal();
-        let hosts = removal["hosts"].as_object().unwrap().iter();
-        hosts.filter(|(_, host)| host["restarts"] == true).map(|(name, _)| name.clone()).collect()
-    };
+    let restarts =
+        |scene: &Scene| -> Vec<String> { serde_json::from_value(hosts_of(&scene.removal(), "restart")).unwrap() };
     // The leader is the last one.
     assert_eq!(restarts(&Scene::new(5, &[0, 1, 2])), ["10.0.0.1"]);
     // The other one has no quorum alone.
@@ -212,7 +210,7 @@ fn nothing_restarts_if_an_initial_member_stays() {
     let arguments = scene.arguments().unwrap().to_string();
     let arguments = arguments.replace("\"id\":\"2\"", &format!("\"id\":\"{founder:x}\""));
     let removal: Value = run(serde_json::from_str(&arguments).unwrap()).unwrap().values.into();
-    assert_eq!(removal["hosts"]["10.0.0.1"]["restarts"], false, "{removal:#}");
+    assert!(!has_step(&removal, "restart", "10.0.0.1"), "{removal:#}");
 }
 
 /// The plan has checked them all. In check mode, the second one would still find the first one.
@@ -347,8 +345,8 @@ fn a_running_cluster_with_unknown_clients_is_not_removed() {
 fn etcd_rm_data_takes_any_boolean() {
     for (word, deletes) in [(json!("false"), false), (json!("no"), false), (json!(false), false), (json!("True"), true)]
     {
-        let going = &Scene::new(3, &[0]).set("etcd_rm_data", word).removal()["hosts"]["10.0.0.1"];
-        assert_eq!((&going["deletes_data"], &going["cleans"]), (&json!(deletes), &json!(true)));
+        let removal = Scene::new(3, &[0]).set("etcd_rm_data", word).removal();
+        assert_eq!(["delete_data", "clean"].map(|step| has_step(&removal, step, "10.0.0.1")), [deletes, true]);
     }
 }
 
@@ -536,4 +534,14 @@ fn a_refusal_has_the_right_kind() {
     let stopped =
         (0..3).fold(Scene::new(3, &[0, 1, 2]), |scene, index| scene.with(index, |member| member.serves = false));
     assert_eq!(stopped.plan().unwrap_err().kind, ErrorKind::Conflict);
+}
+
+#[test]
+fn the_cleanup_has_options_of_etcd_conf() {
+    let cleanup = Scene::new(3, &[0]).removal()["cleanup"].take();
+    assert!(
+        cleanup["files"].as_array().unwrap().contains(&json!({ "path": "/etc/etcd/server.key", "state": "absent" }))
+    );
+    assert_eq!([&cleanup["config_state"], &cleanup["directories"][0]["state"]], ["absent"; 2]);
+    read_arguments(&etcd_conf::EtcdConf::SPEC, serde_json::from_value(cleanup).unwrap()).0.unwrap();
 }

@@ -10,6 +10,7 @@ pub(crate) mod scene;
 use crate::run_in;
 use ansible_protocol::Context;
 use etcd_advice::Code;
+use etcd_plans::{acts, has_step, hosts_of, upgrade_waves, wave_count};
 use scene::{Scene, down};
 use serde_json::{Value, json};
 use test_case::test_case;
@@ -48,7 +49,7 @@ fn the_leader_is_upgraded_last() {
 fn a_member_that_is_down_is_upgraded_first() {
     let scene = Scene::new(&["3.6.14"; 3], "3.6.17").with(2, |member| *member = down(member.version));
     let plan = scene.plan();
-    assert_eq!(plan["waves"], json!({ HOSTS[2]: 0, HOSTS[1]: 1, HOSTS[0]: 2 }));
+    assert_eq!(upgrade_waves(&plan), json!({ HOSTS[2]: 0, HOSTS[1]: 1, HOSTS[0]: 2 }));
     assert_eq!(plan["hosts"][HOSTS[2]]["checks_v2_store"], false);
     // Check mode does not start it, and still plans the others.
     let unguarded = |plan: &Value| [0, 2].map(|index| plan["hosts"][HOSTS[index]]["unguarded"] == true);
@@ -63,14 +64,14 @@ fn a_member_with_an_old_release_gets_that_of_the_others() {
     let old =
         |target| Scene::new(&["3.6.17", "3.6.17", "3.5.16"], target).with(2, |member| *member = down(member.version));
     let plan = old("3.6.17").plan();
-    assert_eq!((&plan["waves"], &plan["hosts"][HOSTS[2]]["to"]), (&json!({ HOSTS[2]: 0 }), &json!("3.6.17")));
+    assert_eq!((&upgrade_waves(&plan), &plan["hosts"][HOSTS[2]]["to"]), (&json!({ HOSTS[2]: 0 }), &json!("3.6.17")));
     assert_eq!(plan["hosts"][HOSTS[2]]["checks_v2_store"], true);
     old("3.7.4")
         .refused(&[Code::SeveralSteps], &["upgrade to 3.6.17 first: ./etcd-upgrade.yml -e etcd_version=3.6.17"]);
     let plan = old("3.7.4").ask("path", true).plan();
     let cluster = &plan["clusters"]["etcd"];
     assert_eq!((&cluster["next"], &cluster["remaining"]), (&json!("3.6.17"), &json!(["3.7.4"])));
-    assert_eq!(plan["waves"], json!({ HOSTS[2]: 0 }));
+    assert_eq!(upgrade_waves(&plan), json!({ HOSTS[2]: 0 }));
 }
 
 #[test]
@@ -81,9 +82,9 @@ fn a_cluster_without_a_leader_resumes_its_upgrade() {
     };
     for count in [1, 2] {
         let plan = interrupted(count).plan();
-        assert_eq!((&plan["waves"], &plan["saves"]), (&json!({ HOSTS[0]: 0 }), &json!({})));
+        assert_eq!((&upgrade_waves(&plan), &hosts_of(&plan, "snapshot")), (&json!({ HOSTS[0]: 0 }), &json!([])));
         let host = &plan["hosts"][HOSTS[0]];
-        assert_eq!((&host["to"], &host["installs"]), (&json!("3.6.17"), &json!(false)));
+        assert_eq!((&host["to"], hosts_of(&plan, "install")), (&json!("3.6.17"), json!([])));
         assert!(host["unguarded"] == true && plan["again"] == true, "{plan}");
     }
     // Another member is down too, or this is the end of the run.
@@ -106,10 +107,10 @@ fn a_cluster_goes_back_on_request() {
     assert!(plan["table"][1].as_str().unwrap().contains("downgrade etcd to 3.6.17"), "{plan}");
     // From a release that cannot go back, over a newer one.
     let plan = Scene::new(&["3.7.1"; 3], "3.6.17").ask("path", true).force("downgrade").plan();
-    assert_eq!((&plan["wave_count"], &plan["hosts"][HOSTS[0]]["to"]), (&json!(3), &json!("3.7.4")));
+    assert_eq!((&json!(wave_count(&plan)), &plan["hosts"][HOSTS[0]]["to"]), (&json!(3), &json!("3.7.4")));
     // From the middle of an upgrade, even to a version without etcd's support for downgrades.
     let plan = Scene::new(&["3.5.36", "3.4.44", "3.5.36"], "3.4.44").force("downgrade").plan();
-    assert_eq!(plan["waves"], json!({ HOSTS[2]: 0, HOSTS[0]: 1 }));
+    assert_eq!(upgrade_waves(&plan), json!({ HOSTS[2]: 0, HOSTS[0]: 1 }));
     // Only a cluster that serves can be prepared.
     let stopped = Scene::new(&["3.6.17"], "3.5.36").with(0, |member| member.serves = false).force("downgrade,outage");
     stopped.refused(&[Code::NoLeader], &["cluster etcd does not serve", "start it with etcd 3.6.17"]);
@@ -119,33 +120,33 @@ fn a_cluster_goes_back_on_request() {
 fn a_downgrade_ends_if_the_present_version_is_requested_again() {
     let scene = Scene::new(&["3.6.17"; 3], "3.6.17").downgrading("3.5.0");
     let plan = scene.plan();
-    assert_eq!((&plan["waves"], &plan["acts"]), (&json!({ HOSTS[0]: 0 }), &json!(true)));
+    assert_eq!((&upgrade_waves(&plan), &json!(acts(&plan))), (&json!({ HOSTS[0]: 0 }), &json!(true)));
     assert!(plan["table"][1].as_str().unwrap().contains("end the downgrade"), "{plan}");
     // Some members have the older release already.
     let scene = Scene::new(&["3.6.17", "3.5.36", "3.6.17"], "3.6.17").downgrading("3.5.0");
-    assert_eq!(scene.plan()["waves"], json!({ HOSTS[1]: 0, HOSTS[0]: 1 }));
+    assert_eq!(upgrade_waves(&scene.plan()), json!({ HOSTS[1]: 0, HOSTS[0]: 1 }));
 }
 
 #[test]
 fn clusters_of_one_member_take_turns() {
     let other = Scene::new(&["3.6.14"], "3.6.17").named("other", 1);
     let plan = Scene::new(&["3.6.14"], "3.6.17").plan_with(&[&other]);
-    assert_eq!(plan["waves"], json!({ HOSTS[0]: 0, "10.0.1.1": 1 }));
+    assert_eq!(upgrade_waves(&plan), json!({ HOSTS[0]: 0, "10.0.1.1": 1 }));
 }
 
 #[test]
 fn an_interrupted_upgrade_goes_on() {
     let mut scene = Scene::new(&["3.5.36", "3.6.17", "3.5.36"], "3.6.17");
-    assert_eq!(scene.plan()["waves"], json!({ HOSTS[2]: 0, HOSTS[0]: 1 }));
-    assert_eq!(scene.plan()["hosts"][HOSTS[1]]["upgrades"], false);
+    assert_eq!(upgrade_waves(&scene.plan()), json!({ HOSTS[2]: 0, HOSTS[0]: 1 }));
+    assert!(!has_step(&scene.plan(), "upgrade", HOSTS[1]));
     // The new version was installed on the last member, and its start was interrupted.
     scene = Scene::new(&["3.6.17"; 3], "3.6.17").with(0, |member| *member = down(member.version));
     let plan = scene.plan();
-    assert_eq!(plan["waves"], json!({ HOSTS[0]: 0 }));
+    assert_eq!(upgrade_waves(&plan), json!({ HOSTS[0]: 0 }));
     assert!(plan["table"][1].as_str().unwrap().contains("start etcd 3.6.17"), "{plan}");
     // It serves, but the record of the old release was not removed.
     let plan = Scene::new(&["3.6.17"; 3], "3.6.17").with(1, |member| member.upgrading = true).plan();
-    assert_eq!(plan["waves"], json!({ HOSTS[1]: 0 }));
+    assert_eq!(upgrade_waves(&plan), json!({ HOSTS[1]: 0 }));
     assert!(plan["table"][1].as_str().unwrap().contains("finish the upgrade to etcd 3.6.17"), "{plan}");
 }
 
@@ -153,10 +154,10 @@ fn an_interrupted_upgrade_goes_on() {
 fn there_is_nothing_to_do_at_the_target() {
     let scene = Scene::new(&["3.6.17"; 3], "3.6");
     let plan = scene.plan();
-    assert_eq!((&plan["table"], &plan["wave_count"]), (&json!([]), &json!(0)));
+    assert_eq!((&plan["table"], &json!(wave_count(&plan))), (&json!([]), &json!(0)));
     assert_eq!(plan["clusters"]["etcd"]["next"], Value::Null);
     // Only upgrades need a cluster without alarms.
-    assert_eq!(scene.alarm("NOSPACE").plan()["wave_count"], 0);
+    assert_eq!(wave_count(&scene.alarm("NOSPACE").plan()), 0);
 }
 
 #[test]
@@ -164,14 +165,14 @@ fn the_last_call_checks_the_result() {
     let scene = Scene::new(&["3.6.17"; 3], "3.6.17").ask("previous", json!({ "again": false }));
     let plan = scene.plan();
     let report = json!(["cluster etcd has etcd 3.6.17 on 10.0.0.1, 10.0.0.2, 10.0.0.3"]);
-    assert_eq!((&plan["acts"], &plan["report"]), (&json!(false), &report));
+    assert_eq!((&json!(acts(&plan)), &plan["report"]), (&json!(false), &report));
     let failure = scene.with(2, |member| member.hash = 8).try_plan().unwrap_err();
     etcd_plans::assert_refused(&failure, &[Code::DataDiffers], &["hold different data", "upgraded before that"]);
     // With etcd_upgrade_pause_after, the others follow in the next run.
     let paused = Scene::new(&["3.6.17", "3.5.36"], "3.6.17").ask("previous", json!({ "again": false })).plan();
-    assert_eq!(paused["acts"], false);
+    assert!(!acts(&paused));
     let next = Scene::new(&["3.6.17"; 3], "3.7.4").ask("previous", json!({ "again": true })).plan();
-    assert_eq!(next["acts"], true);
+    assert!(acts(&next));
 }
 
 #[test]
@@ -193,19 +194,20 @@ fn a_run_takes_all_steps_if_requested() {
 fn a_run_pauses_after_some_members() {
     let scene = Scene::new(&["3.5.36"; 3], "3.7.4").ask("path", true).ask("pause_after", 1);
     let plan = scene.plan();
-    assert_eq!(plan["waves"], json!({ HOSTS[1]: 0 }));
+    assert_eq!(upgrade_waves(&plan), json!({ HOSTS[1]: 0 }));
     assert_eq!(plan["clusters"]["etcd"]["waiting"], json!([HOSTS[2], HOSTS[0]]));
-    assert_eq!((&plan["again"], &plan["hosts"][HOSTS[0]]["upgrades"]), (&json!(false), &json!(false)));
+    assert_eq!((&plan["again"], has_step(&plan, "upgrade", HOSTS[0])), (&json!(false), false));
 }
 
 #[test]
 fn members_with_different_passwords_are_upgraded_together() {
     let scene = Scene::new(&["3.4.23"; 3], "3.5.36");
-    assert_eq!(scene.plan()["wave_count"], 3);
+    assert_eq!(wave_count(&scene.plan()), 3);
     let mut scene = scene.authenticated(Some("on")).force("outage");
     let plan = scene.plan();
-    assert_eq!((&plan["wave_count"], &plan["waves"]), (&json!(0), &json!({})));
-    let together = |plan: &Value| HOSTS.iter().all(|host| plan["hosts"][*host]["outage"] == true);
+    assert_eq!((&json!(wave_count(&plan)), &upgrade_waves(&plan)), (&json!(0), &json!({})));
+    let together =
+        |plan: &Value| HOSTS.iter().all(|host| has_step(plan, "stop_all", host) && has_step(plan, "start_all", host));
     assert!(together(&plan), "{plan}");
     assert_eq!(steps(&plan), ["show", "install", "show", "snapshot", "stop_all", "start_all", "plan_again"]);
     // An interrupted run leaves all members stopped, some of them with the new version.
@@ -219,7 +221,7 @@ fn members_with_different_passwords_are_upgraded_together() {
     // Some may have been started.
     assert!(together(&scene.with(0, |member| member.upgrading = true).plan()), "{plan}");
     // A single member has no others to disagree with.
-    assert_eq!(Scene::new(&["3.4.23"], "3.5.36").authenticated(Some("on")).plan()["wave_count"], 1);
+    assert_eq!(wave_count(&Scene::new(&["3.4.23"], "3.5.36").authenticated(Some("on")).plan()), 1);
 }
 
 #[test]

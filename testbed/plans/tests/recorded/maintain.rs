@@ -4,6 +4,7 @@ use crate::FIRST;
 use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use etcd_advice::Code;
+use etcd_plans::hosts_of;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -19,14 +20,14 @@ fn no_defragmentation_while_a_member_is_down() {
 fn parts_of_a_cluster_are_not_stopped() {
     let run = Run::on("healthy");
     run.limit(&[FIRST]).maintain("etcd_stop").refused(&[Code::PartialStop], &["cluster etcd is stopped as a whole"]);
-    assert_eq!(run.maintain("etcd_stop").accepted()["outage"], true);
+    assert!(hosts_of(&run.maintain("etcd_stop").accepted(), "stop")[0].is_string());
 }
 
 #[test]
 fn a_cluster_in_use_is_stopped_only_by_force() {
     let run = Run::on("in_use");
     run.maintain("etcd_stop").refused(&[Code::StopInUse], &["cluster etcd is in use", "-e etcd_force=in_use"]);
-    assert_eq!(run.force("in_use").maintain("etcd_stop").accepted()["outage"], true);
+    assert!(hosts_of(&run.force("in_use").maintain("etcd_stop").accepted(), "stop")[0].is_string());
 }
 
 #[test_case("fresh", true, "CRITICAL: cluster etcd does not exist yet: create it with ./etcd.yml"; "fresh")]

@@ -5,12 +5,13 @@ use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, SECOND, THIRD};
 use etcd_advice::Code;
+use etcd_plans::{acts, hosts_of};
 use serde_json::json;
 
 #[test]
 fn a_healthy_cluster_needs_no_recovery() {
     let plan = Run::on("healthy").recover().accepted();
-    assert_eq!(plan["recovery"]["acts"], false);
+    assert!(!acts(&plan));
     says(&plan["report"], &["no problems found in etcd"]);
 }
 
@@ -111,7 +112,7 @@ fn unreachable_hosts_and_damaged_data_may_be_newer() {
         .recover()
         .refused(&[Code::DamagedDataNewer], &["the data of 192.0.2.12", "-e etcd_force=damaged"]);
     let plan = run.force("unreachable,damaged").recover().accepted();
-    assert_eq!(plan["recovery"]["alone"], json!([FIRST]));
+    assert_eq!(hosts_of(&plan, "force_new_cluster"), json!([FIRST]));
     says(&plan["report"], &["with force-new-cluster"]);
     says(&plan["remains"], &["192.0.2.13 cannot be reached"]);
 }
@@ -127,7 +128,7 @@ fn a_cluster_does_not_continue_with_older_data() {
         &[Code::NewerData],
         &["192.0.2.11 has newer data of cluster etcd than 192.0.2.13", "-e etcd_recover_from=192.0.2.11"],
     );
-    assert_eq!(from(&forced, FIRST).recover().accepted()["recovery"]["alone"], json!([FIRST]));
+    assert_eq!(hosts_of(&from(&forced, FIRST).recover().accepted(), "force_new_cluster"), json!([FIRST]));
 }
 
 #[test]

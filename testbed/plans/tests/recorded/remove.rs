@@ -4,6 +4,7 @@ use crate::run::{Run, merged};
 use crate::verdict::Verdict;
 use crate::{FIRST, HOSTS, SECOND, THIRD};
 use etcd_advice::Code;
+use etcd_plans::has_step;
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -116,5 +117,5 @@ fn the_beginning_of_an_address_is_not_a_member() {
 /// The hosts whose data an accepted removal deletes.
 fn deleted(run: &Run) -> Vec<&'static str> {
     let plan = run.remove().accepted();
-    HOSTS.into_iter().filter(|host| plan["hosts"][host]["deletes_data"] == true).collect()
+    HOSTS.into_iter().filter(|host| has_step(&plan, "delete_data", host)).collect()
 }

@@ -4,6 +4,7 @@ use crate::run::Run;
 use crate::verdict::Verdict;
 use crate::{FIRST, THIRD};
 use etcd_advice::Code;
+use etcd_plans::{acts, wave_count};
 use serde_json::json;
 use std::fs;
 
@@ -19,7 +20,7 @@ fn to(version: &str) -> Run {
 
 #[test]
 fn a_healthy_cluster_is_upgraded_one_member_at_a_time() {
-    assert_eq!(to("3.5").upgrade().accepted()["wave_count"], 3);
+    assert_eq!(wave_count(&to("3.5").upgrade().accepted()), 3);
 }
 
 #[test]
@@ -56,7 +57,7 @@ fn a_release_that_is_known_to_fail_needs_force() {
     let run = to("3.6.3").set(json!({ "etcd_upgrade_path": true }));
     run.upgrade()
         .refused(&[Code::DefectiveRelease], &["would get etcd 3.6.3, which may not start", "-e etcd_force=release"]);
-    assert_eq!(run.force("release").upgrade().accepted()["acts"], true);
+    assert!(acts(&run.force("release").upgrade().accepted()));
 }
 
 #[test]

@@ -1,22 +1,23 @@
 //! Clusters that have lost their quorum.
 
-use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, keys, leaves, says};
+use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, leaves, says, texts};
 use etcd_advice::Code;
+use etcd_plans::{acts, hosts_of};
 use serde_json::json;
 use test_case::test_case;
 
 #[test]
 fn a_stopped_quorum_is_started() {
     let scene = Scene::new(&[DOWN, DOWN, LOST]);
-    assert_eq!(scene.plan()["start"], json!(["10.0.0.1", "10.0.0.2"]));
+    assert_eq!(hosts_of(&scene.plan(), "start"), json!(["10.0.0.1", "10.0.0.2"]));
     // This comes first, whatever the request is.
     let plan = scene.ask("from", "10.0.0.1").plan();
-    assert_eq!(plan["alone"], json!([]));
+    assert_eq!(hosts_of(&plan, "force_new_cluster"), json!([]));
     says(&plan, "intends", &["without a quorum, continue with the data of 10.0.0.1"]);
     let scene = Scene::new(&[TRIED, TRIED, LOST]).ask("from", "10.0.0.1");
     scene
         .refused(&[Code::QuorumOfData], &["no log reports damaged data", "it does not start", "-e etcd_force=replace"]);
-    assert_eq!(scene.set("etcd_force", "replace").plan()["alone"], json!(["10.0.0.1"]));
+    assert_eq!(hosts_of(&scene.set("etcd_force", "replace").plan(), "force_new_cluster"), json!(["10.0.0.1"]));
 }
 
 #[test]
@@ -25,9 +26,15 @@ fn all_members_with_data_are_started_first() {
     let never = Member { listed: false, certificate: false, ..LOST };
     for from in ["", "10.0.0.1"] {
         let plan = Scene::new(&[DOWN, DOWN, LOST, never, never]).ask("from", from).plan();
-        assert_eq!((&plan["start"], &plan["alone"]), (&json!(["10.0.0.1", "10.0.0.2"]), &json!([])));
+        assert_eq!(
+            (&hosts_of(&plan, "start"), &hosts_of(&plan, "force_new_cluster")),
+            (&json!(["10.0.0.1", "10.0.0.2"]), &json!([]))
+        );
         let plan = Scene::new(&[DOWN, LOST, LOST]).ask("from", from).plan();
-        assert_eq!((&plan["start"], &plan["alone"]), (&json!(["10.0.0.1"]), &json!([])));
+        assert_eq!(
+            (&hosts_of(&plan, "start"), &hosts_of(&plan, "force_new_cluster")),
+            (&json!(["10.0.0.1"]), &json!([]))
+        );
     }
     // They do not count later either, and neither do learners.
     let learner = Member { learner: true, ..TRIED };
@@ -58,8 +65,11 @@ fn etcd_recover_from_uses_force_new_cluster() {
     scene.clone().ask("from", "10.0.0.1").refused(&[Code::SurvivorUnusable], &["has no data", "10.0.0.2"]);
     scene.clone().ask("from", "10.0.0.9").refused(&[Code::InvalidRecovery], &["not a host of the run's clusters"]);
     let plan = scene.ask("from", "10.0.0.2").plan();
-    assert_eq!((&plan["alone"], &plan["join"]), (&json!(["10.0.0.2"]), &json!(["10.0.0.1", "10.0.0.3"])));
-    assert_eq!(keys(&plan["stop"]).len(), 3);
+    assert_eq!(
+        (&hosts_of(&plan, "force_new_cluster"), &hosts_of(&plan, "join")),
+        (&json!(["10.0.0.2"]), &json!(["10.0.0.1", "10.0.0.3"]))
+    );
+    assert_eq!(texts(&hosts_of(&plan, "stop")).len(), 3);
 }
 
 #[test]
@@ -67,13 +77,13 @@ fn hosts_that_never_were_members_are_not_added() {
     let never = Member { listed: false, certificate: false, ..LOST };
     let plan = Scene::new(&[TRIED, LOST, never]).ask("from", "10.0.0.1").plan();
     assert_eq!(
-        (&plan["join"], keys(&plan["stop"])),
+        (&hosts_of(&plan, "join"), texts(&hosts_of(&plan, "stop"))),
         (&json!(["10.0.0.2"]), ["10.0.0.1", "10.0.0.2"].map(str::to_owned).to_vec())
     );
     // A host that the survivor lists was a member, even if it has lost everything.
     let bare = Member { certificate: false, ..LOST };
     let plan = Scene::new(&[MEMBER, bare, LOST]).ask("from", "10.0.0.1").plan();
-    assert_eq!(plan["join"], json!(["10.0.0.2", "10.0.0.3"]));
+    assert_eq!(hosts_of(&plan, "join"), json!(["10.0.0.2", "10.0.0.3"]));
 }
 
 #[test]
@@ -92,7 +102,7 @@ fn older_data_is_refused_and_unreachable_hosts_are_reported() {
         ],
     );
     scene.refused(&[Code::NoQuorum], &["to continue with the data of 10.0.0.2"]);
-    assert_eq!(scene.ask("from", "10.0.0.2").plan()["alone"], json!(["10.0.0.2"]));
+    assert_eq!(hosts_of(&scene.ask("from", "10.0.0.2").plan(), "force_new_cluster"), json!(["10.0.0.2"]));
     let away = Member { reachable: false, ..DOWN };
     let away = Scene::new(&[TRIED, away, away]);
     away.clone()
@@ -100,7 +110,7 @@ fn older_data_is_refused_and_unreachable_hosts_are_reported() {
         .refused(&[Code::HostUnreachable], &["10.0.0.2, 10.0.0.3 cannot be reached", "-e etcd_force=unreachable"]);
     let plan = away.set("etcd_force", "unreachable").ask("from", "10.0.0.1").plan();
     assert_eq!(plan["left"].as_array().unwrap().len(), 2);
-    assert_eq!(plan["join"], json!([]));
+    assert_eq!(hosts_of(&plan, "join"), json!([]));
 }
 
 #[test]
@@ -125,7 +135,7 @@ fn a_host_that_cannot_be_inspected_is_not_lost() {
     let gone = Member { listed: false, ..failed };
     for (third, what) in [(failed, "is down"), (runs, "serves"), (gone, "is not a member of cluster etcd")] {
         let plan = Scene::new(&[MEMBER, MEMBER, third]).plan();
-        assert_eq!(plan["acts"], false);
+        assert!(!acts(&plan));
         leaves(&plan, Code::HostNotInspected, &[cause, what]);
     }
     let odd = Member { hash: 8, ..runs };
@@ -147,7 +157,7 @@ fn one_log_is_newer_than_another(
     let of = |log| Member { log, ..TRIED };
     let scene = Scene::new(&[of(older), of(newer), LOST, LOST, LOST]);
     scene.clone().ask("from", "10.0.0.1").refused(&[Code::NewerData], &["10.0.0.2 has newer data"]);
-    assert_eq!(scene.ask("from", "10.0.0.2").plan()["alone"], json!(["10.0.0.2"]));
+    assert_eq!(hosts_of(&scene.ask("from", "10.0.0.2").plan(), "force_new_cluster"), json!(["10.0.0.2"]));
 }
 
 #[test]
@@ -159,7 +169,7 @@ fn newer_damaged_data_is_not_ignored() {
         &["the data of 10.0.0.2 (term 5, index 999) is damaged", "-e etcd_force=damaged"],
     );
     let plan = scene.clone().set("etcd_force", "damaged").plan();
-    assert_eq!(plan["alone"], json!(["10.0.0.1"]));
+    assert_eq!(hosts_of(&plan, "force_new_cluster"), json!(["10.0.0.1"]));
     says(&plan, "found", &["it is damaged on 10.0.0.2"]);
     scene.set("etcd_force", "replace").plan();
     // Unreadable data is not ignored either.
@@ -168,7 +178,10 @@ fn newer_damaged_data_is_not_ignored() {
         .refused(&[Code::DamagedDataNewer], &["the data of 10.0.0.2 (no log) is damaged, and may be newer"]);
     // Older data does not matter.
     let older = Member { log: (1, 9, Some(9), None), ..damaged };
-    assert_eq!(Scene::new(&[TRIED, older, LOST]).ask("from", "10.0.0.1").plan()["alone"], json!(["10.0.0.1"]));
+    assert_eq!(
+        hosts_of(&Scene::new(&[TRIED, older, LOST]).ask("from", "10.0.0.1").plan(), "force_new_cluster"),
+        json!(["10.0.0.1"])
+    );
 }
 
 #[test]
@@ -196,7 +209,7 @@ fn members_with_old_addresses_count_once() {
 fn without_a_quorum_etcd_snapshot_is_restored() {
     let broken = Scene::new(&[LOST, MEMBER, LOST]).ask("snapshot", "/b/x.db");
     let plan = broken.plan();
-    assert_eq!((&plan["restore"], &plan["acts"]), (&json!("etcd"), &json!(false)));
+    assert_eq!((&plan["restore"], &json!(acts(&plan))), (&json!("etcd"), &json!(false)));
     says(&plan, "intends", &["restore the snapshot /b/x.db"]);
     broken.ask("from", "10.0.0.2").refused(&[Code::InvalidRecovery], &["set only one of them"]);
     let all_lost = Scene::new(&[LOST; 3]);
@@ -207,7 +220,7 @@ fn without_a_quorum_etcd_snapshot_is_restored() {
         .refused(&[Code::NoData], &["10.0.0.2 (term 2, index 10)", "is damaged", "etcd_force=unhashed"]);
     // Members with data are started first.
     let plan = Scene::new(&[DOWN, DOWN, LOST]).ask("snapshot", "/b/x.db").plan();
-    assert_eq!((&plan["restore"], &plan["start"]), (&json!(""), &json!(["10.0.0.1", "10.0.0.2"])));
+    assert_eq!((&plan["restore"], &hosts_of(&plan, "start")), (&json!(""), &json!(["10.0.0.1", "10.0.0.2"])));
     // Unless the restore would be refused afterwards.
     let away = Member { reachable: false, ..LOST };
     Scene::new(&[DOWN, away, away]).ask("snapshot", "/b/x.db").refused(
@@ -215,7 +228,7 @@ fn without_a_quorum_etcd_snapshot_is_restored() {
         &["10.0.0.2, 10.0.0.3 cannot be reached", "remove it from the inventory first"],
     );
     let plan = Scene::new(&[DOWN, DOWN, away]).ask("snapshot", "/b/x.db").plan();
-    assert_eq!(plan["start"], json!(["10.0.0.1", "10.0.0.2"]));
+    assert_eq!(hosts_of(&plan, "start"), json!(["10.0.0.1", "10.0.0.2"]));
 }
 
 #[test_case("restoring")]
@@ -230,7 +243,10 @@ fn an_interrupted_restore_is_finished_first(phase: &'static str) {
         scene.ask("from", "10.0.0.1").refused(&[Code::RestoreInterrupted], &[state]);
     }
     let plan = Scene::new(&[DOWN, fenced, LOST]).ask("snapshot", "/b/x.db").plan();
-    assert_eq!((&plan["restore"], &plan["start"], &plan["acts"]), (&json!("etcd"), &json!([]), &json!(false)));
+    assert_eq!(
+        (&plan["restore"], &hosts_of(&plan, "start"), &json!(acts(&plan))),
+        (&json!("etcd"), &json!([]), &json!(false))
+    );
 }
 
 #[test]
@@ -257,9 +273,12 @@ fn the_user_decides_between_data_of_two_clusters() {
         &["data of several clusters", "c1 on 10.0.0.1 (term 9", "ff on 10.0.0.2 (term 2", "-e etcd_recover_from=HOST"],
     );
     let plan = scene.ask("from", "10.0.0.1").plan();
-    assert_eq!((&plan["alone"], &plan["join"]), (&json!(["10.0.0.1"]), &json!(["10.0.0.3"])));
+    assert_eq!(
+        (&hosts_of(&plan, "force_new_cluster"), &hosts_of(&plan, "join")),
+        (&json!(["10.0.0.1"]), &json!(["10.0.0.3"]))
+    );
     // Data of another cluster is never moved.
-    assert_eq!((keys(&plan["aside"]).len(), keys(&plan["stop"]).len()), (0, 2));
+    assert_eq!((texts(&hosts_of(&plan, "rename_data")).len(), texts(&hosts_of(&plan, "stop")).len()), (0, 2));
     leaves(&plan, Code::ForeignData, &["10.0.0.2 holds the data of another cluster (ff"]);
 }
 
@@ -278,5 +297,8 @@ fn a_cluster_that_rejects_us_is_not_changed(kind: &'static str) {
     ask(Scene::new(&[MEMBER, away, DOWN, DOWN, DOWN])).refused(&[Code::AccessDenied], &["cannot ask from 10.0.0.1"]);
     // A reinstalled host has no certificate to ask with.
     let bare = Member { shut_out: Some("tls"), certificate: false, ..LOST };
-    assert_eq!(Scene::new(&[MEMBER, bare, bare]).ask("from", "10.0.0.1").plan()["alone"], json!(["10.0.0.1"]));
+    assert_eq!(
+        hosts_of(&Scene::new(&[MEMBER, bare, bare]).ask("from", "10.0.0.1").plan(), "force_new_cluster"),
+        json!(["10.0.0.1"])
+    );
 }

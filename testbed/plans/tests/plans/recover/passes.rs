@@ -1,6 +1,7 @@
 //! From one call to the next: what a run remembers, and what it reports.
 
 use super::scene::{DOWN, LOST, MEMBER, Scene, TRIED};
+use etcd_plans::{acts, hosts_of};
 use serde_json::{Value, json};
 
 /// The next call of the same run, after the plan of this one.
@@ -12,14 +13,14 @@ fn next(scene: &Scene, last: &Value, started: Value) -> Value {
 fn a_member_that_could_not_be_started_is_not_forgotten() {
     let scene = Scene::new(&[MEMBER, DOWN, MEMBER]);
     let first = scene.outcome();
-    assert_eq!(first["recovery"]["start"], json!(["10.0.0.2"]));
+    assert_eq!(hosts_of(&first, "start"), json!(["10.0.0.2"]));
     let failed = |damaged: bool| json!({ "10.0.0.1": { "skipped": true }, "10.0.0.2": { "failed": true, "msg": "no port", "damaged": damaged } });
     // It is not tried again and again.
     let mut last = next(&scene, &first, failed(false));
     for passes in 1..4 {
         let recovery = &last["recovery"];
         assert_eq!(
-            (&recovery["passes"], &recovery["start"], &recovery["acts"]),
+            (&recovery["passes"], &hosts_of(&last, "start"), &json!(acts(&last))),
             (&json!(passes), &json!([]), &json!(false))
         );
         assert!(last["remains"].as_str().unwrap().contains("no port"), "{last}");
@@ -31,7 +32,7 @@ fn a_member_that_could_not_be_started_is_not_forgotten() {
     assert_eq!(next(&scene, &asked, failed(false))["recovery"]["passes"], 0);
     // Once it has joined again, it has other data.
     let second = next(&scene, &first, failed(true));
-    assert_eq!(second["recovery"]["join"], json!(["10.0.0.2"]));
+    assert_eq!(hosts_of(&second, "join"), json!(["10.0.0.2"]));
     let third = next(&Scene::new(&[MEMBER; 3]), &second, json!({}));
     assert_eq!((&third["recovery"]["passes"], &third["recovery"]["tried"]), (&json!(2), &json!({})));
     let report = third["recovery"]["done"].to_string();
@@ -57,11 +58,6 @@ fn the_report_matches_the_plan() {
         report.contains("found: the data of etcd-2 (2)") && report.contains("plan: 10.0.0.2: remove etcd-2 (2)"),
         "{report}"
     );
-    let host = &lost["hosts"]["10.0.0.2"];
-    assert_eq!(
-        ["starts", "stops", "survives", "moves", "joins"].map(|flag| host[flag] == true),
-        [false, true, false, false, true]
-    );
     // There is no report before the data was compared. Problems that only the user can solve are reported at the end.
     let mut unasked = Scene::new(&[MEMBER; 3]);
     unasked.compares = false;
@@ -69,4 +65,15 @@ fn the_report_matches_the_plan() {
     let left = Scene::new(&[MEMBER, TRIED, MEMBER]).outcome();
     assert_eq!(left["report"], json!([]));
     assert!(left["remains"].as_str().unwrap().contains("-e etcd_force=replace"), "{left}");
+}
+
+#[test]
+fn the_results_of_earlier_releases_follow_the_steps() {
+    let (lost, host) = (Scene::new(&[MEMBER, LOST, MEMBER]).outcome(), "10.0.0.2");
+    let flags = json!({ "starts": false, "repairs_logins": false, "resets_password": false, "stops": true,
+                        "survives": false, "moves": false, "joins": true, "data": null });
+    assert_eq!(lost["hosts"][host], flags);
+    let lists = ["acts", "logins", "reset", "start", "stop", "alone", "join"].map(|name| &lost["recovery"][name]);
+    assert_eq!(json!(lists), json!([true, [], [], [], [host], [], [host]]));
+    assert_eq!(lost["recovery"]["leaving"][0]["speaker"], "10.0.0.1");
 }

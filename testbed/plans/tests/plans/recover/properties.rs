@@ -1,6 +1,7 @@
 //! Whatever has happened to a cluster, its plan keeps the data and the quorum.
 
-use super::scene::{Data, Log, Member, Scene, keys, texts};
+use super::scene::{Data, Log, Member, Scene, texts};
+use etcd_plans::hosts_of;
 use proptest::prelude::*;
 use proptest::sample::select;
 use serde_json::Value;
@@ -98,11 +99,11 @@ impl Plan {
         let at = |host: &String| host.rsplit('.').next().unwrap().parse::<usize>().unwrap() - 1;
         let all = |hosts: Vec<String>| hosts.iter().map(at).collect();
         Self {
-            stop: all(keys(&plan["stop"])),
-            aside: all(keys(&plan["aside"])),
-            alone: all(texts(&plan["alone"])),
-            join: all(texts(&plan["join"])),
-            start: all(texts(&plan["start"])),
+            stop: all(texts(&hosts_of(plan, "stop"))),
+            aside: all(texts(&hosts_of(plan, "rename_data"))),
+            alone: all(texts(&hosts_of(plan, "force_new_cluster"))),
+            join: all(texts(&hosts_of(plan, "join"))),
+            start: all(texts(&hosts_of(plan, "start"))),
             leaving: plan["leaving"].as_array().unwrap().len(),
             restores: plan["restore"] != "",
         }

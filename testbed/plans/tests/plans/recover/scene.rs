@@ -258,14 +258,12 @@ impl Scene {
 
     /// The plan if the first host is in a cluster of its own with the same ID.
     pub(crate) fn try_plan_split(&self, lone: &Self) -> Result<Value, Failure> {
-        Ok(self.try_all(&[], Some(lone.observed(0)))?["recovery"].clone())
+        self.try_all(&[], Some(lone.observed(0))).map(recovery)
     }
 
-    /// The plan for these clusters in one run, with its `refusals`.
+    /// The plan for these clusters in one run.
     pub(crate) fn try_plan_with(&self, others: &[&Self]) -> Result<Value, Failure> {
-        let mut all = self.try_all(others, None)?;
-        all["recovery"]["refusals"] = all["refusals"].take();
-        Ok(all["recovery"].take())
+        self.try_all(others, None).map(recovery)
     }
 
     fn try_all(&self, others: &[&Self], first: Option<Value>) -> Result<Value, Failure> {
@@ -339,9 +337,12 @@ impl Scene {
     }
 }
 
-/// The strings in a list, or the keys of a dictionary.
-pub(crate) fn keys(value: &Value) -> Vec<String> {
-    value.as_object().map_or_else(|| texts(value), |object| object.keys().cloned().collect())
+/// The result `recovery`, with the `steps` and `refusals`.
+fn recovery(mut all: Value) -> Value {
+    for name in ["steps", "refusals"] {
+        all["recovery"][name] = all[name].take();
+    }
+    all["recovery"].take()
 }
 
 pub(crate) fn texts(value: &Value) -> Vec<String> {

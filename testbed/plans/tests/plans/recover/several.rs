@@ -2,6 +2,7 @@
 
 use super::scene::{DOWN, LOST, MEMBER, Member, Scene, TRIED, leaves};
 use etcd_advice::Code;
+use etcd_plans::{acts, hosts_of};
 use serde_json::json;
 
 #[test]
@@ -15,7 +16,7 @@ fn a_problem_of_one_cluster_does_not_stop_another_one() {
     let hopeless = Scene::new(&[LOST; 3]).named("other", 1);
     let broken = Scene::new(&[MEMBER, LOST, MEMBER]);
     let plan = broken.try_plan_with(&[&hopeless]).unwrap();
-    assert_eq!(plan["join"], json!(["10.0.0.2"]));
+    assert_eq!(hosts_of(&plan, "join"), json!(["10.0.0.2"]));
     leaves(&plan, Code::NoData, &["all data of cluster other is lost", "-l other"]);
     // Comparing data comes first, and is not refused either.
     let mut unasked = broken;
@@ -46,9 +47,9 @@ fn overrides_apply_to_one_cluster() {
 #[test]
 fn a_run_reports_what_its_last_pass_left() {
     let scene = Scene::new(&[MEMBER, Member { tried: Some(true), ..TRIED }, MEMBER]).ask("again", true);
-    assert_eq!(scene.plan()["acts"], true);
+    assert!(acts(&scene.plan()));
     let plan = scene.ask("last", true).plan();
-    assert_eq!((&plan["acts"], &plan["leaving"]), (&json!(false), &json!([])));
+    assert_eq!((&json!(acts(&plan)), &plan["leaving"]), (&json!(false), &json!([])));
     leaves(&plan, Code::RepairIncomplete, &["still to do", "remove etcd-2 (2)", "run ./etcd-recover.yml again"]);
     assert_eq!(Scene::new(&[MEMBER; 3]).ask("last", true).plan()["left"], json!([]));
 }

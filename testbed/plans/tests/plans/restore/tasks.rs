@@ -1,14 +1,18 @@
 //! The steps on each host, and whether all hosts are ready for them.
 
 use super::scene::{HOSTS, Scene, agreed, member_id, predicted, run};
+use etcd_plans::{has_step, hosts_of};
 use proptest::prelude::*;
 use serde_json::{Map, Value, json};
 use test_case::test_case;
 
+fn result(plan: &Value) -> Value {
+    run(&json!({ "state": "restore_ready", "restore": plan, "predicted": {} })).unwrap().values.into()
+}
+
 /// The task of a plan on a host.
 fn tasks(plan: &Value, host: usize) -> Value {
-    let ready = run(&json!({ "state": "restore_ready", "restore": plan, "predicted": {} })).unwrap();
-    ready.values["hosts"][HOSTS[host]].clone()
+    result(plan)["hosts"][HOSTS[host]].take()
 }
 
 /// The phase in the record among these files; whether the unit is prevented from starting; and how many files are deleted.
@@ -25,7 +29,8 @@ fn written(files: &Value) -> (Option<String>, bool, usize) {
 fn etcd_does_not_start_before_all_hosts_are_done() {
     let plan = Scene::new().plan().unwrap();
     let host = tasks(&plan, 1);
-    assert_eq!((&host["restores"], &host["starts"], &host["noted"]), (&json!(true), &json!(true), &json!(true)));
+    assert_eq!(host["restores"], true);
+    assert!(["record", "restore", "start"].iter().all(|step| has_step(&result(&plan), step, HOSTS[1])));
     assert_eq!(written(&host["files"]["stop"]), (Some("restoring".into()), true, 1));
     assert_eq!(written(&host["files"]["start"]), (Some("starting".into()), false, 1));
     assert_eq!(written(&host["files"]["end"]), (Some("restored".into()), false, 0));
@@ -44,6 +49,10 @@ fn previous_data_is_put_back() {
     let done = (0..3).fold(lost, |scene, index| scene.noted(index, &notes, "restored", "new"));
     let plan = done.ask("rollback", json!(true)).plan().unwrap();
     let (empty, back) = (tasks(&plan, 0), tasks(&plan, 1));
+    let hosts = ["empty", "roll_back", "start"].map(|step| hosts_of(&result(&plan), step));
+    assert_eq!(json!(hosts), json!([HOSTS[..1], HOSTS[1..], HOSTS[1..]]));
+    // Earlier releases returned these steps as flags.
+    assert_eq!(back["noted"], true);
     for (host, flags) in [(&empty, [false, true, false, false]), (&back, [true, false, true, true])] {
         assert_eq!(["returns", "empties", "starts", "hash"].map(|flag| host[flag] == true), flags, "{host}");
     }

@@ -3,9 +3,10 @@
 
 use super::scene::{Scene, down};
 use etcd_config::version::Version;
+use etcd_plans::{upgrade_waves, wave_count};
 use proptest::prelude::*;
 use proptest::sample::select;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
 const VERSIONS: &[&str] = &["3.4.23", "3.5.16", "3.5.36", "3.6.2", "3.6.17", "3.7.1", "3.7.4"];
 const TARGETS: &[&str] = &["3.5.36", "3.6.17", "3.7.4"];
@@ -26,12 +27,12 @@ fn scene() -> impl Strategy<Value = Scene> {
 
 /// The hosts of a cluster in each wave.
 fn waves(plan: &Value, scene: &Scene) -> Vec<Vec<usize>> {
-    let all: &Map<String, Value> = plan["waves"].as_object().unwrap();
+    let all = upgrade_waves(plan);
     let at = |wave: u64| -> Vec<usize> {
-        let due = |index: &usize| all.get(&scene.host(*index)).and_then(Value::as_u64) == Some(wave);
+        let due = |index: &usize| all.get(scene.host(*index)).and_then(Value::as_u64) == Some(wave);
         (0..scene.members.len()).filter(due).collect()
     };
-    (0..plan["wave_count"].as_u64().unwrap()).map(at).collect()
+    (0..wave_count(plan)).map(at).collect()
 }
 
 /// Upgrades a member. If it leads, another one is elected.
@@ -69,7 +70,7 @@ proptest! {
             }
         }
         prop_assert!(scene.members.iter().all(|member| member.serves && member.version == target), "{:?}", scene);
-        prop_assert_eq!(&scene.plan()["wave_count"], &Value::from(0));
+        prop_assert_eq!(wave_count(&scene.plan()), 0);
     }
 
     #[test]

@@ -2,6 +2,7 @@
 
 use super::scene::{Scene, down};
 use etcd_advice::Code;
+use etcd_plans::{upgrade_waves, wave_count};
 use serde_json::{Value, json};
 use test_case::test_case;
 
@@ -70,7 +71,7 @@ fn releases_without_an_archive() {
         &[Code::ArchiveNeeded],
         &["etcd_archive of cluster etcd names one archive, and the path to etcd 3.6.17 takes several", "{version}"],
     );
-    assert_eq!(five().installed_from("archive", "/etcd.tar.gz").plan()["wave_count"], 5);
+    assert_eq!(wave_count(&five().installed_from("archive", "/etcd.tar.gz").plan()), 5);
     Scene::new(&["3.5.36"; 3], "3.7.4").ask("path", true).ask("releases", json!(["3.5.36", "3.7.4"])).refused(
         &[Code::InvalidTarget],
         &["leads through etcd 3.6.0", "put its archive next to that of the requested version"],
@@ -117,8 +118,8 @@ fn keys_that_the_next_version_lacks() {
 #[test]
 fn what_etcd_survives_can_be_overridden() {
     let learner = five().with(4, |member| member.learner = true).force("learner").plan();
-    assert_eq!(learner["waves"]["10.0.0.5"], 0);
-    assert_eq!(Scene::new(&["3.6.17"; 3], "3.7.3").force("release").plan()["wave_count"], 3);
+    assert_eq!(upgrade_waves(&learner)["10.0.0.5"], 0);
+    assert_eq!(wave_count(&Scene::new(&["3.6.17"; 3], "3.7.3").force("release").plan()), 3);
     Scene::new(&["3.4.23"; 3], "3.5.1").force("release").refused(&[Code::DefectiveRelease], &["would get etcd 3.5.1"]);
 }
 
