@@ -2,7 +2,7 @@
 //! up to 2.18.
 
 use crate::table::Kind;
-use serde_json::{Number, Value};
+use serde_json::Value;
 
 /// Why a value cannot be converted.
 #[derive(Debug, PartialEq, Eq)]
@@ -20,7 +20,6 @@ pub(crate) fn coerce(kind: Kind, value: Value) -> Result<Value, WrongType> {
         Kind::Str => to_text(value),
         Kind::Path => to_text(value).map(expand),
         Kind::Int => to_int(value),
-        Kind::Float => to_float(value),
         Kind::Bool => to_bool(value),
         Kind::Dict => to_dict(value),
         Kind::List(element) => to_list(*element, value),
@@ -91,15 +90,6 @@ fn to_int(value: Value) -> Result<Value, WrongType> {
 #[expect(clippy::cast_possible_truncation, clippy::float_cmp, reason = "only exact whole numbers pass")]
 fn whole(number: f64) -> Option<i64> {
     (number.trunc() == number && number.abs() < 9e15).then_some(number as i64)
-}
-
-fn to_float(value: Value) -> Result<Value, WrongType> {
-    let number = match &value {
-        Value::Number(number) => number.as_f64(),
-        Value::String(text) => text.trim().parse().ok(),
-        _ => None,
-    };
-    number.and_then(Number::from_f64).map(Value::Number).ok_or_else(|| wrong_type("a float", &value))
 }
 
 fn to_bool(value: Value) -> Result<Value, WrongType> {
@@ -181,7 +171,6 @@ mod tests {
     #[test_case(Kind::List(&Kind::Str), json!(""), json!([]); "list of empty string")]
     #[test_case(Kind::Dict, json!("{\"a\": 1}"), json!({"a": 1}); "dict of json")]
     #[test_case(Kind::Dict, json!("a=1, b=x"), json!({"a": "1", "b": "x"}); "dict of pairs")]
-    #[test_case(Kind::Float, json!("1.5"), json!(1.5); "float of string")]
     #[test_case(Kind::Path, json!("/x/$QUORUM_NOT_SET/${ALSO_NOT_SET}/$"), json!("/x/$QUORUM_NOT_SET/${ALSO_NOT_SET}/$"); "path keeps unknown variables")]
     fn converts(kind: Kind, given: Value, wanted: Value) {
         assert_eq!(coerce(kind, given), Ok(wanted));

@@ -10,8 +10,6 @@ pub enum Kind {
     Str,
     /// An integer; a string of digits is accepted.
     Int,
-    /// A number; a string is accepted.
-    Float,
     /// `yes`, `on`, `1`, `true`, `t`, `y` and their opposites are accepted.
     Bool,
     /// A path; `~` and `$VARIABLE` are expanded.
@@ -31,7 +29,6 @@ impl Kind {
         match self {
             Self::Str => "str",
             Self::Int => "int",
-            Self::Float => "float",
             Self::Bool => "bool",
             Self::Path => "path",
             Self::Dict => "dict",
