@@ -35,10 +35,7 @@ pub async fn find(session: &Session) -> Result<Led, Failure> {
             Err(failure) if failure.kind == ErrorKind::NoLeader && Instant::now() < patience => continue,
             Err(failure) => return Err(failure),
         };
-        let led = match view.leader {
-            Some(_) => Box::pin(attempt(session, &view)).await,
-            None => Ok(None),
-        };
+        let led = Box::pin(attempt(session, &view)).await;
         if matches!(led, Ok(Some(_))) || Instant::now() >= patience {
             return Ok(Led { view, client: led? });
         }
@@ -47,14 +44,9 @@ pub async fn find(session: &Session) -> Result<Led, Failure> {
 
 /// Connects to the leader. Returns `None` if its member list differs from the view.
 async fn attempt(session: &Session, view: &ClusterView) -> Result<Option<MemberClient>, Failure> {
-    let leader = view.leader.and_then(|id| view.member(id));
-    let url = leader.and_then(|member| member.reached_at().first());
-    let leading = match url {
-        Some(url) => session.connect(url).await,
-        None => session.connect(&view.endpoint).await,
-    };
+    let Some(url) = view.leader_url() else { return Ok(None) };
     // If the leader cannot be reached from here, a follower forwards the calls.
-    let client = match leading {
+    let client = match session.connect(url).await {
         Ok(client) => client,
         Err(_) => session.connect(&view.endpoint).await?,
     };

@@ -213,6 +213,12 @@ impl ClusterView {
         self.members.iter().filter(|member| member.is_voter())
     }
 
+    /// The URL of the leader, or else the endpoint of this view. `None` if there is no leader.
+    #[must_use]
+    pub fn leader_url(&self) -> Option<&String> {
+        Some(self.member(self.leader?).and_then(|member| member.reached_at().first()).unwrap_or(&self.endpoint))
+    }
+
     /// The active alarms.
     #[must_use]
     pub fn alarms(&self) -> Vec<Alarm> {

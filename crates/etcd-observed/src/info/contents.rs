@@ -14,8 +14,7 @@ pub(crate) async fn contents(
     view: &ClusterView,
     revision: i64,
 ) -> Result<Option<Contents>, Failure> {
-    let Some(leader) = view.leader else { return Ok(None) };
-    let url = view.member(leader).and_then(|member| member.reached_at().first()).unwrap_or(&view.endpoint);
+    let Some(url) = view.leader_url() else { return Ok(None) };
     let client = session.connect(url).await?;
     let count = async |mut etcd: Client| {
         let all = GetOptions::new().with_all_keys().with_revision(revision).with_count_only();

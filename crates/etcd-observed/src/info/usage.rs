@@ -26,8 +26,7 @@ const NEWEST: i64 = 0;
 
 /// Finds the clients of the cluster. `None` if it has no leader.
 pub(crate) async fn usage(session: &Session, view: &ClusterView) -> Result<Option<Usage>, Failure> {
-    let Some(leader) = view.leader else { return Ok(None) };
-    let url = view.member(leader).and_then(|member| member.reached_at().first()).unwrap_or(&view.endpoint);
+    let Some(url) = view.leader_url() else { return Ok(None) };
     let client = session.connect(url).await?;
     let earlier_leases = client.leases().await?;
     let before = own_keys(&client, NEWEST).await?;
