@@ -29,7 +29,7 @@ fn connected(cluster: &Cluster, options: &Value) -> Object {
 /// What the module would change, as `etcd_info` finds out.
 fn preview(cluster: &Cluster, options: &Value) -> Option<Vec<String>> {
     let DataDir::Member(identity) = datadir::observe(&cluster.member(0).data_dir(), None) else { return None };
-    let look = |params| changes(&params, Some(identity.cluster_id));
+    let look = |params| changes(&params, Some(identity.cluster_id)).map(|(preview, _)| preview);
     etcd_rbac::TABLE.preview(connected(cluster, options), look).map(|found| found.changes)
 }
 
