@@ -304,9 +304,10 @@ impl Planner<'_> {
             result.extend(object(tried.clone()));
             result.into()
         });
+        let tried: Vec<_> = fields(&request["tried"]).map(|(host, _)| host).collect();
         let is_last = request["last"] == true;
         let previous = (is_last || request["again"] == true).then(
-            || json!({ "passes": if is_last { TOO_MANY_PASSES } else { 0 }, "tried": {}, "compare": [], "join": [] }),
+            || json!({ "passes": if is_last { TOO_MANY_PASSES } else { 0 }, "tried": {}, "compare": [], "join": [], "start": tried }),
         );
         let options = json!({
             "observed": observed,

@@ -84,6 +84,12 @@ fn a_recovery_asks_for_hashes_by_cluster() {
 }
 
 #[test]
+fn a_recovery_remembers_the_members_that_did_not_start() {
+    let result = plan(json!({ "recovery": { "again": true, "tried": { HOSTS[0]: { "msg": "it has crashed" } } } }));
+    assert_eq!(result["recovery"]["tried"][HOSTS[0]]["msg"], "it has crashed", "{result}");
+}
+
+#[test]
 fn each_module_takes_the_defaults_of_the_group_that_it_has() {
     let directory = tempfile::tempdir().unwrap();
     let file = directory.path().join("etcd.conf");
