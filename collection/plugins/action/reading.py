@@ -8,7 +8,8 @@ Option `read` either names the options to fill with what a task registered on ea
 name of the variable that lists them. With `group`, that includes all other hosts of the groups that these hosts name in its
 `variable`, or else of the `default` one. With `prefix`, the names of all variables of these hosts that begin with it are read, too.
 With `own`, options of this host are taken from what a task has registered for all: the fields that `inspection` names.
-Its `options` are variables of this host, by their names, unless they are empty. Expressions would do the same, but take a millisecond each on every host.
+Its `options` are variables of this host, by their names or as RESULT.FIELD, unless they are empty. Expressions would do the same, but take
+a millisecond each on every host, and far more for a large value.
 Its `as_json` does the same for secrets with a structure, which become one string.
 With `each`, the variables of the `play` that begin with one of these prefixes are read for every host that the play gives another value.
 With `selected`, the option of that name says whether the tags of the run would select the task without its own tags.
@@ -21,6 +22,7 @@ from __future__ import annotations
 import contextlib
 import json
 from collections.abc import Mapping
+from typing import Any
 
 from ansible import errors, template
 from ansible_collections.quorum.etcd.plugins.action.native import ActionModule as Native, rare
@@ -34,7 +36,7 @@ class ActionModule(Native):
         read = dict(module_args.pop("read", {}))
         for option, name in read.pop("options", {}).items():
             with contextlib.suppress(KeyError, errors.AnsibleUndefinedVariable):  # Without the option, its default applies.
-                value = self._plain(self._templar.template(task_vars[name]))
+                value = self._plain(self._field(task_vars, *name.split(".")) if "." in name else self._templar.template(task_vars[name]))
                 if value not in (None, "", {}):
                     module_args[option] = value
         for option, name in read.pop("as_json", {}).items():
@@ -44,15 +46,17 @@ class ActionModule(Native):
             run = set(task_vars["ansible_run_tags"])
             module_args["selected"] = "all" in run or not self._inherited_tags().isdisjoint(run | {"always"})
         if "own" in read:
-            found = task_vars[read["own"]]
-            # The task was skipped. The variable's default says so.
-            found = self._templar.template(found) if isinstance(found, str) else found
-            own = found["hosts"][task_vars["inventory_hostname"]]
+            own = self._field(task_vars, read["own"], "hosts")[task_vars["inventory_hostname"]]
             module_args.update({name: own[name] for name in own["inspection"]})
         elif "hosts" in read:
             self._read_variables(read, module_args, task_vars)
         else:
             self._read_results(read, module_args, task_vars)
+
+    def _field(self, task_vars: Mapping[str, Any], registered: str, name: str) -> Any:
+        """A value in a registered result. If its task was skipped, the variable's default says so."""
+        found = task_vars[registered]
+        return (self._templar.template(found) if isinstance(found, str) else found)[name]
 
     def _inherited_tags(self) -> set[str]:
         """Those of the play, the role and imports. The block's attribute `tags` has only its own by now."""

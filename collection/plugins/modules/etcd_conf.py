@@ -240,6 +240,12 @@ options:
       - Keep a copy of files that are changed or removed as C(NAME.TIME~), except of private keys.
     type: bool
     default: false
+  certificate:
+    description:
+      - >
+        A host's C(certificate) from M(quorum.etcd.etcd_inventory), to request after the files are written.
+        The result then has the values of M(quorum.etcd.etcd_cert) with C(state=requested) too.
+    type: dict
   foreign_files:
     description:
       - >
@@ -576,6 +582,9 @@ def main():
             "backup": {
                 "type": "bool",
                 "default": False,
+            },
+            "certificate": {
+                "type": "dict",
             },
             "foreign_files": {
                 "type": "str",

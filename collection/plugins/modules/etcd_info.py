@@ -355,6 +355,12 @@ etcd:
       type: list
       returned: success
       elements: str
+    authentication_effects:
+      description: >
+        Whether the changes in C(authentication_changes) enable authentication (C(enables)), and create a
+        user or set a password (C(sets_password)).
+      type: dict
+      returned: success
     cluster:
       description: >
         The live cluster: C(id), C(leader), C(auth) (V(on) or V(off)), C(members) with health, reason,

@@ -179,6 +179,11 @@ options:
     type: list
     elements: str
     default: []
+  round:
+    description:
+      - The number of that round. After the first one, a refusal says that hosts have changed.
+    type: int
+    default: 0
   file:
     description:
       - >
@@ -330,9 +335,28 @@ monitoring:
   description: >
     C(clusters) for M(quorum.etcd.etcd_monitor), and C(members): for each host of the run, options of
     M(quorum.etcd.etcd_metrics). Null unless O(role=etcd_monitor), or the run configures members or
-    reports the status, and the group C(infra) has hosts.
+    reports the status, and there are hosts for RV(monitors).
   type: dict
   returned: success
+monitors:
+  description: >
+    Where the run manages the files of monitoring servers: each C(host) of the group C(infra), or a
+    C(dir) on the controller.
+  type: list
+  returned: success
+  elements: str
+password_files:
+  description: The files with the root password, in the format of M(quorum.etcd.etcd_conf).
+  type: list
+  returned: success
+  elements: str
+tags:
+  description: >
+    The tags that the run selects, for M(quorum.etcd.etcd_plan) with C(state=backup) or
+    C(state=monitor).
+  type: list
+  returned: success
+  elements: str
 environments:
   description: >
     For each cluster, the file with the environment of C(etcdctl), in the format of
@@ -538,6 +562,10 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "round": {
+                "type": "int",
+                "default": 0,
             },
             "file": {
                 "type": "dict",

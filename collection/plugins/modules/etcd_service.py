@@ -119,6 +119,12 @@ options:
     type: list
     elements: dict
     default: []
+  serving_config:
+    description:
+      - >
+        With O(state=started) and O(wait), keys to set in O(config_file) once the member serves, in place
+        of those for its first start. Check mode leaves them out.
+    type: dict
   kill:
     description:
       - >
@@ -299,6 +305,9 @@ def main():
                 "type": "list",
                 "elements": "dict",
                 "default": [],
+            },
+            "serving_config": {
+                "type": "dict",
             },
             "kill": {
                 "type": "bool",

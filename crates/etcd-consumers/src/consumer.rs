@@ -3,6 +3,7 @@
 use crate::format::Format;
 use crate::username::with_digest;
 use ansible_protocol::{Default, Failure, Kind, Object, Opt};
+use etcd_facts::desired;
 use nix::unistd::{getegid, geteuid};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -210,6 +211,20 @@ pub static CONSUMER: [Opt; 9] = [
 ];
 
 impl Consumer {
+    /// Its certificate on a host, from the authority of a member's one. `None` if it needs none.
+    #[must_use]
+    pub fn desired_certificate(&self, of_member: &desired::Certificate, host: &str) -> Option<desired::Certificate> {
+        let [ca_file, cert_file, key_file] =
+            self.certificate.as_ref().filter(|_| self.state == State::Present)?.files();
+        let (owner, group) = self.owner();
+        Some(desired::Certificate {
+            common_name: self.common_name().into(),
+            subject_alt_names: vec![host.to_owned()],
+            files: Some(desired::CertificateFiles { ca_file, cert_file, key_file, owner, group }),
+            ..of_member.for_client()
+        })
+    }
+
     /// Its unit.
     #[must_use]
     pub fn unit(&self) -> Option<&str> {
@@ -381,25 +396,6 @@ pub fn read(value: &Value) -> Result<Consumer, Failure> {
     let (params, masker) = crate::TABLE.parameters::<crate::Params>(options);
     let hide = |failure: Failure| Failure { msg: masker.mask(&failure.msg), ..failure };
     Ok(params.map_err(hide)?.consumer)
-}
-
-/// The options of `etcd_cert` for a consumer's certificate, in addition to those of the authority. `host` is its name.
-#[must_use]
-pub fn certificate_options(consumer: &Consumer, host: &str) -> Option<Object> {
-    let certificate = consumer.certificate.as_ref()?;
-    let [ca, cert, key] = certificate.files().map(|path: PathBuf| Value::from(path.display().to_string()));
-    let (owner, group) = consumer.owner();
-    let options = [
-        ("common_name", consumer.common_name().into()),
-        ("subject_alt_names", vec![host.to_owned()].into()),
-        ("ca_file", ca),
-        ("cert_file", cert),
-        ("key_file", key),
-        ("owner", owner.into()),
-        ("group", group.into()),
-        ("create_directory", true.into()),
-    ];
-    Some(options.map(|(name, value)| (name.to_owned(), value)).into_iter().collect())
 }
 
 /// The text of a path.

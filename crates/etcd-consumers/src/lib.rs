@@ -31,7 +31,7 @@ pub mod username;
 
 use ansible_protocol::clock::read_compact;
 use ansible_protocol::{Context, Failure, Fault, Object, Outcome};
-pub use consumer::{CONSUMER, Consumer, State, User, certificate_options, read};
+pub use consumer::{CONSUMER, Consumer, State, User, read};
 use etcd_advice::refused;
 use etcd_host::files;
 use file::Change;
@@ -133,8 +133,7 @@ impl Params {
                     return Err(refused!(ForeignCa; "{problem}"));
                 }
                 let found = etcd_pki::preview(options)?;
-                let needed = found.values["needed"].as_array().is_some_and(|needed| !needed.is_empty());
-                (found.changed || needed, found.warnings)
+                (found.is_due, found.warnings)
             }
             None => (false, Vec::new()),
         };

@@ -1,13 +1,14 @@
 //! The applications that use a cluster (`etcd_consumers`), on their hosts.
 
-use crate::identity::Host;
+use crate::host::Host;
 use crate::secrets::Secrets;
-use ansible_protocol::{Object, listed};
+use ansible_protocol::listed;
 use etcd_advice::{Findings, Refusal, refusal};
-use etcd_consumers::{Consumer, State, certificate_options};
+use etcd_consumers::{Consumer, State};
+use etcd_facts::desired::Certificate;
 use etcd_facts::{Cluster, Member};
 use serde::Serialize;
-use serde_json::{Value, json};
+use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// The setting with which etcd logs users in by their certificate.
@@ -26,7 +27,7 @@ pub(crate) struct Consumers {
     /// The consumers without hosts, whose files are on the controller.
     controller: Vec<Place>,
     /// For each of these the options of `etcd_cert`. None if it needs no certificate.
-    certificates: Vec<Option<Object>>,
+    certificates: Vec<Option<Certificate>>,
 }
 
 /// A consumer on one host.
@@ -47,7 +48,7 @@ struct Known<'a> {
     cluster: &'a str,
     consumer: Consumer,
     /// The options of its certificate on each host. None if it has none, or should not exist.
-    certificates: Vec<(String, Option<Object>)>,
+    certificates: Vec<(String, Option<Certificate>)>,
 }
 
 /// Notes in the cluster what the planner needs to know about them.
@@ -99,7 +100,12 @@ pub(crate) fn of(
                 cluster: name,
                 certificates: hosts_of(&consumer, groups)
                     .into_iter()
-                    .map(|host| (host.clone(), certificate(member, &consumer, &host)))
+                    .map(|host| {
+                        (
+                            host.clone(),
+                            member.and_then(|member| consumer.desired_certificate(&member.desired.certificate, &host)),
+                        )
+                    })
                     .collect(),
                 consumer,
             };
@@ -161,17 +167,6 @@ fn list<'a>(cluster: &Cluster, secrets: &'a Secrets) -> Result<&'a [Value], Refu
         .ok_or_else(|| refusal!(InvalidConsumer, cluster.name; "{VARIABLE} of cluster {} is not a list", cluster.name))
 }
 
-/// The options of `etcd_cert` for a consumer's certificate.
-fn certificate(member: Option<&Host<'_>>, consumer: &Consumer, host: &str) -> Option<Object> {
-    let own = certificate_options(consumer, host).filter(|_| consumer.state == State::Present)?;
-    let mut options = member.map(|member| json!(member.certificate)).unwrap_or_default();
-    options["peers"] = json!([]);
-    options["usage"] = json!("client");
-    let mut options = options.as_object().cloned().unwrap_or_default();
-    options.extend(own);
-    Some(options)
-}
-
 impl Known<'_> {
     /// Why this one and an earlier one exclude each other.
     fn conflict(&self, other: &Self) -> Option<String> {
@@ -218,6 +213,7 @@ fn hosts_of(consumer: &Consumer, groups: &BTreeMap<String, Vec<String>>) -> Vec<
 mod tests {
     use super::*;
     use ansible_protocol::Context;
+    use serde_json::json;
     use test_case::test_case;
 
     /// The inventory of clusters a and b with these applications.

@@ -6,6 +6,8 @@ mod addresses;
 mod authority;
 /// The configuration and certificate of a member.
 mod configuration;
+/// The desired state of a host.
+pub(crate) mod desired;
 /// Checks across the hosts of a cluster.
 mod group;
 /// The jobs of a host.
@@ -18,23 +20,19 @@ mod resolution;
 pub(crate) mod security;
 
 pub(crate) use authority::Authorities;
-pub(crate) use configuration::environment;
+pub(crate) use configuration::{environment, password};
 pub(crate) use member::urls;
 pub(crate) use resolution::{Resolved, Unresolved};
 
-use crate::archive::Archive;
 use crate::parsing::is_set_by_play;
 use crate::variables;
 use ansible_protocol::Object;
-use configuration::{Certificate, Configuration};
 use etcd_advice::{Findings, Refusal};
-use etcd_facts::{ClientCertificate, ClientFiles, Cluster, File, Force, JobRun, Jobs, Member, PASSWORD_FILE, Steps};
-use etcd_variables::{Read, default_of, named, text, text_or_default, value_or_default};
-use serde::Serialize;
-use serde_json::{Value, json};
+use etcd_facts::{Cluster, Member};
+use etcd_variables::{Read, default_of, named, text_or_default};
+use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::IpAddr;
-use std::path::Path;
+use std::path::PathBuf;
 
 /// The parts of the inventory that concern the run.
 #[derive(Debug, Default)]
@@ -53,6 +51,8 @@ pub(crate) struct Inventory {
     pub(crate) corrections: BTreeMap<String, Object>,
     /// For each host, its unparsed variables with those that the play sets for its jobs.
     pub(crate) in_tasks: BTreeMap<String, Object>,
+    /// The directory of scrape targets.
+    pub(crate) targets_dir: PathBuf,
     /// The role that runs.
     pub(crate) role: String,
     /// The certificate authorities of these hosts.
@@ -136,94 +136,6 @@ fn cluster(name: String, token: Option<String>, mut members: Vec<Member>) -> Clu
     }
 }
 
-/// The result for a host: its member, and the parts of its cluster that the playbook needs.
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct Host<'a> {
-    name: &'a str,
-    address: IpAddr,
-    client_url: &'a str,
-    peer_url: &'a str,
-    /// The options of `etcd_conf` while it serves.
-    configuration: Configuration,
-    pub(crate) jobs: Jobs,
-    /// The options of `etcd_cert`.
-    pub(crate) certificate: Certificate<'a>,
-    password_file: &'static str,
-    data_dir: &'a str,
-    wal_dir: String,
-    /// Whether that is a separate `wal-dir`.
-    has_wal_dir: bool,
-    /// The refusals to override.
-    forced: &'a [Force],
-    /// The etcd executable.
-    binary: Value,
-    /// Whether to query the cluster at once if it has no data, because it then creates one. Other hosts need a certificate, or a free
-    /// port, to query it.
-    cluster_without_data: bool,
-    /// The cluster's client URLs, the member's own first.
-    endpoints: Vec<&'a str>,
-    /// The files that list the members, in the format of `etcd_conf`.
-    dependents: Vec<File>,
-    /// All client and peer URLs of the cluster, the member's own first.
-    probe: Vec<&'a str>,
-    /// Whether the authority's key is encrypted with ansible-vault.
-    ca_vaulted: bool,
-    /// The release archive that `etcd_archive` names.
-    pub(crate) archive: Option<Archive>,
-    /// The names of those fields that are options of `etcd_info` in this run.
-    inspection: Vec<&'static str>,
-    /// The plain form of variables that are written in another one.
-    parsed: Object,
-    /// The maximum size of its database, in bytes.
-    quota: i64,
-    /// `etcd_config_extra`.
-    config_extra: Value,
-    /// The options of `etcd_cert` for each certificate that is copied from the user's files.
-    copies: Vec<Value>,
-    /// `ca_cert`, `client_cert` and `client_key`.
-    #[serde(flatten)]
-    files: ClientFiles,
-    /// The certificate with which tasks connect once the member has the collection's files.
-    client: ClientCertificate,
-    /// The certificate whose facts `etcd_info` returns.
-    cert_file: &'a str,
-    /// Whether the inventory asks for authentication, and whether to check if the member has it all the same.
-    authentication: bool,
-    logins: bool,
-    /// The client URL and the peer URL with the addresses that it listens on.
-    listeners: Vec<&'a str>,
-}
-
-impl Host<'_> {
-    /// Its values without the content of files, which has many words.
-    pub(crate) fn names(&self) -> Value {
-        let mut names = json!(self);
-        names["configuration"]["files"].take();
-        names["dependents"].take();
-        names["jobs"].take();
-        names["parsed"].take();
-        names["copies"].take();
-        names
-    }
-
-    /// Whether the client port serves only gRPC.
-    pub(crate) fn lacks_gateway(&self) -> bool {
-        let urls = &self.configuration.config["listen-client-http-urls"];
-        urls.as_str().is_some_and(|urls| !urls.is_empty()) || urls.as_array().is_some_and(|urls| !urls.is_empty())
-    }
-
-    /// The same if no other listener serves its metrics to other hosts either.
-    pub(crate) fn hides_metrics(&self, member: &Member) -> bool {
-        let urls = self.configuration.config["listen-client-http-urls"].as_str().unwrap_or_default();
-        self.lacks_gateway() && member.metrics_url == member.client_url && !urls.contains(&member.client_url)
-    }
-
-    /// Whether etcd logs users in by the common name of their certificate.
-    pub(crate) fn reads_common_names(&self) -> bool {
-        self.configuration.config["client-transport-security"]["client-cert-auth"] == true
-    }
-}
-
 /// The clusters that the run's hosts belong to, with all their members.
 pub(crate) fn clusters(params: &Inventory, findings: &mut Findings) -> BTreeMap<String, Cluster> {
     let mut clusters = BTreeMap::new();
@@ -271,89 +183,4 @@ fn cluster_of(params: &Inventory, host: &str) -> String {
         .hosts
         .get(host)
         .map_or_else(|| default_of("etcd_cluster"), |variables| text_or_default(variables, "etcd_cluster"))
-}
-
-/// The results for all hosts. Fetched release archives are in `releases`.
-pub(crate) fn hosts<'a>(
-    params: &'a Inventory,
-    clusters: &'a BTreeMap<String, Cluster>,
-    releases: &Path,
-    steps: Steps,
-    findings: &mut Findings,
-) -> BTreeMap<&'a str, Host<'a>> {
-    let members = clusters.values().flat_map(|cluster| cluster.members.iter().map(move |member| (cluster, member)));
-    BTreeMap::from_iter(members.map(|(cluster, member)| {
-        let named = params.hosts.get(&member.host).and_then(|variables| text(variables, "etcd_archive"));
-        let archive = named.map(|named| Archive::of(&named, releases));
-        let mut host = Host { archive, ..host(params, cluster, member, steps) };
-        match security::copies(params.hosts.get(&member.host).unwrap_or(&Object::new()), member) {
-            Ok(copies) => host.copies = copies,
-            Err(problem) => findings.refuse_if(params.certifies, [problem]),
-        }
-        host.inspection.extend((steps.certify && !host.copies.is_empty()).then_some("copies"));
-        (member.host.as_str(), host)
-    }))
-}
-
-fn host<'a>(params: &'a Inventory, cluster: &'a Cluster, member: &'a Member, steps: Steps) -> Host<'a> {
-    let own_first = || {
-        let others = cluster.members.iter().filter(|other| other.host != member.host);
-        std::iter::once(member).chain(others)
-    };
-    let empty = Object::new();
-    let variables = params.hosts.get(&member.host).unwrap_or(&empty);
-    let authority = params.authorities.of(variables);
-    let mut inspection = vec!["binary", "endpoints", "data_dir", "wal_dir", "probe", "cluster_without_data"];
-    let security = &member.security;
-    inspection.extend((steps.certify && security.issues()).then_some("certificate"));
-    inspection.extend((!security.authentication).then_some("logins"));
-    if security.connection() != ClientFiles::default() {
-        inspection.extend(["ca_cert", "client_cert", "client_key", "cert_file"]);
-    }
-    inspection.extend(steps.conf.then_some("configuration"));
-    // With the step for authentication, the password is set before the file is written.
-    inspection.extend((steps.conf && !steps.auth).then_some("password_file"));
-    let jobs =
-        jobs::of(variables, params.in_tasks.get(&member.host).unwrap_or(&empty), cluster, member, &params.role, steps);
-    inspection.extend(((steps.jobs || steps.member) && jobs.run != JobRun::OwnRole).then_some("jobs"));
-    let mut configuration = configuration::configuration(variables, cluster, member, steps);
-    configuration.files.extend(jobs::following(&jobs.member).filter(|_| steps.conf));
-    Host {
-        name: &member.name,
-        address: member.address,
-        client_url: &member.client_url,
-        peer_url: &member.peer_url,
-        configuration,
-        certificate: Certificate::of(variables, cluster, member, authority),
-        password_file: PASSWORD_FILE,
-        data_dir: &member.data_dir,
-        wal_dir: member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir)),
-        has_wal_dir: member.wal_dir.is_some(),
-        forced: &member.forced,
-        binary: value_or_default(variables, "etcd_binary"),
-        cluster_without_data: steps.starts && !member.joins && !member.is_forced(Force::Foreign),
-        endpoints: cluster.endpoints_of(member),
-        dependents: jobs::following(&jobs.member).chain([environment(cluster)]).collect(),
-        jobs,
-        probe: own_first().flat_map(|member| [member.client_url.as_str(), member.peer_url.as_str()]).collect(),
-        ca_vaulted: authority.is_some_and(|authority| authority.vaulted),
-        archive: None,
-        inspection,
-        parsed: params.corrections.get(&member.host).cloned().unwrap_or_default(),
-        quota: member.quota,
-        config_extra: value_or_default(variables, "etcd_config_extra"),
-        copies: Vec::new(),
-        files: security.connection(),
-        client: security.client.clone().unwrap_or_default(),
-        cert_file: &security.files.client_cert,
-        authentication: security.authentication,
-        logins: !security.authentication,
-        listeners: member
-            .listen_client_urls
-            .first()
-            .into_iter()
-            .chain([&member.listen_peer_url])
-            .map(String::as_str)
-            .collect(),
-    }
 }

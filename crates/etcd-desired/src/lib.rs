@@ -11,6 +11,8 @@ mod archive;
 mod consumers;
 /// The location of a snapshot.
 mod file;
+/// The result for each host.
+mod host;
 /// Turns hosts and variables into clusters of named members with URLs.
 mod identity;
 /// Settings without an effect.
@@ -37,8 +39,6 @@ mod rotation;
 mod secrets;
 /// The parts of the roles that the tags select.
 mod steps;
-/// Scrape targets for Prometheus.
-mod targets;
 /// The checks of an inventory that is about to be written.
 mod trial;
 /// Variables that could not be rendered.
@@ -49,6 +49,7 @@ mod variables;
 use ansible_protocol::{Context, Failure, Object, Outcome};
 use archive::Archive;
 use etcd_advice::{Findings, Progress};
+use etcd_facts::File;
 use etcd_variables::{Read, named};
 pub use identity::security::try_certificates;
 use identity::{Authorities, Inventory, environment};
@@ -114,6 +115,8 @@ pub struct Params {
     resolved: Option<identity::Resolved>,
     /// The hosts whose members keep a peer URL with http for now.
     plain_peers: Vec<String>,
+    /// How many rounds the run has had.
+    round: usize,
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -122,18 +125,17 @@ pub struct Params {
 ///
 /// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let mut findings = Findings::new(Progress::Unchanged);
+    let mut findings = Findings::new(if params.round > 0 { Progress::LaterRound } else { Progress::Unchanged });
     findings.problems.extend(play::strategy(&context.strategy));
     findings.report()?;
     let monitored = params.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
     // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
     let selected = params.selected.filter(|selected| !(params.removes && *selected));
-    let mut steps = steps::select(&steps::effective(&params.run_tags, selected), &params.skip_tags);
+    let tags = steps::effective(&params.run_tags, selected);
+    let mut steps = steps::select(&tags, &params.skip_tags);
     let registers = steps.register;
     // Monitoring hosts have certificates too.
-    steps.register = (steps.register
-        || steps.certify && !params.skip_tags.iter().any(|tag| steps::REGISTER.contains(&tag.as_str())))
-        && monitored;
+    steps.register |= steps.certify && !params.skip_tags.iter().any(|tag| steps::REGISTER.contains(&tag.as_str()));
     let mut secrets = Secrets::read(&params.secrets)?;
     secrets.override_with(&Secrets::read(&params.play_secrets)?);
     let play_host = params.host.or_else(|| params.play_hosts.first().cloned());
@@ -160,6 +162,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         play,
         corrections,
         in_tasks,
+        targets_dir: params.targets_dir,
         role: params.role.clone(),
         certifies: params.configures && steps.certify,
         removes: params.removes,
@@ -195,8 +198,8 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let file =
         params.file.as_ref().and_then(|file| file.location().map_err(|problem| findings.problems.push(problem)).ok());
     findings.report()?;
-    let hosts = identity::hosts(&inventory, &clusters, &files.releases, steps, &mut findings);
-    let names: Vec<Value> = hosts.values().map(identity::Host::names).collect();
+    let hosts = host::hosts(&inventory, &clusters, &files.releases, steps, &mut findings);
+    let names: Vec<Value> = hosts.values().map(host::Host::names).collect();
     findings.problems.extend(
         secrets.common(&inventory.play_hosts, &json!([clusters, names, inventory.named(), file, files]).to_string()),
     );
@@ -208,14 +211,19 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let leaving = |host: &str| removes_hosts && inventory.play_hosts.iter().any(|other| other == host);
     let consumers = consumers::of(&clusters, &hosts, &inventory.groups, &secrets, leaving, &mut findings);
     let sets_up = params.role == monitoring::ROLE;
-    let monitoring = (sets_up || monitored && (params.configures || params.role == "etcd_status"))
+    let mut monitors = monitoring::hosts(&inventory, sets_up, &files.monitoring);
+    steps.register &= !monitors.is_empty();
+    let monitoring = (sets_up || !monitors.is_empty() && (params.configures || params.role == "etcd_status"))
         .then(|| monitoring::of(&inventory, &clusters, &hosts, sets_up, registers, &mut findings));
+    monitors.retain(|_| monitoring.is_some() && (steps.register || !params.configures));
     findings.report()?;
-    let environments: BTreeMap<&str, etcd_facts::File> =
+    let environments: BTreeMap<&str, File> =
         clusters.iter().map(|(name, cluster)| (name.as_str(), environment(cluster))).collect();
     let scope = params.removes.then(|| removal::Scope::of(&inventory, &clusters));
     let archives = hosts.values().filter_map(|host| host.archive.as_ref());
     let releases: BTreeSet<String> = archives.flat_map(Archive::releases).map(|version| version.to_string()).collect();
+    let members = clusters.values().flat_map(|cluster| &cluster.hosts).filter_map(|host| hosts.get(host.as_str()));
+    let targets: Vec<File> = members.map(|host| host.desired.target.file()).collect();
     let outcome = Outcome::new(false)
         .with("removal", scope)
         .with("missing_authorities", inventory.authorities.missing())
@@ -224,8 +232,11 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         .with("releases", releases)
         .with("file", file)
         .with("files", files)
-        .with("targets", targets::files(&clusters, &params.targets_dir))
+        .with("targets", targets)
+        .with("password_files", [File { create: Some(false), ..identity::password() }])
         .with("monitoring", monitoring)
+        .with("monitors", monitors)
+        .with("tags", steps::expanded(tags, &params.skip_tags))
         .with("environments", environments)
         .with("proxies", etcd_files::templates::PROXIES)
         .with("consumers", consumers)

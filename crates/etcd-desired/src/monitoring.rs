@@ -1,15 +1,17 @@
 //! What monitoring needs of the inventory: for the servers each cluster, and for its timer each member.
 
-use crate::identity::{Host, Inventory};
+use crate::host::Host;
+use crate::identity::Inventory;
 use ansible_protocol::{Object, listed};
 use etcd_advice::{Findings, refusal};
-use etcd_facts::{Cluster, Jobs, Member, Monitored};
+use etcd_facts::desired::Certificate;
+use etcd_facts::{Cluster, Jobs, Member, Monitor, Monitored};
 use etcd_monitoring::alerts::Settings;
 use etcd_variables::{flag, text, value_or_default};
 use serde::Serialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The role that sets monitoring up.
 pub(crate) const ROLE: &str = "etcd_monitor";
@@ -95,14 +97,14 @@ pub(crate) fn of(
             desired,
             has_group: !cluster.ungrouped,
             tls: cluster.members.iter().any(|member| member.metrics_url.starts_with("https:")),
-            certificate: hosts.get(first.host.as_str()).filter(|_| first.security.issues()).and_then(certificate),
+            certificate: hosts.get(first.host.as_str()).filter(|_| first.security.issues()).map(certificate),
             files: files.try_into().ok(),
             interval: value_or_default(own, "etcd_monitor_interval").as_u64().unwrap_or_default(),
             node_exporter_port: port.unwrap_or_default(),
             alerts: json!(Settings::new(own, overrides.unwrap_or_default())),
         };
         let timers = in_run().filter(|_| sets_up).filter_map(|member| {
-            Some((member.host.clone(), timer(variables(member), &hosts.get(member.host.as_str())?.jobs)))
+            Some((member.host.clone(), timer(variables(member), &hosts.get(member.host.as_str())?.desired.jobs)))
         });
         found.members.extend(timers);
         found.clusters.insert(name.clone(), monitored);
@@ -110,13 +112,22 @@ pub(crate) fn of(
     found
 }
 
-/// The options for a client's certificate from the cluster's CA. Nothing else uses its files, so it follows whatever CA that is.
-fn certificate(member: &Host<'_>) -> Option<Object> {
-    let mut options = json!(member.certificate).as_object()?.clone();
-    let own =
-        json!({ "common_name": "", "peers": [], "usage": "client", "replace_foreign": true, "create_directory": true });
-    options.extend(own.as_object()?.clone());
-    Some(options)
+/// A client's certificate from the cluster's CA. Nothing else uses its files, so it follows whatever CA that is.
+fn certificate(member: &Host<'_>) -> Certificate {
+    Certificate { replace_foreign: true, ..member.desired.certificate.for_client() }
+}
+
+/// The hosts of `infra` or, instead of them, a directory on the controller. Other roles write that only for `etcd_monitoring`.
+pub(crate) fn hosts(inventory: &Inventory, sets_up: bool, default_dir: &Path) -> Vec<Monitor> {
+    let infra = inventory.groups.get("infra").cloned().unwrap_or_default();
+    let named =
+        std::iter::once(&inventory.play).chain(inventory.hosts.values()).find_map(|of| text(of, "etcd_monitor_dir"));
+    let dir = named.or_else(|| infra.is_empty().then(|| default_dir.display().to_string()));
+    let mut desired = inventory.hosts.values().filter_map(|variables| flag(variables, "etcd_monitoring"));
+    match dir.filter(|dir| sets_up || desired.any(|is_on| is_on || Path::new(dir).exists())) {
+        Some(dir) => vec![Monitor { host: "localhost".into(), dir }],
+        None => infra.into_iter().map(|host| Monitor { host, dir: String::new() }).collect(),
+    }
 }
 
 /// The roles do not read it. Earlier releases returned it instead of the jobs.

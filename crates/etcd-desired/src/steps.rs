@@ -77,6 +77,15 @@ pub(crate) fn effective(run: &[String], selected: Option<bool>) -> Vec<String> {
     run.iter().filter(|tag| TAGS.contains(&tag.as_str())).cloned().chain([rest.to_owned()]).collect()
 }
 
+/// These tags without the skipped ones, and with those that `all` stands for in the roles of backups and monitoring.
+pub(crate) fn expanded(mut tags: Vec<String>, skip: &[String]) -> Vec<String> {
+    if tags.iter().any(|tag| tag == "all") {
+        tags.extend(["etcd_backup_conf", "etcd_backup_run", "etcd_metrics", "etcd_monitor_conf"].map(String::from));
+    }
+    tags.retain(|tag| !skip.contains(tag));
+    tags
+}
+
 /// The steps that `--tags` and `--skip-tags` select. Without `--tags`, Ansible passes `all`. A tag that is not one of
 /// the role may belong to a whole play, so it selects all steps, except those that start members.
 #[must_use]
@@ -99,6 +108,8 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
     let launch = starts && selected(&["etcd_launch"]);
     // Only these tags themselves, because the tag of a whole play must not remove anything.
     let clean = run.iter().any(|tag| CLEAN.contains(&tag.as_str()));
+    // The other tags that need a whole role select nothing of a removal.
+    let removes = !run.iter().any(|tag| WHOLE[1..].contains(&tag.as_str())) || named(run, "all");
     Steps {
         install: selected(&["etcd_install"]),
         dirs: selected(&[
@@ -121,12 +132,13 @@ pub fn select(run: &[String], skip: &[String]) -> Steps {
         creates: ["etcd_install", "etcd_dir", "etcd_conf", "etcd_cert", "etcd_launch", "etcd_auth"]
             .iter()
             .all(|tag| selected(&[tag])),
-        leave: selected(&["etcd_leave", "etcd_clean", "etcd_purge"]),
-        data: selected(&["etcd_data", "etcd_clean", "etcd_purge"]),
-        snapshot: ["etcd_snapshot", "etcd_data", "etcd_clean", "etcd_purge"].iter().any(|tag| selected(&[tag])),
-        deregister: clean || any_of(&["etcd_deregister", "deregister", "rm_metrics"]),
-        stop: clean || any_of(&["etcd_svc", "etcd_stop"]),
-        packages: clean || selected(&["etcd_pkg"]),
+        leave: removes && selected(&["etcd_leave", "etcd_clean", "etcd_purge"]),
+        data: removes && selected(&["etcd_data", "etcd_clean", "etcd_purge"]),
+        snapshot: removes
+            && ["etcd_snapshot", "etcd_data", "etcd_clean", "etcd_purge"].iter().any(|tag| selected(&[tag])),
+        deregister: clean || removes && any_of(&["etcd_deregister", "deregister", "rm_metrics"]),
+        stop: clean || removes && any_of(&["etcd_svc", "etcd_stop"]),
+        packages: clean || removes && selected(&["etcd_pkg"]),
         member,
         launch,
         starts: member || launch,

@@ -10,6 +10,9 @@ pub const PROGRAM: &str = "/usr/local/bin/quorum-etcd";
 /// The password of root, with which jobs and etcdctl log in.
 pub const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
 
+/// The unit of the member.
+pub const UNIT_FILE: &str = "/etc/systemd/system/etcd.service";
+
 /// Whether something should exist.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
@@ -106,14 +109,14 @@ impl File {
 #[expect(missing_docs, reason = "the options of etcd_conf document the fields")]
 pub struct Directory {
     pub path: PathBuf,
-    #[serde(skip_serializing_if = "State::is_present")]
+    #[serde(default, skip_serializing_if = "State::is_present")]
     pub state: State,
     pub owner: String,
     pub group: String,
     pub mode: Value,
-    #[serde(skip_serializing_if = "Not::not")]
+    #[serde(default, skip_serializing_if = "Not::not")]
     pub preserve: bool,
-    #[serde(skip_serializing_if = "Not::not")]
+    #[serde(default, skip_serializing_if = "Not::not")]
     pub recurse: bool,
 }
 

@@ -7,6 +7,8 @@
 pub mod backup;
 /// A live cluster as reported by its members.
 mod cluster;
+/// What belongs on a host.
+pub mod desired;
 /// The jobs that belong on a host.
 mod desired_jobs;
 /// A value that was read, or the reason why it could not be.
@@ -60,7 +62,7 @@ pub use cluster::{
 };
 pub use desired_jobs::{DesiredJob, Difference, JobMember, JobRun, Jobs, Presence};
 pub use fact::Fact;
-pub use file::{Directory, File, PASSWORD_FILE, PROGRAM, Policy, State};
+pub use file::{Directory, File, PASSWORD_FILE, PROGRAM, Policy, State, UNIT_FILE};
 pub use force::Force;
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
@@ -74,7 +76,7 @@ pub use inventory::{Cluster, InstallMethod, Member, Steps, Trust};
 pub use job::{Job, JobRole, JobSpec};
 pub use logins::Logins;
 pub use lookup::Lookup;
-pub use monitoring::Monitored;
+pub use monitoring::{Monitor, Monitored};
 pub use opening::Opening;
 pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};

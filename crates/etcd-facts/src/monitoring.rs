@@ -1,7 +1,8 @@
 //! A cluster as monitoring hosts need it. `etcd_inventory` returns it, and `etcd_monitor` reads it.
 
+use crate::desired::Certificate;
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
+use serde_json::Value;
 use std::path::PathBuf;
 
 /// A cluster to watch.
@@ -15,8 +16,8 @@ pub struct Monitored {
     pub has_group: bool,
     /// Whether a member serves its metrics with TLS.
     pub tls: bool,
-    /// The options of `etcd_cert` for a client certificate, without its names and files. `None` if no run can issue one.
-    pub certificate: Option<Map<String, Value>>,
+    /// A client certificate, without its names and files. `None` if no run can issue one.
+    pub certificate: Option<Certificate>,
     /// The user's own CA, certificate and key on the monitoring hosts.
     pub files: Option<[PathBuf; 3]>,
     /// The seconds between scrapes, and between evaluations of rules.
@@ -25,4 +26,13 @@ pub struct Monitored {
     pub node_exporter_port: u16,
     /// The settings of its alerts.
     pub alerts: Value,
+}
+
+/// A host that gets the files for monitoring servers.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub struct Monitor {
+    /// Its name.
+    pub host: String,
+    /// On the controller, the directory for all files. Otherwise empty.
+    pub dir: String,
 }

@@ -62,18 +62,48 @@ use crate::foreign::Foreign;
 use crate::params::{Findings, Wanted};
 use crate::report::Report;
 use crate::steps::Step;
-use ansible_protocol::{Context, Failure, Fault, Outcome, Preview};
+use ansible_protocol::{Context, Failure, Fault, Object, Outcome, Preview};
 use etcd_facts::Policy;
 use etcd_host::systemd::systemctl;
 pub use options::TABLE;
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
 /// # Errors
 ///
 /// The failure to report.
-pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    Prepared::of(params, context)?.apply(context)
+pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let certificate = params.certificate.take();
+    let mut outcome = Prepared::of(params, context)?.apply(context)?;
+    let Some(certificate) = certificate else { return Ok(outcome) };
+    let mut request =
+        etcd_pki::request(&certificate, context).map_err(|failure| failure.with("changed", outcome.changed))?;
+    outcome.values.append(&mut request.values);
+    outcome.add(request);
+    Ok(outcome)
+}
+
+/// Sets keys in a configuration file, which keeps its owner and permissions.
+///
+/// # Errors
+///
+/// Why it cannot be written.
+pub fn set_keys(config_file: &Path, keys: Object, etcd_binary: &str) -> Result<Outcome, Failure> {
+    let file = config_file.metadata().map_err(|error| Failure::io(format!("read {}", config_file.display()), error))?;
+    let params = Params {
+        config_file: config_file.into(),
+        config: Some(keys),
+        merge: true,
+        owner: file.uid().to_string(),
+        group: file.gid().to_string(),
+        mode: format!("0{:o}", file.mode() & 0o777).into(),
+        etcd_binary: etcd_binary.into(),
+        foreign_files: Policy::Replace,
+        ..Params::default()
+    };
+    run(params, &Context::default())
 }
 
 impl FileSet {
@@ -241,6 +271,6 @@ impl Findings {
         };
         let mut failure = Failure::new(kind, format!("nothing was written: {}{next}", problems.join("; ")));
         failure.warnings = self.warnings;
-        Err(failure.with("problems", problems))
+        Err(failure.with_problems(problems))
     }
 }

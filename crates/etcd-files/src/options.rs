@@ -141,6 +141,7 @@ const OPTIONS: &[Opt] = &[
     .default(Default::Bool(false)),
     Opt::new("backup", Kind::Bool, &["Keep a copy of files that are changed or removed as C(NAME.TIME~), except of private keys."])
         .default(Default::Bool(false)),
+    Opt::new("certificate", Kind::Dict, &["A host's C(certificate) from M(quorum.etcd.etcd_inventory), to request after the files are written. The result then has the values of M(quorum.etcd.etcd_cert) with C(state=requested) too."]),
     FOREIGN_FILES.default(Default::Str("replace")),
     Opt::new(
         "reserved",

@@ -5,6 +5,7 @@ use crate::{templates, update};
 use ansible_protocol::Object;
 use etcd_advice::Playbook;
 use etcd_config::file;
+use etcd_facts::desired::Certificate;
 use etcd_facts::{Directory, File, Policy, State};
 use etcd_host::files::{not_yet, read_mode, resolve_owner};
 use etcd_host::{mark, programs};
@@ -44,12 +45,13 @@ pub struct Params {
     pub(crate) schedules: BTreeMap<String, String>,
     pub(crate) version: Option<String>,
     pub(crate) etcd_binary: String,
-    root_password: Option<SecretString>,
+    pub(crate) root_password: Option<SecretString>,
     pub(crate) translate: bool,
     pub(crate) backup: bool,
     pub(crate) foreign_files: Policy,
     pub(crate) reserved: Vec<PathBuf>,
     pub(crate) restarts_follow: bool,
+    pub(crate) certificate: Option<Certificate>,
 }
 
 /// Files, directories and timers that another library writes together. The fields are the options of the same names.

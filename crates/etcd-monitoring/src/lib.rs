@@ -25,7 +25,7 @@ mod server;
 /// Their validators.
 mod validate;
 
-use ansible_protocol::{Context, Failure, Fault, Object, Outcome, listed};
+use ansible_protocol::{Context, Failure, Fault, Outcome, listed};
 use etcd_advice::Findings;
 use etcd_facts::{File, Monitored, Policy};
 use plan::Plan;
@@ -114,7 +114,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         let done = plan.apply(&params, context).map_err(|failure| failure.with("changed", outcome.changed))?;
         outcome.add(done);
     }
-    let certificates: Vec<&Object> = plans.iter().flat_map(|plan| &plan.certificates).collect();
+    let certificates: Vec<_> = plans.iter().flat_map(|plan| &plan.certificates).collect();
     outcome.changed |= context.check_mode && !certificates.is_empty();
     let mut report = Vec::new();
     if params.watches() && !context.check_mode {
@@ -122,7 +122,8 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         report.push(files::report(&params));
     }
     let mut changes: Vec<String> = outcome.diff.iter().map(|diff| diff.after_header.clone()).collect();
-    changes.extend(certificates.iter().filter_map(|options| Some(options["cert_file"].as_str()?.to_owned())));
+    changes.extend(certificates.iter().filter_map(|due| Some(due.files.as_ref()?.cert_file.display().to_string())));
+    changes.extend((outcome.changed && changes.is_empty()).then(|| "what its servers have loaded".to_owned()));
     changes.dedup();
     Ok(outcome
         .with("changes", changes)
@@ -171,6 +172,7 @@ fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<
 #[cfg(test)]
 mod tests {
     use super::*;
+    use ansible_protocol::Object;
     use serde_json::{Value, json};
 
     /// Writes the files of a cluster with these members to the directory, and returns its configuration.

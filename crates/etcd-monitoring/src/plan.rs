@@ -9,6 +9,7 @@ use crate::server::Server;
 use crate::{Params, validate};
 use ansible_protocol::{Context, Diff, Failure, Object, Outcome, clock};
 use etcd_advice::{Findings, Refusal, refusal};
+use etcd_facts::desired::{Certificate, CertificateFiles};
 use etcd_facts::{File, Monitored, Policy};
 use etcd_files::FileSet;
 use etcd_host::files::{existing, parent, remove, sync_dir, write_atomic};
@@ -25,8 +26,8 @@ const CLIENT_FILES: [&str; 3] = ["ca.crt", "client.crt", "client.key"];
 /// The changes for a server.
 pub(crate) struct Plan<'a> {
     pub server: &'a Server,
-    /// The options of `etcd_cert` for the certificates that are missing or due.
-    pub certificates: Vec<Object>,
+    /// The certificates that are missing or due.
+    pub certificates: Vec<Certificate>,
     /// The directories above all its certificates.
     directories: Vec<PathBuf>,
     /// The CAs and certificates with which it scrapes.
@@ -156,7 +157,7 @@ impl<'a> Plan<'a> {
         if !cluster.tls || cluster.files.is_some() {
             return Ok(cluster.files.clone().filter(|_| cluster.tls));
         }
-        let mut options = cluster.certificate.clone().ok_or_else(|| {
+        let mut certificate = cluster.certificate.clone().ok_or_else(|| {
             refusal!(ScraperCertificate, name;
                 "no run can issue a certificate with which {} scrapes cluster {name}, because etcd_cert_method is files: put one on its host, and set etcd_monitor_ca_file, etcd_monitor_cert_file and etcd_monitor_key_file; or serve metrics without TLS, with listen-metrics-urls in etcd_config_extra",
                 self.server.name)
@@ -166,17 +167,14 @@ impl<'a> Plan<'a> {
         let files = CLIENT_FILES.map(|file| own.join(name).join(file));
         let (user, group) =
             self.server.daemon.as_ref().map_or((geteuid().as_raw(), getegid().as_raw()), |daemon| daemon.owner);
-        let more = json!({
-            "ca_file": files[0], "cert_file": files[1], "key_file": files[2], "owner": user.to_string(), "group": group.to_string(),
-            "subject_alt_names": [format!("{}.invalid", self.server.daemon.as_ref().map_or("prometheus", |daemon| &daemon.program))],
-        });
-        options.extend(more.as_object().cloned().unwrap_or_default());
-        let found = etcd_pki::preview(options.clone()).map_err(
+        let ([ca_file, cert_file, key_file], owner, group) = (files.clone(), user.to_string(), group.to_string());
+        certificate.files = Some(CertificateFiles { ca_file, cert_file, key_file, owner, group });
+        let program = self.server.daemon.as_ref().map_or("prometheus", |daemon| &daemon.program);
+        certificate.subject_alt_names = vec![format!("{program}.invalid")];
+        let found = etcd_pki::preview(&certificate).map_err(
             |failure| refusal!(CertificateFailed, name; "the certificate of {}: {}", self.server.name, failure.msg),
         )?;
-        if found.changed || found.values["needed"].as_array().is_some_and(|needed| !needed.is_empty()) {
-            self.certificates.push(options);
-        }
+        self.certificates.extend(found.is_due.then_some(certificate));
         self.directories = vec![all, own];
         Ok(Some(files))
     }

@@ -74,7 +74,13 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     if params.state == State::Upgraded {
         return change_release(&params, context);
     }
-    converge(&params, unit, context)
+    let mut outcome = converge(&params, unit, context)?;
+    let serves = params.state == State::Started && params.wait && !context.check_mode;
+    if let Some(keys) = params.serving_config.filter(|keys| serves && !keys.is_empty()) {
+        let written = etcd_files::set_keys(&params.config_file, keys, &params.binary);
+        outcome.add(written.map_err(|failure| failure.with("changed", outcome.changed))?);
+    }
+    Ok(outcome)
 }
 
 /// After a failure, the member may serve too, with its former release.

@@ -56,12 +56,14 @@ mod signed;
 pub mod throwaway;
 
 pub use origin::are_own_client_files;
-pub use params::{NO_OWNER, Params};
+pub use params::Params;
 
 use ansible_protocol::clock;
 use ansible_protocol::{Context, Failure, Object, Outcome};
+use etcd_facts::desired::Certificate;
 pub use options::TABLE;
 use params::State;
+use serde::Serialize;
 
 /// Facts of the first certificate in a PEM string: subject, names, validity, issuer, serial, fingerprint.
 ///
@@ -73,14 +75,22 @@ pub fn facts(pem: &str) -> Result<etcd_facts::Certificate, String> {
     certificates.first().map(|first| first.facts(clock::now())).ok_or_else(|| "it contains no certificate".to_owned())
 }
 
-/// Predicts what `state=requested` would do with these options, and why. Changes nothing.
+/// How the files on this host compare with a desired certificate.
+#[derive(Debug)]
+pub struct Comparison {
+    /// Whether any of them has to change.
+    pub is_due: bool,
+    /// The warnings of the module, except for an owner that the run has yet to create.
+    pub warnings: Vec<String>,
+}
+
+/// Compares a [`Certificate`], or the same options of a task, as `state=requested` would.
 ///
 /// # Errors
 ///
 /// Returns the problems of the options, or why the certificate must not be replaced.
-pub fn preview(mut options: Object) -> Result<Outcome, Failure> {
-    options.insert("state".to_owned(), "requested".into());
-    run(TABLE.parameters(options).0?, &Context { check_mode: true, ..Context::default() })
+pub fn preview(certificate: impl Serialize) -> Result<Comparison, Failure> {
+    compare(&params("requested", certificate)?)
 }
 
 /// The same for `state=copied`. A key on the controller is not needed for that.
@@ -88,15 +98,32 @@ pub fn preview(mut options: Object) -> Result<Outcome, Failure> {
 /// # Errors
 ///
 /// Returns why the files cannot be used.
-pub fn preview_copy(mut options: Object) -> Result<Outcome, Failure> {
-    options.insert("state".to_owned(), "copied".into());
+pub fn preview_copy(mut options: Object) -> Result<Comparison, Failure> {
     if !options.contains_key("certificate_src") {
         options.shift_remove("key_src");
     }
-    let mut outcome = run(TABLE.parameters(options).0?, &Context { check_mode: true, ..Context::default() })?;
-    // The host may not have the user etcd yet.
-    outcome.warnings.retain(|warning| !warning.starts_with(params::NO_OWNER));
-    Ok(outcome)
+    compare(&params("copied", options)?)
+}
+
+/// Does the work of `state=requested`.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn request(certificate: &Certificate, context: &Context) -> Result<Outcome, Failure> {
+    run(params("requested", certificate)?, context)
+}
+
+/// With the defaults of the table.
+fn params(state: &str, options: impl Serialize) -> Result<Params, Failure> {
+    TABLE.parameters(Outcome::default().with_fields(options).with("state", state).values).0
+}
+
+fn compare(params: &Params) -> Result<Comparison, Failure> {
+    let context = Context { check_mode: true, ..Context::default() };
+    params.check(&context)?;
+    let Outcome { changed, values, warnings, .. } = on_host(params, &params.files(&context)?.0, &context)?;
+    Ok(Comparison { is_due: changed || values["needed"].get(0).is_some(), warnings })
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -110,22 +137,6 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params.state {
         State::Authority => authority::ensure(&params.authority_request(now), context),
         State::Rotated => rotation::advance(&params.authority_request(now), context),
-        State::Copied => {
-            let (files, warning) = params.files(context)?;
-            let mut outcome = copied::run(&params.texts()?, &params.wanted()?, &files, now, context)?;
-            outcome.warnings.extend(warning);
-            Ok(outcome)
-        }
-        State::Requested => {
-            let (files, warning) = params.files(context)?;
-            let (wanted, subject, unnamed) = params.with_sources()?;
-            let sources = names::strings(subject.names.difference(&params.subject()?.names));
-            let outcome = requested::run(&wanted, &subject, (&files, params.named_ca_dir()), now, context)?;
-            let mut outcome = outcome.with("source_addresses", sources);
-            outcome.warnings.extend(warning);
-            outcome.warnings.extend(unnamed);
-            Ok(outcome)
-        }
         State::Signed => {
             let (csr, dir, key) = (params.csr(), params.ca_dir(), params.ca_key());
             let subject = params.subject_to_sign()?;
@@ -135,14 +146,29 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
                 None => signed::run(csr, (dir, key), &subject, params.validity_days, now, context),
             }
         }
-        State::Present => {
-            let given = present::Given { certificate: params.certificate(), authorities: params.ca_certificate() };
-            // `requested` has already decided whether to renew.
-            let wanted = decide::Wanted { renew_before_days: 0, ..params.wanted()? };
+        State::Requested | State::Present | State::Copied => {
             let (files, warning) = params.files(context)?;
-            let mut outcome = present::run(&given, &wanted, &files, now, context)?;
+            let mut outcome = on_host(&params, &files, context)?;
             outcome.warnings.extend(warning);
             Ok(outcome)
         }
     }
+}
+
+fn on_host(params: &Params, files: &disk::Files, context: &Context) -> Result<Outcome, Failure> {
+    let now = clock::now();
+    if params.state == State::Copied {
+        return copied::run(&params.texts()?, &params.wanted()?, files, now, context);
+    }
+    if params.state == State::Present {
+        let given = present::Given { certificate: params.certificate(), authorities: params.ca_certificate() };
+        // `requested` has already decided whether to renew.
+        let wanted = decide::Wanted { renew_before_days: 0, ..params.wanted()? };
+        return present::run(&given, &wanted, files, now, context);
+    }
+    let (wanted, subject, unnamed) = params.with_sources()?;
+    let sources = names::strings(subject.names.difference(&params.subject()?.names));
+    let mut outcome = requested::run(&wanted, &subject, (files, params.named_ca_dir()), now, context)?;
+    outcome.warnings.extend(unnamed);
+    Ok(outcome.with("source_addresses", sources))
 }

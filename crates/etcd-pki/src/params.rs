@@ -9,6 +9,7 @@ use crate::linked::Originals;
 use crate::names::Name;
 use crate::{authority, ca, chain, names, peer, provided};
 use ansible_protocol::{Context, Failure, Fault};
+pub(crate) use etcd_facts::desired::Usage;
 use etcd_host::files::{not_yet, read_mode, resolve_owner};
 use jiff::Timestamp;
 use serde::Deserialize;
@@ -21,9 +22,6 @@ use std::path::{Path, PathBuf};
 const MOST_DAYS: i64 = 36_525;
 /// The longest common name X.509 allows.
 const LONGEST_NAME: usize = 64;
-
-/// The start of a warning in check mode.
-pub const NO_OWNER: &str = "cannot check the owner of the certificate files";
 
 /// The option `state`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -41,16 +39,6 @@ pub(crate) enum State {
     Copied,
     /// Take the rotation of the CA one step further.
     Rotated,
-}
-
-/// The option `usage`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Usage {
-    /// A server that is also a client of other members.
-    Member,
-    /// Only a client.
-    Client,
 }
 
 /// The options, as the table describes them.
@@ -284,7 +272,10 @@ impl Params {
     pub(crate) fn files(&self, context: &Context) -> Result<(Files, Option<String>), Failure> {
         let (owner, warning) = match resolve_owner(&self.owner, &self.group) {
             Ok(owner) => (Some(owner), None),
-            Err(_) if context.check_mode => (None, Some(format!("{NO_OWNER}: {}", not_yet(&self.owner, &self.group)))),
+            Err(_) if context.check_mode => (
+                None,
+                Some(format!("cannot check the owner of the certificate files: {}", not_yet(&self.owner, &self.group))),
+            ),
             Err(problem) => return Err(Failure::io("set the owner of the certificate files", problem)),
         };
         let files = Files {

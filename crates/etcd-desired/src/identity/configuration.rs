@@ -3,25 +3,12 @@
 use super::security::PEER_FILES;
 use ansible_protocol::Object;
 use etcd_config::catalogue::normalise;
+use etcd_facts::desired::{Certificate, Configuration, Usage};
 use etcd_facts::{CertMethod, Cluster, Directory, File, Force, Member, Opening, PASSWORD_FILE, Steps};
 use etcd_pki::ca::Authority;
-use etcd_variables::{flag, text, value_or_default};
-use serde::Serialize;
+use etcd_variables::{flag, text, text_or_default, value_or_default};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
-use std::net::IpAddr;
-
-/// The options of `etcd_conf`.
-#[derive(Clone, Debug, Serialize)]
-pub(super) struct Configuration {
-    directories: Vec<Directory>,
-    pub config: Value,
-    group: &'static str,
-    pub files: Vec<File>,
-    etcd_binary: Value,
-    translate: bool,
-    restarts_follow: bool,
-}
 
 /// The options of `etcd_conf` for the selected steps.
 pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Member, steps: Steps) -> Configuration {
@@ -31,10 +18,14 @@ pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Memb
     files.extend(steps.env.then(|| environment(cluster)));
     Configuration {
         directories: if steps.dirs { directories } else { Vec::new() },
-        config: config(variables, cluster, member),
-        group: "etcd",
+        config: config(variables, cluster, member).as_object().cloned(),
+        merge: false,
+        group: "etcd".into(),
         files,
-        etcd_binary: value_or_default(variables, "etcd_binary"),
+        version: None,
+        foreign_files: None,
+        certificate: None,
+        etcd_binary: text_or_default(variables, "etcd_binary"),
         // Some versions have other names for a key. So the inventory can stay as it is when members are upgraded.
         translate: true,
         restarts_follow: steps.launch,
@@ -57,8 +48,13 @@ fn unit(variables: &Object, member: &Member) -> Vec<File> {
         // Before each start, it checks that the data belongs to the member.
         File::program(),
         unit.mode("0644"),
-        File { group: Some("etcd".into()), ..File::secret(PASSWORD_FILE, "@root_password@") }.mode("0640"),
+        password(),
     ]
+}
+
+/// The file with which jobs and etcdctl log in.
+pub(crate) fn password() -> File {
+    File { group: Some("etcd".into()), ..File::secret(PASSWORD_FILE, "@root_password@") }.mode("0640")
 }
 
 /// The environment of `etcdctl` in a shell.
@@ -161,52 +157,28 @@ fn data_directories(member: &Member) -> impl Iterator<Item = Directory> {
 }
 
 /// The certificate of a member.
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct Certificate<'a> {
-    common_name: &'a str,
-    /// Without the addresses from which it connects.
-    subject_alt_names: &'a [String],
-    /// The addresses of the other members.
-    peers: Vec<IpAddr>,
-    /// In PEM format. Empty while the authority does not exist, or is yet to be renewed.
-    ca_certificate: &'a str,
-    ca_dir: &'a str,
-    renew_before_days: Value,
-    validity_days: Value,
-    replace_foreign: bool,
-    trust_beside: bool,
-    /// The user's command that signs it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    sign_command: Option<String>,
-}
-
-impl<'a> Certificate<'a> {
-    pub(super) fn of(
-        variables: &Object,
-        cluster: &'a Cluster,
-        member: &'a Member,
-        authority: Option<&'a Authority>,
-    ) -> Self {
-        let renews = member.renews_ca;
-        Self {
-            common_name: &member.name,
-            subject_alt_names: &member.cert_names,
-            peers: cluster
-                .members
-                .iter()
-                .filter(|other| other.host != member.host)
-                .map(|other| other.peer_address.unwrap_or(other.address))
-                .collect(),
-            ca_certificate: authority.filter(|_| !renews).map_or("", |authority| &authority.pem),
-            ca_dir: &member.ca_dir,
-            renew_before_days: value_or_default(variables, "etcd_cert_renew_before"),
-            validity_days: value_or_default(variables, "etcd_cert_validity"),
-            // The planner still refuses certificates of another CA.
-            replace_foreign: renews || member.is_forced(Force::ForeignCa),
-            trust_beside: member.is_forced(Force::NewCa),
-            sign_command: text(variables, "etcd_cert_command")
-                .filter(|_| member.security.method == CertMethod::Command),
-        }
+pub(super) fn certificate(
+    variables: &Object,
+    cluster: &Cluster,
+    member: &Member,
+    authority: Option<&Authority>,
+) -> Certificate {
+    let others = cluster.members.iter().filter(|other| other.host != member.host);
+    Certificate {
+        common_name: member.name.clone(),
+        subject_alt_names: member.cert_names.clone(),
+        peers: others.map(|other| other.peer_address.unwrap_or(other.address)).collect(),
+        usage: Usage::Member,
+        ca_certificate: authority.filter(|_| !member.renews_ca).map(|found| found.pem.clone()).unwrap_or_default(),
+        ca_dir: member.ca_dir.clone(),
+        renew_before_days: value_or_default(variables, "etcd_cert_renew_before").as_i64().unwrap_or_default(),
+        validity_days: value_or_default(variables, "etcd_cert_validity").as_i64().unwrap_or_default(),
+        // The planner still refuses certificates of another CA.
+        replace_foreign: member.renews_ca || member.is_forced(Force::ForeignCa),
+        trust_beside: member.is_forced(Force::NewCa),
+        sign_command: text(variables, "etcd_cert_command").filter(|_| member.security.method == CertMethod::Command),
+        create_directory: false,
+        files: None,
     }
 }
 

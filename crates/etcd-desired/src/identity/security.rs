@@ -3,10 +3,10 @@
 use ansible_protocol::Object;
 use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address;
+use etcd_facts::desired::{ProvidedCertificate, Source};
 use etcd_facts::{CertMethod, ClientCertificate, ClientFiles, Cluster, Force, Member, Opening, Security};
 use etcd_pki::provided::{self, Sources};
 use etcd_variables::{flag, full_path, text, value_or_default};
-use serde_json::{Value, json};
 use std::path::PathBuf;
 
 /// The copies of the separate files for the peer port: certificate, key and CA.
@@ -126,37 +126,32 @@ pub fn try_certificates(variables: &Object) -> Vec<String> {
     all.filter_map(|one| provided::public_parts(&one.sources, &one.names, one.server_only).err()).collect()
 }
 
-/// For each certificate that is copied, the options of `etcd_cert`. Files on the controller are checked here, and others on their host.
-pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<Value>, Refusal> {
+/// The certificates that are copied. Files on the controller are checked here, and others on their host.
+pub(super) fn copies(variables: &Object, member: &Member) -> Result<Vec<ProvidedCertificate>, Refusal> {
     let [client, peer] = [&member.client_url, &member.peer_url].map(|url| address::host(url).unwrap_or_default());
     let mut copies = Vec::new();
     for Provided { prefix, sources, destinations, names, server_only } in provided(variables, client, peer) {
         let [cert_file, key_file, ca_file] = destinations;
-        let mut options = json!({
-            "cert_file": cert_file,
-            "key_file": key_file,
-            "ca_file": ca_file,
-            "subject_alt_names": names,
-            "replace_foreign": member.is_forced(Force::ForeignCa),
-            "renew_before_days": value_or_default(variables, "etcd_cert_renew_before"),
-            "key_src": sources.key,
-        });
-        if server_only {
-            options["server_only"] = json!(true);
-        }
-        if is_remote(variables) {
-            options["certificate_src"] = json!(sources.certificate);
-            options["ca_src"] = json!(sources.ca);
-            options["link"] = json!(true);
+        let source = if is_remote(variables) {
+            Source::Host { certificate_src: sources.certificate, ca_src: sources.ca, link: true }
         } else {
             let host = &member.host;
             let (certificate, ca) = provided::public_parts(&sources, &names, server_only).map_err(
                 |problem| refusal!(CertificateFailed, host; "{prefix}_cert_file of {host} cannot be used: {problem}"),
             )?;
-            options["certificate"] = certificate.into();
-            options["ca_certificate"] = ca.into();
-        }
-        copies.push(options);
+            Source::Controller { certificate, ca_certificate: ca }
+        };
+        copies.push(ProvidedCertificate {
+            cert_file,
+            key_file,
+            ca_file,
+            subject_alt_names: names,
+            replace_foreign: member.is_forced(Force::ForeignCa),
+            renew_before_days: value_or_default(variables, "etcd_cert_renew_before").as_i64().unwrap_or_default(),
+            server_only,
+            key_src: sources.key,
+            source,
+        });
     }
     Ok(copies)
 }

@@ -1,7 +1,7 @@
 //! What other modules would change on the host, or report about it, so that a run only calls those with something to do.
 
 use crate::info::Params;
-use ansible_protocol::{Failure, Outcome, Preview};
+use ansible_protocol::Preview;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::membership::parse_id;
 use etcd_facts::{CertificateRequest, Fact, Facts};
@@ -62,24 +62,12 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
     }
     let copies = std::mem::take(&mut params.copies).into_iter().map(etcd_pki::preview_copy);
     for preview in params.certificate.take().map(etcd_pki::preview).into_iter().chain(copies) {
-        let (request, more) = certificate_request(preview);
         let all = facts.certificate_request.get_or_insert(CertificateRequest { needed: false, error: None });
-        all.needed |= request.needed;
-        all.error = all.error.take().or(request.error);
-        // The run creates the user etcd before it writes the files.
-        warnings.extend(more.into_iter().filter(|warning| !warning.starts_with(etcd_pki::NO_OWNER)));
+        all.needed |= !preview.as_ref().is_ok_and(|found| !found.is_due);
+        match preview {
+            Ok(found) => warnings.extend(found.warnings),
+            Err(failure) => _ = all.error.get_or_insert(failure.msg),
+        }
     }
     warnings
-}
-
-/// Whether the host needs a new certificate according to a prediction of `etcd_cert`, and the warnings about it.
-fn certificate_request(preview: Result<Outcome, Failure>) -> (CertificateRequest, Vec<String>) {
-    match preview {
-        Ok(outcome) => {
-            let needed =
-                outcome.changed || outcome.values["needed"].as_array().is_some_and(|needed| !needed.is_empty());
-            (CertificateRequest { needed, error: None }, outcome.warnings)
-        }
-        Err(failure) => (CertificateRequest { needed: true, error: Some(failure.msg) }, Vec::new()),
-    }
 }

@@ -1,7 +1,7 @@
 //! The options, and what they lead to on the host.
 
 use super::predicted;
-use ansible_protocol::Failure;
+use ansible_protocol::{Failure, Object};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::running::{Files, Started};
@@ -50,6 +50,7 @@ pub struct Params {
     pub(super) runtime_dir: PathBuf,
     pub(super) force: bool,
     pub(super) kill: bool,
+    pub(super) serving_config: Option<Object>,
     pub(super) predicted: Vec<predicted::Written>,
     /// The release of etcd for the state `upgraded`, and where it is.
     pub(super) version: Option<String>,
