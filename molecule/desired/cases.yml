@@ -25,7 +25,7 @@ by_hand:
       on etcd-2 systemctl disable etcd-metrics.timer
       on etcd-3 sed -i s/2199/2150/ {{ units }}/etcd-defrag.timer
       on etcd-3 rm {{ units }}/etcd-drill.timer
-    findings: [the state of etcd-backup.timer, the state of etcd-metrics.timer, in etcd_defrag_schedule, "drill on {{ addresses[2] }} is not installed"]
+    findings: [etcd-backup.timer is inactive, etcd-metrics.timer does not start, in etcd_defrag_schedule, "drill on {{ addresses[2] }} is not installed"]
 
   - name: Services and settings are edited, damaged and deleted
     prepare: |

@@ -93,7 +93,7 @@ fn generated() -> Result<BTreeMap<PathBuf, String>> {
             files.insert(format!("roles/{name}/defaults/main.yml").into(), defaults);
         }
     }
-    files.insert("roles/etcd_common/vars/main/variables.yml".into(), variables::file());
+    files.insert("roles/etcd_common/vars/main/variables.yml".into(), variables::file()?);
     let rules = alerts::rules(alerts::Scope::All, &alerts::Settings::new(&Object::new(), BTreeMap::new()));
     files.insert("collection/extensions/prometheus/etcd.yml".into(), format!("{RULES_HEADER}{rules}"));
     files.insert("collection/extensions/grafana/etcd.json".into(), alerts::DASHBOARD.to_owned());

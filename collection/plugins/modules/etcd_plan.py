@@ -107,7 +107,9 @@ options:
     default: []
   inspected:
     description:
-      - Whether the run has queried the clusters, as the steps of its first plan asked. With O(state=start).
+      - >
+        Whether the run has queried the clusters, or the applications, as the steps of its first plan
+        asked. With O(state=start) and O(state=consumers).
     type: bool
     default: false
   round:
@@ -173,7 +175,7 @@ options:
     default: {}
   desired:
     description:
-      - The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=takeover).
+      - The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=start) and O(state=takeover).
     type: dict
     default: {}
   forks:
@@ -203,7 +205,9 @@ options:
     default: {}
   servers:
     description:
-      - The same for M(quorum.etcd.etcd_monitor) on the monitoring hosts. With O(state=status).
+      - >
+        The same for M(quorum.etcd.etcd_monitor) on the monitoring hosts. With O(state=start),
+        O(state=monitor) and O(state=status).
     type: dict
     default: {}
   waited:
@@ -261,7 +265,9 @@ options:
     description:
       - >
         The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact),
-        C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain).
+        C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain). With
+        O(state=backup), O(state=fetch) and O(state=monitor), the C(tags) that M(quorum.etcd.etcd_inventory)
+        returned.
     type: list
     elements: str
     default: []
@@ -278,7 +284,7 @@ options:
     default: false
   monitors:
     description:
-      - The hosts that have O(targets). With O(state=remove).
+      - The hosts that have O(targets). With O(state=start) and O(state=remove).
     type: list
     elements: str
     default: []
@@ -293,8 +299,8 @@ options:
   snapshot:
     description:
       - >
-        The snapshot, as the user named it. With O(state=restore), and with O(state=recover) to restore a
-        cluster without quorum.
+        The snapshot, as the user named it. With O(state=restore) and O(state=backup), and with
+        O(state=recover) to restore a cluster without quorum.
     type: str
     default: ""
   file:
@@ -526,17 +532,38 @@ tokens:
   returned: success
 steps:
   description: >
-    What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it
-    prints. Empty if there is nothing to do.
+    What the role does, in this order: the C(name) of each step, its C(hosts), the C(lines) that it
+    prints, and the C(refusals) with which it fails each host. Empty if there is nothing to do.
   type: list
-  returned: >
-    O(state=start), O(state=restart), O(state=remove), O(state=restore), O(state=restore_ready),
-    O(state=recover), O(state=upgrade) or O(state=maintain)
+  returned: the O(state) plans changes
   elements: str
 summary:
   description: The lines at the end of the run. Empty in check mode, and without changes.
   type: list
-  returned: O(state=remove) or O(state=restart)
+  returned: O(state=start), O(state=remove) or O(state=restart)
+  elements: str
+closing:
+  description: The lines after those, which say how to use the clusters.
+  type: list
+  returned: O(state=start)
+  elements: str
+configurations:
+  description: Options of M(quorum.etcd.etcd_conf) for each host of RV(other_members), or that is taken over.
+  type: dict
+  returned: O(desired) is set
+cleanup:
+  description: The options with which M(quorum.etcd.etcd_conf) deletes the files of a member.
+  type: dict
+  returned: O(state=remove)
+directories:
+  description: The directories of the C(files) in RV(hosts).
+  type: list
+  returned: O(state=restore) or O(state=restore_ready)
+  elements: str
+monitors:
+  description: "The monitoring hosts to update: C(host), C(dir) and the C(certificates) that are due."
+  type: list
+  returned: O(state=start) or O(state=monitor)
   elements: str
 consumers:
   description: >

@@ -256,6 +256,8 @@ codes! {
             "alarms, certificates and backups would have no metrics; the message names the flag or the variable";
         ScraperCertificate: InvalidOption, "`etcd_cert_method: files` without `etcd_monitor_cert_file`",
             "etcd serves its metrics only to clients with a certificate, which no run can issue then";
+        ServerMissing: Conflict, "hosts of the group `infra` of which none scrapes targets, or none evaluates rules",
+            "no alert could fire; for a server elsewhere, `etcd_monitor_dir` writes the files on the controller";
         ServerConfiguration: Conflict, "a configuration of Prometheus or VictoriaMetrics that its validator rejects, or that cannot get our entries without other changes",
             "the server would not start again, or your own settings would change";
     }

@@ -1,12 +1,14 @@
-//! Plans `state=backup`: refuses to install timers on hosts where no backup can succeed.
+//! Plans `state=backup`: the steps of role `etcd_backup`. It refuses to install timers on hosts where no backup can succeed.
 
 use crate::answers::Answers;
 use crate::hosts::{self, Purpose};
+use crate::jobs;
 use crate::observed::{Observed, read, runs};
-use ansible_protocol::listed;
+use crate::steps::{StepList, Tag};
+use ansible_protocol::{Context, Failure, Outcome, listed};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Job, Part, Place};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The request, with the facts.
@@ -17,10 +19,60 @@ pub struct Request {
     pub(crate) observed: Answers,
     /// Whether the run takes a backup. If not, it may prepare hosts that get their cluster later.
     starts: bool,
+    /// Without any, the hosts are only checked.
+    tags: Vec<Tag>,
+    /// `etcd_snapshot`.
+    snapshot: String,
+}
+
+/// What a step does, in the order in which a run does it.
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(tag = "name", rename_all = "snake_case")]
+pub(crate) enum Action {
+    ApplyJobs,
+    PredictCopies,
+    Run,
+    List,
+    FetchNamed,
+    DrillNamed,
+    /// Find the newest backups on the members, and plan the following steps with them.
+    Newest,
+    Fetch,
+    Drill,
+    GiveUp,
+}
+
+pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let [installs, takes, lists, fetches, drills] =
+        [Tag::EtcdBackupConf, Tag::EtcdBackupRun, Tag::EtcdList, Tag::EtcdFetch, Tag::EtcdDrill]
+            .map(|tag| request.tags.contains(&tag));
+    request.starts |= takes && !context.check_mode;
+    let mut steps = StepList::default();
+    if installs {
+        steps = jobs::plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
+    }
+    if findings.problems.is_empty() && (installs || request.tags.is_empty()) {
+        check(&request, findings);
+    }
+    findings.report()?;
+    let is_named = !request.snapshot.is_empty();
+    for member in request.clusters.values().flat_map(|cluster| &cluster.members) {
+        let takes = takes && !member.jobs_off.contains(&Job::Backup);
+        let all = [
+            (Action::PredictCopies, takes && installs && context.check_mode),
+            (Action::Run, takes),
+            (Action::List, lists),
+            (Action::FetchNamed, fetches && is_named),
+            (Action::DrillNamed, drills && is_named),
+            (Action::Newest, (fetches || drills) && !is_named),
+        ];
+        steps.add_due(all, &member.host);
+    }
+    Ok(steps.outcome(context, Vec::new()).with("unmanaged", hosts::unmanaged(&request.observed)))
 }
 
 /// Checks the hosts that have no backups yet. On the others, a failed backup is reported by its timer too.
-pub(crate) fn check(request: &Request, findings: &mut Findings) {
+fn check(request: &Request, findings: &mut Findings) {
     for cluster in request
         .clusters
         .values()

@@ -95,7 +95,8 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
                     let history = catalogue.histories.lineage(chosen.snapshot.id());
                     outcome = outcome.with("chosen", Location::of(chosen.snapshot)).with("history", history.ids());
                     if request.purpose == Purpose::Drill {
-                        outcome = outcome.with_fields(catalogue.drills(&chosen, request.decrypts, findings));
+                        let drills = catalogue.drills(&chosen, request.decrypts, findings);
+                        outcome = outcome.with("refusals", &drills.unproved).with_fields(drills);
                     }
                 }
                 Err(refusal) => findings.problems.push(refusal),

@@ -2,11 +2,15 @@
 
 /// Endpoints that go away.
 mod ending;
+/// The steps of the role.
+mod steps;
 
 use crate::answers::Answers;
 use crate::authorities;
 use crate::observed::{LiveMember, Observed, read};
 use crate::restoring::restored_at;
+use crate::steps::StepList;
+use ansible_protocol::{Context, Failure, Outcome};
 use ending::{Ending, Leaving, Moving};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
@@ -19,10 +23,11 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Request {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The applications of each cluster that has any, as `etcd_inventory` returned them.
-    applications: BTreeMap<String, Desired>,
+    applications: BTreeMap<String, Applications>,
     /// The results of `etcd_info` on any members.
     observed: Answers,
-    /// Empty until the applications are inspected.
+    /// Whether the applications are inspected, and the results.
+    inspected: bool,
     consumers: Inspections,
     /// Empty until the run has waited for them.
     waited: Inspections,
@@ -38,7 +43,7 @@ pub struct Request {
 }
 
 #[derive(Debug, Deserialize)]
-struct Desired {
+struct Applications {
     /// The client URLs of the members that stay.
     endpoints: Vec<String>,
     /// The applications on their hosts, and those whose files are on the controller.
@@ -159,6 +164,8 @@ impl Plan<'_> {
 struct Due<'a> {
     item: &'a Place,
     certify: bool,
+    #[serde(skip)]
+    actions: &'a [String],
 }
 
 /// The results for the applications of a cluster.
@@ -166,9 +173,9 @@ pub(crate) fn inspected<'a>(cluster: &Cluster, inspections: &'a Inspections) -> 
     cluster.hosts.iter().filter_map(|host| inspections.get(host)).flat_map(|of_host| &of_host.results).collect()
 }
 
-/// The plan for each cluster.
-pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Findings) -> BTreeMap<&'a str, Plan<'a>> {
-    let mut plans = BTreeMap::new();
+/// Plans each cluster.
+pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let (mut plans, mut steps, check_mode) = (BTreeMap::new(), StepList::default(), context.check_mode);
     for (name, cluster) in &request.clusters {
         let seen = read(cluster, &request.observed, findings);
         // An isolated member may have an old member list.
@@ -199,7 +206,9 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
             // In check mode, the cluster may not exist yet. Authentication that is off stays off.
             creates_users: !check_mode && auth != Some(AuthState::Off) && cluster.authenticates(),
             deletes_users: !check_mode || auth == Some(AuthState::On),
-            due: due.map(|result| Due { item: &result.item, certify: result.certify }).collect(),
+            due: due
+                .map(|result| Due { item: &result.item, certify: result.certify, actions: &result.actions })
+                .collect(),
             controller: applications.map(|desired| desired.controller.as_slice()).unwrap_or_default(),
             waits: Vec::new(),
             remaining: Vec::new(),
@@ -209,13 +218,17 @@ pub(crate) fn plan<'a>(request: &'a Request, check_mode: bool, findings: &mut Fi
             refusals: Vec::new(),
         };
         let first = cluster.members.iter().find(|member| request.batch.contains(&member.host));
-        if let Some((first, applications)) = first.zip(applications) {
-            let ending = Ending { request, cluster, first, places: &applications.hosts };
-            findings.problems.extend(decide(&ending, &seen, check_mode, &mut plan));
+        if let Some(first) = first {
+            let places = applications.map(|applications| applications.hosts.as_slice()).unwrap_or_default();
+            let ending = Ending { request, cluster, first, places };
+            findings.problems.extend(applications.and_then(|_| decide(&ending, &seen, check_mode, &mut plan)));
+            steps::add(&ending, &plan, check_mode, &mut steps);
         }
         plans.insert(name.as_str(), plan);
     }
-    plans
+    findings.report()?;
+    let refusals: Vec<&Refusal> = plans.values().flat_map(|plan| &plan.refusals).collect();
+    Ok(steps.outcome(context, Vec::new()).with("refusals", refusals).with("consumers", &plans))
 }
 
 /// Completes the plan for what the run is about to do. Returns the refusal that ends the run on all hosts.

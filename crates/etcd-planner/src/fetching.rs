@@ -1,5 +1,7 @@
 //! Chooses the newest snapshot of each cluster among all its hosts, and collects its problems.
 
+use crate::backups::Action;
+use crate::steps::{StepList, Tag};
 use ansible_protocol::{clock, listed};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
@@ -60,6 +62,19 @@ struct Newest {
 }
 
 impl Plan {
+    /// A cluster without a backup fails these hosts last, so that it does not stop the others.
+    pub(crate) fn steps<'a>(&self, tags: &[Tag], hosts: impl Iterator<Item = &'a String>) -> StepList<Action> {
+        let (mut steps, drills) = (StepList::default(), tags.contains(&Tag::EtcdDrill));
+        steps.add_all(Action::Fetch, self.snapshots.keys().filter(|_| tags.contains(&Tag::EtcdFetch)));
+        steps.add_all(Action::Drill, self.snapshots.keys().filter(|_| drills));
+        for host in hosts {
+            let damaged =
+                self.damaged.get(host).filter(|_| drills).map(|cause| refusal!(InvalidSnapshot, host; "{cause}"));
+            steps.refuse(Action::GiveUp, host, damaged.iter().chain(&self.missing));
+        }
+        steps
+    }
+
     /// Refuses a snapshot of another cluster ID than the one that the user has named.
     pub(crate) fn is_not_of(&self, named: &str) -> Option<Refusal> {
         let is_other = |newest: &&Newest| !named.is_empty() && !Lineage::named(named).has(&newest.cluster_id);

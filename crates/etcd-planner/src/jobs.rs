@@ -5,7 +5,7 @@ use crate::hosts::paths;
 use crate::observed::{Observed, read};
 use crate::report::Row;
 use crate::start::Action;
-use crate::steps::{Name, StepList, Task};
+use crate::steps::StepList;
 use ansible_protocol::{Context, Failure, Outcome, listed};
 use etcd_advice::{Code, Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, Difference, Job, JobRole, Member, Part};
@@ -20,16 +20,28 @@ pub struct Request {
     observed: Answers,
 }
 
-/// Plans the run of a job's own role. Each host has the step, because that also shows that the job works.
+/// Plans `state=jobs`.
 pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let steps = plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
+    findings.report()?;
+    Ok(steps.outcome(context, Vec::new()))
+}
+
+/// For a job's own role, in which `apply` is that step. Each host has it, because it also shows that the job works.
+pub(crate) fn plan<A: Copy + Ord>(
+    apply: A,
+    clusters: &BTreeMap<String, Cluster>,
+    answers: &Answers,
+    findings: &mut Findings,
+) -> StepList<A> {
     let mut steps = StepList::default();
-    for cluster in request.clusters.values() {
-        let observed = read(cluster, &request.observed, findings);
+    for cluster in clusters.values() {
+        let observed = read(cluster, answers, findings);
         let mut blocked: BTreeMap<(Code, &str), Vec<&str>> = BTreeMap::new();
         for (member, facts) in
             cluster.members.iter().filter_map(|member| Some((member, observed.get(member.host.as_str())?)))
         {
-            steps.add(Action::ApplyJobs, &member.host).rows(changes(&member.host, facts));
+            steps.add(apply, &member.host).rows(changes(&member.host, facts));
             for (job, difference) in &facts.job_differences {
                 let Difference::Blocked { cause, code } = difference else { continue };
                 match unwritable(member, facts, *job) {
@@ -44,10 +56,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
             findings.problems.push(Refusal::new(code, hosts.join(","), format!("{}: {cause}", listed(&hosts))));
         }
     }
-    findings.report()?;
-    let mut tasks = steps.tasks_with_table(context.check_mode);
-    tasks.extend(Task::printing(Name::Summarize, steps.summary(|_| !context.check_mode)));
-    Ok(Outcome::new(false).with("steps", tasks).with("table", steps.table()))
+    steps
 }
 
 fn unwritable(member: &Member, observed: &Observed, job: Job) -> Vec<Refusal> {
@@ -67,6 +76,18 @@ pub(crate) fn installing(cluster: &Cluster, job: Job) -> Command {
         JobRole::Monitor => (Playbook::Monitor, "etcd_metrics"),
     };
     playbook.run().limit(&cluster.name).tag(tag)
+}
+
+/// The command that repairs it. Unlike its own role, role `etcd` keeps the values that the inventory lacks.
+pub(crate) fn repairing(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, job: Job) -> Command {
+    let is_outdated =
+        observed.values().flat_map(|facts| &facts.job_differences).any(|(of, found)| *of == job && !remains(found));
+    let is_managed = !observed.values().any(|facts| facts.host.has_other_installer());
+    if is_outdated && is_managed {
+        Playbook::Etcd.run().limit(&cluster.name).tag("etcd_jobs")
+    } else {
+        installing(cluster, job)
+    }
 }
 
 /// What a run does about the differences of a host.
@@ -98,24 +119,24 @@ pub(crate) fn remains(difference: &Difference) -> bool {
 pub(crate) fn findings(
     cluster: &Cluster,
     observed: &BTreeMap<&str, Observed>,
-    counts: impl Fn(&Observed, &Difference) -> bool,
+    counts: impl Fn(&Observed, Job, &Difference) -> bool,
 ) -> Vec<String> {
     let mut grouped: BTreeMap<&(Job, Difference), Vec<&str>> = BTreeMap::new();
     for (host, facts) in observed {
-        for found in facts.job_differences.iter().filter(|(_, difference)| counts(facts, difference)) {
+        for found in facts.job_differences.iter().filter(|(job, difference)| counts(facts, *job, difference)) {
             grouped.entry(found).or_default().push(host);
         }
     }
-    let is_managed = !observed.values().any(|facts| facts.host.has_other_installer());
     grouped
         .into_iter()
-        .map(|((job, difference), hosts)| finding(cluster, is_managed, *job, difference, &hosts))
+        .map(|((job, difference), hosts)| {
+            finding(cluster, &repairing(cluster, observed, *job), *job, difference, &hosts)
+        })
         .collect()
 }
 
-fn finding(cluster: &Cluster, is_managed: bool, job: Job, difference: &Difference, hosts: &[&str]) -> String {
+fn finding(cluster: &Cluster, run: &Command, job: Job, difference: &Difference, hosts: &[&str]) -> String {
     let own = installing(cluster, job);
-    let run = if is_managed { Playbook::Etcd.run().limit(&cluster.name).tag("etcd_jobs") } else { own.clone() };
     let rest = match difference {
         Difference::Missing => format!("is not installed, although the inventory asks for it: {run}"),
         Difference::Outdated(changes) => format!("differs from the inventory in {}: {run}", changes.join(", ")),

@@ -35,6 +35,8 @@ mod logins;
 mod maintenance;
 /// Setting up monitoring.
 mod monitoring;
+/// Differences of monitoring hosts.
+mod monitors;
 /// Members with a new address.
 mod moved;
 /// The facts of hosts and clusters.
@@ -144,22 +146,9 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
                 .with("advice", report.advice)
         }
         Params::Jobs(request) => jobs::run(&request, context, &mut findings)?,
-        Params::Backup(request) => {
-            backups::check(&request, &mut findings);
-            findings.report()?;
-            Outcome::new(false).with("unmanaged", hosts::unmanaged(&request.observed))
-        }
-        Params::Monitor(request) => {
-            monitoring::check(&request, &mut findings);
-            findings.report()?;
-            Outcome::new(false)
-        }
-        Params::Consumers(request) => {
-            let plans = consumers::plan(&request, context.check_mode, &mut findings);
-            findings.report()?;
-            let refusals: Vec<&Refusal> = plans.values().flat_map(|plan| &plan.refusals).collect();
-            Outcome::new(false).with("refusals", refusals).with("consumers", &plans)
-        }
+        Params::Backup(request) => backups::run(request, context, &mut findings)?,
+        Params::Monitor(request) => monitoring::run(&request, context, &mut findings)?,
+        Params::Consumers(request) => consumers::run(&request, context, &mut findings)?,
         Params::Catalogue(request) => catalogue::run(&request, &mut findings)?,
         Params::Keys(request) => {
             findings.problems.extend(keys::refusals(&request));
@@ -171,7 +160,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             let plan = fetching::choose(&fetch.clusters, &fetch.listed, context.check_mode, &mut findings);
             findings.problems.extend(plan.is_not_of(fetch.cluster_id.trim()));
             findings.report()?;
-            Outcome::new(false).with("fetch", plan)
+            plan.steps(&fetch.tags, fetch.listed.keys()).outcome(context, Vec::new()).with("fetch", plan)
         }
     };
     Ok(Outcome { warnings: findings.warnings, ..outcome })

@@ -1,8 +1,13 @@
-//! Plans `state=monitor`: refuses to give monitoring servers certificates that the members would reject.
+//! Plans `state=monitor`: the members' timer, and the monitoring servers.
 
 use crate::answers::Answers;
 use crate::authorities;
+use crate::jobs;
+use crate::monitors::Servers;
 use crate::observed::read;
+use crate::start::Action;
+use crate::steps::{StepList, Tag};
+use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Findings, Playbook, refusal};
 use etcd_facts::{Cluster, Monitored};
 use serde::Deserialize;
@@ -15,9 +20,30 @@ pub struct Request {
     /// The results of `etcd_info`.
     observed: Answers,
     monitored: BTreeMap<String, Monitored>,
+    servers: Servers,
+    /// Without any, only the certificates are checked.
+    tags: Vec<Tag>,
 }
 
-pub(crate) fn check(request: &Request, findings: &mut Findings) {
+pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+    let configures = request.tags.contains(&Tag::EtcdMonitorConf);
+    if configures || request.tags.is_empty() {
+        check(request, findings);
+    }
+    findings.problems.extend(request.servers.useless().filter(|_| configures));
+    let mut steps = StepList::default();
+    if request.tags.contains(&Tag::EtcdMetrics) {
+        steps = jobs::plan(Action::ApplyJobs, &request.clusters, &request.observed, findings);
+    }
+    findings.report()?;
+    if let Some(host) = request.clusters.values().find_map(|cluster| cluster.hosts.first()).filter(|_| configures) {
+        steps.add(Action::Register, host).rows(request.servers.rows());
+    }
+    Ok(steps.outcome(context, Vec::new()).with("monitors", request.servers.updates(true)))
+}
+
+/// Refuses to give the servers certificates that the members would reject.
+fn check(request: &Request, findings: &mut Findings) {
     for (name, cluster) in &request.clusters {
         if !request.monitored.get(name).is_some_and(is_certified_by_runs) {
             continue;

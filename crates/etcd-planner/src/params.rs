@@ -1,12 +1,15 @@
 //! The parameters of each `state`.
 
 use crate::answers::Answers;
+use crate::monitors::Servers;
+use crate::steps::Tag;
 use crate::{
     backups, catalogue, consumers, fetching, jobs, keys, maintenance, monitoring, perf, preflight, recovery, removal,
     restoring, status, takeover, upgrade,
 };
 use ansible_protocol::Object;
 use etcd_advice::Progress;
+use etcd_facts::desired::Desired;
 use etcd_facts::{Cluster, Steps};
 use serde::{Deserialize, Deserializer};
 use std::collections::BTreeMap;
@@ -108,6 +111,11 @@ pub struct Start {
     pub(crate) observed: Answers,
     /// The results of `etcd_info` on members outside of the run.
     pub(crate) outside: Answers,
+    /// Without it, the plan has no options for `etcd_conf`.
+    pub(crate) desired: BTreeMap<String, Desired>,
+    /// The monitoring hosts, and what the run has found on them.
+    pub(crate) monitors: Vec<String>,
+    pub(crate) servers: Servers,
     pub(crate) steps: Steps,
     /// Whether the run starts members.
     pub(crate) starts: bool,
@@ -168,4 +176,5 @@ pub struct Fetch {
     pub(crate) listed: BTreeMap<String, fetching::Answer>,
     /// `etcd_snapshot_cluster_id`.
     pub(crate) cluster_id: String,
+    pub(crate) tags: Vec<Tag>,
 }

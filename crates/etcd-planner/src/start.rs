@@ -13,6 +13,8 @@ mod certificates;
 mod cleaning;
 /// Hosts that hold data.
 mod data;
+/// What the steps write.
+mod files;
 /// Ports that a firewall closes.
 mod firewall;
 /// Hosts without data.
@@ -29,6 +31,8 @@ mod passwords;
 mod paths;
 /// The name that members require of each other.
 mod peers;
+/// Results of earlier releases.
+mod released;
 /// The result of the module.
 mod result;
 /// The values for the steps on each host.
@@ -43,6 +47,7 @@ use crate::authorities;
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
 use crate::joining::Joining;
+use crate::monitors::Servers;
 use crate::observed::{Live, Observed, read};
 use crate::own;
 use crate::releases;
@@ -80,12 +85,11 @@ struct ClusterStart<'a> {
 #[derive(Debug, Default)]
 pub(crate) struct Plan {
     pub(crate) steps: StepList<Action>,
-    /// The lines at the end of the run.
+    /// The lines at the end of the run: its changes, and how to use the clusters.
     pub(crate) summary: Vec<String>,
+    pub(crate) closing: Vec<String>,
     /// The values for each observed host.
     pub(crate) hosts: BTreeMap<String, Settings>,
-    /// Whether any host lacks its release of etcd.
-    pub(crate) installs: bool,
     /// Whether the clusters have to be queried before the plan is complete.
     pub(crate) inspect_clusters: bool,
     /// Whether nothing may be written, because of a problem with a host.
@@ -117,14 +121,6 @@ pub(crate) struct Round {
     plain_peers: migration::Plain,
 }
 
-/// The hosts that join in each wave, at most one of each cluster.
-pub(crate) fn join_waves(hosts: &BTreeMap<String, Settings>) -> Vec<Vec<&str>> {
-    let joins = || hosts.iter().filter_map(|(host, plan)| Some((host, plan.joins.as_ref()?.wave)));
-    let count = joins().map(|(_, wave)| wave + 1).max().unwrap_or(0);
-    let hosts = |number| joins().filter(|(_, wave)| *wave == number).map(|(host, _)| host.as_str()).collect();
-    (0..count).map(hosts).collect()
-}
-
 /// The scope of the run.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Scope<'a> {
@@ -137,6 +133,8 @@ pub(crate) struct Scope<'a> {
     pub(crate) batched: &'a [String],
     /// Whether this plan follows the step that queries the clusters.
     pub(crate) inspected: bool,
+    /// The monitoring hosts, if the run compares them before its final plan.
+    pub(crate) servers: Option<&'a Servers>,
     /// Whether there are more hosts than forks, so that a task begins on some only after it has ended on others.
     pub(crate) in_turns: bool,
     /// How many rounds the run has had.
@@ -226,7 +224,7 @@ pub(crate) fn plan(
             findings.warnings.extend(planner.unrestricted(scope));
             findings
                 .warnings
-                .extend(crate::jobs::findings(cluster, &planner.seen, |_, found| crate::jobs::remains(found)));
+                .extend(crate::jobs::findings(cluster, &planner.seen, |_, _, found| crate::jobs::remains(found)));
             // Hosts that join get the cluster's scheduled backups.
             let mut members = planner.seen.clone();
             members.retain(|host, _| !planner.joining.entries.contains_key(*host));
@@ -234,7 +232,6 @@ pub(crate) fn plan(
         }
         for (member, seen) in planner.members_seen() {
             plan.hosts.insert(member.host.clone(), planner.settings(member, seen, scope));
-            plan.installs |= planner.installs(member, seen);
         }
         let other_members = planner.joining.other_members.iter();
         plan.other_members
@@ -244,8 +241,13 @@ pub(crate) fn plan(
         planners.push(planner);
     }
     findings.problems.extend(cleaning::replaced_beside_kept(&replaced, &kept));
-    let queries = plan.inspect_clusters && !scope.inspected;
-    for planner in &planners {
+    add_steps(&planners, scope, &mut plan);
+    plan
+}
+
+fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
+    let (starts, queries) = (scope.starts, plan.inspect_clusters && !scope.inspected);
+    for planner in planners {
         planner.steps(scope, queries, &mut plan.steps);
         if starts && planner.migrates() {
             planner.restrict_to_round(&mut plan.steps);
@@ -255,15 +257,27 @@ pub(crate) fn plan(
     if regroups && !queries {
         plan.steps = StepList::default();
     }
-    plan.next_round = next_round(&planners, scope, regroups).filter(|_| !queries);
-    if queries {
+    let first = plan.hosts.keys().next();
+    if queries || scope.servers.is_some() && !scope.inspected {
         plan.steps.add_all(Action::InspectOthers, &plan.ask);
+        plan.steps.add_all(Action::InspectMonitors, scope.servers.and(first));
+        plan.steps.add_all(Action::PlanAgain, plan.hosts.keys());
         // The others depend on the answers.
         plan.steps.retain(|action| action <= Action::PlanAgain);
-    } else if !scope.check_mode && plan.next_round.is_none() {
-        plan.summary = planners.iter().flat_map(|planner| planner.summary(scope, &plan.steps)).collect();
+        return;
     }
-    plan
+    let registers = plan.hosts.keys().find(|host| plan.steps.has(Action::Register, host));
+    if let Some((servers, host)) = scope.servers.zip(registers) {
+        plan.steps.retain(|action| action != Action::Register);
+        if !servers.updates(false).is_empty() {
+            plan.steps.add(Action::Register, host).rows(servers.rows());
+        }
+    }
+    plan.next_round = next_round(planners, scope, regroups);
+    for planner in planners.iter().filter(|_| !scope.check_mode) {
+        plan.summary.extend(plan.steps.summary(|host| planner.cluster.hosts.contains(host)));
+        plan.closing.extend(planner.closing(scope, &plan.steps));
+    }
 }
 
 fn is_instance(problem: &Refusal) -> bool {

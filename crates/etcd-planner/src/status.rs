@@ -6,8 +6,6 @@ mod applications;
 mod differences;
 /// Free space.
 mod disks;
-/// Monitoring hosts.
-mod monitors;
 /// What a cluster needs.
 mod needs;
 /// Units and timers.
@@ -52,7 +50,7 @@ pub struct Input {
     consumers: Inspections,
     local_consumers: Inspections,
     /// The results of `etcd_monitor`.
-    servers: monitors::Servers,
+    servers: crate::monitors::Servers,
     /// Whether to return the status as a web page too.
     pub(crate) page: bool,
 }
@@ -77,7 +75,7 @@ pub(crate) fn of(asked: &Input, findings: &mut Findings) -> BTreeMap<String, Sta
         needs.extend(planner.differences(&needs));
         needs.extend(applications::findings(cluster, &asked.consumers));
         needs.extend(applications::findings(cluster, &asked.local_consumers));
-        needs.extend(monitors::findings(&asked.servers));
+        needs.extend(asked.servers.findings());
         needs.sort();
         needs.dedup();
         let serves = (!planner.is_hidden()).then_some(planner.live.is_some());

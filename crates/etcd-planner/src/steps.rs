@@ -3,8 +3,25 @@
 //! Each role has its own enum of actions, `A`, in the order in which a run takes them.
 
 use crate::report::{self, Row};
-use serde::Serialize;
+use ansible_protocol::{Context, Outcome};
+use etcd_advice::Refusal;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+
+/// The tags that select steps of backups and monitoring.
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Tag {
+    EtcdBackupConf,
+    EtcdBackupRun,
+    EtcdList,
+    EtcdFetch,
+    EtcdDrill,
+    EtcdMetrics,
+    EtcdMonitorConf,
+    #[serde(other)]
+    Other,
+}
 
 /// A step on one host.
 #[derive(Clone, Debug)]
@@ -15,6 +32,8 @@ pub(crate) struct Step<A> {
     changes: Vec<Row>,
     /// What takes time in it, and how large that is.
     size: Option<String>,
+    /// Why it fails the host.
+    refusals: Vec<Refusal>,
 }
 
 /// A step for the role, on all hosts that have it.
@@ -25,6 +44,8 @@ pub(crate) struct Task<A> {
     hosts: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     lines: Vec<String>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    refusals: BTreeMap<String, Vec<Refusal>>,
 }
 
 /// A task prints lines, or takes an action of its role.
@@ -69,12 +90,33 @@ impl<A> Step<A> {
 impl<A: Copy + Ord> StepList<A> {
     pub(crate) fn add(&mut self, action: A, host: &str) -> &mut Step<A> {
         let index = self.0.len();
-        self.0.push(Step { action, host: host.to_owned(), changes: Vec::new(), size: None });
+        self.0.push(Step { action, host: host.to_owned(), changes: Vec::new(), size: None, refusals: Vec::new() });
         &mut self.0[index]
     }
 
     pub(crate) fn add_all<'a>(&mut self, action: A, hosts: impl IntoIterator<Item = &'a String>) {
         hosts.into_iter().for_each(|host| _ = self.add(action, host));
+    }
+
+    pub(crate) fn add_due(&mut self, actions: impl IntoIterator<Item = (A, bool)>, host: &str) {
+        actions.into_iter().filter(|(_, is_due)| *is_due).for_each(|(action, _)| _ = self.add(action, host));
+    }
+
+    /// Adds a step that fails the host, unless there are no refusals.
+    pub(crate) fn refuse<'a>(&mut self, action: A, host: &str, refusals: impl Iterator<Item = &'a Refusal>) {
+        let refusals: Vec<Refusal> = refusals.cloned().collect();
+        if !refusals.is_empty() {
+            self.add(action, host).refusals = refusals;
+        }
+    }
+
+    /// Has one task take the steps of several actions, none of which has rows of its own.
+    pub(crate) fn merge(&mut self, into: A, is_part: impl Fn(A) -> bool) {
+        for step in Vec::from_iter(self.0.extract_if(.., |step| step.action != into && is_part(step.action))) {
+            if !self.has(into, &step.host) {
+                self.add(into, &step.host);
+            }
+        }
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (A, &str)> {
@@ -130,8 +172,12 @@ impl<A: Copy + Ord> StepList<A> {
         for (action, steps) in grouped {
             let sizes = steps.iter().filter_map(|step| step.size.clone()).collect();
             tasks.extend(Task::printing(Name::Show, sizes).filter(|_| !check_mode));
-            let hosts = steps.iter().map(|step| step.host.clone()).collect();
-            tasks.push(Task { name: Name::Action(action), hosts, lines: Vec::new() });
+            let mut task = Task::of_run(action);
+            for step in steps {
+                task.hosts.push(step.host.clone());
+                task.refusals.extend((!step.refusals.is_empty()).then(|| (step.host.clone(), step.refusals.clone())));
+            }
+            tasks.push(task);
         }
         tasks
     }
@@ -143,14 +189,23 @@ impl<A: Copy + Ord> StepList<A> {
     }
 }
 
+impl<A: Copy + Ord + Serialize> StepList<A> {
+    /// The result with the table and the tasks, which end with the summary and these lines.
+    pub(crate) fn outcome(&self, context: &Context, closing: Vec<String>) -> Outcome {
+        let mut tasks = self.tasks_with_table(context.check_mode);
+        tasks.extend(Task::printing(Name::Summarize, [self.summary(|_| !context.check_mode), closing].concat()));
+        Outcome::new(false).with("steps", tasks).with("table", self.table())
+    }
+}
+
 impl<A> Task<A> {
     /// A step of the run as a whole, such as the next plan.
     pub(crate) fn of_run(action: A) -> Self {
-        Self { name: Name::Action(action), hosts: Vec::new(), lines: Vec::new() }
+        Self { name: Name::Action(action), hosts: Vec::new(), refusals: BTreeMap::new(), lines: Vec::new() }
     }
 
     /// `None` without lines.
     pub(crate) fn printing(name: Name<A>, lines: Vec<String>) -> Option<Self> {
-        (!lines.is_empty()).then(|| Self { name, hosts: Vec::new(), lines })
+        (!lines.is_empty()).then(|| Self { name, hosts: Vec::new(), refusals: BTreeMap::new(), lines })
     }
 }

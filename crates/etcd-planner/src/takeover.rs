@@ -8,13 +8,16 @@ use crate::hosts::{self, Purpose};
 use crate::observed::{Live, Observed};
 use crate::room;
 use crate::status::{ClusterStatus, size};
-use crate::steps::{Name, StepList, Task};
+use crate::steps::StepList;
 use crate::waves::interruptions;
-use ansible_protocol::{Context, Failure, Object, Outcome};
+use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Instance, Member};
+use etcd_facts::desired::{Configuration, Desired};
+use etcd_facts::{Cluster, Directory, Instance, Member, UNIT_FILE};
+use etcd_host::unit_file::TAKEOVER;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::path::Path;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
@@ -28,33 +31,12 @@ pub struct Request {
     desired: BTreeMap<String, Desired>,
 }
 
-/// What belongs on a host.
-#[derive(Debug, Deserialize)]
-struct Desired {
-    configuration: Configuration,
-    copies: Vec<Object>,
-}
-
-#[derive(Debug, Deserialize)]
-struct Configuration {
-    config: Object,
-}
-
 /// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
 enum Action {
     Snapshot,
     TakeOver { wave: usize },
-}
-
-/// The result.
-#[derive(Serialize)]
-struct Planned<'a> {
-    steps: Vec<Task<Action>>,
-    table: Vec<String>,
-    /// The `initial-cluster-token` of each host.
-    tokens: BTreeMap<&'a str, &'a str>,
 }
 
 pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
@@ -99,8 +81,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     findings.report()?;
     findings.warnings.extend(interruptions(&request.clusters, &waves));
     findings.warnings.extend((!steps.is_empty()).then(|| LOGIN_SHELLS.to_owned()));
-    let mut summary = steps.summary(|_| !context.check_mode);
-    summary.extend(if steps.is_empty() {
+    let closing = if steps.is_empty() {
         vec!["all members have this collection's unit already".to_owned()]
     } else if context.check_mode {
         Vec::new()
@@ -113,10 +94,20 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
                 Playbook::Etcd
             ),
         ]
-    });
-    let mut tasks = steps.tasks_with_table(context.check_mode);
-    tasks.extend(Task::printing(Name::Summarize, summary));
-    Ok(Outcome::new(false).with_fields(Planned { steps: tasks, table: steps.table(), tokens }))
+    };
+    let staged = tokens.iter().filter_map(|(host, token)| Some((host, staged(request.desired.get(*host)?, token))));
+    Ok(steps.outcome(context, closing).with("configurations", BTreeMap::from_iter(staged)).with("tokens", tokens))
+}
+
+/// The files for a member that still runs: its data keeps its owner, and the new unit waits beside the old files.
+fn staged(desired: &Desired, token: &str) -> Configuration {
+    let mut files = desired.configuration.clone();
+    files.set("initial-cluster-token", token);
+    files.directories = ["/etc/etcd", TAKEOVER].map(|path| Directory::new(path, "root", "0755")).into();
+    for unit in files.files.iter_mut().filter(|file| file.path == Path::new(UNIT_FILE)) {
+        unit.path = Path::new(TAKEOVER).join("etcd.service");
+    }
+    files
 }
 
 /// Commands that have worked before would otherwise fail without an explanation.

@@ -28,7 +28,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Bool(false)),
         Opt::new("batched", Kind::List(&Kind::Str), &["Hosts of the run in other batches of C(serial) than the current one. With O(state=start)."])
             .default(Default::Strs(&[])),
-        Opt::new("inspected", Kind::Bool, &["Whether the run has queried the clusters, as the steps of its first plan asked. With O(state=start)."]).default(Default::Bool(false)),
+        Opt::new("inspected", Kind::Bool, &["Whether the run has queried the clusters, or the applications, as the steps of its first plan asked. With O(state=start) and O(state=consumers)."]).default(Default::Bool(false)),
         Opt::new("round", Kind::Int, &["The C(number) of RV(next_round), in the round that it has asked for. With O(state=start)."]).default(Default::Int(0)),
         Opt::new("indexed", Kind::Dict, &["What M(quorum.etcd.etcd_storage) has listed on each host. With O(state=catalogue)."]).default(Default::EmptyDict),
         Opt::new("stored", Kind::Dict, &["What it has listed in buckets, for one host of each cluster. With O(state=catalogue)."]).default(Default::EmptyDict),
@@ -42,13 +42,13 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("revision", Kind::Int, &["The same for C(etcd_restore_revision)."]),
         Opt::new("replaces", Kind::Bool, &["Whether keys may be overwritten or deleted. With O(state=keys)."]).default(Default::Bool(false)),
         Opt::new("instances", Kind::Dict, &["The result of M(quorum.etcd.etcd_adopt) on each host. With O(state=takeover)."]).default(Default::EmptyDict),
-        Opt::new("desired", Kind::Dict, &["The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=takeover)."]).default(Default::EmptyDict),
+        Opt::new("desired", Kind::Dict, &["The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=start) and O(state=takeover)."]).default(Default::EmptyDict),
         Opt::new("forks", Kind::Int, &["On how many hosts Ansible runs a task at a time. With O(state=start)."]).default(Default::Int(5)),
         Opt::new("restarts", Kind::Dict, &["What M(quorum.etcd.etcd_service) returned on each host. With O(state=restart)."]).default(Default::EmptyDict),
         Opt::new("hosts", Kind::List(&Kind::Str), &["The hosts of the run. With O(state=remove), O(state=restore), O(state=recover) and O(state=maintain)."])
             .default(Default::Strs(&[])),
         Opt::new("consumers", Kind::Dict, &["What a loop with M(quorum.etcd.etcd_consumer) in check mode returned on each host. With O(state=status) and O(state=consumers)."]).default(Default::EmptyDict),
-        Opt::new("servers", Kind::Dict, &["The same for M(quorum.etcd.etcd_monitor) on the monitoring hosts. With O(state=status)."]).default(Default::EmptyDict),
+        Opt::new("servers", Kind::Dict, &["The same for M(quorum.etcd.etcd_monitor) on the monitoring hosts. With O(state=start), O(state=monitor) and O(state=status)."]).default(Default::EmptyDict),
         Opt::new("waited", Kind::Dict, &["What such a loop returned while it waited for the C(waits) of RV(consumers). With O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("batch", Kind::List(&Kind::Str), &["The hosts of the current batch. The first one of each cluster looks after its applications; nothing is refused for other clusters. With O(state=consumers)."])
             .default(Default::Strs(&[])),
@@ -58,14 +58,14 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("leaving", Kind::List(&Kind::Dict), &["RV(leaving), if members are about to leave; O(hosts) are then those of the removal. With O(state=consumers)."]).default(Default::Strs(&[])),
         Opt::new("local_consumers", Kind::Dict, &["Like O(consumers), for applications whose files are on the controller."]).default(Default::EmptyDict),
         Opt::new("page", Kind::Bool, &["Whether to return RV(page). With O(state=status)."]).default(Default::Bool(false)),
-        Opt::new("tags", Kind::List(&Kind::Str), &["The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact), C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain)."])
+        Opt::new("tags", Kind::List(&Kind::Str), &["The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact), C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain). With O(state=backup), O(state=fetch) and O(state=monitor), the C(tags) that M(quorum.etcd.etcd_inventory) returned."])
             .default(Default::Strs(&[])),
         Opt::new("members", Kind::Raw, &["Members that are no longer in the inventory, by name, address or ID, in a list or a string with commas. They are removed instead of the hosts of the run. With O(state=remove)."]),
         Opt::new("all", Kind::Bool, &["Whether all steps of the removal are included, whatever O(steps) selects. With O(state=remove)."]).default(Default::Bool(false)),
-        Opt::new("monitors", Kind::List(&Kind::Str), &["The hosts that have O(targets). With O(state=remove)."]).default(Default::Strs(&[])),
+        Opt::new("monitors", Kind::List(&Kind::Str), &["The hosts that have O(targets). With O(state=start) and O(state=remove)."]).default(Default::Strs(&[])),
         Opt::new("targets", Kind::List(&Kind::Dict), &["The files with the members' scrape targets, as M(quorum.etcd.etcd_inventory) returned them. With O(state=remove)."])
             .default(Default::Strs(&[])),
-        Opt::new("snapshot", Kind::Str, &["The snapshot, as the user named it. With O(state=restore), and with O(state=recover) to restore a cluster without quorum."])
+        Opt::new("snapshot", Kind::Str, &["The snapshot, as the user named it. With O(state=restore) and O(state=backup), and with O(state=recover) to restore a cluster without quorum."])
             .default(Default::Str("")),
         Opt::new("file", Kind::Dict, &["Where the snapshot is, as M(quorum.etcd.etcd_inventory) returned it. With O(state=restore)."]),
         Opt::new("verified", Kind::Dict, &["The result of M(quorum.etcd.etcd_snapshot) for verifying it. With O(state=restore)."]).default(Default::EmptyDict),
@@ -162,8 +162,13 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("drills", "list", "With RV(chosen) and O(purpose=drill), that snapshot and the newest copy in each destination, in the same format."),
         Ret::new("unproved", "list", "With RV(drills), a message for each destination that has no copy."),
         Ret::new("tokens", "dict", "With O(state=takeover), the C(initial-cluster-token) for each host that is taken over."),
-        Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), and the C(lines) that it prints. Empty if there is nothing to do.").when("O(state=start), O(state=restart), O(state=remove), O(state=restore), O(state=restore_ready), O(state=recover), O(state=upgrade) or O(state=maintain)"),
-        Ret::new("summary", "list", "The lines at the end of the run. Empty in check mode, and without changes.").when("O(state=remove) or O(state=restart)"),
+        Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), the C(lines) that it prints, and the C(refusals) with which it fails each host. Empty if there is nothing to do.").when("the O(state) plans changes"),
+        Ret::new("summary", "list", "The lines at the end of the run. Empty in check mode, and without changes.").when("O(state=start), O(state=remove) or O(state=restart)"),
+        Ret::new("closing", "list", "The lines after those, which say how to use the clusters.").when("O(state=start)"),
+        Ret::new("configurations", "dict", "Options of M(quorum.etcd.etcd_conf) for each host of RV(other_members), or that is taken over.").when("O(desired) is set"),
+        Ret::new("cleanup", "dict", "The options with which M(quorum.etcd.etcd_conf) deletes the files of a member.").when("O(state=remove)"),
+        Ret::new("directories", "list", "The directories of the C(files) in RV(hosts).").when("O(state=restore) or O(state=restore_ready)"),
+        Ret::new("monitors", "list", "The monitoring hosts to update: C(host), C(dir) and the C(certificates) that are due.").when("O(state=start) or O(state=monitor)"),
         Ret::new("consumers", "dict", "For each cluster, the C(endpoints) that its applications get, the applications that are C(due) for an update, those whose files are written on the C(controller), and those that are C(behind) and keep the users of old passwords; C(waits), those that have to know one of the C(remaining) endpoints before members move or leave; and C(remains), the problems that only the user can solve.").when("O(state=consumers)"),
         Ret::new("delegates", "dict", "For each cluster, a host whose member serves. It may be outside of the run.").when("O(state=start)"),
         Ret::new("other_members", "list", "Members outside of the run whose files must list new members: C(host) and C(cluster).").when("O(state=start)"),

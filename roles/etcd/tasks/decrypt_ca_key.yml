@@ -2,10 +2,9 @@
 - name: Decrypt the certificate authority's key
   quorum.etcd.etcd_cert:
     state: signed
-    ca_dir: "{{ _etcd_member.certificate.ca_dir }}"
     ca_key: "{{ lookup('ansible.builtin.file', _etcd_member.certificate.ca_dir ~ '/ca.key') }}"
-    common_name: "{{ _etcd_member.certificate.common_name }}"
-    subject_alt_names: "{{ _etcd_member.certificate.subject_alt_names }}"
+  module_defaults:
+    quorum.etcd.etcd_cert: "{{ _etcd_certificate }}"
   # Without a request, this only reads the authority.
   check_mode: true
   changed_when: false

@@ -8,7 +8,7 @@
         state: announced
       delegate_to: "{{ _etcd_join_delegate }}"
       vars: &delegated
-        _etcd_client: "{{ _etcd_inventory.hosts[_etcd_plan.delegates[_etcd_parsed_cluster] if ansible_check_mode else inventory_hostname].client }}"
+        _etcd_host: "{{ _etcd_join_delegate }}"
       when: _etcd_this.joins.starts
       register: _etcd_announced
 
@@ -25,6 +25,8 @@
     - name: Run the member and wait until it serves
       quorum.etcd.etcd_service:
         state: started
+        serving_config: "{{ _etcd_this.serving_config }}"
+        force: "{{ _etcd_this.forces_start }}"
       when: _etcd_this.joins.starts
 
     # While it is a learner, by which the next run knows that it has not finished joining.

@@ -11,35 +11,20 @@
 
 - name: An etcd cluster
   module_defaults:
-    quorum.etcd.etcd_auth: &connection
-      # The first endpoint is the member's own. Until it restarts, it listens where it was started.
-      endpoints: "{{ _etcd_member.endpoints + _etcd_info.etcd.client_urls | default([]) }}"
-      ca_cert: /etc/etcd/ca.crt
-      client_cert: "{{ _etcd_client.cert }}"
-      client_key: "{{ _etcd_client.key }}"
-      login_user: root
-      login_password: "{{ _etcd_parsed_root_password }}"
-      timeout: "{{ _etcd_parsed_timeout }}"
-    quorum.etcd.etcd_member:
-      <<: *connection
-      name: "{{ _etcd_member.name }}"
-      peer_urls: ["{{ _etcd_member.peer_url }}"]
-      names: "{{ _etcd_peers.names }}"
-      learner: "{{ _etcd_parsed_learner }}"
-    quorum.etcd.etcd_data:
-      data_dir: "{{ _etcd_parsed_data }}"
+    quorum.etcd.etcd_data: "{{ _etcd_member.options.data }}"
+    quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
+    quorum.etcd.etcd_member: >-
+      {{ _etcd_connection | combine({'name': _etcd_member.name, 'peer_urls': [_etcd_member.peer_url], 'names': _etcd_peers.names,
+      'learner': _etcd_parsed_learner}) }}
     # Without expressions, because each takes time on every host: it reads the variables itself.
     quorum.etcd.etcd_info:
       ca_cert: /etc/etcd/ca.crt
       client_cert: /etc/etcd/server.crt
       client_key: /etc/etcd/server.key
       login_user: root
-    quorum.etcd.etcd_service:
-      <<: *connection
-      data_dir: "{{ _etcd_parsed_data }}"
-      wal_dir: "{{ _etcd_member.wal_dir }}"
-      host: "{{ inventory_hostname }}"
-      force: "{{ 'restart' in _etcd_member.forced }}"
+  vars:
+    # Until the member restarts, it listens where it was started.
+    _etcd_former_urls: "{{ _etcd_info.etcd.client_urls | default([]) }}"
   block:
     - name: Inspect the host
       ansible.builtin.import_tasks: inspect_host.yml

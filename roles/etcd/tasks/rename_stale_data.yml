@@ -13,7 +13,6 @@
   quorum.etcd.etcd_data:
     state: renamed
     predicted: "{{ [_etcd_stopped] if ansible_check_mode else [] }}"
-    wal_dir: "{{ _etcd_member.wal_dir if _etcd_member.has_wal_dir else omit }}"
     member_id: "{{ _etcd_info.etcd.data.member_id }}"
     cluster_id: "{{ _etcd_info.etcd.data.cluster_id }}"
   when: inventory_hostname in _etcd_step.hosts

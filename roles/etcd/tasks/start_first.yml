@@ -4,4 +4,5 @@
   quorum.etcd.etcd_service:
     state: started
     wait: false
+    force: "{{ 'restart' in _etcd_member.forced }}"
   when: inventory_hostname in _etcd_step.hosts

@@ -2,13 +2,8 @@
 # Only the values that follow from the inventory. The other values in their files are kept.
 - name: Write the new members to the files of members not in this run
   quorum.etcd.etcd_conf:
-    config: {initial-cluster: "{{ _etcd_peers.initial_cluster }}"}
-    merge: true
-    group: etcd
-    files: "{{ _etcd_inventory.hosts[item.host].dependents }}"
-    foreign_files: keep
-  vars:
-    _etcd_peers: "{{ _etcd_inventory.clusters[item.cluster] }}"
+  module_defaults:
+    quorum.etcd.etcd_conf: "{{ _etcd_plan.configurations[item.host] }}"
   # A loop on one host, because with run_once an unreachable host would end the run for all.
   loop: "{{ _etcd_plan.other_members if inventory_hostname == ansible_play_batch[0] else [] }}"
   loop_control:

@@ -11,19 +11,11 @@ _etcd_asks: false
 _etcd_summarizes: true
 
 # The host that queries the cluster for a joining host: the joining host itself, which in check mode has no certificate yet.
-_etcd_join_delegate: "{{ _etcd_plan.delegates[_etcd_parsed_cluster] if ansible_check_mode else omit }}"
+_etcd_join_delegate: "{{ _etcd_plan.delegates[_etcd_parsed_cluster] if ansible_check_mode else inventory_hostname }}"
 # What earlier steps would have changed.
-_etcd_predicted: "{{ [_etcd_conf | default({}), _etcd_request | default({}), _etcd_copied | default({})] if ansible_check_mode else [] }}"
+_etcd_predicted: "{{ [_etcd_written | default({}), _etcd_copied | default({})] if ansible_check_mode else [] }}"
 
-_etcd_directories: "{{ _etcd_member.configuration.directories | rejectattr('path', 'in', _etcd_this.keeps) | list }}"
-# Keys for the first start, and files of a former member. A member that serves has neither.
-_etcd_first_start:
-  initial-cluster-state: "{{ _etcd_this.initial_cluster_state }}"
-  initial-cluster: "{{ _etcd_this.initial_cluster }}"
-_etcd_deleted: "{{ _etcd_this.deletes }}"
-
-# Whether the member may require the peer name by now: the hosts that the plan awaits have installed certificates with it.
-_etcd_restricts: >-
-  {{ ansible_check_mode or _etcd_this.restriction.awaits | map('extract', hostvars)
-  | map(attribute='_etcd_certified.certificate.subject_alt_names', default=[])
-  | reject('contains', _etcd_this.restriction.name) | list | length == 0 }}
+# The changes of the run. Restarts have a plan of their own, because only the hosts know which changes need one.
+_etcd_done: >-
+  {{ _etcd_done_before | default([]) + _etcd_plan.summary
+  + (_etcd_waves.summary if 'plan_restarts' in _etcd_plan.steps | map(attribute='name') else []) }}

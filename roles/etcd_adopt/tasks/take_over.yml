@@ -13,12 +13,9 @@
     # The data keeps its owner while the old process runs.
     - name: Write the configuration, and the new unit beside the old files
       quorum.etcd.etcd_conf:
-        directories: "{{ _etcd_member.configuration.directories | selectattr('path', 'eq', '/etc/etcd') + [{'path': _etcd_adopt_unit | dirname}] }}"
-        config: "{{ _etcd_member.configuration.config | combine({'initial-cluster-token': _etcd_adopt_plan.tokens[inventory_hostname]}) }}"
-        files: "{{ _etcd_adopt_files }}"
         root_password: "{{ _etcd_parsed_root_password }}"
-        etcd_binary: "{{ _etcd_member.configuration.etcd_binary }}"
-        translate: true
+      module_defaults:
+        quorum.etcd.etcd_conf: "{{ _etcd_adopt_plan.configurations[inventory_hostname] }}"
 
     # A single call, so that a member that does not serve gets its old unit back even if the controller has died.
     - name: Restart the member with the new unit, and wait until it serves

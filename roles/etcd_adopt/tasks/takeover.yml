@@ -8,24 +8,11 @@
   vars:
     _etcd_role: etcd_adopt
 
-# ansible-core 2.17 renders all defaults for each task, so they only use variables that are known at the start.
 - name: Take over etcd clusters
   module_defaults:
-    quorum.etcd.etcd_snapshot: &connection
-      endpoints: "{{ _etcd_member.endpoints }}"
-      ca_cert: "{{ _etcd_member.ca_cert }}"
-      client_cert: "{{ _etcd_member.client_cert }}"
-      client_key: "{{ _etcd_member.client_key }}"
-      login_user: root
-      login_password: "{{ _etcd_parsed_root_password }}"
-    quorum.etcd.etcd_info: &member
-      <<: *connection
-      timeout: "{{ _etcd_parsed_timeout }}"
-      data_dir: "{{ _etcd_parsed_data }}"
-      wal_dir: "{{ _etcd_member.wal_dir }}"
-    quorum.etcd.etcd_service:
-      <<: *member
-      host: "{{ inventory_hostname }}"
+    quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
+    quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
+    quorum.etcd.etcd_snapshot: "{{ _etcd_slow_connection }}"
   # No other member stops after one has failed.
   any_errors_fatal: true
   block:
@@ -39,7 +26,6 @@
 
     - name: Inspect the host and its cluster
       quorum.etcd.etcd_info:
-        binary: "{{ _etcd_parsed_binary }}"
         copies: "{{ _etcd_member.copies }}"
       register: _etcd_adopt_observed
 

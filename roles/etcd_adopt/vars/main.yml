@@ -12,9 +12,3 @@ _etcd_adopt_connection_variables:
   - ansible_ssh_private_key_file
   - ansible_ssh_common_args
   - ansible_ssh_extra_args
-
-# Where the new unit waits until the member has stopped.
-_etcd_adopt_unit: /var/lib/etcd-takeover/etcd.service
-_etcd_adopt_files: >-
-  {{ _etcd_member.configuration.files | rejectattr('path', 'eq', '/etc/systemd/system/etcd.service') | list
-  + _etcd_member.configuration.files | selectattr('path', 'eq', '/etc/systemd/system/etcd.service') | map('combine', {'path': _etcd_adopt_unit}) | list }}

@@ -3,14 +3,9 @@
   quorum.etcd.etcd_backup:
     state: drilled
   register: _etcd_backup_drilled
-  when: inventory_hostname in _etcd_backup_plan.fetch.snapshots
+  when: inventory_hostname in _etcd_step.hosts
 
 - name: Report how long it took
   ansible.builtin.debug:
     msg: "{{ _etcd_backup_drilled.message }}"
   when: _etcd_backup_drilled is not skipped
-
-- name: Report damaged snapshots
-  ansible.builtin.fail:
-    msg: "{{ _etcd_backup_plan.fetch.damaged[inventory_hostname] }}"
-  when: inventory_hostname in _etcd_backup_plan.fetch.damaged

@@ -5,10 +5,7 @@
     _etcd_snapshot_purpose: drill
 
 - name: Run a drill with each
-  ansible.builtin.include_tasks:
-    file: drill_file.yml
-    apply:
-      tags: [always]
+  ansible.builtin.include_tasks: drill_file.yml
   loop: "{{ _etcd_catalogue.drills | default([_etcd_inventory.file]) }}"
   loop_control:
     loop_var: _etcd_chosen

@@ -6,7 +6,7 @@
     size: "{{ _etcd_backup_newest.size }}"
     sha256: "{{ _etcd_backup_newest.sha256 }}"
   register: _etcd_backup_fetched
-  when: inventory_hostname in _etcd_backup_plan.fetch.snapshots
+  when: inventory_hostname in _etcd_step.hosts
 
 - name: Verify it on the controller
   quorum.etcd.etcd_snapshot:

@@ -12,9 +12,13 @@
     state: fetch
     clusters: "{{ _etcd_inventory.clusters }}"
     cluster_id: "{{ _etcd_parsed_snapshot_cluster_id }}"
+    tags: "{{ _etcd_inventory.tags }}"
     read: {listed: _etcd_backup_listed}
   delegate_to: localhost
   connection: local
   become: false
   run_once: true
   register: _etcd_backup_plan
+
+- name: Carry out that plan
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml

@@ -3,7 +3,7 @@
   quorum.etcd.etcd_cert:
     state: authority
     ca_dirs: "{{ _etcd_inventory.missing_authorities }}"
-    trusted: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='_etcd_request.trusted', default=[]) | flatten }}"
+    trusted: "{{ ansible_play_hosts | map('extract', hostvars) | map(attribute='_etcd_written.trusted', default=[]) | flatten }}"
   delegate_to: localhost
   connection: local
   become: false

@@ -1,17 +1,19 @@
 ---
 - name: Inspect the monitoring hosts
   quorum.etcd.etcd_monitor:
-    clusters: "{{ _etcd_inventory.monitoring.clusters }}"
-    targets: "{{ _etcd_inventory.targets }}"
-    targets_dir: "{{ _etcd_parsed_targets_dir }}"
-    foreign_files: "{{ _etcd_foreign_files }}"
-    create: false
+    dir: "{{ item.dir }}"
+  module_defaults:
+    quorum.etcd.etcd_monitor: "{{ _etcd_monitor_options }}"
   check_mode: true
-  diff: "{{ ansible_check_mode and ansible_diff_mode }}"
-  changed_when: _etcd_configuring | default(false) and _etcd_monitors.changed
+  diff: false
+  changed_when: false
   # A loop on one host, because with run_once an unreachable host would end the run for all.
-  loop: "{{ groups.infra | default([]) if inventory_hostname == ansible_play_batch[0] else [] }}"
-  delegate_to: "{{ item }}"
-  # A monitoring host may be down for a while. The next run finds what is due there.
-  ignore_unreachable: true
+  loop: "{{ _etcd_inventory.monitors if inventory_hostname == ansible_play_batch[0] else [] }}"
+  loop_control:
+    label: "{{ item.host }}"
+  delegate_to: "{{ item.host }}"
+  become: "{{ not item.dir }}"
+  # A monitoring host may be down or broken for a while, which must not hold up the members or their status.
+  ignore_unreachable: "{{ _etcd_sets_up_monitors is undefined }}"
+  ignore_errors: "{{ _etcd_sets_up_monitors is undefined }}"
   register: _etcd_monitors  # noqa: var-naming[no-role-prefix]

@@ -2,14 +2,10 @@
 # A joining host has no certificate yet, and a host to remove may be down.
 - name: Query the cluster from members not in this run
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
-    endpoints: "{{ _etcd_inventory.hosts[item].endpoints }}"
-    client_cert: "{{ _etcd_inventory.hosts[item].client.cert }}"
-    client_key: "{{ _etcd_inventory.hosts[item].client.key }}"
-    login_password: "{{ hostvars[item].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
-    timeout: "{{ _etcd_parsed_timeout }}"
-    data_dir: "{{ _etcd_inventory.hosts[item].data_dir }}"
-    wal_dir: "{{ _etcd_inventory.hosts[item].wal_dir }}"
+  module_defaults:
+    quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
+  vars:
+    _etcd_host: "{{ item }}"
   # A loop on one host, because with run_once an unreachable host would end the run for all.
   loop: "{{ _etcd_ask if inventory_hostname == ansible_play_batch[0] else [] }}"
   delegate_to: "{{ item }}"

@@ -6,10 +6,10 @@
     id: "{{ item.id }}"
     cluster_id: "{{ item.cluster_id }}"
     force: "{{ item.forced }}"
-    endpoints: "{{ _etcd_inventory.hosts[item.delegate].endpoints }}"
-    client_cert: "{{ _etcd_inventory.hosts[item.delegate].client.cert }}"
-    client_key: "{{ _etcd_inventory.hosts[item.delegate].client.key }}"
-    login_password: "{{ hostvars[item.delegate].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
+  module_defaults:
+    quorum.etcd.etcd_member: "{{ _etcd_connection }}"
+  vars:
+    _etcd_host: "{{ item.delegate }}"
   loop: "{{ _etcd_leaving }}"
   loop_control:
     label: "{{ item.label }}"

@@ -15,7 +15,7 @@
       each: [etcd_backup_, etcd_drill_]
       # A mistyped variable would have no effect.
       prefix: etcd_
-      selected: "{{ _etcd_configures | default(false) or _etcd_removes | default(false) }}"
+      selected: "{{ _etcd_configures | default(false) or _etcd_removes | default(false) or _etcd_selects | default(false) }}"
       options:
         groups: groups
         host: inventory_hostname
@@ -33,6 +33,7 @@
         run_tags: ansible_run_tags
         skip_tags: ansible_skip_tags
         resolved: _etcd_resolved
+        round: _etcd_round
         plain_peers: _etcd_plain_peers
   vars:
     # The defaults of the controller's directories are results of this task.

@@ -3,6 +3,6 @@
 - name: Write the new root password to the members
   quorum.etcd.etcd_conf:
     root_password: "{{ _etcd_authentication.root_password }}"
-    files: [{path: "{{ _etcd_member.password_file }}", content: '@root_password@', group: etcd, mode: '0640', sensitive: true, create: false}]
+    files: "{{ _etcd_inventory.password_files }}"
   loop: "{{ _etcd_password_hosts | default(_etcd_peers.hosts) }}"
   delegate_to: "{{ item }}"

@@ -8,15 +8,13 @@
       connection: local
       become: false
   vars:
-    _etcd_certificate: "{{ _etcd_consumers_own.certificates[_etcd_consumer.number] }}"
+    _etcd_certificate: "{{ _etcd_consumers_own.certificates[_etcd_consumers_place.number] }}"
   when: _etcd_certificate is truthy
 
 - name: Write its endpoints
   quorum.etcd.etcd_consumer:
-    consumer: "{{ _etcd_parsed_consumers[_etcd_consumer.index] }}"
-    login: "{{ _etcd_member.authentication }}"
-    endpoints: "{{ _etcd_consumers_plan.endpoints }}"
-    username: "{{ _etcd_consumers_users[_etcd_consumer.name] | default('') }}"
+  module_defaults:
+    quorum.etcd.etcd_consumer: "{{ _etcd_consumers_options }}"
   delegate_to: localhost
   connection: local
   become: false

@@ -1,13 +1,11 @@
 ---
 - name: Inspect the consumers
   quorum.etcd.etcd_consumer:
-    consumer: "{{ _etcd_parsed_consumers[item.index] }}"
-    login: "{{ _etcd_member.authentication }}"
-    endpoints: "{{ _etcd_consumers_plan.endpoints }}"
-    username: "{{ _etcd_consumers_users[item.name] | default('') }}"
     certificate: "{{ _etcd_consumers_own.certificates[item.number] | default(omit, true) }}"
     restored_at: "{{ _etcd_consumers_restored_at }}"
     etcd_version: "{{ _etcd_consumers_plan.etcd_version }}"
+  module_defaults:
+    quorum.etcd.etcd_consumer: "{{ _etcd_consumers_options }}"
   check_mode: true
   changed_when: false
   loop: "{{ _etcd_consumers_own.hosts if inventory_hostname == _etcd_first else [] }}"

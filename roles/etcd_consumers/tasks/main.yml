@@ -8,20 +8,11 @@
   tags: [always, etcd_consumers]
 
 - name: Refresh the applications that use etcd
-  module_defaults:
-    quorum.etcd.etcd_auth: &connection
-      endpoints: "{{ _etcd_member.endpoints }}"
-      ca_cert: /etc/etcd/ca.crt
-      client_cert: "{{ _etcd_client.cert }}"
-      client_key: "{{ _etcd_client.key }}"
-      login_user: root
-      login_password: "{{ _etcd_parsed_root_password }}"
-      timeout: "{{ _etcd_parsed_timeout }}"
-    quorum.etcd.etcd_info:
-      <<: *connection
-      data_dir: "{{ _etcd_parsed_data }}"
-      wal_dir: "{{ _etcd_member.wal_dir }}"
-  block:
-    - name: Refresh the consumers
-      ansible.builtin.import_tasks: refresh.yml
-      tags: [etcd_consumers]
+  ansible.builtin.import_tasks: refresh.yml
+  tags: [etcd_consumers]
+
+- name: Update only their users, in a run that has no other tag
+  ansible.builtin.import_tasks: update_users.yml
+  vars:
+    _etcd_step: {hosts: ["{{ _etcd_first }}"]}
+  when: _etcd_consumers_plans is undefined and not ansible_check_mode

@@ -3,11 +3,7 @@
 - name: Query the cluster
   ansible.builtin.import_tasks: query.yml
 
-- name: Plan the endpoints
-  ansible.builtin.import_tasks: plan.yml
-  vars: &moving
-    _etcd_consumers_moving: "{{ _etcd_plan.hosts }}"
-
 - name: Keep an endpoint for each application
-  ansible.builtin.import_tasks: wait.yml
-  vars: *moving
+  ansible.builtin.import_tasks: converge.yml
+  vars:
+    _etcd_consumers_moving: "{{ _etcd_plan.hosts }}"

@@ -11,9 +11,10 @@
     missing_authorities: "{{ _etcd_inventory.missing_authorities if _etcd_authority is undefined else [] }}"
     moving: "{{ _etcd_consumers_moving }}"
     leaving: "{{ _etcd_consumers_leaving }}"
+    inspected: "{{ _etcd_consumers_inspected | default(false) }}"
     read:
       observed: "{{ _etcd_consumers_observed }}"
-      consumers: _etcd_consumers_seen
+      consumers: "{{ '_etcd_consumers_seen' if _etcd_consumers_inspected is defined else '' }}"
       waited: "{{ _etcd_consumers_awaited }}"
   delegate_to: localhost
   connection: local

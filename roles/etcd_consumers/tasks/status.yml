@@ -8,11 +8,9 @@
 
 - name: Inspect the consumers whose files are on the controller
   quorum.etcd.etcd_consumer:
-    consumer: "{{ _etcd_parsed_consumers[item.index] }}"
-    login: "{{ _etcd_member.authentication }}"
-    endpoints: "{{ _etcd_consumers_plan.endpoints }}"
-    username: "{{ _etcd_consumers_users[item.name] | default('') }}"
     certificate: "{{ _etcd_consumers_own.certificates[item.number] | default(omit, true) }}"
+  module_defaults:
+    quorum.etcd.etcd_consumer: "{{ _etcd_consumers_options }}"
   check_mode: true
   changed_when: false
   loop: "{{ _etcd_consumers_own.controller if inventory_hostname == _etcd_first else [] }}"

@@ -10,9 +10,7 @@
 
 - name: Write its endpoints, and let it read them
   quorum.etcd.etcd_consumer:
-    consumer: "{{ _etcd_parsed_consumers[_etcd_consumer.item.index] }}"
-    login: "{{ _etcd_member.authentication }}"
-    endpoints: "{{ _etcd_consumers_plan.endpoints }}"
-    username: "{{ _etcd_consumers_users[_etcd_consumer.item.name] | default('') }}"
     restored_at: "{{ _etcd_consumers_restored_at }}"
+  module_defaults:
+    quorum.etcd.etcd_consumer: "{{ _etcd_consumers_options }}"
   delegate_to: "{{ _etcd_consumer.item.host }}"

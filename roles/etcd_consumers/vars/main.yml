@@ -16,4 +16,12 @@ _etcd_consumers_restored_at: "{{ _etcd_consumers_plan.restored_at }}"
 _etcd_consumers_users: "{{ _etcd_authenticated.auth.consumers | default({}) }}"
 
 # A member that remains when others leave.
-_etcd_consumers_delegate: "{{ _etcd_remove_plan.leaving | map(attribute='delegate') | select('in', _etcd_peers.hosts) | first | default('') }}"
+_etcd_consumers_delegate: "{{ _etcd_consumers_leaving | map(attribute='delegate') | select('in', _etcd_peers.hosts) | first | default('') }}"
+
+# An application on one of its hosts, and the options of etcd_consumer for it.
+_etcd_consumers_place: "{{ item }}"
+_etcd_consumers_options:
+  consumer: "{{ _etcd_parsed_consumers[_etcd_consumers_place.index] }}"
+  login: "{{ _etcd_member.authentication }}"
+  endpoints: "{{ _etcd_consumers_plan.endpoints }}"
+  username: "{{ _etcd_consumers_users[_etcd_consumers_place.name] | default('') }}"

@@ -12,27 +12,10 @@
 # The plan decides what the tags of the run ask for, so all of them select all tasks.
 - name: Maintain the clusters
   module_defaults:
-    quorum.etcd.etcd_info: &member
-      endpoints: "{{ _etcd_member.endpoints }}"
-      ca_cert: &ca_cert /etc/etcd/ca.crt
-      client_cert: &client_cert "{{ _etcd_client.cert }}"
-      client_key: &client_key "{{ _etcd_client.key }}"
-      login_user: &login_user root
-      login_password: "{{ _etcd_parsed_root_password }}"
-      timeout: "{{ _etcd_parsed_timeout }}"
-      data_dir: "{{ _etcd_parsed_data }}"
-      wal_dir: "{{ _etcd_member.wal_dir }}"
-    quorum.etcd.etcd_service:
-      <<: *member
-      host: "{{ inventory_hostname }}"
-    # Large databases take minutes.
-    quorum.etcd.etcd_snapshot: &patient
-      ca_cert: *ca_cert
-      client_cert: *client_cert
-      client_key: *client_key
-      login_user: *login_user
-      timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
-    quorum.etcd.etcd_maintenance: *patient
+    quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
+    quorum.etcd.etcd_maintenance: "{{ _etcd_slow_connection }}"
+    quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
+    quorum.etcd.etcd_snapshot: "{{ _etcd_slow_connection }}"
   block:
     - name: Plan the maintenance
       ansible.builtin.import_tasks: plan.yml
@@ -44,13 +27,24 @@
       ignore_unreachable: true
       tags: [etcd_maintain_conf]
       block:
-        - name: Plan the job
-          ansible.builtin.import_tasks: ../../etcd_common/tasks/plan_jobs.yml
+        - name: Inspect the job
+          ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_jobs.yml
+
+        - name: Plan the job, and refuse one that could only fail
+          quorum.etcd.etcd_plan:
+            state: jobs
+            clusters: "{{ _etcd_inventory.clusters }}"
+            read: {observed: _etcd_jobs_observed}
+          delegate_to: localhost
+          connection: local
+          become: false
+          run_once: true
+          register: _etcd_maintain_jobs
 
         - name: Carry out the plan of the jobs
           ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
           vars:
-            _etcd_steps: "{{ _etcd_jobs_plan.steps | default([]) }}"
+            _etcd_steps: "{{ _etcd_maintain_jobs.steps | default([]) }}"
 
     - name: Carry out the plan
       ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml

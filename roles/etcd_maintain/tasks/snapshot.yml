@@ -3,8 +3,6 @@
   quorum.etcd.etcd_snapshot:
     dir: "{{ _etcd_parsed_backup_dir }}"
     prefix: "stop-{{ _etcd_parsed_cluster }}"
-    endpoints: "{{ _etcd_member.endpoints }}"
-    login_password: "{{ _etcd_parsed_root_password }}"
   when: inventory_hostname in _etcd_step.hosts
   any_errors_fatal: true
   register: _etcd_maintain_saved

@@ -8,42 +8,43 @@
     public: true
   vars:
     _etcd_role: etcd_monitor
-  tags: [always]
+    _etcd_selects: true
 
 - name: Monitoring of etcd clusters
   any_errors_fatal: true
-  module_defaults:
-    quorum.etcd.etcd_monitor:
-      foreign_files: "{{ _etcd_foreign_files }}"
-      clusters: "{{ _etcd_inventory.monitoring.clusters }}"
-      targets: "{{ _etcd_inventory.targets }}"
-      targets_dir: "{{ _etcd_parsed_targets_dir }}"
-      dir: "{{ _etcd_monitor_dir }}"
-      timeout: "{{ _etcd_parsed_timeout }}"
+  vars:
+    _etcd_sets_up_monitors: true
+    _etcd_steps: "{{ _etcd_plan.steps }}"
   block:
-    - name: Plan the timer that exports the status of the member
-      ansible.builtin.import_tasks: ../../etcd_common/tasks/plan_jobs.yml
-      # So that one run names what the servers lack too.
-      ignore_errors: true  # noqa: ignore-errors
+    - name: Inspect only the certificate of the member
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_jobs.yml
+      when: "'etcd_metrics' not in _etcd_inventory.tags"
+      # The other members show the CA as well.
+      ignore_unreachable: true
+      tags: [etcd_monitor_conf]
+
+    - name: Inspect the timer that exports its status too
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_jobs.yml
       tags: [etcd_metrics]
 
     - name: Inspect the servers
-      ansible.builtin.import_tasks: inspect.yml
+      ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_monitors.yml
       tags: [etcd_monitor_conf]
 
-    - name: Refuse members whose status would not be served
-      ansible.builtin.fail:
-        msg: "{{ _etcd_jobs_plan.msg }}"
-      when: _etcd_jobs_plan is failed
+    - name: Plan, and refuse monitoring with which no alert could fire
+      quorum.etcd.etcd_plan:
+        state: monitor
+        clusters: "{{ _etcd_inventory.clusters }}"
+        monitored: "{{ _etcd_inventory.monitoring.clusters }}"
+        tags: "{{ _etcd_inventory.tags }}"
+        read: {observed: _etcd_jobs_observed, servers: _etcd_monitors}
+      delegate_to: localhost
+      connection: local
+      become: false
       run_once: true
-      tags: [etcd_metrics]
+      register: _etcd_plan  # noqa: var-naming[no-role-prefix]
+      tags: [always]
 
-    - name: Carry out the plan of the jobs
+    - name: Carry out the plan
       ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
-      vars:
-        _etcd_steps: "{{ _etcd_jobs_plan.steps | default([]) }}"
-      tags: [etcd_metrics]
-
-    - name: Configure the servers
-      ansible.builtin.import_tasks: configure.yml
-      tags: [etcd_monitor_conf]
+      tags: [always]

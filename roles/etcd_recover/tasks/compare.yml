@@ -1,13 +1,10 @@
 ---
 - name: Compare the members' data
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
-    endpoints: "{{ _etcd_inventory.hosts[item.host].endpoints }}"
-    client_cert: "{{ _etcd_inventory.hosts[item.host].client.cert }}"
-    client_key: "{{ _etcd_inventory.hosts[item.host].client.key }}"
-    login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
     timeout: "{{ [_etcd_parsed_timeout | int, 600] | max }}"
     hash: true
+  vars:
+    _etcd_host: "{{ item.host }}"
   loop: "{{ _etcd_recover_all.compare }}"
   loop_control:
     label: "{{ item.cluster }}"

@@ -2,7 +2,6 @@
 - name: Run force-new-cluster on the remaining member
   quorum.etcd.etcd_service:
     state: force_new_cluster
-    binary: "{{ _etcd_parsed_binary }}"
   when: inventory_hostname in _etcd_step.hosts
   any_errors_fatal: true
 

@@ -2,7 +2,6 @@
 # Role etcd inspects only the joining hosts.
 - name: Inspect the cluster again
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
   when: _etcd_info.etcd is defined
   register: _etcd_info  # noqa: var-naming[no-role-prefix]
 

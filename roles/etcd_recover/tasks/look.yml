@@ -1,7 +1,6 @@
 ---
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
     log: true
     logins: true
     copies: "{{ _etcd_member.copies }}"

@@ -2,7 +2,6 @@
 - name: Rename data directories that are no longer used
   quorum.etcd.etcd_data:
     state: renamed
-    wal_dir: "{{ _etcd_member.wal_dir if _etcd_member.has_wal_dir else omit }}"
     member_id: "{{ _etcd_recover_this.data.member_id | default(omit, true) }}"
     cluster_id: "{{ _etcd_recover_this.data.cluster_id | default(omit, true) }}"
     force: "{{ _etcd_recover_this.data.unreadable }}"

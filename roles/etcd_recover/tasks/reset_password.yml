@@ -12,7 +12,6 @@
     - name: Set the password of root with a temporary certificate
       quorum.etcd.etcd_service:
         state: password_reset
-        binary: "{{ _etcd_parsed_binary }}"
 
   always:
     - name: Start the member again

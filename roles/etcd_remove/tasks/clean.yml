@@ -14,13 +14,9 @@
 
     - name: Remove configuration, certificates, unit and environment
       quorum.etcd.etcd_conf:
-        config_state: absent
-        files: "{{ _etcd_remove_files }}"
         foreign_files: "{{ _etcd_foreign_files }}"
-        directories:
-          - {path: /etc/etcd, state: absent}
-          - {path: /var/lib/etcd-backup, state: absent}
-          - {path: /var/lib/etcd-status, state: absent}
+      module_defaults:
+        quorum.etcd.etcd_conf: "{{ _etcd_remove_plan.cleanup }}"
 
     - name: Remove snapshots of interrupted restores
       quorum.etcd.etcd_send:
@@ -29,6 +25,8 @@
 
     - name: Make systemd forget the unit
       quorum.etcd.etcd_service:
+        state: stopped
+        enabled: false
         kill: true
         force: true
       environment:

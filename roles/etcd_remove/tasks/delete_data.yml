@@ -2,7 +2,6 @@
 - name: Delete the data
   quorum.etcd.etcd_data:
     state: absent
-    wal_dir: "{{ _etcd_member.wal_dir if _etcd_member.has_wal_dir else omit }}"
     member_id: "{{ _etcd_remove_this.member_id | default(omit, true) }}"
     cluster_id: "{{ _etcd_remove_this.cluster_id | default(omit, true) }}"
     predicted: ["{{ _etcd_remove_stopped }}"]

@@ -9,43 +9,12 @@
   vars:
     _etcd_removes: true
 
-# ansible-core 2.17 renders all defaults for each task, so they only use variables that are known at the start.
 - name: Remove etcd members
   module_defaults:
-    quorum.etcd.etcd_info: &member
-      endpoints: "{{ _etcd_member.endpoints }}"
-      ca_cert: &ca_cert /etc/etcd/ca.crt
-      client_cert: &client_cert "{{ _etcd_client.cert }}"
-      client_key: &client_key "{{ _etcd_client.key }}"
-      login_user: &login_user root
-      login_password: "{{ _etcd_parsed_root_password }}"
-      timeout: &timeout "{{ _etcd_parsed_timeout }}"
-      data_dir: &data_dir "{{ _etcd_parsed_data }}"
-      wal_dir: "{{ _etcd_member.wal_dir }}"
-    quorum.etcd.etcd_service:
-      <<: *member
-      host: "{{ inventory_hostname }}"
-      state: stopped
-      enabled: false
-    quorum.etcd.etcd_data:
-      data_dir: *data_dir
-    # These run on another host than the one to remove.
-    quorum.etcd.etcd_member:
-      <<: &elsewhere
-        ca_cert: *ca_cert
-        client_cert: *client_cert
-        client_key: *client_key
-        login_user: *login_user
-      timeout: *timeout
-    quorum.etcd.etcd_auth:
-      <<: *elsewhere
-      endpoints: "{{ _etcd_member.endpoints }}"
-      login_password: "{{ _etcd_parsed_root_password }}"
-      timeout: *timeout
-    # A large cluster takes long to save. A member that stops answering is noticed sooner.
-    quorum.etcd.etcd_snapshot:
-      <<: *elsewhere
-      timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
+    quorum.etcd.etcd_data: "{{ _etcd_member.options.data }}"
+    quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
+    quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
+    quorum.etcd.etcd_snapshot: "{{ _etcd_slow_connection }}"
   block:
     - name: Check what is safe
       ansible.builtin.import_tasks: safeguard.yml

@@ -4,7 +4,6 @@
   quorum.etcd.etcd_service:
     state: restarted
     restart_when: always
-    enabled: true
   when: inventory_hostname in _etcd_step.hosts
   any_errors_fatal: true
   tags: [etcd_leave]

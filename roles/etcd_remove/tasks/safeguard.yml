@@ -2,7 +2,6 @@
 # A host can be removed even if it is down, or nothing can be started on it.
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
     usage: "{{ _etcd_parsed_cluster in _etcd_inventory.removal.ends and etcd_rm_members is not defined }}"
   ignore_unreachable: true
   ignore_errors: true

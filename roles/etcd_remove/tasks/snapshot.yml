@@ -4,10 +4,8 @@
     state: saved
     dir: "{{ _etcd_parsed_rm_snapshot_dir }}"
     prefix: "{{ item.cluster }}"
-    endpoints: "{{ _etcd_inventory.hosts[item.host].endpoints }}"
-    client_cert: "{{ _etcd_inventory.hosts[item.host].client.cert }}"
-    client_key: "{{ _etcd_inventory.hosts[item.host].client.key }}"
-    login_password: "{{ hostvars[item.host].etcd_root_password | default(_etcd_parsed_root_password, true) }}"
+  vars:
+    _etcd_host: "{{ item.host }}"
   loop: "{{ _etcd_remove_plan.snapshots }}"
   loop_control:
     label: "{{ item.cluster }}"

@@ -17,7 +17,6 @@
 # The plan reports hosts that cannot be reached or inspected, together with all other problems.
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
     usage: "{{ inventory_hostname == ansible_play_hosts[0] }}"
     log: true
   ignore_unreachable: true

@@ -31,28 +31,11 @@
   when: _etcd_restore_is_obtained and not _etcd_restore_keys
   tags: [always, etcd_safeguard]
 
-# ansible-core 2.17 renders all defaults for each task, so they only use variables that are known at the start.
 - name: Restore a cluster
   module_defaults:
-    quorum.etcd.etcd_info: &member
-      endpoints: "{{ _etcd_member.endpoints }}"
-      ca_cert: &ca_cert /etc/etcd/ca.crt
-      client_cert: &client_cert "{{ _etcd_client.cert }}"
-      client_key: &client_key "{{ _etcd_client.key }}"
-      login_user: root
-      login_password: "{{ _etcd_parsed_root_password }}"
-      timeout: "{{ _etcd_parsed_timeout }}"
-      data_dir: "{{ _etcd_parsed_data }}"
-      wal_dir: "{{ _etcd_member.wal_dir }}"
-    quorum.etcd.etcd_service:
-      <<: *member
-      host: "{{ inventory_hostname }}"
-    quorum.etcd.etcd_auth:
-      endpoints: "{{ _etcd_member.endpoints }}"
-      ca_cert: *ca_cert
-      client_cert: *client_cert
-      client_key: *client_key
-      timeout: "{{ _etcd_parsed_timeout }}"
+    quorum.etcd.etcd_auth: "{{ _etcd_connection }}"
+    quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
+    quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
   when: not _etcd_restore_keys
   any_errors_fatal: true
   block:

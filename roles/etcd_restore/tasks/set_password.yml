@@ -1,7 +1,6 @@
 ---
 - name: Check whether authentication is on
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
   run_once: true
   register: _etcd_restore_asks
 

@@ -1,7 +1,6 @@
 ---
 - name: Inspect the restored cluster
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
     hash: "{{ _etcd_restore_this.hash }}"
     contents_at: "{{ _etcd_restore_this.contents_at | default(omit, true) }}"
   register: _etcd_restore_seen

@@ -18,6 +18,3 @@ _etcd_restore_named: "{{ _etcd_obtained.origin if _etcd_restore_is_obtained else
 _etcd_restore_file: "{{ _etcd_obtained if _etcd_restore_is_obtained else _etcd_inventory.file or {'host': '', 'path': ''} }}"
 # A unique name, so that no other file is ever replaced or removed.
 _etcd_restore_copy: "{{ _etcd_parsed_restore_dir }}/.quorum-restore-{{ _etcd_restore_all.digest }}.db"
-_etcd_restore_directories:
-  - {path: /var/lib/etcd-restore, mode: '0700'}
-  - {path: /etc/systemd/system/etcd.service.d}

@@ -18,13 +18,11 @@
 
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    read: {own: _etcd_inventory, options: {login_password: _etcd_parsed_root_password, timeout: _etcd_parsed_timeout}}
+    read: {own: _etcd_inventory}
     cluster: true
     metrics: true
-    ca_cert: /etc/etcd/ca.crt
-    client_cert: /etc/etcd/server.crt
-    client_key: /etc/etcd/server.key
-    login_user: root
+  module_defaults:
+    quorum.etcd.etcd_info: "{{ _etcd_connection }}"
   when: _etcd_status_diagnose_collected is reachable
   no_log: true
   ignore_unreachable: true

@@ -6,13 +6,8 @@
     load: "{{ _etcd_parsed_perf_load }}"
     seconds: "{{ _etcd_parsed_perf_seconds }}"
     data_dir: "{{ _etcd_member.data_dir }}"
-    endpoints: &endpoints "{{ _etcd_inventory.hosts[inventory_hostname].endpoints }}"
-    ca_cert: &ca_cert "{{ _etcd_member.ca_cert }}"
-    client_cert: &client_cert "{{ _etcd_member.client_cert }}"
-    client_key: &client_key "{{ _etcd_member.client_key }}"
-    login_user: root
-    login_password: "{{ _etcd_parsed_root_password }}"
-    timeout: &timeout "{{ _etcd_parsed_timeout }}"
+  module_defaults:
+    quorum.etcd.etcd_perf: "{{ _etcd_connection }}"
   when: _etcd_parsed_perf == 'active'
   ignore_unreachable: true
   ignore_errors: true
@@ -20,12 +15,11 @@
 
 - name: Measure the members
   quorum.etcd.etcd_perf:
-    endpoints: *endpoints
-    ca_cert: *ca_cert
-    client_cert: *client_cert
-    client_key: *client_key
+    login_user: null
+    login_password: null
     heartbeat_interval: "{{ _etcd_parsed_heartbeat_interval }}"
-    timeout: *timeout
+  module_defaults:
+    quorum.etcd.etcd_perf: "{{ _etcd_connection }}"
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_status_perf_measured

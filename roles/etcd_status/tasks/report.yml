@@ -30,7 +30,6 @@
 
 - name: Inspect the monitoring hosts
   ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_monitors.yml
-  ignore_errors: true  # noqa: ignore-errors
 
 - name: Find out what the clusters need
   quorum.etcd.etcd_plan:

@@ -10,33 +10,11 @@
     _etcd_role: etcd_upgrade
   tags: [always, etcd_upgrade_plan]
 
-# ansible-core 2.17 renders all defaults for each task, so they only use variables that are known at the start.
 - name: Upgrade etcd clusters
   module_defaults:
-    quorum.etcd.etcd_info: &member
-      endpoints: "{{ _etcd_member.endpoints }}"
-      ca_cert: &ca_cert /etc/etcd/ca.crt
-      client_cert: &client_cert "{{ _etcd_client.cert }}"
-      client_key: &client_key "{{ _etcd_client.key }}"
-      login_user: &login_user root
-      login_password: "{{ _etcd_parsed_root_password }}"
-      timeout: "{{ _etcd_parsed_timeout }}"
-      data_dir: "{{ _etcd_parsed_data }}"
-      wal_dir: "{{ _etcd_member.wal_dir }}"
-    quorum.etcd.etcd_service:
-      <<: *member
-      host: "{{ inventory_hostname }}"
-      binary: "{{ _etcd_parsed_binary }}"
-      force: "{{ 'restart' in _etcd_member.forced }}"
-    # A large cluster takes long to save. A member that stops answering is noticed sooner.
-    quorum.etcd.etcd_snapshot:
-      endpoints: "{{ _etcd_member.endpoints }}"
-      ca_cert: *ca_cert
-      client_cert: *client_cert
-      client_key: *client_key
-      login_user: *login_user
-      login_password: "{{ _etcd_parsed_root_password }}"
-      timeout: "{{ [_etcd_parsed_timeout | int, 3600] | max }}"
+    quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
+    quorum.etcd.etcd_service: "{{ _etcd_service_options | combine({'force': 'restart' in _etcd_member.forced}) }}"
+    quorum.etcd.etcd_snapshot: "{{ _etcd_slow_connection }}"
   # No other member stops after one has failed.
   any_errors_fatal: true
   vars:

@@ -2,7 +2,6 @@
 # The plan reports hosts that cannot be reached or inspected, together with all other problems. One host compares the members' data.
 - name: Inspect the host and its cluster
   quorum.etcd.etcd_info:
-    binary: "{{ _etcd_parsed_binary }}"
     wait: true
     hash: "{{ inventory_hostname == _etcd_first }}"
     timeout: "{{ [_etcd_parsed_timeout | int, 600] | max }}"

@@ -2,7 +2,7 @@
 
 use super::choosing::Chosen;
 use super::{Catalogue, Location, address};
-use etcd_advice::{Findings, Playbook};
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use serde::Serialize;
 use std::collections::BTreeSet;
 
@@ -12,7 +12,8 @@ pub(super) struct Drills {
     /// The chosen snapshot, and the newest copy in each destination.
     drills: Vec<Location>,
     /// The destinations without a copy. The run fails after the others.
-    unproved: Vec<String>,
+    #[serde(serialize_with = "Refusal::serialize_messages")]
+    pub(super) unproved: Vec<Refusal>,
 }
 
 impl Catalogue<'_> {
@@ -42,11 +43,8 @@ impl Catalogue<'_> {
                 None if has_any => findings.warnings.push(format!(
                     "the drill does not prove {destination}, because all copies there are later than etcd_snapshot"
                 )),
-                None => plan.unproved.push(format!(
-                    "no copy of a snapshot of cluster {} was found in {destination}: take a backup with {}",
-                    self.name,
-                    Playbook::Backup.run().limit(self.name)
-                )),
+                None => plan.unproved.push(refusal!(NoBackup, self.name, backup = Playbook::Backup.run().limit(self.name);
+                    "no copy of a snapshot of cluster {} was found in {destination}: take a backup with {backup}", self.name)),
             }
         }
         plan

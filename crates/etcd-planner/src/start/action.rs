@@ -17,6 +17,7 @@ pub(crate) enum Action {
     /// Query the clusters, also from members that are not in the run.
     Inspect,
     InspectOthers,
+    InspectMonitors,
     /// Plan with the results, and carry that plan out.
     PlanAgain,
     /// Open the ports of members in their hosts' firewalls.
@@ -59,8 +60,6 @@ pub(crate) enum Action {
     Restart {
         wave: usize,
     },
-    /// Configure the members of a new cluster as those of an existing one.
-    FinishBootstrap,
     /// Like `Authenticate` and `WritePassword`, for a cluster that this run has started.
     #[serde(rename = "authenticate")]
     AuthenticateStarted,
@@ -75,9 +74,6 @@ pub(crate) enum Action {
     Join {
         wave: usize,
     },
-    /// Configure members that have joined like all others.
-    #[serde(rename = "finish_bootstrap")]
-    FinishJoin,
     /// Install, update and remove scheduled jobs.
     ApplyJobs,
     /// List new members in the files of members that are not in the run.

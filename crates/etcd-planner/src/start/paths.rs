@@ -4,7 +4,7 @@ use super::{ClusterStart, Scope};
 use crate::hosts::paths;
 use crate::observed::Observed;
 use etcd_advice::Refusal;
-use etcd_facts::{Force, InstallMethod, Member, Part};
+use etcd_facts::{Force, InstallMethod, Member, Part, Policy};
 
 impl ClusterStart<'_> {
     /// Refuses the hosts on which a step would replace something of others.
@@ -31,8 +31,8 @@ impl ClusterStart<'_> {
     }
 
     /// The option `foreign_files` for the member's own files. A package that the run installs may bring a configuration file.
-    pub(super) fn foreign_files(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> &'static str {
+    pub(super) fn foreign_files(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Policy {
         let is_asked = member.is_forced(Force::Overwrite) || member.is_forced(Force::Foreign);
-        if is_asked || scope.steps.install && self.installs(member, seen) { "backup" } else { "refuse" }
+        if is_asked || scope.steps.install && self.installs(member, seen) { Policy::Backup } else { Policy::Refuse }
     }
 }

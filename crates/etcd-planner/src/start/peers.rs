@@ -19,7 +19,7 @@ const CERTIFICATE_KEYS: [&str; 2] = ["peer-transport-security.cert-file", "peer-
 #[derive(Clone, Debug, Default, Serialize)]
 pub(crate) struct Restriction {
     /// The peer name; empty if it requires none.
-    name: String,
+    pub(super) name: String,
     /// The keys for its configuration.
     config: Object,
     /// Whether its file gets the requirement, or loses one.

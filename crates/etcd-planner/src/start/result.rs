@@ -1,11 +1,11 @@
 //! The result of `state=start`, and which problems fail it.
 
-use super::{Action, Scope};
+use super::files::{self, Writes};
+use super::{Action, Scope, released};
 use crate::params::Start;
 use crate::steps::{Name, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::Findings;
-use serde::Serialize;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
 
@@ -18,14 +18,14 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         unique: &unique(context),
         batched: &start.batched,
         inspected: start.inspected,
+        servers: (!start.monitors.is_empty()).then_some(&start.servers),
         in_turns: start.forks < start.observed.found.len(),
         round: start.round,
         check_mode: context.check_mode,
     };
-    let plan = super::plan(&start.clusters, &start.observed, &start.outside, scope, findings);
-    let safe = start.starts && !plan.inspect_clusters;
+    let mut plan = super::plan(&start.clusters, &start.observed, &start.outside, scope, findings);
     // Problems with certificates only matter to runs that issue certificates.
-    let certificates = if steps.certify { plan.certificates } else { Vec::new() };
+    let certificates = if steps.certify { plan.certificates.clone() } else { Vec::new() };
     let writes_mistakes = plan.misidentifies && steps.conf;
     let only_writes = !start.starts && (writes_mistakes || !certificates.is_empty());
     if start.starts || plan.refuses || only_writes {
@@ -33,54 +33,34 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         findings.report()?;
     }
     findings.only_warn();
+    for (host, settings) in &mut plan.hosts {
+        let writes = start.desired.get(host).map(|desired| Writes::of(host, desired, settings, &plan.steps));
+        settings.writes = writes.unwrap_or_default();
+    }
+    if plan.steps.iter().any(|(action, _)| matches!(action, Action::Configure | Action::WriteDirectories)) {
+        plan.steps.merge(Action::Configure, files::is_write);
+    }
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
-    tasks.extend(plan.next_round.is_some().then(|| Task::of_run(Action::NextRound)));
-    // A recovery has a report of its own.
-    tasks.extend(Task::printing(Name::Summarize, plan.summary).filter(|_| !start.recovers));
-    let prepares = (start.starts || !steps.known) && !safe || plan.installs && steps.install;
-    Ok(Outcome::new(false).with_fields(Started {
-        steps: tasks,
-        table: plan.steps.table(),
-        // A tag of another playbook may select any step.
-        acts: !plan.steps.is_empty() || !steps.known,
-        safe_to_start: safe,
-        prepares,
-        installs: plan.installs,
-        cleans: plan.cleans,
-        join_waves: super::join_waves(&plan.hosts),
-        ask: plan.ask,
-        next_round: plan.next_round,
-        other_members: &plan.other_members,
-        neighbours: &plan.other_members,
-        firewalls: &plan.firewalls,
-        delegates: &plan.serving_hosts,
-        speakers: plan.delegates,
-        voices: &plan.serving_hosts,
-        hosts: &plan.hosts,
-    }))
-}
-
-/// The result of `state=start`, as the module documents it.
-#[derive(Serialize)]
-struct Started<'a> {
-    steps: Vec<Task<Action>>,
-    table: Vec<String>,
-    hosts: &'a BTreeMap<String, super::Settings>,
-    ask: Vec<String>,
-    next_round: Option<super::Round>,
-    other_members: &'a [super::OtherMember],
-    firewalls: &'a [super::firewall::Change],
-    delegates: &'a BTreeMap<String, String>,
-    // The roles do not read the others, which earlier releases returned.
-    acts: bool,
-    safe_to_start: bool,
-    prepares: bool,
-    installs: bool,
-    cleans: bool,
-    join_waves: Vec<Vec<&'a str>>,
-    neighbours: &'a [super::OtherMember],
-    speakers: BTreeMap<String, String>,
-    voices: &'a BTreeMap<String, String>,
+    if plan.next_round.is_some() {
+        tasks.push(Task::of_run(Action::NextRound));
+    } else if !start.recovers {
+        // A recovery has a report of its own.
+        tasks.extend(Task::printing(Name::Summarize, [&plan.summary[..], &plan.closing].concat()));
+    }
+    let others = start.desired.iter().filter(|(host, _)| plan.steps.has(Action::UpdateOthers, host));
+    Ok(Outcome::new(false)
+        .with_fields(released::of_plan(&plan, scope))
+        .with("steps", tasks)
+        .with("table", plan.steps.table())
+        .with("summary", &plan.summary)
+        .with("closing", &plan.closing)
+        .with("hosts", &plan.hosts)
+        .with("next_round", &plan.next_round)
+        .with("other_members", &plan.other_members)
+        .with("configurations", BTreeMap::from_iter(others.map(|(host, desired)| (host, files::of_other(desired)))))
+        .with("monitors", start.servers.updates(false))
+        .with("firewalls", &plan.firewalls)
+        .with("delegates", &plan.serving_hosts))
 }
 
 /// The random part of a new cluster's token. Check mode returns a placeholder.

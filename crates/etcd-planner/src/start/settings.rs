@@ -1,12 +1,13 @@
 //! The values that the steps on a host pass to modules.
 
+use super::files::Writes;
 use super::{ClusterStart, Scope, passwords, peers};
 use crate::hosts;
 use crate::joining::Entry;
 use crate::observed::Observed;
-use ansible_protocol::Object;
-use etcd_facts::{DataState, File, Force, MEMBER_RECORD, Member, PASSWORD_FILE};
+use etcd_facts::{DataState, File, Force, MEMBER_RECORD, Member, PASSWORD_FILE, Policy};
 use serde::Serialize;
+use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -14,24 +15,24 @@ use std::path::PathBuf;
 #[derive(Debug, Serialize)]
 pub(crate) struct Settings {
     /// The bootstrap settings for its first start.
-    initial_cluster_state: &'static str,
-    initial_cluster: String,
-    token: String,
+    pub(super) initial_cluster_state: &'static str,
+    pub(super) initial_cluster: String,
+    pub(super) token: String,
     /// The version that the configuration is written for. `None` if only the host can tell, after the installation.
-    version: Option<String>,
+    pub(super) version: Option<String>,
     /// Paths that stay as they are: directories on a missing disk, and a password that the cluster does not have.
-    keeps: Vec<String>,
+    pub(super) keeps: Vec<String>,
     /// What happens to files of others.
-    foreign_files: &'static str,
+    pub(super) foreign_files: Policy,
     /// The record of its former member.
-    deletes: Vec<File>,
+    pub(super) deletes: Vec<File>,
     /// Whether its member accepts only members on its peer port.
-    restriction: peers::Restriction,
+    pub(super) restriction: peers::Restriction,
     /// The units of other etcd instances that are stopped and disabled first.
     replaces: Vec<String>,
     /// Whether it is an initial member of a new cluster.
     #[serde(rename = "founds")]
-    bootstraps: bool,
+    pub(super) bootstraps: bool,
     /// Whether an earlier step reports its start.
     starts_early: bool,
     /// Whether it is started, or restarted, without a check of the other members.
@@ -44,7 +45,9 @@ pub(crate) struct Settings {
     /// The client URLs of its cluster that go away.
     ending_urls: Vec<String>,
     #[serde(flatten)]
-    released: Object,
+    pub(super) writes: Writes,
+    #[serde(flatten)]
+    pub(super) released: Value,
 }
 
 impl ClusterStart<'_> {
@@ -62,6 +65,11 @@ impl ClusterStart<'_> {
         self.bootstraps(member, seen) && seen.was_member().is_some() && !member.is_forced(Force::Bootstrap)
     }
 
+    /// Whether its directories may be created.
+    pub(super) fn has_place(&self, member: &Member, seen: &Observed) -> bool {
+        seen.data.unmounted.is_none() && !self.has_lost_data(member, seen)
+    }
+
     /// Whether it is configured for a new cluster. Without a query, the data of others may belong to a running one.
     fn is_new(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> bool {
         self.bootstraps(member, seen) && !self.has_lost_data(member, seen) && (scope.starts || !self.was_in_use())
@@ -73,24 +81,9 @@ impl ClusterStart<'_> {
     }
 
     pub(super) fn settings(&self, member: &Member, seen: &Observed, scope: Scope<'_>) -> Settings {
-        let has_place = seen.data.unmounted.is_none() && !self.has_lost_data(member, seen);
+        let has_place = self.has_place(member, seen);
         let directories = std::iter::once(&member.data_dir).chain(&member.wal_dir).filter(|_| !has_place).cloned();
-        let (installs, certifies) = (self.installs(member, seen), self.certifies(seen));
-        let (forgets, peers_serve) = (self.forgets(member, seen, scope), self.seen.values().all(|seen| seen.serving));
-        // The roles do not read these. Earlier releases returned them instead of the steps.
-        let released = [
-            ("starts_first", self.starts_first() == Some(member)),
-            ("starts_late", self.starts_late(member)),
-            ("has_place", has_place),
-            ("forgets", forgets),
-            ("installs", installs),
-            ("certifies", certifies),
-            ("decrypts", certifies && member.ca_vaulted),
-            ("settled", self.is_settled(member, seen, scope)),
-            ("serves", seen.serving),
-            ("peers_serve", peers_serve),
-        ];
-        let installed = seen.version.clone().filter(|_| !(installs && scope.steps.install));
+        let installed = seen.version.clone().filter(|_| !(self.installs(member, seen) && scope.steps.install));
         Settings {
             initial_cluster_state: if self.is_new(member, seen, scope) { "new" } else { "existing" },
             initial_cluster: self.initial_cluster(member),
@@ -98,7 +91,7 @@ impl ClusterStart<'_> {
             version: installed.or_else(|| member.version.clone().filter(|_| scope.check_mode || !scope.steps.install)),
             keeps: directories.chain(passwords::is_kept(seen, scope).then(|| PASSWORD_FILE.to_owned())).collect(),
             foreign_files: self.foreign_files(member, seen, scope),
-            deletes: Vec::from_iter(forgets.then(|| File::absent(MEMBER_RECORD))),
+            deletes: Vec::from_iter(self.forgets(member, seen, scope).then(|| File::absent(MEMBER_RECORD))),
             restriction: self.restriction(member, seen, scope),
             replaces: hosts::replaced(member, seen),
             bootstraps: self.bootstraps(member, seen),
@@ -106,11 +99,12 @@ impl ClusterStart<'_> {
             // The only member may still run at an address that its host has lost.
             forces_start: self.moves(member) || member.is_forced(Force::Restart),
             // Check mode has not started the members that would serve by then.
-            forces_restart: scope.check_mode && !peers_serve,
+            forces_restart: scope.check_mode && !self.seen.values().all(|seen| seen.serving),
             joins: self.joining.entries.get(&member.host).cloned(),
             inherited: self.inherited(member).filter(|_| !self.joining_jobs(member, seen).is_empty()).cloned(),
             ending_urls: self.ending_urls(),
-            released: released.into_iter().map(|(name, value)| (name.to_owned(), value.into())).collect(),
+            writes: Writes::default(),
+            released: self.released(member, seen, scope),
         }
     }
 }

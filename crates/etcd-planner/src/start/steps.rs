@@ -26,7 +26,7 @@ impl ClusterStart<'_> {
                 self.launch(member, seen, scope, steps);
             }
             if let Some(entry) = self.joining.entries.get(&member.host).filter(|_| scope.steps.member) {
-                self.join(member, seen, entry, scope, steps);
+                self.join(member, seen, entry, steps);
             }
             self.schedule(member, seen, scope, steps);
             self.serve_clients(member, scope, steps);
@@ -63,7 +63,6 @@ impl ClusterStart<'_> {
             steps.add(Action::StopForeign, host).changes(format!("stop {}", units.join(", ")), why);
         }
         steps.add(Action::Inspect, host);
-        steps.add(Action::PlanAgain, host);
     }
 
     fn install(&self, member: &Member, seen: &Observed, scope: Scope<'_>, steps: &mut StepList) {
@@ -215,9 +214,6 @@ impl ClusterStart<'_> {
         if runs(seen) {
             steps.add(Action::PlanRestarts, host);
         }
-        if bootstraps {
-            steps.add(Action::FinishBootstrap, host);
-        }
         let or_predicted = |action| if scope.check_mode { Action::Predict } else { action };
         if self.moves(member) || self.switches(member, seen) {
             steps
@@ -229,7 +225,7 @@ impl ClusterStart<'_> {
         }
     }
 
-    fn join(&self, member: &Member, seen: &Observed, entry: &Entry, scope: Scope<'_>, steps: &mut StepList) {
+    fn join(&self, member: &Member, seen: &Observed, entry: &Entry, steps: &mut StepList) {
         let host = &member.host;
         if entry.stale {
             steps.add(Action::RenameStaleData, host);
@@ -248,10 +244,6 @@ impl ClusterStart<'_> {
             step.changes("promote its member", "it is a learner, and etcd_learner is false");
         }
         step.rows(self.joining_jobs(member, seen));
-        // In check mode the file does not exist yet, so only the plan knows whether it would change.
-        if entry.starts && (!scope.check_mode || entry.initial_cluster != self.cluster.initial_cluster) {
-            steps.add(Action::FinishJoin, host);
-        }
     }
 
     /// The client URLs on which members of the run listen until they restart.
@@ -293,9 +285,10 @@ impl ClusterStart<'_> {
         }
     }
 
-    /// The end of a run: its changes, and how to use the cluster. Empty without changes.
-    pub(super) fn summary(&self, scope: Scope<'_>, steps: &StepList) -> Vec<String> {
-        let mut lines = steps.summary(|host| self.cluster.hosts.contains(host));
+    /// The end of a run, after its changes: how to use the cluster. Empty without changes.
+    pub(super) fn closing(&self, scope: Scope<'_>, steps: &StepList) -> Vec<String> {
+        let mut lines = Vec::new();
+        let has_changed = scope.round > 0 || !steps.summary(|host| self.cluster.hosts.contains(host)).is_empty();
         // The plan of the restarts has their line.
         let restarts =
             self.seen.iter().any(|(host, seen)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host));
@@ -312,7 +305,7 @@ impl ClusterStart<'_> {
             lines.push("done - restart the members without http; clients that still use it fail".to_owned());
         }
         // After a run that only writes files, the cluster may not exist, or listen elsewhere.
-        if lines.is_empty() && !restarts || !scope.steps.launch {
+        if lines.is_empty() && !has_changed && !restarts || !scope.steps.launch {
             return lines;
         }
         let is_member = |member: &&Member| {

@@ -16,6 +16,7 @@ const WHOLE_RUN: Scope<'static> = Scope {
     unique: "",
     batched: &[],
     inspected: true,
+    servers: None,
     in_turns: false,
     round: 0,
     check_mode: true,

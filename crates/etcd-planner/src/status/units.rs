@@ -4,7 +4,7 @@ use super::ClusterStatus;
 use crate::jobs;
 use crate::observed::Observed;
 use etcd_advice::Playbook;
-use etcd_facts::{DataState, Job, Obstacle, Timer};
+use etcd_facts::{DataState, Difference, Job, Obstacle, Timer};
 
 impl ClusterStatus<'_> {
     /// The messages about the units of all hosts.
@@ -24,14 +24,14 @@ impl ClusterStatus<'_> {
             messages.extend(timers().filter_map(|timer| failed(host, seen, timer)));
         }
         messages.extend(Job::ALL.into_iter().filter(|job| *job != Job::Backup).filter_map(|job| self.unscheduled(job)));
-        messages.extend(jobs::findings(self.cluster, &self.seen, |seen, _| seen.data.state == DataState::Member));
+        messages.extend(jobs::findings(self.cluster, &self.seen, is_news));
         messages
     }
 
     /// Why a job does not run at its next time, or after the next boot.
     fn idle(&self, host: &str, scheduled: &Timer) -> Option<String> {
         let Timer { job, timer, .. } = scheduled;
-        let mut next = jobs::installing(self.cluster, *job).to_string();
+        let mut next = jobs::repairing(self.cluster, &self.seen, *job).to_string();
         let cause = match scheduled.obstacle()? {
             Obstacle::Unknown(error) => format!("systemd cannot be queried ({error})"),
             Obstacle::NotLoaded(unit) => {
@@ -68,6 +68,12 @@ impl ClusterStatus<'_> {
             )
         })
     }
+}
+
+/// A timer that does not run has a finding with the cause.
+fn is_news(observed: &Observed, job: Job, difference: &Difference) -> bool {
+    let is_idle = observed.timers.iter().flatten().any(|timer| timer.job == job && timer.obstacle().is_some());
+    observed.data.state == DataState::Member && !(is_idle && matches!(difference, Difference::Outdated(_)))
 }
 
 /// A failed run that has left no reason in a status file, for example because it did not start.

@@ -1,14 +1,16 @@
 //! Checks that a takeover changes only how a member is started.
 
-use super::{Desired, Running};
+use super::Running;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
 use etcd_config::version::{KNOWN, Version};
 use etcd_config::{catalogue, file, flags};
+use etcd_facts::desired::{Desired, ProvidedCertificate, Source};
 use etcd_facts::{CertMethod, Cluster, Force, Instance};
 use etcd_host::access::named;
 use std::collections::BTreeMap;
+use std::path::Path;
 
 /// Refuses an inventory that does not describe these members. Hosts with the same difference share a message.
 pub(super) fn problems(
@@ -26,7 +28,8 @@ pub(super) fn problems(
         for difference in identity.into_iter().map(|text| (false, text)).chain(settings.map(|text| (true, text))) {
             found.entry(difference).or_default().push(&member.host);
         }
-        let named = named::files(&desired.configuration.config);
+        let config = desired.configuration.config.clone().unwrap_or_default();
+        let named = named::files(&config);
         let denied = instance.denied.iter().filter(|denied| named.iter().any(|(path, _)| *path == denied.path));
         problems.extend(
             denied.map(
@@ -81,15 +84,7 @@ fn identity((member, seen, instance): &Running<'_, '_>, desired: &Desired) -> Ve
     );
     // The first copy is for clients, and the last one for peers.
     let copies = [desired.copies.first(), desired.copies.last()];
-    let keeps = flags::SECTIONS.iter().zip(copies).all(|(section, copy)| {
-        [("cert-file", "certificate_src"), ("key-file", "key_src"), ("trusted-ca-file", "ca_src")].iter().all(
-            |(key, option)| {
-                instance
-                    .text(&format!("{section}/{key}"))
-                    .is_none_or(|path| copy.and_then(|copy| copy.get(*option)).is_some_and(|source| source == path))
-            },
-        )
-    });
+    let keeps = flags::SECTIONS.iter().zip(copies).all(|(section, copy)| keeps_files(instance, section, copy));
     note(
         member.security.tls && !(keeps && member.security.method == CertMethod::Files),
         "a takeover keeps the member's certificates, so etcd_cert_method must be files, with etcd_cert_remote_src and their paths".to_owned(),
@@ -105,9 +100,23 @@ fn settings(instance: &Instance, desired: &Desired) -> Option<String> {
             &version.map_or_else(|| Clone::clone(config), |version| catalogue::translate(version, config).0),
         )
     };
-    let mut keys = file::changed_keys(&effective(&instance.config), &effective(&desired.configuration.config));
+    let mut keys = file::changed_keys(
+        &effective(&instance.config),
+        &effective(&desired.configuration.config.clone().unwrap_or_default()),
+    );
     keys.extend(instance.untranslated.iter().cloned());
     keys.extend(instance.lost_renewals());
     keys.extend(instance.drop_ins.iter().map(|path| path.display().to_string()));
     (!keys.is_empty()).then(|| format!("the takeover would change or drop {}", keys.join(", ")))
+}
+
+/// Whether the files in a section of the running configuration are the sources of this copy.
+fn keeps_files(instance: &Instance, section: &str, copy: Option<&ProvidedCertificate>) -> bool {
+    let used = ["cert-file", "key-file", "trusted-ca-file"].map(|key| instance.text(&format!("{section}/{key}")));
+    let Some(ProvidedCertificate { key_src, source: Source::Host { certificate_src, ca_src, .. }, .. }) = copy else {
+        return used == [None; 3];
+    };
+    used.into_iter()
+        .zip([certificate_src, key_src, ca_src])
+        .all(|(used, source)| used.is_none_or(|used| source == Path::new(used)))
 }

@@ -12,8 +12,6 @@ _etcd_member: "{{ _etcd_inventory.hosts[inventory_hostname] }}"  # noqa: var-nam
 _etcd_peers: "{{ _etcd_inventory.clusters[_etcd_parsed_cluster] }}"  # noqa: var-naming[no-role-prefix]
 _etcd_certificate: "{{ _etcd_member.certificate }}"  # noqa: var-naming[no-role-prefix]
 # What happens to files that the collection has not written.
-_etcd_foreign_files: "{{ 'backup' if 'overwrite' in _etcd_member.forced else 'refuse' }}"  # noqa: var-naming[no-role-prefix]
-# The certificate with which tasks connect. A task that is delegated needs that of its delegate.
-_etcd_client: "{{ _etcd_inventory.hosts[inventory_hostname].client }}"  # noqa: var-naming[no-role-prefix]
+_etcd_foreign_files: "{{ _etcd_member.jobs.foreign_files }}"  # noqa: var-naming[no-role-prefix]
 # The cluster's first host in this run, or this batch of it.
 _etcd_first: "{{ _etcd_peers.hosts | select('in', ansible_play_batch) | first | default('') }}"  # noqa: var-naming[no-role-prefix]

@@ -48,143 +48,40 @@ _etcd_play: >-  # noqa: var-naming[no-role-prefix]
   etcd_timeout etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_version
 
 # Tasks use these instead of the variables. etcd_inventory returns the values that are not in their plain form, but no secrets.
-_etcd_parsed_address: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_address | default(etcd_address) | default("") }}
-_etcd_parsed_archive: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_archive | default(etcd_archive) | default("") }}
-_etcd_parsed_authentication: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_authentication | default(etcd_authentication) | default(true) }}
 _etcd_parsed_backup_copy_to: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_copy_to | default(etcd_backup_copy_to) | default([]) }}
 _etcd_parsed_backup_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_dir | default(etcd_backup_dir) | default("/var/backups/etcd") }}
-_etcd_parsed_backup_keep: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_keep | default(etcd_backup_keep) | default(24) }}
-_etcd_parsed_backup_keep_days: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_keep_days | default(etcd_backup_keep_days) | default("") }}
 _etcd_parsed_backup_max_size: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_max_size | default(etcd_backup_max_size) | default(137438953472) }}
-_etcd_parsed_backup_metrics_dir: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_metrics_dir | default(etcd_backup_metrics_dir) | default("") }}
-_etcd_parsed_backup_schedule: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_schedule | default(etcd_backup_schedule) | default("*-*-* *:17:00 UTC") }}
 _etcd_parsed_backup_timeout: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_timeout | default(etcd_backup_timeout) | default(600) }}
-_etcd_parsed_backup_window: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_backup_window | default(etcd_backup_window) | default(300) }}
 _etcd_parsed_binary: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_binary | default(etcd_binary) | default("etcd") }}
-_etcd_parsed_ca_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_ca_file | default(etcd_ca_file) | default("") }}
-_etcd_parsed_cert_command: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_command | default(etcd_cert_command) | default("") }}
-_etcd_parsed_cert_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_file | default(etcd_cert_file) | default("") }}
-_etcd_parsed_cert_method: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_method | default(etcd_cert_method) | default("ca") }}
-_etcd_parsed_cert_names: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_names | default(etcd_cert_names) | default([]) }}
-_etcd_parsed_cert_remote_src: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_remote_src | default(etcd_cert_remote_src) | default(false) }}
-_etcd_parsed_cert_renew_before: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_renew_before | default(etcd_cert_renew_before) | default(30) }}
-_etcd_parsed_cert_validity: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cert_validity | default(etcd_cert_validity) | default(3650) }}
-_etcd_parsed_clean: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_clean | default(etcd_clean) | default("") }}
-_etcd_parsed_client_cert_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_client_cert_file | default(etcd_client_cert_file) | default("") }}
-_etcd_parsed_client_key_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_client_key_file | default(etcd_client_key_file) | default("") }}
 _etcd_parsed_cluster: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_cluster | default(etcd_cluster) | default("etcd") }}
-_etcd_parsed_config_extra: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_config_extra | default(etcd_config_extra) | default({}) }}
 _etcd_parsed_data: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_data | default(etcd_data) | default("/data/etcd") }}
-_etcd_parsed_defrag_megabytes: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_defrag_megabytes | default(etcd_defrag_megabytes) | default(100) }}
-_etcd_parsed_defrag_percent: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_defrag_percent | default(etcd_defrag_percent) | default(50) }}
-_etcd_parsed_defrag_schedule: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_defrag_schedule | default(etcd_defrag_schedule) | default("") }}
 _etcd_parsed_diagnose_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_diagnose_dir | default(etcd_diagnose_dir) | default("") }}
-_etcd_parsed_drill_schedule: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_drill_schedule | default(etcd_drill_schedule) | default("") }}
-_etcd_parsed_election_timeout: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_election_timeout | default(etcd_election_timeout) | default(1000) }}
 _etcd_parsed_fetch_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_fetch_dir | default(etcd_fetch_dir) | default("") }}
 _etcd_parsed_firewall: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_firewall | default(etcd_firewall) | default(false) }}
-_etcd_parsed_force: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_force | default(etcd_force) | default("") }}
 _etcd_parsed_heartbeat_interval: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_heartbeat_interval | default(etcd_heartbeat_interval) | default(100) }}
-_etcd_parsed_init: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_init | default(etcd_init) | default("new") }}
-_etcd_parsed_install_method: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_install_method | default(etcd_install_method) | default("package") }}
-_etcd_parsed_key_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_key_file | default(etcd_key_file) | default("") }}
-_etcd_parsed_leader_prefer: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_leader_prefer | default(etcd_leader_prefer) | default("") }}
 _etcd_parsed_learner: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_learner | default(etcd_learner) | default(false) }}
-_etcd_parsed_listen_address: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_listen_address | default(etcd_listen_address) | default("") }}
-_etcd_parsed_monitor_alerts: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitor_alerts | default(etcd_monitor_alerts) | default({}) }}
-_etcd_parsed_monitor_ca_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitor_ca_file | default(etcd_monitor_ca_file) | default("") }}
-_etcd_parsed_monitor_cert_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitor_cert_file | default(etcd_monitor_cert_file) | default("") }}
-_etcd_parsed_monitor_dir: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitor_dir | default(etcd_monitor_dir) | default("") }}
-_etcd_parsed_monitor_hash_interval: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitor_hash_interval | default(etcd_monitor_hash_interval) | default(3600) }}
-_etcd_parsed_monitor_interval: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitor_interval | default(etcd_monitor_interval) | default(15) }}
-_etcd_parsed_monitor_key_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitor_key_file | default(etcd_monitor_key_file) | default("") }}
-_etcd_parsed_monitor_runbook_url: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitor_runbook_url | default(etcd_monitor_runbook_url)
-  | default("https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html") }}
-_etcd_parsed_monitoring: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_monitoring | default(etcd_monitoring) | default("") }}
-_etcd_parsed_name: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_name | default(etcd_name) | default("") }}
-_etcd_parsed_node_exporter_port: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_node_exporter_port | default(etcd_node_exporter_port) | default(9100) }}
 _etcd_parsed_packages: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_packages | default(etcd_packages) | default(["etcd-server", "etcd-client"]) }}
-_etcd_parsed_peer_address: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_address | default(etcd_peer_address) | default("") }}
-_etcd_parsed_peer_ca_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_ca_file | default(etcd_peer_ca_file) | default("") }}
-_etcd_parsed_peer_cert_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_cert_file | default(etcd_peer_cert_file) | default("") }}
-_etcd_parsed_peer_key_file: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_key_file | default(etcd_peer_key_file) | default("") }}
-_etcd_parsed_peer_port: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_peer_port | default(etcd_peer_port) | default(2380) }}
 _etcd_parsed_perf: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_perf | default(etcd_perf) | default("passive") }}
 _etcd_parsed_perf_load: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_perf_load | default(etcd_perf_load) | default("s") }}
 _etcd_parsed_perf_seconds: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_perf_seconds | default(etcd_perf_seconds) | default(10) }}
-_etcd_parsed_pki_dir: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_pki_dir | default(etcd_pki_dir) | default("") }}
-_etcd_parsed_plain_clients: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_plain_clients | default(etcd_plain_clients) | default(false) }}
-_etcd_parsed_port: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_port | default(etcd_port) | default(2379) }}
 _etcd_parsed_preflight: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_preflight | default(etcd_preflight) | default("skip") }}
-_etcd_parsed_quota_backend_bytes: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_quota_backend_bytes | default(etcd_quota_backend_bytes) | default(8589934592) }}
 _etcd_parsed_recover_from: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_recover_from | default(etcd_recover_from) | default("") }}
 _etcd_parsed_restore_bump: >-  # noqa: var-naming[no-role-prefix]
@@ -201,22 +98,10 @@ _etcd_parsed_restore_revision: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_revision | default(etcd_restore_revision) | default("") }}
 _etcd_parsed_restore_show_values: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_show_values | default(etcd_restore_show_values) | default(false) }}
-_etcd_parsed_rm_data: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_data | default(etcd_rm_data) | default(true) }}
-_etcd_parsed_rm_pkg: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_pkg | default(etcd_rm_pkg) | default(false) }}
-_etcd_parsed_rm_snapshot: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_snapshot | default(etcd_rm_snapshot) | default(true) }}
 _etcd_parsed_rm_snapshot_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_snapshot_dir | default(etcd_rm_snapshot_dir) | default("/var/backups/etcd") }}
 _etcd_parsed_roles: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_roles | default(etcd_roles) | default([]) }}
-_etcd_parsed_safeguard: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_safeguard | default(etcd_safeguard) | default(false) }}
-_etcd_parsed_sandbox: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_sandbox | default(etcd_sandbox) | default(true) }}
-_etcd_parsed_seq: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_seq | default(etcd_seq) | default("") }}
 _etcd_parsed_snapshot: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_snapshot | default(etcd_snapshot) | default("") }}
 _etcd_parsed_snapshot_cluster_id: >-  # noqa: var-naming[no-role-prefix]
@@ -231,8 +116,6 @@ _etcd_parsed_targets_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_targets_dir | default(etcd_targets_dir) | default("/infra/targets/etcd") }}
 _etcd_parsed_timeout: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_timeout | default(etcd_timeout) | default(60) }}
-_etcd_parsed_tls: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_tls | default(etcd_tls) | default(true) }}
 _etcd_parsed_upgrade_path: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_upgrade_path | default(etcd_upgrade_path) | default(false) }}
 _etcd_parsed_upgrade_pause_after: >-  # noqa: var-naming[no-role-prefix]

@@ -33,6 +33,24 @@ fn previewed(arguments: Value) -> Outcome {
     run_in(arguments, &Context { check_mode: true, ..Context::default() }).unwrap()
 }
 
+/// The hosts of each step with this name.
+fn waves(outcome: &Outcome, name: &str) -> Value {
+    let steps = outcome.values["steps"].as_array().unwrap().iter();
+    steps.filter(|step| step["name"] == name).map(|step| step["hosts"].clone()).collect()
+}
+
+fn has(outcome: &Outcome, name: &str) -> bool {
+    waves(outcome, name) != json!([])
+}
+
+fn takes(outcome: &Outcome, name: &str, host: &str) -> bool {
+    waves(outcome, name).as_array().unwrap().iter().any(|hosts| hosts.as_array().unwrap().contains(&json!(host)))
+}
+
+fn installs(outcome: &Outcome) -> bool {
+    has(outcome, "install_packages") || has(outcome, "install_archive")
+}
+
 const HOSTS: [&str; 3] = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
 
 fn inventory(hosts: &[(&str, Value)]) -> Value {
@@ -131,12 +149,12 @@ fn planned(inventory: Value, observed: &[(&str, Value)]) -> Result<Outcome, Fail
         )
     };
     let first = plan(&first)?;
-    if first.values["safe_to_start"] == true {
+    if !has(&first, "inspect") {
         return Ok(first);
     }
     assert!(first.warnings.is_empty(), "reported twice: {:?}", first.warnings);
     let second = plan(observed)?;
-    assert_eq!(second.values["safe_to_start"], true);
+    assert!(!has(&second, "inspect"));
     Ok(second)
 }
 

@@ -1,6 +1,7 @@
 //! The applications of a cluster.
 
 use crate::run::{Run, call, merged};
+use crate::steps::in_role;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
 use ansible_protocol::{Failure, Outcome};
@@ -175,4 +176,22 @@ fn a_refresh_reports_a_broken_application_without_ending_the_run() {
     says(&result["consumers"]["etcd"]["remains"], &["on a were left as they are", "./etcd-consumers.yml -l etcd"]);
     let away = json!({ "consumers": found("a", json!({ "unreachable": true })) });
     assert_eq!(ask(&run, &away).accepted()["refusals"], json!([]));
+}
+
+#[test]
+fn applications_are_inspected_before_they_are_updated() {
+    let steps = |more: Value| {
+        let plan = ask(&Run::on("healthy"), &more).accepted();
+        assert!(in_role("etcd_consumers", &plan["steps"], SECOND).is_empty());
+        in_role("etcd_consumers", &plan["steps"], FIRST).join(" ")
+    };
+    assert_eq!(steps(json!({})), "update_users inspect plan_again");
+    let due = json!({ "inspected": true, "consumers": found("a", json!({ "actions": ["write its file"] })) });
+    assert_eq!(steps(due.clone()), "update delete_users export");
+    let broken = json!({ "inspected": true, "consumers": found("a", json!({ "failed": true })) });
+    assert_eq!(steps(broken), "delete_users export give_up");
+    let leaving = json!({ "leaving": [{ "cluster": "etcd" }] });
+    assert_eq!(steps(merged(due, &leaving)), "update_users update wait");
+    assert_eq!(steps(leaving), "inspect plan_again");
+    assert_eq!(steps(moving(&[FIRST], &json!({}))), "wait");
 }

@@ -63,3 +63,79 @@ fn a_member_is_not_renamed_after_its_host() {
     says(&run.status().accepted()["report"], &["the inventory cannot be applied", "etcd_name: etcd-1"]);
     run.set_on(FIRST, json!({ "etcd_name": "etcd-1" })).converge().accepted();
 }
+
+#[test]
+fn only_the_first_start_may_create_a_cluster() {
+    let host = &Run::on("fresh").converge().accepted()["hosts"][FIRST];
+    let config = &host["configuration"]["config"];
+    assert_eq!(
+        [&config["initial-cluster-state"], &host["serving_config"]["initial-cluster-state"]],
+        ["new", "existing"]
+    );
+    assert_eq!(config["initial-cluster-token"], host["token"]);
+    assert_eq!(config["peer-transport-security"]["allowed-hostname"][0], host["restriction"]["name"]);
+}
+
+#[test_case("etcd_conf", [true, true, false])]
+#[test_case("etcd_env", [false, true, false])]
+#[test_case("etcd_cert", [false, false, true])]
+fn a_tag_writes_only_its_part(tag: &str, expected: [bool; 3]) {
+    let written = &Run::on("fresh").tags(&[tag]).converge().accepted()["hosts"][FIRST]["configuration"];
+    assert_eq!([&written["config"], &written["files"][0], &written["certificate"]].map(Value::is_object), expected);
+}
+
+#[test]
+fn a_host_that_only_needs_a_certificate_keeps_its_files() {
+    let run = Run::on("healthy").edit(|host, facts| match host {
+        FIRST => facts["configuration_changes"] = json!(["/etc/etcd/etcd.conf"]),
+        _ => facts["certificate_request"]["needed"] = json!(true),
+    });
+    let plan = run.converge().accepted();
+    assert_eq!(steps::of(&plan["steps"], SECOND)[..2], ["configure", "install_certificate"]);
+    let [first, second] = [FIRST, SECOND].map(|host| &plan["hosts"][host]["configuration"]);
+    assert!(first["certificate"].is_null() && second["config"].is_null() && second["files"] == json!([]));
+    assert_eq!(second["certificate"]["common_name"], "etcd-2");
+}
+
+/// The options of a plan after the monitoring host has returned this.
+fn watched(state: &str, mut result: Value) -> Value {
+    result["item"] = json!({ "host": "watcher", "dir": "" });
+    json!({ "state": state, "inspected": true, "monitors": ["watcher"], "servers": { FIRST: { "results": [result] } } })
+}
+
+#[test]
+fn monitoring_hosts_are_compared_before_the_plan() {
+    let plan = |options| Run::on("healthy").plan("etcd", options).accepted();
+    let first = plan(json!({ "state": "start", "monitors": ["watcher"] }));
+    assert_eq!(steps::of(&first["steps"], FIRST), ["inspect_monitors", "plan_again"]);
+    for result in [json!({ "changes": [] }), json!({ "unreachable": true, "msg": "no route" })] {
+        assert_eq!(plan(watched("start", result))["steps"], json!([]));
+    }
+    let due = plan(watched("start", json!({ "changes": ["etcd-3.yml"] })));
+    assert_eq!((steps::of(&due["steps"], FIRST), &due["monitors"][0]["host"]), (vec!["register"], &json!("watcher")));
+    says(&due["table"], &["watcher", "etcd-3.yml"]);
+    says(&due["summary"], &["done - update monitoring (watcher)"]);
+}
+
+#[test]
+fn monitoring_needs_servers_that_scrape_and_evaluate() {
+    let plan = |result| Run::on("healthy").plan("etcd_monitor", watched("monitor", result));
+    plan(json!({})).refused(&[Code::ServerMissing], &["no server on watcher scrapes", "apt install prometheus"]);
+    plan(json!({ "scrapes": true })).refused(&[Code::ServerMissing], &["start vmalert"]);
+    let both = plan(json!({ "scrapes": true, "evaluates": true })).accepted();
+    assert_eq!(steps::in_role("etcd_monitor", &both["steps"], FIRST), ["apply_jobs", "register"]);
+}
+
+#[test]
+fn without_monitoring_hosts_the_controller_gets_their_files() {
+    let monitors = |value| {
+        Run::on("healthy")
+            .set(json!({ "etcd_monitoring": value }))
+            .with(json!({ "configures": true }))
+            .inventory()
+            .accepted()["monitors"]
+            .clone()
+    };
+    assert!(monitors(true)[0]["dir"].as_str().unwrap().ends_with("files/monitoring"));
+    assert_eq!(monitors(false), json!([]));
+}

@@ -17,7 +17,7 @@ impl Run {
     pub(crate) fn converge_before(&self, later: &[&str]) -> Result<Outcome, Failure> {
         let Outcome { values: inventory, warnings, .. } = self.with(json!({ "configures": true })).inventory()?;
         let steps = &inventory["steps"];
-        let options = json!({ "state": "start", "steps": steps, "starts": steps["starts"], "batched": later });
+        let options = json!({ "state": "start", "steps": steps, "starts": steps["starts"], "batched": later, "desired": inventory["hosts"] });
         let mut hosts = self.play_hosts();
         hosts.retain(|host| !self.unreachable.contains(host) && !later.contains(&host.as_str()));
         let mut observed = self.registered(&hosts, "host");
@@ -27,9 +27,9 @@ impl Run {
             }
         }
         let mut outcome = plan(&inventory, observed, &options)?;
-        if steps["starts"] == true && outcome.values["safe_to_start"] == false && outcome.values["cleans"] == false {
+        if !takers(&outcome, "inspect").is_empty() && takers(&outcome, "clean").is_empty() {
             let outside =
-                json!({ "inspected": true, "outside": self.registered(&names(&outcome.values["ask"]), "member") });
+                json!({ "inspected": true, "outside": self.registered(&takers(&outcome, "inspect_others"), "member") });
             outcome = plan(&inventory, self.registered(&hosts, "cluster"), &merged(options, &outside))?;
         }
         outcome.warnings.extend(warnings);
@@ -136,7 +136,6 @@ impl Run {
         plan(&self.inventory()?.values, self.registered(&self.play_hosts(), "host"), &options)
     }
 
-    /// A variable as a task with `run_once` sees it.
     /// `etcd-monitor.yml`
     pub(crate) fn monitor(&self) -> Result<Outcome, Failure> {
         let inventory = self.with(json!({ "role": "etcd_monitor" })).inventory()?.values;
@@ -144,6 +143,15 @@ impl Run {
         plan(&inventory, self.registered(&self.play_hosts(), "host"), &options)
     }
 
+    /// Any plan of a role that reads the inventory with its tags, and inspects the hosts.
+    pub(crate) fn plan(&self, role: &str, options: Value) -> Result<Outcome, Failure> {
+        let inventory = self.with(json!({ "role": role })).inventory()?.values;
+        let steps = merged(inventory["steps"].clone(), &json!({ "register": true }));
+        let options = merged(options, &json!({ "tags": inventory["tags"], "steps": steps }));
+        plan(&inventory, self.registered(&self.play_hosts(), "host"), &options)
+    }
+
+    /// A variable as a task with `run_once` sees it.
     fn variable(&self, name: &str) -> &Value {
         &self.hosts[&self.play_hosts()[0]][name]
     }
@@ -178,4 +186,10 @@ fn nothing_remains(outcome: Outcome) -> Result<Outcome, Failure> {
 
 fn names(list: &Value) -> Vec<String> {
     serde_json::from_value(list.clone()).unwrap()
+}
+
+/// The hosts of a step.
+fn takers(outcome: &Outcome, name: &str) -> Vec<String> {
+    let steps = outcome.values["steps"].as_array().unwrap().iter();
+    steps.filter(|step| step["name"] == name).flat_map(|step| names(&step["hosts"])).collect()
 }

@@ -13,7 +13,7 @@ pub(crate) fn of<'a>(steps: &'a Value, host: &str) -> Vec<&'a str> {
 }
 
 /// The names of a host's steps. The role or `etcd_common` has a file for each step.
-fn in_role<'a>(role: &str, steps: &'a Value, host: &str) -> Vec<&'a str> {
+pub(crate) fn in_role<'a>(role: &str, steps: &'a Value, host: &str) -> Vec<&'a str> {
     let roles = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../roles");
     let tasks = [role, "etcd_common"].map(|role| roles.join(role).join("tasks"));
     let mut names = Vec::new();
@@ -33,15 +33,7 @@ fn a_run_without_changes_has_no_steps() {
 #[test]
 fn a_new_cluster_gets_only_its_steps_and_a_summary() {
     let steps = &Run::on("fresh").converge().accepted()["steps"];
-    let all = [
-        "configure",
-        "request_certificate",
-        "install_certificate",
-        "start_first",
-        "start",
-        "finish_bootstrap",
-        "authenticate",
-    ];
+    let all = ["configure", "install_certificate", "start_first", "start", "authenticate"];
     assert_eq!(of(steps, FIRST), all);
     assert_eq!(of(steps, SECOND), Vec::from_iter(all.into_iter().filter(|name| *name != "start_first")));
     let last = steps.as_array().unwrap().last().unwrap();
@@ -57,8 +49,8 @@ fn a_new_cluster_gets_only_its_steps_and_a_summary() {
 }
 
 #[test_case(&["etcd_conf"], &["configure"])]
-#[test_case(&["etcd_env"], &["write_directories"])]
-#[test_case(&["etcd_cert"], &["write_directories", "request_certificate", "install_certificate"])]
+#[test_case(&["etcd_env"], &["configure"])]
+#[test_case(&["etcd_cert"], &["configure", "install_certificate"])]
 #[test_case(&["of_another_role"], &[])]
 fn tags_select_steps(tags: &[&str], wanted: &[&str]) {
     let plan = Run::on("fresh").tags(tags).with(json!({ "selected": false })).converge().accepted();
@@ -119,6 +111,7 @@ fn a_cluster_is_saved_before_it_is_removed() {
 #[test_case(&["etcd_leave"], &["leave"], &[])]
 #[test_case(&["etcd_stop"], &[], &["stop"])]
 #[test_case(&["etcd_safeguard"], &[], &[])]
+#[test_case(&["etcd_takeover"], &[], &[])]
 fn tags_select_the_steps_of_a_removal(tags: &[&str], delegate: &[&str], leaving: &[&str]) {
     let plan = Run::on("healthy").limit(&[THIRD]).tags(tags).remove().accepted();
     assert_eq!([FIRST, THIRD].map(|host| in_role("etcd_remove", &plan["steps"], host)), [delegate, leaving]);
@@ -174,4 +167,27 @@ fn only_hosts_that_are_cleaned_up_are_to_be_deleted_from_the_inventory() {
         let summary = run.remove().accepted()["summary"].to_string();
         assert!(summary.contains("leave cluster etcd") && !summary.contains("delete the hosts"), "{summary}");
     }
+}
+
+#[test]
+fn the_results_of_earlier_releases_follow_the_steps() {
+    let plan = Run::on("removed").set(json!({ "etcd_init": "existing" })).limit(&[THIRD]).converge().accepted();
+    let flags = ["acts", "safe_to_start", "prepares", "installs", "cleans"].map(|flag| &plan[flag]);
+    assert_eq!(flags, [true, true, false, false, false]);
+    assert_eq!([&plan["join_waves"], &plan["neighbours"]], [&json!([[THIRD]]), &plan["other_members"]]);
+    assert_eq!(
+        ["starts_late", "starts_first", "settled"].map(|flag| &plan["hosts"][THIRD][flag]),
+        [true, false, false]
+    );
+}
+
+#[test_case(&["all"], "", &["apply_jobs", "run"])]
+#[test_case(&["etcd_backup_conf"], "", &["apply_jobs"])]
+#[test_case(&["etcd_list", "etcd_backup_run"], "", &["run", "list"])]
+#[test_case(&["etcd_fetch", "etcd_drill"], "", &["newest"])]
+#[test_case(&["etcd_fetch", "etcd_drill"], "latest", &["fetch_named", "drill_named"])]
+#[test_case(&["of_another_role"], "", &[])]
+fn tags_select_the_steps_of_backups(tags: &[&str], snapshot: &str, expected: &[&str]) {
+    let plan = Run::on("healthy").tags(tags).plan("etcd_backup", json!({ "state": "backup", "snapshot": snapshot }));
+    assert_eq!(in_role("etcd_backup", &plan.accepted()["steps"], SECOND), expected);
 }

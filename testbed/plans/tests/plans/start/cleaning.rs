@@ -26,9 +26,9 @@ fn etcd_clean_replaces_only_unprotected_clusters() {
             json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": observed, "starts": true }),
         )
     };
-    assert_eq!(with(json!({}), &HOSTS).unwrap().values["cleans"], false);
+    assert!(!super::has(&with(json!({}), &HOSTS).unwrap(), "clean"));
     let cleaned = with(json!({ "etcd_clean": "yes" }), &HOSTS).unwrap();
-    assert_eq!((&cleaned.values["cleans"], &cleaned.values["safe_to_start"]), (&json!(true), &json!(false)));
+    assert!(super::has(&cleaned, "clean") && super::has(&cleaned, "inspect"));
     refused(
         with(json!({ "etcd_clean": true }), &HOSTS[..2]),
         &[Code::PartialClean],
@@ -90,7 +90,7 @@ fn one_cluster_is_not_replaced_while_another_one_is_kept() {
                 &["etcd_clean is true for cluster etcd", "not for beta", "./etcd.yml -l etcd"],
             );
         } else {
-            assert_eq!(outcome.unwrap().values["cleans"], true);
+            assert!(super::has(&outcome.unwrap(), "clean"));
         }
     }
 }

@@ -32,8 +32,8 @@ fn new_hosts_create_a_cluster() {
     let outcome = planned(three(), &HOSTS.map(|host| (host, fresh()))).unwrap();
     let host_plan = &outcome.values["hosts"][HOSTS[0]];
     assert_eq!((&host_plan["founds"], &host_plan["initial_cluster_state"]), (&json!(true), &json!("new")));
-    assert_eq!((&host_plan["joins"], &host_plan["settled"]), (&Value::Null, &json!(false)));
-    assert_eq!(outcome.values["join_waves"], json!([]));
+    assert!(host_plan["joins"].is_null() && HOSTS.iter().all(|host| super::takes(&outcome, "start", host)));
+    assert_eq!(super::waves(&outcome, "join"), json!([]));
 }
 
 #[test]

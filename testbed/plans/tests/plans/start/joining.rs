@@ -65,20 +65,20 @@ fn a_host_joins_only_with_room_for_the_database_and_the_wal() {
         &[Code::NoSpace],
         &["/data/etcd on 10.0.0.4 has too little space for a new member", "free at least 28 MB"],
     );
-    assert_eq!(with(json!({ "data": 628_000_000, "wal": null })).unwrap().values["join_waves"][0][0], "10.0.0.4");
+    assert_eq!(super::waves(&with(json!({ "data": 628_000_000, "wal": null })).unwrap(), "join")[0][0], "10.0.0.4");
 }
 
 #[test]
 fn new_hosts_join_one_by_one() {
     let observed = [("10.0.0.4", fresh()), ("10.0.0.5", fresh())];
     let outcome = joined(five(json!({ "etcd_init": "existing" })), &observed, Some(live([true; 3]))).unwrap();
-    assert_eq!(outcome.values["join_waves"], json!([["10.0.0.4"], ["10.0.0.5"]]));
+    assert_eq!(super::waves(&outcome, "join"), json!([["10.0.0.4"], ["10.0.0.5"]]));
     let three = "etcd-1=https://10.0.0.1:2380,etcd-2=https://10.0.0.2:2380,etcd-3=https://10.0.0.3:2380";
     let four = format!("{three},etcd-4=https://10.0.0.4:2380");
     let host_plans = &outcome.values["hosts"];
     assert_eq!(host_plans["10.0.0.4"]["initial_cluster"], four);
     assert_eq!(host_plans["10.0.0.5"]["initial_cluster"], format!("{four},etcd-5=https://10.0.0.5:2380"));
-    assert_eq!(outcome.values["neighbours"], neighbours());
+    assert_eq!(outcome.values["other_members"], neighbours());
 }
 
 #[test]
@@ -123,7 +123,7 @@ fn a_host_joins_only_with_a_release_of_the_clusters_series() {
         &["etcd_version is \"3.5\"", way],
     );
     let archive = json!({ "etcd_version": "3.6.17", "etcd_install_method": "archive", "etcd_archive": "/etcd.tar.gz" });
-    assert_eq!(join(json!("3.5.16"), archive).unwrap().values["installs"], true);
+    assert!(super::installs(&join(json!("3.5.16"), archive).unwrap()));
 }
 
 #[test]
@@ -181,9 +181,9 @@ fn learners_are_promoted_unless_they_are_permanent() {
         let mut inventory = five(json!({ "etcd_init": "existing", "etcd_learner": learns }));
         inventory["play_hosts"] = json!(["10.0.0.4"]);
         let outcome = joined(inventory, &[("10.0.0.4", learner.clone())], Some(cluster.clone())).unwrap();
-        assert_eq!(outcome.values["join_waves"], waves);
-        assert_eq!(outcome.values["hosts"]["10.0.0.4"]["starts_late"], false);
-        assert_eq!(outcome.values["neighbours"], neighbours());
+        assert_eq!(super::waves(&outcome, "join"), waves);
+        assert_ne!(outcome.values["hosts"]["10.0.0.4"]["joins"]["starts"], true);
+        assert_eq!(outcome.values["other_members"], neighbours());
     }
 }
 
@@ -204,12 +204,12 @@ fn the_next_run_finishes_an_interrupted_join() {
     member["data"]["member_id"] = json!("4");
     settle(&mut member);
     let first = json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": { "10.0.0.4": at_first(member.clone()) }, "starts": true });
-    assert_eq!(run(first).unwrap().values["safe_to_start"], false);
+    assert!(super::has(&run(first).unwrap(), "inspect"));
     member["cluster"] = cluster;
     let outcome = run(json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": { "10.0.0.4": member }, "starts": true })).unwrap();
-    assert_eq!(outcome.values["safe_to_start"], true);
-    assert_eq!(outcome.values["join_waves"], json!([]));
-    assert_eq!(outcome.values["neighbours"], neighbours());
+    assert!(!super::has(&outcome, "inspect"));
+    assert_eq!(super::waves(&outcome, "join"), json!([]));
+    assert_eq!(outcome.values["other_members"], neighbours());
 }
 
 #[test]
@@ -251,6 +251,6 @@ fn only_a_permanent_learner_is_settled() {
         settle(&mut seen);
         seen["learner"] = json!(true);
         let outcome = run(json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": { HOSTS[0]: seen }, "starts": true })).unwrap();
-        assert_eq!(outcome.values["safe_to_start"], learns);
+        assert_eq!(!super::has(&outcome, "inspect"), learns);
     }
 }

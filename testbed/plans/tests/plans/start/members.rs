@@ -54,7 +54,7 @@ fn only_members_that_serve_as_configured_are_settled() {
             observed.insert((*host).to_owned(), at_first(seen));
         }
         let outcome = run(json!({ "state": "start", "steps": steps(&["all"]), "clusters": clusters, "observed": observed, "starts": true })).unwrap();
-        assert_eq!(outcome.values["safe_to_start"], index == 0, "{what}");
+        assert_eq!(!super::has(&outcome, "inspect"), index == 0, "{what}");
         assert_eq!(outcome.values["hosts"][HOSTS[1]]["settled"], index == 0, "{what}");
         assert_eq!(outcome.values["hosts"][HOSTS[0]]["settled"], true, "{what}");
     }

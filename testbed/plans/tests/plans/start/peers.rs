@@ -71,7 +71,10 @@ fn certificates_come_first() {
 #[test]
 fn a_limited_run_asks_the_others_for_their_certificates() {
     let own = [member(0, Has::Name)];
-    assert_eq!(plan("all", &[super::at_first(own[0].clone())], &[]).values["ask"], json!(HOSTS[1..]));
+    assert_eq!(
+        super::waves(&plan("all", &[super::at_first(own[0].clone())], &[]), "inspect_others")[0],
+        json!(HOSTS[1..])
+    );
     assert_eq!(restriction(&plan("all", &own, &[member(1, Has::Name), member(2, Has::Name)]))["begins"], true);
     assert_eq!(restriction(&plan("all", &own, &[member(1, Has::Requirement)]))["begins"], true);
     for outside in [vec![member(1, Has::Name)], vec![member(1, Has::Name), member(2, Has::Nothing)]] {
@@ -80,7 +83,7 @@ fn a_limited_run_asks_the_others_for_their_certificates() {
         assert!(outcome.warnings.concat().contains("the certificate of 10.0.0.3 may lack"), "{:?}", outcome.warnings);
     }
     let done = plan("all", &[super::at_first(member(0, Has::Requirement))], &[]);
-    assert_eq!((&done.values["ask"], &done.values["safe_to_start"]), (&json!([]), &json!(true)));
+    assert!(!super::has(&done, "plan_again"));
     assert_eq!(restriction(&done)["name"], NAME);
 }
 

@@ -39,7 +39,7 @@ fn members_are_not_upgraded() {
             &["which is older: set etcd_version to 3.6.14 in the inventory"],
         );
     }
-    assert_eq!(with("3.6").unwrap().values["hosts"][HOSTS[0]]["installs"], false);
+    assert!(!super::installs(&with("3.6").unwrap()));
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn between_two_runs_of_an_upgrade_nothing_is_installed() {
         let outcome = planned(with(&variables), &observed).unwrap();
         let next = "finish the upgrade with ./etcd-upgrade.yml -e etcd_version=3.7.4";
         let unfinished = outcome.warnings.iter().filter(|warning| warning.contains(next)).count();
-        assert_eq!((unfinished, &outcome.values["installs"]), (1, &json!(false)), "{variables}");
+        assert_eq!((unfinished, super::installs(&outcome)), (1, false), "{variables}");
     }
 }
 
@@ -128,7 +128,7 @@ fn a_missing_etcd_is_installed_only_in_the_series_of_the_data() {
         &[Code::VersionMismatch],
         &["10.0.0.1 has the data of etcd 3.6 but no etcd, and etcd_version asks for 3.7.4"],
     );
-    assert_eq!(plan("3.6.17").unwrap().values["hosts"][HOSTS[0]]["installs"], true);
+    assert!(super::installs(&plan("3.6.17").unwrap()));
 }
 
 #[test]
@@ -144,7 +144,7 @@ fn an_archive_for_the_architecture_replaces_an_etcd_that_is_too_old() {
         &["etcd 3.3.25 on 10.0.0.1 is too old", "linux-arm64.tar.gz -e etcd_version=3."],
     );
     let archive = json!({ "etcd_install_method": "archive", "etcd_archive": "/etcd.tar.gz" });
-    assert_eq!(planned(with(&archive), &hosts).unwrap().values["hosts"][HOSTS[0]]["installs"], true);
+    assert!(super::installs(&planned(with(&archive), &hosts).unwrap()));
 }
 
 #[test]
