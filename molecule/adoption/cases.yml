@@ -97,6 +97,13 @@ pod:
     recap: 0
     says: [the static pod /etc/kubernetes/manifests/etcd.yaml, start the kubelet]
 
+  - name: Its drills keep their user meanwhile
+    playbook: etcd-backup.yml
+    args: [-t, etcd_backup_conf]
+    recap: 0
+    unaudited: no member runs
+    proves: "all grep -q '\"user\": \"nobody\"' /etc/etcd/backup.json"
+
 server_only:
   - name: A description names a short key, and recommends no takeover
     prepare: |
