@@ -250,7 +250,7 @@ fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
     for planner in planners {
         planner.steps(scope, queries, &mut plan.steps);
         if starts && planner.migrates() {
-            planner.restrict_to_round(&mut plan.steps);
+            planner.restrict_to_round(scope, &mut plan.steps);
         }
     }
     let regroups = starts && planners.iter().any(|planner| planner.other_round().is_some());

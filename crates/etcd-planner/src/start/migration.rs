@@ -104,7 +104,7 @@ impl ClusterStart<'_> {
     }
 
     /// Removes the steps that have to wait for a later round.
-    pub(super) fn restrict_to_round(&self, steps: &mut StepList<Action>) {
+    pub(super) fn restrict_to_round(&self, scope: Scope<'_>, steps: &mut StepList<Action>) {
         use Action::{CopyCertificatesFirst, CreateCa, InstallCertificate, RenewCa, RequestCertificate};
         let certifies = |action| {
             matches!(action, CopyCertificatesFirst | RequestCertificate | CreateCa | RenewCa | InstallCertificate)
@@ -125,6 +125,10 @@ impl ClusterStart<'_> {
         steps.retain_on(&self.cluster.hosts, |action| {
             action <= Action::PlanAgain || certifies(action) || restarts(action) && !only_certifies
         });
+        // Check mode ends after this round.
+        for host in self.kept_plain().iter().filter(|_| scope.check_mode) {
+            steps.add(Action::Predict, host).changes("move to TLS", "in further rounds, with up to three restarts");
+        }
     }
 
     /// Refuses to move only a part of the cluster.

@@ -43,8 +43,8 @@ impl ClusterStatus<'_> {
             add(Urgency::Warning, self.cluster.members.iter().filter_map(|member| self.absent(member)).collect());
         }
         add(Urgency::Warning, self.unknown_members().map(|listed| self.unknown(listed).message).collect());
-        // An expired CA issues nothing, and its renewal replaces all certificates.
-        if self.with_expired_ca().is_none() {
+        // An expired CA issues nothing, and its renewal replaces all certificates. A move to TLS issues them too.
+        if self.with_expired_ca().is_none() && hosts::plain(self.cluster, &self.seen).is_none() {
             add(Urgency::Warning, self.certificates());
         }
         add(Urgency::Warning, self.mixed().map(String::from).or_else(|| self.insecure()).into_iter().collect());
