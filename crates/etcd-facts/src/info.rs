@@ -1,7 +1,7 @@
 //! The value `etcd` that `etcd_info` returns, and `etcd_plan` reads.
 
 use crate::perf::Perf;
-use crate::{Difference, Fact, Host, Job, Live, Space, Timer, Trouble};
+use crate::{Difference, Fact, Host, Job, Live, Space, Timer, Trouble, Unit};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -147,40 +147,6 @@ impl Backups {
             Job::Drill => self.drill_error.as_deref(),
             _ => None,
         }
-    }
-}
-
-/// The state of the member's unit, as systemd reports it.
-#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
-pub struct Unit {
-    /// The full name, such as `etcd.service`.
-    pub name: String,
-    /// `loaded`, `not-found`, `masked`, …; `unknown` if systemd cannot be queried.
-    pub load_state: String,
-    /// `active`, `activating`, `inactive`, `failed`, …
-    pub active_state: String,
-    /// `running`, `dead`, `start`, `auto-restart`, …
-    pub sub_state: String,
-    /// `enabled`, `disabled`, `static`, …; empty if there is no unit file.
-    pub unit_file_state: String,
-    /// The path of the unit file.
-    pub fragment_path: String,
-    /// Whether the unit file has changed since systemd read it.
-    pub need_daemon_reload: bool,
-    /// The ID of the main process; 0 if there is none.
-    pub main_pid: u32,
-    /// The result of the last run: `success`, `exit-code`, `signal`, …
-    pub result: String,
-    /// Why systemd could not be queried.
-    #[serde(deserialize_with = "Option::deserialize")]
-    pub error: Option<String>,
-}
-
-impl Unit {
-    /// Whether it is disabled or masked, so that it does not start at boot.
-    #[must_use]
-    pub fn is_disabled(&self) -> bool {
-        self.unit_file_state == "disabled" || self.unit_file_state.starts_with("masked")
     }
 }
 

@@ -55,6 +55,8 @@ mod snapshot;
 mod space;
 /// The units of installed jobs.
 mod timer;
+/// The state of a unit.
+mod unit;
 
 pub use cluster::{
     Alarm, AlarmKind, AuthState, Client, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage,
@@ -68,7 +70,7 @@ pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};
 pub use info::{
     AuthEffects, Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log,
-    MEMBER_RECORD, MemberRecord, Mismatch, Note, Unit, UnitEtcd,
+    MEMBER_RECORD, MemberRecord, Mismatch, Note, UnitEtcd,
 };
 pub use installer::Installer;
 pub use instance::{Access, Instance};
@@ -85,3 +87,4 @@ pub use service::{Restart, Tried};
 pub use snapshot::{MAX_BUMP, Restored, SavedMember, Snapshot};
 pub use space::Space;
 pub use timer::{Obstacle, Timer};
+pub use unit::Unit;

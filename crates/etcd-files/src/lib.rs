@@ -149,7 +149,7 @@ impl Prepared {
             }
         }
         let own_units: Vec<String> = params.units.iter().filter(|unit| !foreign.has_unit(unit)).cloned().collect();
-        let timers = units::plan(&own_units, &wanted.files, steps, units::show)?;
+        let timers = units::plan(&own_units, &wanted.files, steps, etcd_host::systemd::show_all)?;
         Ok(Self { params, comparison, timers })
     }
 

@@ -3,12 +3,10 @@
 use crate::params::WantedFile;
 use crate::steps::Step;
 use ansible_protocol::Failure;
-use etcd_host::systemd;
+use etcd_host::systemd::{self, UNITS, Unit};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::Path;
-
-/// The directory for the host's own units.
-const UNITS: &str = "/etc/systemd/system";
 
 /// The actions on units.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -19,23 +17,6 @@ pub(crate) struct Plan {
 
 /// Calls systemctl.
 type Systemctl = fn(&[&str]) -> Result<String, Failure>;
-
-/// The state of a unit.
-#[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Shown {
-    enabled: bool,
-    /// For a timer: whether it is waiting for its next time.
-    active: bool,
-    /// Whether its file has changed since systemd read it, for example because a run was interrupted before
-    /// daemon-reload.
-    stale: bool,
-}
-
-/// Reads the state of the unit from systemd.
-pub(crate) fn show(name: &str) -> Result<Shown, Failure> {
-    let unit = systemd::show(name)?;
-    Ok(Shown { enabled: unit.is_enabled(), active: unit.is_active(), stale: unit.need_daemon_reload })
-}
 
 /// The schedules that systemd rejects, with the reason. A timer with such a schedule would never run.
 pub(crate) fn unreadable(schedules: &BTreeMap<String, String>) -> Vec<String> {
@@ -72,7 +53,7 @@ pub(crate) fn plan(
     units: &[String],
     files: &[WantedFile],
     steps: &[Step],
-    show: fn(&str) -> Result<Shown, Failure>,
+    show: impl FnOnce(&[&str]) -> Result<BTreeMap<String, Unit>, Failure>,
 ) -> Result<Plan, Failure> {
     let mut plan = Plan::default();
     if units.is_empty() {
@@ -80,18 +61,15 @@ pub(crate) fn plan(
     }
     let is_unit = |path: &Path| path.parent() == Some(Path::new(UNITS));
     let mut changed: Vec<&Path> = steps.iter().map(Step::path).filter(|path| is_unit(path)).collect();
-    for file in files.iter().filter(|file| is_unit(&file.path) && file.present.is_some()) {
-        if let Some(name) = file.path.file_name().and_then(|name| name.to_str())
-            && !changed.contains(&file.path.as_path())
-            && show(name)?.stale
-        {
-            changed.push(&file.path);
-        }
-    }
+    let present = files.iter().filter(|file| file.present.is_some()).map(|file| file.path.as_path());
+    let unchanged = present.filter(|path| is_unit(path) && !changed.contains(path));
+    let unchanged: BTreeMap<_, _> = unchanged.filter_map(|path| Some((path.file_name()?.to_str()?, path))).collect();
+    let shown = show(&unchanged.keys().copied().chain(units.iter().map(String::as_str)).unique().collect_vec())?;
+    // A run may have been interrupted before daemon-reload.
+    changed.extend(unchanged.into_iter().filter(|(name, _)| shown[*name].need_daemon_reload).map(|(_, path)| path));
     let is_absent = |unit: &&String| files.iter().any(|file| file.present.is_none() && file.path.ends_with(unit));
     for unit in units.iter().filter(is_absent) {
-        let Shown { enabled, active, .. } = show(unit)?;
-        if enabled || active {
+        if shown[unit].is_enabled() || shown[unit].is_active() {
             plan.actions.push(("disable", Some(unit.clone())));
         }
     }
@@ -99,8 +77,8 @@ pub(crate) fn plan(
         plan.actions.push(("daemon-reload", None));
     }
     for unit in units.iter().filter(|unit| !is_absent(unit)) {
-        let Shown { enabled, active, .. } = show(unit)?;
-        if !enabled {
+        let active = shown[unit].is_active();
+        if !shown[unit].is_enabled() {
             plan.actions.push(("enable", Some(unit.clone())));
         }
         if !active || changed.iter().any(|path| path.ends_with(unit)) {
@@ -164,11 +142,28 @@ mod tests {
         Step::WriteFile { path: name.into(), content: Vec::new().into(), attributes, keep_previous: false }
     }
 
-    fn shown(enabled: bool, active: bool, stale: bool) -> Shown {
-        Shown { enabled, active, stale }
+    fn shown(enabled: bool, active: bool, stale: bool) -> Unit {
+        Unit {
+            unit_file_state: if enabled { "enabled" } else { "disabled" }.into(),
+            active_state: if active { "active" } else { "inactive" }.into(),
+            need_daemon_reload: stale,
+            ..Unit::default()
+        }
     }
 
-    fn planned(gone: bool, files: &[&str], show: fn(&str) -> Result<Shown, Failure>) -> Vec<String> {
+    /// Plans with a systemd that answers for each unit with `show`.
+    fn plan(
+        units: &[String],
+        files: &[WantedFile],
+        steps: &[Step],
+        show: fn(&str) -> Result<Unit, Failure>,
+    ) -> Result<Plan, Failure> {
+        super::plan(units, files, steps, |names| {
+            names.iter().map(|name| Ok(((*name).to_owned(), show(name)?))).collect()
+        })
+    }
+
+    fn planned(gone: bool, files: &[&str], show: fn(&str) -> Result<Unit, Failure>) -> Vec<String> {
         let steps: Vec<Step> = files.iter().map(|name| written(name)).collect();
         plan(&[TIMER.into()], &if gone { absent() } else { Vec::new() }, &steps, show).unwrap().descriptions()
     }
@@ -183,7 +178,7 @@ mod tests {
     #[test_case(&["/etc/systemd/system/etcd-backup.service"], |_| Ok(shown(true, true, false)), &["daemon-reload"]; "new service")]
     #[test_case(&["/etc/etcd/backup.json"], |_| Ok(shown(true, true, false)), &[]; "new configuration")]
     #[test_case(&[], |_| Ok(shown(true, false, false)), &["start etcd-backup.timer"]; "stopped manually")]
-    fn timers_are_enabled_and_started(files: &[&str], show: fn(&str) -> Result<Shown, Failure>, wanted: &[&str]) {
+    fn timers_are_enabled_and_started(files: &[&str], show: fn(&str) -> Result<Unit, Failure>, wanted: &[&str]) {
         assert_eq!(planned(false, files, show), wanted);
     }
 

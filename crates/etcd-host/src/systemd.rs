@@ -4,104 +4,11 @@ use crate::files::{existing, sync_dir};
 use crate::programs::{command, run};
 use ansible_protocol::clock;
 use ansible_protocol::{Failure, Fault};
-use std::collections::HashMap;
+pub use etcd_facts::Unit;
+use std::collections::{BTreeMap, HashMap};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::{SystemTime, UNIX_EPOCH};
-
-/// The state of a unit.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Unit {
-    /// The full name, such as `etcd.service`.
-    pub name: String,
-    /// `loaded`, `not-found`, `masked`, `bad-setting`, `error`; `unknown` if systemd cannot be queried.
-    pub load_state: String,
-    /// `active`, `activating`, `inactive`, `failed`, …
-    pub active_state: String,
-    /// `running`, `dead`, `start`, `auto-restart`, …
-    pub sub_state: String,
-    /// `enabled`, `disabled`, `static`, …; empty if there is no unit file.
-    pub unit_file_state: String,
-    /// The path of the unit file.
-    pub fragment_path: String,
-    /// The paths of the loaded drop-ins.
-    pub drop_in_paths: Vec<PathBuf>,
-    /// Whether the unit file has changed since systemd read it.
-    pub need_daemon_reload: bool,
-    /// The ID of the main process; 0 if there is none.
-    pub main_pid: u32,
-    /// The configured user; empty for root.
-    pub user: String,
-    /// The invocation ID of the current or last run, which is different for each start.
-    pub invocation_id: String,
-    /// The result of the last run: `success`, `exit-code`, `signal`, `timeout`, `start-limit-hit`, …
-    pub result: String,
-    /// The start time of the main process, in microseconds since the Unix epoch; 0 if there is none.
-    pub started_at: u64,
-    /// Why systemd could not be queried.
-    pub error: Option<String>,
-}
-
-impl Unit {
-    /// The state of a unit if systemd cannot be queried.
-    #[must_use]
-    pub fn unknown(name: &str, error: Failure) -> Self {
-        Self { name: name.to_owned(), load_state: "unknown".into(), error: Some(error.msg), ..Self::default() }
-    }
-
-    /// Whether systemd could be queried.
-    #[must_use]
-    pub fn is_known(&self) -> bool {
-        self.error.is_none()
-    }
-
-    /// Whether the unit is active.
-    #[must_use]
-    pub fn is_active(&self) -> bool {
-        self.active_state == "active"
-    }
-
-    /// Whether the unit has a process, or is being started.
-    #[must_use]
-    pub fn is_running(&self) -> bool {
-        self.main_pid != 0 || matches!(self.active_state.as_str(), "active" | "activating" | "reloading")
-    }
-
-    /// Whether the process has exited, and systemd is about to restart it.
-    #[must_use]
-    pub fn is_between_runs(&self) -> bool {
-        self.sub_state.starts_with("auto-restart")
-    }
-
-    /// Whether the last run failed, and the unit is not active again.
-    #[must_use]
-    pub fn result_failed(&self) -> bool {
-        !matches!(self.result.as_str(), "" | "success") && !self.is_active()
-    }
-
-    /// Whether the unit starts at boot.
-    #[must_use]
-    pub fn is_enabled(&self) -> bool {
-        matches!(self.unit_file_state.as_str(), "enabled" | "enabled-runtime" | "static" | "alias" | "generated")
-    }
-}
-
-impl From<Unit> for etcd_facts::Unit {
-    fn from(unit: Unit) -> Self {
-        Self {
-            name: unit.name,
-            load_state: unit.load_state,
-            active_state: unit.active_state,
-            sub_state: unit.sub_state,
-            unit_file_state: unit.unit_file_state,
-            fragment_path: unit.fragment_path,
-            need_daemon_reload: unit.need_daemon_reload,
-            main_pid: unit.main_pid,
-            result: unit.result,
-            error: unit.error,
-        }
-    }
-}
 
 const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileState,FragmentPath,DropInPaths,NeedDaemonReload,MainPID,User,Result,InvocationID,ExecMainStartTimestamp,ExecMainStartTimestampMonotonic";
 /// The option of `systemctl stop` that leaves the units running which require the stopped one. No later start would bring them back.
@@ -117,10 +24,32 @@ const SECOND: u64 = 1_000_000;
 ///
 /// Fails with kind `io` if systemd cannot be queried.
 pub fn show(unit: &str) -> Result<Unit, Failure> {
+    Ok(parse(&properties(&[unit])?))
+}
+
+/// Like [`show`] for several units, with one call of systemctl. The result has an entry for each name.
+///
+/// # Errors
+///
+/// Fails with kind `io` if systemd cannot be queried.
+pub fn show_all(units: &[&str]) -> Result<BTreeMap<String, Unit>, Failure> {
+    // Without a unit, systemctl would show the manager.
+    if units.is_empty() {
+        return Ok(BTreeMap::new());
+    }
+    Ok(parse_all(units, &properties(units)?))
+}
+
+fn properties(units: &[&str]) -> Result<String, Failure> {
     // Old versions reject the option, or ignore it. They print whole seconds.
-    let text = systemctl(&["show", unit, PROPERTIES, "--timestamp=us+utc"])
-        .or_else(|_| systemctl(&["show", unit, PROPERTIES]))?;
-    Ok(parse(&text))
+    systemctl(&[&["show"], units, &[PROPERTIES, "--timestamp=us+utc"]].concat())
+        .or_else(|_| systemctl(&[&["show"], units, &[PROPERTIES]].concat()))
+}
+
+/// systemctl prints one paragraph for each unit, in the given order. The `Id` of an alias is not its name.
+fn parse_all(units: &[&str], text: &str) -> BTreeMap<String, Unit> {
+    let mut paragraphs = text.split("\n\n");
+    units.iter().map(|unit| ((*unit).to_owned(), parse(paragraphs.next().unwrap_or_default()))).collect()
 }
 
 fn parse(text: &str) -> Unit {
@@ -290,6 +219,14 @@ mod tests {
         let old = ["Starting etcd member a...", "in use", "Failed to start etcd member a."];
         let silent = ["Starting etcd member a...", "Stopped etcd member a."];
         assert_eq!(last_run("etcd", lines(&[&first, &old, &silent])), lines(&[&old]));
+    }
+
+    #[test]
+    fn several_units_are_matched_by_their_order() {
+        let units =
+            parse_all(&["b.timer", "alias.service"], "Id=b.timer\nActiveState=active\n\nMainPID=7\nId=a.service\n");
+        assert!(units["b.timer"].is_active() && !units["alias.service"].is_active());
+        assert_eq!((units["b.timer"].main_pid, units["alias.service"].main_pid), (0, 7));
     }
 
     #[test]

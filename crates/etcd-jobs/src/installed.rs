@@ -51,7 +51,14 @@ impl Installed {
 #[must_use]
 pub fn timers() -> Vec<Timer> {
     let installed = Installed::read();
-    Job::ALL.into_iter().filter(|job| installed.has(*job) || is_masked(*job)).map(timer).collect()
+    let jobs = Vec::from_iter(Job::ALL.into_iter().filter(|job| installed.has(*job) || is_masked(*job)));
+    let names = Vec::from_iter(jobs.iter().flat_map(|job| [job.timer(), job.service()]));
+    let shown = systemd::show_all(&Vec::from_iter(names.iter().map(String::as_str)));
+    let show = |name: &str| match &shown {
+        Ok(units) => units[name].clone(),
+        Err(failure) => Unit::unknown(name, failure.clone()),
+    };
+    jobs.into_iter().map(|job| timer(job, show)).collect()
 }
 
 /// A mask has no mark, but the service beside it has.
@@ -59,14 +66,10 @@ fn is_masked(job: Job) -> bool {
     job.timer_file().is_symlink() && mark::is_ours(&job.service_file())
 }
 
-fn timer(job: Job) -> Timer {
+fn timer(job: Job, show: impl Fn(&str) -> Unit) -> Timer {
     let missing = [PROGRAM.into(), job.settings_file()].into_iter().filter(|path| !path.exists());
     let missing = missing.map(|path| path.display().to_string()).collect();
     Timer { job, timer: show(&job.timer()), service: show(&job.service()), missing }
-}
-
-fn show(name: &str) -> etcd_facts::Unit {
-    systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure)).into()
 }
 
 #[cfg(test)]

@@ -113,7 +113,7 @@ impl Host {
                 version.series() == (3, 5) && etcd_host::etcdutl::of(etcd, version, &Releases::of_members()).is_none()
             }),
             binary: self.binary,
-            unit: self.unit.into(),
+            unit: self.unit,
             pending: self.pending,
             client_urls: self.client_urls,
             serving: said.running.is_some(),
