@@ -1,9 +1,8 @@
 //! Converts checked options to a module's typed parameters.
 
 use crate::{Failure, ModuleSpec, Object};
-use serde::de::value::MapAccessDeserializer;
-use serde::de::{DeserializeOwned, DeserializeSeed, IntoDeserializer, MapAccess};
-use serde_json::{Error, Value};
+use serde::de::DeserializeOwned;
+use serde_json::Value;
 
 /// The parameters of a module.
 ///
@@ -20,37 +19,10 @@ pub(crate) fn of<P: DeserializeOwned>(spec: &ModuleSpec, options: Object) -> Res
 ///
 /// The problem, with the name of the option if a single value causes it.
 pub(crate) fn read<P: DeserializeOwned>(options: Object) -> Result<P, String> {
-    let mut at = None;
-    let entries = Entries { rest: options.into_iter(), value: Value::Null, at: &mut at };
-    P::deserialize(MapAccessDeserializer::new(entries)).map_err(|error| match at {
-        Some(option) => format!("{option}: {error}"),
-        None => error.to_string(),
+    serde_path_to_error::deserialize(Value::Object(options)).map_err(|error| match error.path().iter().next() {
+        Some(option) => format!("{option}: {}", error.inner()),
+        None => error.inner().to_string(),
     })
-}
-
-/// The options one by one. The current name is kept for the message.
-struct Entries<'a> {
-    rest: serde_json::map::IntoIter,
-    value: Value,
-    at: &'a mut Option<String>,
-}
-
-impl<'de> MapAccess<'de> for Entries<'_> {
-    type Error = Error;
-
-    fn next_key_seed<K: DeserializeSeed<'de>>(&mut self, seed: K) -> Result<Option<K::Value>, Error> {
-        let Some((name, value)) = self.rest.next() else {
-            *self.at = None;
-            return Ok(None);
-        };
-        self.value = value;
-        let name = self.at.insert(name);
-        seed.deserialize(name.as_str().into_deserializer()).map(Some)
-    }
-
-    fn next_value_seed<V: DeserializeSeed<'de>>(&mut self, seed: V) -> Result<V::Value, Error> {
-        seed.deserialize(self.value.take())
-    }
 }
 
 #[cfg(test)]

@@ -199,10 +199,10 @@ pub struct Drill {
 }
 
 /// The snapshots on a host, of all clusters that have the name of the host's cluster.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Listing {
     /// The newest undamaged snapshot in the history of [`Self::held`], or else of [`Self::last`], or without that in any.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub newest: Option<Snapshot>,
     /// The problems of newer, damaged snapshots.
     pub damaged: Vec<String>,
@@ -214,7 +214,6 @@ pub struct Listing {
     #[serde(default)]
     pub held: Vec<String>,
     /// The last backup of the cluster that this host knows of, taken on any host.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub last: Option<Backup>,
 }
 

@@ -6,15 +6,14 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 /// A live cluster. IDs are in hexadecimal, as etcdctl prints them.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Live {
     /// The cluster ID.
     pub id: String,
     /// The leader's member ID. `None` if the cluster has no leader.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub leader: Option<String>,
     /// Whether authentication is enabled. `None` if that is unknown.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub auth: Option<AuthState>,
     /// The endpoint that returned the member list.
     pub endpoint: String,
@@ -23,16 +22,12 @@ pub struct Live {
     /// The active alarms.
     pub alarms: Vec<Alarm>,
     /// The member that the host's data directory belongs to. `None` if it is not in the member list.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub local_member: Option<LiveMember>,
     /// The hash of each member's keys, if requested.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub hashes: Option<Hashes>,
     /// The number of keys, the users and the roles, if requested.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub contents: Option<Contents>,
     /// The clients of the cluster, if requested.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub usage: Option<Usage>,
     /// Whether the endpoint serves keys of the v2 API.
     pub v2_keys: bool,
@@ -54,6 +49,7 @@ pub const V2_KEYS: &str = "keys of etcd's v2 API (enable-v2), which no snapshot 
 pub const V2_ADVICE: &str = "move their clients to the v3 API, or save those keys with a client of the v2 API";
 
 /// A member of a live cluster.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct LiveMember {
     /// The member ID.
@@ -73,10 +69,8 @@ pub struct LiveMember {
     /// Whether a `CORRUPT` alarm names the member.
     pub corrupt: bool,
     /// Why the member is not healthy.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub error: Option<Trouble>,
     /// The status that the member reports. `None` if it does not answer.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub status: Option<Status>,
 }
 
@@ -99,6 +93,7 @@ pub struct Trouble {
 }
 
 /// The status that a member reports.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Status {
     /// The etcd version, such as `3.6.14`.
@@ -116,17 +111,16 @@ pub struct Status {
     /// etcd's error messages, including the alarms of the whole cluster.
     pub errors: Vec<String>,
     /// The older version that the cluster is prepared for, such as `3.5.0`. `None` if there is none, or before etcd 3.6.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub downgrade_to: Option<String>,
 }
 
 /// An active alarm.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Alarm {
     /// Its cause.
     pub kind: AlarmKind,
     /// The ID of the member that the alarm names. `None` if etcd does not know which member is at fault.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub member_id: Option<String>,
 }
 
@@ -160,12 +154,12 @@ pub struct Hashes {
 }
 
 /// The contents of a cluster.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Contents {
     /// The revision at which the keys were counted.
     pub revision: i64,
     /// The number of keys. `None` if the revision has been compacted.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub keys: Option<u64>,
     /// The user names, sorted.
     pub users: Vec<String>,

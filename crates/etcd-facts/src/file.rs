@@ -46,6 +46,7 @@ pub enum Policy {
 }
 
 /// A file.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(default)]
 #[expect(missing_docs, reason = "the options of etcd_conf document the fields")]
@@ -53,23 +54,17 @@ pub struct File {
     pub path: PathBuf,
     #[serde(skip_serializing_if = "State::is_present")]
     pub state: State,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub content: Option<String>,
     #[serde(skip_serializing)]
     pub template: Option<String>,
     #[serde(skip_serializing)]
     pub template_values: Value,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub update: Option<Map<String, Value>>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub create: Option<bool>,
     #[serde(skip_serializing_if = "Not::not")]
     pub executable: bool,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub mode: Option<Value>,
     #[serde(skip_serializing_if = "Not::not")]
     pub sensitive: bool,

@@ -7,6 +7,7 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
 /// The facts of a host.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Host {
     /// The user ID that the module ran as.
@@ -18,7 +19,6 @@ pub struct Host {
     /// All processes that run as etcd members, however they were started.
     pub processes: Fact<Vec<EtcdProcess>>,
     /// What another installer has left, unless the host has this collection's unit.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub installer: Option<Installer>,
     /// Whether its member comes from another installer, and has been taken over.
     pub taken_over: bool,
@@ -28,22 +28,18 @@ pub struct Host {
     pub configured: Fact<Option<Configured>>,
     /// The member list in the member's own database, which can be read while etcd runs. `None` if there is no database,
     /// or it does not list the member itself.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub members: Option<Fact<Vec<Listed>>>,
     /// Files of the member that do not belong to its user.
     pub owners: Fact<Owners>,
     /// The mount point of the data directory, which may not exist yet.
     pub data_mount: Fact<PathBuf>,
     /// The mount point of the WAL directory, if it is outside of the data directory.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub wal_mount: Option<Fact<PathBuf>>,
     /// What is wrong with the paths that runs write to, and that etcd and root use.
     pub paths: Paths,
     /// Its firewalld or ufw, if one is active and the run asks about the member's ports.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub firewall: Option<Firewall>,
     /// The programs that its fapolicyd denies.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub untrusted: Option<Untrusted>,
 }
 
@@ -107,19 +103,18 @@ impl Machine {
 }
 
 /// A process that runs as an etcd member.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct EtcdProcess {
     /// The process ID.
     pub pid: u32,
     /// The systemd unit whose main process this is. `None` if it was not started by a unit.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub unit: Option<String>,
     /// The user ID that it runs as.
     pub uid: u32,
     /// Its command line.
     pub command: Vec<String>,
     /// The configuration file that it was started with.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub config_file: Option<PathBuf>,
     /// The settings that it was started with. For the member's own unit, they come from the unit's copy of the file.
     pub settings: Fact<Settings>,
@@ -130,7 +125,6 @@ pub struct EtcdProcess {
     /// The contents of the data directory.
     pub holds: Holds,
     /// The number of keys, if the process was queried.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub keys: Option<Fact<u64>>,
 }
 
@@ -167,6 +161,7 @@ pub struct Configured {
 }
 
 /// The settings of an etcd member, with etcd's defaults.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Settings {
     /// `name`.
@@ -178,7 +173,6 @@ pub struct Settings {
     /// `data-dir`. May be relative to the working directory of the process.
     pub data_dir: PathBuf,
     /// `wal-dir`, if it is set.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub wal_dir: Option<PathBuf>,
     /// `listen-client-urls`.
     pub listen_client_urls: Vec<String>,
@@ -189,12 +183,10 @@ pub struct Settings {
     /// `initial-advertise-peer-urls`.
     pub advertise_peer_urls: Vec<String>,
     /// The name that its configuration file requires in the certificates of peers.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub peer_name: Option<String>,
     /// `enable-v2` in its configuration file.
     pub enables_v2: bool,
     /// Whom its configuration file lets in. `None` if it has no such file.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub openings: Option<BTreeSet<Opening>>,
 }
 

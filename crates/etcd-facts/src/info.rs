@@ -8,23 +8,20 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// The facts of a host, its member and the member's cluster. IDs are in hexadecimal, as etcdctl prints them.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq)]
 pub struct Facts {
     /// The installed version of etcd. `None` if etcd is not installed.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub version: Option<String>,
     /// The known security problems of this version, such as `CVE-2026-33343: users can …`.
     pub advisories: Vec<String>,
     /// The oldest release of its series without any. `None` if there is no such release.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub security_floor: Option<String>,
     /// The path of the etcd executable.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub binary: Option<PathBuf>,
     /// Whether that is an etcd 3.5 without the etcdutl that checks its data before an upgrade.
     pub lacks_etcdutl: bool,
     /// The etcd that the member's unit starts instead. `None` if it starts `binary`, or there is no unit or no data.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub unit_etcd: Option<UnitEtcd>,
     /// The architecture of the host, as in the names of etcd's archives: `amd64` or `arm64`.
     pub architecture: String,
@@ -39,56 +36,48 @@ pub struct Facts {
     /// Whether the host's member is healthy.
     pub serving: bool,
     /// Why the host cannot connect to a member that another installer runs on it.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub connection_error: Option<Trouble>,
     /// Whether the host's member is a learner, as far as it reports that.
     pub learner: bool,
     /// Whether an upgrade of the member has not finished, because it runs or was interrupted.
     pub upgrading: bool,
     /// The certificate of the member.
+    #[serde_with(skip_apply)]
     #[serde(with = "crate::fact::of_file")]
     pub certificate: Option<Fact<Installed>>,
     /// Whether the certificate has to be issued again, if that was requested.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub certificate_request: Option<CertificateRequest>,
     /// The files that `etcd_conf` would change. `None` if that was not requested, or it would fail.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub configuration_changes: Option<Vec<String>>,
     /// The changes that `etcd_auth` would make. `None` if that was not requested, or only the module itself can tell.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub authentication_changes: Option<Vec<String>>,
     /// What those changes mean for clients.
     pub authentication_effects: AuthEffects,
     /// Whom the member lets in. `None` if that was not requested, or it does not serve or is a learner.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub logins: Option<Fact<crate::Logins>>,
     /// How fast the member is, by its own metrics. `None` if that was not requested, or it does not serve.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub perf: Option<Fact<Perf>>,
     /// The record of a restore, as written by role `etcd_restore`. Contains only `error` if it cannot be read.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub restore: Option<Value>,
     /// The record of the host's member.
+    #[serde_with(skip_apply)]
     #[serde(with = "crate::fact::of_file")]
     pub note: Option<Fact<Note>>,
     /// The bootstrap settings in the configuration file.
+    #[serde_with(skip_apply)]
     #[serde(with = "crate::fact::of_file")]
     pub configured: Option<Fact<Founding>>,
     /// The facts of the host itself.
     pub host: Host,
     /// The live cluster. `None` if it cannot be reached, or was not queried.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub cluster: Option<Live>,
     /// Why the cluster cannot be reached.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub cluster_error: Option<Trouble>,
     /// The probed URLs on which something answers.
     pub answering: Vec<String>,
     /// The free space for the member's files. `None` if its file system does not report it.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub space: Option<Space>,
     /// The scheduled jobs. `None` if they were not requested.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub timers: Option<Vec<Timer>>,
     /// The settings and units of the scheduled jobs, by path. Empty if the cluster was not queried.
     pub schedules: BTreeMap<PathBuf, String>,
@@ -97,40 +86,34 @@ pub struct Facts {
     /// The time on the host, in seconds since 1970.
     pub clock: i64,
     /// The last backups that the host knows of. `None` if none was ever tried there, and none is scheduled.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub backups: Option<Backups>,
 }
 
 /// The etcd that a member's unit starts.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct UnitEtcd {
     /// Its path.
     pub binary: PathBuf,
     /// Its version. `None` if it is missing, or reports none.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub version: Option<String>,
     /// The version of the running process. `None` if the member does not serve.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub running: Option<String>,
     /// The version of the cluster in the member's database, such as `3.6.0`. `None` if it cannot be read.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub cluster: Option<String>,
 }
 
 /// The last backups of a cluster, as far as a host knows. Times are in UTC, such as `2026-01-02T03:04:05Z`.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Backups {
     /// When the last backup was taken, on any host.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub taken_at: Option<String>,
     /// Why the host's last run failed.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub error: Option<String>,
     /// When the host last restored a snapshot on trial.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub drilled_at: Option<String>,
     /// Why the last trial failed.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub drill_error: Option<String>,
     /// When the host last restored a copy from each destination on trial.
     pub drilled_copies: BTreeMap<String, String>,
@@ -170,36 +153,33 @@ impl std::fmt::Display for DataState {
 }
 
 /// The contents of a member's data directory.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Data {
     /// What is there.
     pub state: DataState,
     /// The member ID.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub member_id: Option<String>,
     /// The cluster ID.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub cluster_id: Option<String>,
     /// Whether the cluster ever had a leader.
     pub had_leader: bool,
     /// Why the data cannot be read.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub reason: Option<String>,
     /// The position of the raft log, if that was requested and can be read.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub log: Option<Log>,
     /// Whether a separate WAL directory still holds a log although the data directory is empty.
     pub left_wal: bool,
     /// Whether the member was started with `force-new-cluster`, and has not served since.
     pub alone: bool,
     /// A mount point of the data that should be mounted and is not. The directory below it does not hold the member's data.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub unmounted: Option<PathBuf>,
 }
 
 /// The position of a member's raft log, to compare the data of members that are down. The member with the higher known
 /// commit index has data that the other one lacks. If these are equal, the member with the later last entry, compared
 /// by term and then by index, has all entries that can have been committed (raft paper, section 5.4.1).
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Log {
     /// The term of the last entry.
@@ -207,10 +187,8 @@ pub struct Log {
     /// The index of the last entry.
     pub index: u64,
     /// The last commit index in the log. etcd writes it together with the next entry, so after a crash it can be lower than `applied`.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub commit: Option<u64>,
     /// The index of the last entry that was applied to the database. `None` if it cannot be read.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub applied: Option<u64>,
 }
 
@@ -250,6 +228,7 @@ pub struct Certificate {
 }
 
 /// The certificate installed for a member.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Installed {
     /// The certificate.
@@ -258,7 +237,6 @@ pub struct Installed {
     /// Whether it is valid now.
     pub valid: bool,
     /// The trusted CA that issued it. `None` if the host does not trust the issuer.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub issued_by: Option<Issuer>,
 }
 
@@ -272,12 +250,12 @@ pub struct Issuer {
 }
 
 /// Whether a host needs a new certificate.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct CertificateRequest {
     /// Whether the certificate, or the files with it, have to change.
     pub needed: bool,
     /// Why it cannot be issued.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub error: Option<String>,
 }
 
@@ -319,6 +297,7 @@ impl MemberRecord {
 }
 
 /// The record, compared with the current data.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Note {
     /// The record.
@@ -327,7 +306,6 @@ pub struct Note {
     /// Whether the record matches the current data.
     pub current: bool,
     /// How the current data contradicts the record.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub contradiction: Option<Mismatch>,
 }
 
@@ -344,12 +322,11 @@ pub enum Mismatch {
 }
 
 /// The settings that a member bootstraps with.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Founding {
     /// `initial-cluster-state`: `new` or `existing`.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub initial_cluster_state: Option<String>,
     /// `initial-cluster-token`.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub initial_cluster_token: Option<String>,
 }

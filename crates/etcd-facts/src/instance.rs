@@ -6,10 +6,10 @@ use serde_json::{Map, Value};
 use std::path::PathBuf;
 
 /// A process that runs as a member.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Instance {
     /// The unit whose main process it is.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub unit: Option<String>,
     /// Whether this collection has written that unit.
     pub managed: bool,
@@ -18,10 +18,8 @@ pub struct Instance {
     /// Whether it is a static pod.
     pub static_pod: bool,
     /// Its executable, unless that is the one that the roles would choose.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub binary: Option<PathBuf>,
     /// The version of the process.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub version: Option<String>,
     /// Its data directory.
     pub data_dir: PathBuf,

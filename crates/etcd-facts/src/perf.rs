@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// How fast a member is, by its own metrics.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Perf {
     /// The member ID.
@@ -10,7 +11,6 @@ pub struct Perf {
     /// The time between the leader's heartbeats.
     pub heartbeat: u64,
     /// The seconds since the previous measurement. `None` if there was none, or the member has restarted or hardly written since.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub seconds: Option<u64>,
     /// What it does, and how long that takes.
     pub timings: Vec<Timing>,
@@ -31,6 +31,7 @@ pub enum Operation {
 }
 
 /// How long an operation takes.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Timing {
     /// The operation.
@@ -40,10 +41,8 @@ pub struct Timing {
     /// Since the member's start.
     pub total: Latency,
     /// Since the previous measurement. `None` under the same conditions as [`Perf::seconds`].
-    #[serde(deserialize_with = "Option::deserialize")]
     pub recent: Option<Latency>,
     /// From the member's start to the previous measurement.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub before: Option<Latency>,
 }
 
@@ -67,6 +66,7 @@ pub struct Latency {
 }
 
 /// How fast a cluster wrote.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Load {
     /// The number of completed writes.
@@ -80,6 +80,5 @@ pub struct Load {
     /// The longest one.
     pub longest: u64,
     /// Why it stopped early, or did not begin.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub stopped: Option<String>,
 }

@@ -39,17 +39,15 @@ pub struct Disk {
 }
 
 /// The result of connecting to a port. Without a round trip and a reason, the host answers, but nothing listens there.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Connection {
     /// The client URL or peer URL of another member.
     pub url: String,
     /// The round trip in microseconds, if the port is open.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub round_trip: Option<u64>,
     /// By how many milliseconds the other host's clock is ahead. `None` if etcd itself has the port.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub ahead: Option<i64>,
     /// The reason why the host does not answer.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub blocked: Option<String>,
 }

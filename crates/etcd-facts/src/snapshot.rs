@@ -7,6 +7,7 @@ use std::path::PathBuf;
 pub const MAX_BUMP: u64 = 1 << 60;
 
 /// A verified snapshot.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Snapshot {
     /// The path.
@@ -26,7 +27,6 @@ pub struct Snapshot {
     /// The role names.
     pub roles: Vec<String>,
     /// The cluster version, such as `3.6.0`. `None` if the members had not agreed on one yet.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub cluster_version: Option<String>,
     /// The members of the saved cluster.
     pub members: Vec<SavedMember>,
@@ -52,39 +52,31 @@ pub struct SavedMember {
 
 /// The result of restoring a member, or the predicted result in check mode. If the member had been restored before,
 /// only the directories, IDs and the revision are known.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq)]
 pub struct Restored {
     /// The data directory.
     pub data_dir: PathBuf,
     /// The WAL directory, if it is outside of the data directory.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub wal_dir: Option<PathBuf>,
     /// The member ID.
     pub member_id: String,
     /// The ID of the restored cluster.
     pub cluster_id: String,
     /// The revision that the restored cluster starts with.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub revision: Option<i64>,
     /// How far revisions were raised.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub bumped_by: Option<u64>,
     /// Whether older revisions were marked as compacted.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub marked_compacted: Option<bool>,
     /// The path that the previous data is renamed to.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub aside: Option<String>,
     /// The path that the previous WAL is renamed to, if it had a directory of its own.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub wal_aside: Option<String>,
     /// The program that restores the data, such as `etcdutl`.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub tool: Option<String>,
     /// The version of that program.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub tool_version: Option<String>,
     /// The duration in seconds.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub duration_seconds: Option<f64>,
 }

@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
 /// The state of a unit, as systemd reports it. The skipped fields are known only on its host.
+#[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Unit {
     /// The full name, such as `etcd.service`.
@@ -26,7 +27,6 @@ pub struct Unit {
     /// The result of the last run: `success`, `exit-code`, `signal`, …
     pub result: String,
     /// Why systemd could not be queried.
-    #[serde(deserialize_with = "Option::deserialize")]
     pub error: Option<String>,
     /// The paths of the loaded drop-ins.
     #[serde(skip)]
