@@ -5,8 +5,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 /// The kind of a failure. Playbooks may test `error.kind`; the set is closed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
+#[display(rename_all = "snake_case")]
 pub enum ErrorKind {
     /// No endpoint answered.
     Unreachable,
@@ -30,13 +31,6 @@ pub enum ErrorKind {
     Timeout,
     /// A bug of the module itself.
     Internal,
-}
-
-impl std::fmt::Display for ErrorKind {
-    /// As in results.
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        self.serialize(formatter)
-    }
 }
 
 /// The kinds that need only a message. The others are refusals, which the collection makes from a code.
@@ -69,7 +63,8 @@ impl From<Fault> for ErrorKind {
 }
 
 /// A failure as the user sees it: one sentence that names the thing, the cause and the next step.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, derive_more::Display)]
+#[display("{msg}")]
 pub struct Failure {
     /// Its kind.
     pub kind: ErrorKind,
@@ -157,12 +152,6 @@ impl Failure {
             object.insert("warnings".into(), self.warnings.into());
         }
         object
-    }
-}
-
-impl std::fmt::Display for Failure {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str(&self.msg)
     }
 }
 

@@ -3,10 +3,10 @@
 use crate::{Code, Command, Progress};
 use ansible_protocol::{ErrorKind, Failure};
 use serde::{Serialize, Serializer};
-use std::fmt::{self, Display, Formatter};
 
 /// Why a run does not do what was requested, and how to continue.
-#[derive(Clone, Debug, Serialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Serialize, PartialEq, Eq, derive_more::Display)]
+#[display("{message}")]
 pub struct Refusal {
     /// Identifies it.
     pub code: Code,
@@ -80,12 +80,6 @@ impl Refusal {
     /// Those of the serializer.
     pub fn serialize_messages<S: Serializer>(refusals: &[Self], serializer: S) -> Result<S::Ok, S::Error> {
         Self::messages(refusals).serialize(serializer)
-    }
-}
-
-impl Display for Refusal {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.write_str(&self.message)
     }
 }
 

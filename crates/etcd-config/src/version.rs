@@ -1,10 +1,10 @@
 //! etcd versions.
 
-use std::fmt;
 use std::str::FromStr;
 
 /// An etcd version. Pre-releases compare equal to their release.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
+#[display("{major}.{minor}.{patch}")]
 pub struct Version {
     /// The major version: 3.
     pub major: u16,
@@ -73,12 +73,6 @@ impl Version {
     #[must_use]
     pub fn from_output(output: &str) -> Option<Self> {
         output.lines().find_map(|line| line.strip_prefix("etcd Version:")?.trim().parse().ok())
-    }
-}
-
-impl fmt::Display for Version {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}.{}.{}", self.major, self.minor, self.patch)
     }
 }
 

@@ -3,7 +3,6 @@
 use ansible_protocol::ErrorKind;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fmt;
 
 /// A live cluster. IDs are in hexadecimal, as etcdctl prints them.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
@@ -125,8 +124,9 @@ pub struct Alarm {
 }
 
 /// The cause of an alarm.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[serde(rename_all = "UPPERCASE")]
+#[display(rename_all = "UPPERCASE")]
 pub enum AlarmKind {
     /// The data of members differs.
     Corrupt,
@@ -134,12 +134,6 @@ pub enum AlarmKind {
     NoSpace,
     /// One that a later release of etcd has added.
     Unknown,
-}
-
-impl fmt::Display for AlarmKind {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.serialize(formatter)
-    }
 }
 
 /// The hashes of all keys at one revision (etcd's `HashKV`). Maps are keyed by member ID.

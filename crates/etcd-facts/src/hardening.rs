@@ -77,22 +77,14 @@ impl Display for FirewallRule {
 }
 
 /// The programs that manage a firewall.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
+#[display(rename_all = "snake_case")]
 pub enum FirewallKind {
     /// That of Enterprise Linux and SUSE.
     Firewalld,
     /// That of Ubuntu.
     Ufw,
-}
-
-impl Display for FirewallKind {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.write_str(match self {
-            Self::Firewalld => "firewalld",
-            Self::Ufw => "ufw",
-        })
-    }
 }
 
 /// What an enforcing fapolicyd denies the user `etcd`, and the modules.

@@ -134,8 +134,9 @@ impl Backups {
 }
 
 /// What a data directory holds.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
+#[display(rename_all = "snake_case")]
 pub enum DataState {
     /// No data.
     Absent,
@@ -144,12 +145,6 @@ pub enum DataState {
     /// Something that cannot be read as etcd's data. The default, because it permits the least.
     #[default]
     Unreadable,
-}
-
-impl std::fmt::Display for DataState {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        self.serialize(formatter)
-    }
 }
 
 /// The contents of a member's data directory.

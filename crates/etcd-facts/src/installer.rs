@@ -1,24 +1,26 @@
 //! What another installer has left on a host, and would start a member with.
 
 use serde::{Deserialize, Serialize};
-use std::fmt::{self, Display, Formatter};
 use std::path::PathBuf;
 
 /// The trace of another installer. It is there whether or not its member runs.
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, derive_more::Display)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum Installer {
     /// A kubelet runs etcd from a manifest.
+    #[display("the static pod {}", path.display())]
     StaticPod {
         /// The manifest.
         path: PathBuf,
     },
     /// etcd is a part of the process of k3s.
+    #[display("the etcd inside k3s, with its data in {}", path.display())]
     K3s {
         /// Its data directory.
         path: PathBuf,
     },
     /// A systemd unit starts etcd with the member's data.
+    #[display("the unit {name}")]
     Unit {
         /// The unit's name.
         name: String,
@@ -33,16 +35,6 @@ impl Installer {
             Self::StaticPod { .. } => "start the kubelet".to_owned(),
             Self::K3s { .. } => "systemctl start k3s".to_owned(),
             Self::Unit { name } => format!("systemctl start {name}"),
-        }
-    }
-}
-
-impl Display for Installer {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::StaticPod { path } => write!(formatter, "the static pod {}", path.display()),
-            Self::K3s { path } => write!(formatter, "the etcd inside k3s, with its data in {}", path.display()),
-            Self::Unit { name } => write!(formatter, "the unit {name}"),
         }
     }
 }

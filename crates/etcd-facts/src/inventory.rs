@@ -3,7 +3,6 @@
 use crate::{Force, Job, Rotation, Security};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use std::fmt;
 use std::net::IpAddr;
 
 /// A cluster of the inventory.
@@ -180,8 +179,9 @@ pub struct Member {
 }
 
 /// How etcd is installed.
-#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
+#[display(rename_all = "snake_case")]
 pub enum InstallMethod {
     /// With the host's package manager.
     #[default]
@@ -190,12 +190,6 @@ pub enum InstallMethod {
     Archive,
     /// Not by the collection.
     None,
-}
-
-impl fmt::Display for InstallMethod {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.serialize(formatter)
-    }
 }
 
 impl Member {

@@ -16,7 +16,8 @@ use std::io::BufReader;
 use std::path::Path;
 
 /// The member that a data directory belongs to.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+#[display("member {} of cluster {}", etcd_cluster::hex(*member_id), etcd_cluster::hex(*cluster_id))]
 pub struct Identity {
     /// The member ID.
     pub member_id: u64,
@@ -29,17 +30,6 @@ pub struct Identity {
     pub by_etcd: bool,
 }
 
-impl std::fmt::Display for Identity {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(
-            formatter,
-            "member {} of cluster {}",
-            etcd_cluster::hex(self.member_id),
-            etcd_cluster::hex(self.cluster_id)
-        )
-    }
-}
-
 /// Whether a separate WAL directory still holds a log, although the `member` directory is missing. etcd would start
 /// with the identity in that log.
 #[must_use]
@@ -50,27 +40,20 @@ pub fn left_log(data_dir: &Path, wal_dir: Option<&Path>) -> bool {
 }
 
 /// The state of a data directory.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
 pub enum DataDir {
     /// No directory, or one without a `member` directory.
+    #[display("no data")]
     Absent,
     /// The data of a member.
+    #[display("data of {_0}")]
     Member(Identity),
     /// A `member` directory without a readable identity.
+    #[display("data without a known owner: {reason}")]
     Unreadable {
         /// The reason.
         reason: String,
     },
-}
-
-impl std::fmt::Display for DataDir {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Absent => formatter.write_str("no data"),
-            Self::Member(identity) => write!(formatter, "data of {identity}"),
-            Self::Unreadable { reason } => write!(formatter, "data without a known owner: {reason}"),
-        }
-    }
 }
 
 /// Reads the state of a data directory.

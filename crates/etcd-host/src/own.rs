@@ -9,7 +9,6 @@ use crate::datadir::{self, DataDir, Identity};
 use crate::{files, mounts};
 use etcd_cluster::hex;
 use etcd_facts::MemberRecord;
-use std::fmt;
 use std::io;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -18,26 +17,17 @@ use std::path::{Path, PathBuf};
 pub const MARK: &str = "etcd is not started: ";
 
 /// How the current data contradicts the record.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
 pub enum Contradiction {
     /// The mount point of the data is not mounted.
+    #[display("{} is not mounted", _0.display())]
     Unmounted(PathBuf),
     /// The directory holds no data.
+    #[display("{} holds no data", _0.display())]
     Absent(PathBuf),
     /// The directory holds the data of another member.
+    #[display("{} holds the data of {_1}", _0.display())]
     Other(PathBuf, Identity),
-}
-
-impl fmt::Display for Contradiction {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Unmounted(point) => write!(formatter, "{} is not mounted", point.display()),
-            Self::Absent(directory) => write!(formatter, "{} holds no data", directory.display()),
-            Self::Other(directory, identity) => {
-                write!(formatter, "{} holds the data of {identity}", directory.display())
-            }
-        }
-    }
 }
 
 /// The path of the record, next to the configuration file.

@@ -4,9 +4,9 @@ use crate::certificate::{Certificate, SERVER_AUTH, same_set};
 use crate::chain::anchor;
 use crate::names::{self, Name};
 use crate::params::Usage;
+use itertools::Itertools;
 use jiff::Timestamp;
 use std::collections::BTreeSet;
-use std::fmt;
 
 /// The state of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,59 +66,45 @@ pub(crate) struct Wanted {
 }
 
 /// Why a certificate is needed.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
 pub(crate) enum Reason {
+    #[display("there is no certificate")]
     CertificateMissing,
+    #[display("the certificate cannot be read: {_0}")]
     CertificateUnreadable(String),
+    #[display("there is no private key")]
     KeyMissing,
+    #[display("the private key cannot be read: {_0}")]
     KeyUnreadable(String),
+    #[display("the private key does not belong to the certificate")]
     KeyMismatch,
+    #[display("it expired at {_0}")]
     Expired(Timestamp),
+    #[display("it expires within {days} days, at {at}")]
     Expiring { at: Timestamp, days: i64 },
+    #[display("it is not valid before {from}, and this host's clock says {now}")]
     NotYetValid { from: Timestamp, now: Timestamp },
+    #[display("its common name is \"{has}\", not \"{wanted}\"")]
     CommonName { has: String, wanted: String },
+    #[display("its subject alternative names: {}", name_differences(missing, extra))]
     Names { missing: BTreeSet<Name>, extra: BTreeSet<Name> },
+    #[display("it lacks the usage {}", _0.join(", "))]
     Usages(Vec<&'static str>),
+    #[display("it belongs to a client, but is valid for servers too")]
     ValidForServers,
+    #[display("it is too weak for current TLS: {_0}")]
     Weak(String),
+    #[display("it was issued by another CA, \"{issuer}\"")]
     Foreign { issuer: String },
+    #[display("it was issued by the previous CA, {issuer}")]
     Superseded { issuer: String },
+    #[display("a new key was requested")]
     NewKey,
 }
 
-impl fmt::Display for Reason {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::CertificateMissing => formatter.write_str("there is no certificate"),
-            Self::CertificateUnreadable(why) => write!(formatter, "the certificate cannot be read: {why}"),
-            Self::KeyMissing => formatter.write_str("there is no private key"),
-            Self::KeyUnreadable(why) => write!(formatter, "the private key cannot be read: {why}"),
-            Self::KeyMismatch => formatter.write_str("the private key does not belong to the certificate"),
-            Self::Expired(at) => write!(formatter, "it expired at {at}"),
-            Self::Expiring { at, days } => write!(formatter, "it expires within {days} days, at {at}"),
-            Self::NotYetValid { from, now } => {
-                write!(formatter, "it is not valid before {from}, and this host's clock says {now}")
-            }
-            Self::CommonName { has, wanted } => write!(formatter, "its common name is \"{has}\", not \"{wanted}\""),
-            Self::Names { missing, extra } => {
-                let part = |what: &str, names: &BTreeSet<Name>| {
-                    (!names.is_empty()).then(|| format!("{what} {}", names::strings(names).join(", ")))
-                };
-                let parts = [part("lacks", missing), part("has unwanted", extra)];
-                write!(
-                    formatter,
-                    "its subject alternative names: {}",
-                    parts.into_iter().flatten().collect::<Vec<_>>().join("; ")
-                )
-            }
-            Self::Usages(missing) => write!(formatter, "it lacks the usage {}", missing.join(", ")),
-            Self::ValidForServers => formatter.write_str("it belongs to a client, but is valid for servers too"),
-            Self::Weak(why) => write!(formatter, "it is too weak for current TLS: {why}"),
-            Self::Foreign { issuer } => write!(formatter, "it was issued by another CA, \"{issuer}\""),
-            Self::Superseded { issuer } => write!(formatter, "it was issued by the previous CA, {issuer}"),
-            Self::NewKey => formatter.write_str("a new key was requested"),
-        }
-    }
+fn name_differences(missing: &BTreeSet<Name>, extra: &BTreeSet<Name>) -> String {
+    let parts = [("lacks", missing), ("has unwanted", extra)].into_iter().filter(|(_, names)| !names.is_empty());
+    parts.map(|(what, names)| format!("{what} {}", names::strings(names).join(", "))).join("; ")
 }
 
 /// What the host needs.

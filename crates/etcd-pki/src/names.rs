@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 /// A subject alternative name, normalized for comparison.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 pub(crate) enum Name {
     /// An address.
     Ip(IpAddr),
@@ -12,15 +12,6 @@ pub(crate) enum Name {
     Dns(String),
     /// A name of another type in a certificate; it never equals a requested one.
     Other(String),
-}
-
-impl std::fmt::Display for Name {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Ip(address) => write!(formatter, "{address}"),
-            Self::Dns(text) | Self::Other(text) => formatter.write_str(text),
-        }
-    }
 }
 
 /// Parses names: IP addresses, and host names.

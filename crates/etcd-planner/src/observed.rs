@@ -8,20 +8,11 @@ use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Force, Listed, Member, Misma
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
 use serde::Deserialize;
 use std::collections::BTreeMap;
-use std::ops::Deref;
 
 /// The facts that `etcd_info` returned for a host.
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Deserialize, derive_more::Deref)]
 #[serde(transparent)]
 pub(crate) struct Observed(Facts);
-
-impl Deref for Observed {
-    type Target = Facts;
-
-    fn deref(&self) -> &Facts {
-        &self.0
-    }
-}
 
 impl Observed {
     /// Whether the member serves with its current configuration, starts at boot, and is a voter unless it should stay a learner.

@@ -6,7 +6,6 @@ use etcd_facts::AuthEffects;
 use secrecy::SecretString;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt;
 
 /// The name of the user, and of the role, that has all permissions.
 pub(crate) const ROOT: &str = "root";
@@ -99,59 +98,36 @@ pub(crate) struct Purge {
 }
 
 /// One change. It holds no password; `apply` takes that from the desired state.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
 pub(crate) enum Step {
+    #[display("add role {_0}")]
     AddRole(String),
+    #[display("delete role {_0}")]
     DeleteRole(String),
-    Grant {
-        role: String,
-        range: Range,
-        access: Access,
-    },
-    Revoke {
-        role: String,
-        range: Range,
-    },
+    #[display("grant {} on {range} to role {role}", access.name())]
+    Grant { role: String, range: Range, access: Access },
+    #[display("revoke {range} from role {role}")]
+    Revoke { role: String, range: Range },
+    #[display("add user {_0}")]
     AddUser(String),
+    #[display("delete user {_0}")]
     DeleteUser(String),
     /// Deletes the user and adds it again, with these roles.
-    RecreateUser {
-        name: String,
-        roles: BTreeSet<String>,
-    },
+    #[display("recreate user {name}")]
+    RecreateUser { name: String, roles: BTreeSet<String> },
+    #[display("set the password of {_0}")]
     SetPassword(String),
-    GrantRole {
-        user: String,
-        role: String,
-    },
-    RevokeRole {
-        user: String,
-        role: String,
-    },
+    #[display("grant role {role} to user {user}")]
+    GrantRole { user: String, role: String },
+    #[display("revoke role {role} from user {user}")]
+    RevokeRole { user: String, role: String },
+    #[display("enable authentication")]
     Enable,
+    #[display("disable authentication")]
     Disable,
     /// Verifies that the user can log in as desired, and corrects its credential if not.
+    #[display("check the login of {_0}")]
     VerifyLogin(String),
-}
-
-impl fmt::Display for Step {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::AddRole(role) => write!(out, "add role {role}"),
-            Self::DeleteRole(role) => write!(out, "delete role {role}"),
-            Self::Grant { role, range, access } => write!(out, "grant {} on {range} to role {role}", access.name()),
-            Self::Revoke { role, range } => write!(out, "revoke {range} from role {role}"),
-            Self::AddUser(user) => write!(out, "add user {user}"),
-            Self::DeleteUser(user) => write!(out, "delete user {user}"),
-            Self::RecreateUser { name, .. } => write!(out, "recreate user {name}"),
-            Self::SetPassword(user) => write!(out, "set the password of {user}"),
-            Self::GrantRole { user, role } => write!(out, "grant role {role} to user {user}"),
-            Self::RevokeRole { user, role } => write!(out, "revoke role {role} from user {user}"),
-            Self::Enable => write!(out, "enable authentication"),
-            Self::Disable => write!(out, "disable authentication"),
-            Self::VerifyLogin(user) => write!(out, "check the login of {user}"),
-        }
-    }
 }
 
 impl Step {

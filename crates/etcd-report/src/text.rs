@@ -1,7 +1,6 @@
 //! What people read: tables, such as the plan that check mode prints, and findings.
 
 use serde::Serialize;
-use std::fmt::{self, Display, Formatter};
 
 /// A step on a host, and its reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -80,7 +79,8 @@ pub enum Urgency {
 }
 
 /// Something that a cluster needs: what, why, and the next step.
-#[derive(Clone, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[display("{}: {message}", urgency.word())]
 pub struct Finding {
     /// How urgent it is.
     pub urgency: Urgency,
@@ -97,12 +97,6 @@ impl Urgency {
             Self::Warning => "WARNING",
             Self::Note => "NOTE",
         }
-    }
-}
-
-impl Display for Finding {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        write!(formatter, "{}: {}", self.urgency.word(), self.message)
     }
 }
 

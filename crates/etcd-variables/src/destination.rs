@@ -2,7 +2,6 @@
 
 use ansible_protocol::{Object, boolean, nearest};
 use serde_json::Value;
-use std::fmt;
 use std::path::{Component, Path, PathBuf};
 
 const TIERS: [&str; 4] = ["keep_hourly", "keep_daily", "keep_weekly", "keep_monthly"];
@@ -36,9 +35,10 @@ pub struct Destination {
 }
 
 /// Where a copy goes.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
 pub enum Place {
     /// A directory of the member's host.
+    #[display("{}", path.display())]
     Directory {
         /// Absolute.
         path: PathBuf,
@@ -46,6 +46,7 @@ pub enum Place {
         anywhere: bool,
     },
     /// A directory on another host.
+    #[display("{host}:{}", path.display())]
     Host {
         /// As ssh calls it.
         host: String,
@@ -57,7 +58,8 @@ pub enum Place {
 }
 
 /// A prefix in a bucket, and how to reach it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, derive_more::Display)]
+#[display("s3://{name}{}{prefix}", if prefix.is_empty() { "" } else { "/" })]
 pub struct Bucket {
     /// The bucket.
     pub name: String,
@@ -99,22 +101,6 @@ impl Packing {
     #[must_use]
     pub fn suffix(&self) -> String {
         [if self.compresses { ".zst" } else { "" }, if self.recipients.is_empty() { "" } else { ".age" }].concat()
-    }
-}
-
-impl fmt::Display for Place {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Directory { path, .. } => write!(out, "{}", path.display()),
-            Self::Host { host, path } => write!(out, "{host}:{}", path.display()),
-            Self::Bucket(bucket) => write!(out, "{bucket}"),
-        }
-    }
-}
-
-impl fmt::Display for Bucket {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(out, "s3://{}{}{}", self.name, if self.prefix.is_empty() { "" } else { "/" }, self.prefix)
     }
 }
 

@@ -4,7 +4,6 @@ use ansible_protocol::Failure;
 use etcd_config::version::{NotAVersion, Version};
 use etcd_host::release::Releases;
 use serde::Deserialize;
-use std::fmt;
 use std::path::PathBuf;
 
 /// The options.
@@ -33,12 +32,13 @@ pub(crate) enum State {
 }
 
 /// The option `version`.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq, derive_more::Display)]
 #[serde(try_from = "String")]
 pub(crate) enum Asked {
     /// One version, such as 3.6.14.
     Version(Version),
     /// Any version of a series, such as 3.6.
+    #[display("{}.{}", _0.major, _0.minor)]
     Series(Version),
 }
 
@@ -67,15 +67,6 @@ impl TryFrom<String> for Asked {
         // The rest is a pre-release, or the revision of a distribution.
         let numbers = text.split(['-', '+', '~']).next().unwrap_or_default();
         Ok(if numbers.matches('.').count() == 1 { Self::Series(version) } else { Self::Version(version) })
-    }
-}
-
-impl fmt::Display for Asked {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Version(version) => version.fmt(formatter),
-            Self::Series(version) => write!(formatter, "{}.{}", version.major, version.minor),
-        }
     }
 }
 
