@@ -17,8 +17,7 @@ pub fn name(cluster: &str, domain: Option<&str>) -> String {
     let label = if plain.len() <= LONGEST && plain.chars().all(fits) && !plain.ends_with('-') {
         plain
     } else {
-        let digest: Vec<String> = Sha256::digest(cluster).iter().take(16).map(|byte| format!("{byte:02x}")).collect();
-        format!("{RESERVED}_{}", digest.concat())
+        format!("{RESERVED}_{}", base16ct::lower::encode_string(&Sha256::digest(cluster)[..16]))
     };
     match domain {
         // Below a reserved label, so that a wildcard for the domain does not match it.

@@ -104,7 +104,7 @@ pub(crate) enum Step {
     AddRole(String),
     #[display("delete role {_0}")]
     DeleteRole(String),
-    #[display("grant {} on {range} to role {role}", access.name())]
+    #[display("grant {access} on {range} to role {role}")]
     Grant { role: String, range: Range, access: Access },
     #[display("revoke {range} from role {role}")]
     Revoke { role: String, range: Range },

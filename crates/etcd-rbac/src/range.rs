@@ -4,8 +4,9 @@ use serde::Serialize;
 use serde_json::{Value, json};
 
 /// What a role may do with keys.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, serde::Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, serde::Deserialize, derive_more::Display)]
 #[serde(rename_all = "lowercase")]
+#[display(rename_all = "lowercase")]
 pub(crate) enum Access {
     /// Only read.
     Read,
@@ -13,16 +14,6 @@ pub(crate) enum Access {
     Write,
     /// Both.
     ReadWrite,
-}
-
-impl Access {
-    pub(crate) fn name(self) -> &'static str {
-        match self {
-            Self::Read => "read",
-            Self::Write => "write",
-            Self::ReadWrite => "readwrite",
-        }
-    }
 }
 
 /// A range as in etcd's API: one key, or the keys from `key` up to `end`, or with the end `\0` all keys from `key` on.

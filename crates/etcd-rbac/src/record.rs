@@ -82,5 +82,5 @@ fn digest(revision: AuthRevision, desired: &Desired) -> Option<String> {
         format!("{:?}", (&desired.admin, &desired.roles, desired.purge, desired.consumers.numbered)),
     ]);
     let mac = Hmac::<Sha256>::new_from_slice(key).ok()?.chain_update(all.to_string());
-    Some(mac.finalize().into_bytes().iter().map(|byte| format!("{byte:02x}")).collect())
+    Some(base16ct::lower::encode_string(&mac.finalize().into_bytes()))
 }

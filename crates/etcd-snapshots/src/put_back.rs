@@ -17,6 +17,7 @@ use etcd_cluster::connection::Connection;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use strum::{EnumIter, IntoEnumIterator};
 use write::{Left, Writer};
 
 /// The collection's own keys describe the runs of their time.
@@ -42,7 +43,7 @@ pub struct Params {
 }
 
 /// What becomes of a key that differs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, EnumIter)]
 #[serde(rename_all = "snake_case")]
 enum Fate {
     Created,
@@ -58,17 +59,6 @@ enum Fate {
 }
 
 impl Fate {
-    const ALL: [Self; 8] = [
-        Self::Created,
-        Self::Overwritten,
-        Self::Deleted,
-        Self::Conflicting,
-        Self::TooLarge,
-        Self::Leased,
-        Self::Differing,
-        Self::Extra,
-    ];
-
     fn of(one: &Difference<'_>, params: &Params) -> Self {
         match (one.then, one.now) {
             // Without its lease, a lock would never end; and one that has a lease now belongs to a client that lives.
@@ -147,7 +137,7 @@ async fn put_back(params: &Params, saved: Option<(i64, Keys)>, check_mode: bool)
     let differences = differences(&then, &now);
     let due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();
     let left = Box::pin(write(&live, &due, params, check_mode)).await?;
-    let mut fates: BTreeMap<Fate, Vec<&Difference<'_>>> = Fate::ALL.map(|fate| (fate, Vec::new())).into();
+    let mut fates: BTreeMap<Fate, Vec<&Difference<'_>>> = Fate::iter().map(|fate| (fate, Vec::new())).collect();
     for one in &differences {
         let fate = if left.conflicting.contains(one.key) {
             Fate::Conflicting

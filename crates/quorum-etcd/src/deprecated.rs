@@ -164,8 +164,8 @@ fn with_passwords(passwords: &Value, mut options: Object, context: &Context) -> 
     let hosts = options.get("hosts").cloned().unwrap_or_default();
     let mut outcome = Outcome::new(false);
     for password in passwords.as_array().into_iter().flatten() {
-        let digits: Vec<String> = password.to_string().bytes().map(|byte| format!("{byte:02x}")).collect();
-        options.insert("secrets".into(), each(&hosts, |_| json!({ "etcd_root_password": digits.concat() })));
+        let digits = base16ct::lower::encode_string(password.to_string().as_bytes());
+        options.insert("secrets".into(), each(&hosts, |_| json!({ "etcd_root_password": digits })));
         outcome = call::<EtcdInventory>(options.clone(), context)?;
     }
     Ok(with_former_names(outcome))

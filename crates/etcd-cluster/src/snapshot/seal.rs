@@ -24,6 +24,6 @@ impl Seal {
     /// The SHA-256 of all bytes in hexadecimal, as `sha256sum` prints it.
     #[must_use]
     pub fn hex(self) -> String {
-        self.0.finalize().iter().map(|byte| format!("{byte:02x}")).collect()
+        base16ct::lower::encode_string(&self.0.finalize())
     }
 }

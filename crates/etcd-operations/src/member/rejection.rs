@@ -2,12 +2,14 @@
 
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Code, Refusal, Setting};
+use strum::{EnumIter, IntoEnumIterator};
 
 /// Why etcd does not change the member list. For a removed member and one that never existed, clients get the same
 /// error.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumIter)]
 pub enum Rejection {
     TooManyLearners,
+    // Must precede the next one, whose text is a prefix of its text.
     NotInSync,
     NotLearner,
     NotFound,
@@ -19,22 +21,9 @@ pub enum Rejection {
 }
 
 impl Rejection {
-    const ALL: [Self; 9] = [
-        Self::TooManyLearners,
-        // Must precede the next one, which is a prefix of it.
-        Self::NotInSync,
-        Self::NotLearner,
-        Self::NotFound,
-        Self::Unhealthy,
-        Self::NotEnoughStarted,
-        Self::IdExists,
-        Self::PeerUrlExists,
-        Self::NotLeader,
-    ];
-
     /// The rejection in an error message. The messages are the same from 3.4 to 3.7.
     pub(crate) fn of(text: &str) -> Option<Self> {
-        Self::ALL.into_iter().find(|rejection| text.contains(rejection.text()))
+        Self::iter().find(|rejection| text.contains(rejection.text()))
     }
 
     fn text(self) -> &'static str {

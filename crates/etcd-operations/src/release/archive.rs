@@ -65,7 +65,7 @@ fn digest(file: &mut File) -> io::Result<String> {
         }
     }
     file.rewind()?;
-    Ok(hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect())
+    Ok(base16ct::lower::encode_string(&hash.finalize()))
 }
 
 /// Unpacks the executables into a new directory, and verifies that they run on this host.

@@ -5,18 +5,14 @@ use serde::Deserialize;
 
 /// The parts of results that matter for a restart.
 #[derive(Clone, Debug, Default, Deserialize)]
+#[serde(default)]
 pub(crate) struct Written {
-    #[serde(default)]
     config: Config,
-    #[serde(default)]
     files: Vec<File>,
-    #[serde(default)]
     needed: Vec<String>,
     /// From a loop.
-    #[serde(default)]
     results: Vec<Written>,
     /// From an `etcd_service` result.
-    #[serde(default)]
     actions: Vec<String>,
 }
 

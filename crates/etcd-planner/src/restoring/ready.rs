@@ -12,12 +12,10 @@ pub(crate) type Replies = BTreeMap<String, Reply>;
 
 /// The result of a task on a host.
 #[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 pub(crate) struct Reply {
-    #[serde(default)]
     failed: bool,
-    #[serde(default)]
     unreachable: bool,
-    #[serde(default)]
     msg: String,
     /// The result of `etcd_snapshot` in check mode.
     restored: Option<Restored>,

@@ -42,12 +42,11 @@ struct Options {
 
 /// The result of `etcd_snapshot` for verifying the snapshot.
 #[derive(Debug, Default, Deserialize)]
+#[serde(default)]
 struct Verified {
     snapshot: Option<Snapshot>,
     /// Whether the task was skipped, because there is no snapshot.
-    #[serde(default)]
     skipped: bool,
-    #[serde(default)]
     msg: String,
     error: Option<Kind>,
     /// The problem with a readable file.

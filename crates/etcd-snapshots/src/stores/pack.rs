@@ -38,7 +38,7 @@ impl<T> Hashing<T> {
     }
 
     fn digest(self) -> Digest {
-        Digest { size: self.size, sha256: self.hash.finalize().iter().map(|byte| format!("{byte:02x}")).collect() }
+        Digest { size: self.size, sha256: base16ct::lower::encode_string(&self.hash.finalize()) }
     }
 }
 
@@ -79,7 +79,7 @@ pub fn fingerprint(destination: &Destination) -> String {
     };
     let recipients: BTreeSet<&String> = packing.recipients.iter().collect();
     let parts = serde_json::json!([place.to_string().trim_end_matches('/'), store, packing.compresses, recipients]);
-    Sha256::digest(parts.to_string()).iter().take(8).map(|byte| format!("{byte:02x}")).collect()
+    base16ct::lower::encode_string(&Sha256::digest(parts.to_string())[..8])
 }
 
 #[expect(deprecated, reason = "age-keygen of most distributions creates only these keys")]
