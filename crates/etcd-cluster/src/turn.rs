@@ -52,6 +52,12 @@ pub enum Asked {
     },
 }
 
+/// The warning of a run that goes on after [`Asked::Untaken`].
+#[must_use]
+pub fn untaken_warning(reason: &Failure) -> String {
+    format!("could not prevent other runs from taking a member down at the same time: {}", reason.msg)
+}
+
 /// The turn, held by this process. Dropping it revokes the lease.
 pub struct Turn {
     renewed: Arc<Mutex<Instant>>,

@@ -8,6 +8,7 @@ use crate::client::{AuthState, MemberClient};
 use crate::connection::Session;
 use crate::errors::is_refused_by_learner;
 use crate::hex;
+use crate::membership::Peer;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::{Member, MemberListResponse, ResponseHeader};
@@ -129,11 +130,7 @@ impl MemberView {
     /// The label and the health, as in `etcd-2 (2b598bfbc0ad43e2) is down (REASON)`.
     #[must_use]
     pub fn trouble(&self) -> String {
-        match &self.health {
-            Health::Healthy => format!("{} serves", self.label()),
-            Health::Unstarted => format!("{} has never started", self.label()),
-            Health::Unhealthy(_, reason) => format!("{} is down ({reason})", self.label()),
-        }
+        Peer::from(self).trouble()
     }
 
     /// The member for module results. `corrupt` is whether a `CORRUPT` alarm names it.

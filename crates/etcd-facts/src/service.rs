@@ -25,3 +25,9 @@ pub struct Tried {
     /// Whether etcd was still loading its data at the timeout.
     pub loading: bool,
 }
+
+/// Whether a task with this result stops the member, or would in check mode.
+#[must_use]
+pub fn stops_member(result: &serde_json::Value) -> bool {
+    result["actions"].as_array().is_some_and(|actions| actions.iter().any(|action| action == "stop"))
+}

@@ -1,5 +1,6 @@
 //! The results of `etcd_snapshot` that `etcd_plan` reads.
 
+use crate::Listed;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -29,7 +30,7 @@ pub struct Snapshot {
     /// The cluster version, such as `3.6.0`. `None` if the members had not agreed on one yet.
     pub cluster_version: Option<String>,
     /// The members of the saved cluster.
-    pub members: Vec<SavedMember>,
+    pub members: Vec<Listed>,
     /// The alarms that were active. A cluster that is restored from the snapshot starts with them.
     pub alarms: Vec<String>,
     /// Whether the file ends with the SHA-256 of its database. A copy of a member's database does not.
@@ -37,17 +38,6 @@ pub struct Snapshot {
     /// The cluster IDs that backups have recorded in its keys, the latest first, with eight digits each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub history: Vec<String>,
-}
-
-/// A member of the saved cluster.
-#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
-pub struct SavedMember {
-    /// The member ID in hexadecimal, as etcdctl prints it.
-    pub id: String,
-    /// The member name. Empty if the member had never started.
-    pub name: String,
-    /// The advertised peer URLs.
-    pub peer_urls: Vec<String>,
 }
 
 /// The result of restoring a member, or the predicted result in check mode. If the member had been restored before,

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 /// The name of the unit.
 pub const NAME: &str = "etcd.service";
 /// The path of the file that the collection writes.
-pub const PATH: &str = "/etc/systemd/system/etcd.service";
+pub const PATH: &str = etcd_facts::UNIT_FILE;
 /// The user of the unit, and its group.
 pub const USER: &str = "etcd";
 /// The start of its first line.

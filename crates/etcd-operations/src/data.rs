@@ -75,10 +75,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         return Ok(outcome);
     }
-    let stops = |result: &Value| {
-        result["actions"].as_array().is_some_and(|actions| actions.iter().any(|action| action == "stop"))
-    };
-    if context.check_mode && params.predicted.iter().any(stops) {
+    if context.check_mode && params.predicted.iter().any(etcd_facts::stops_member) {
         return Ok(outcome);
     }
     match unused(&params, &seen) {

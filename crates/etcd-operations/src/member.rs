@@ -64,8 +64,7 @@ async fn connect_and_converge(session: &Session, desired: &Desired, context: &Co
     let led = Box::pin(leader::find(&session)).await.map_err(|failure| unknown(failure, desired))?;
     let mut outcome = converge(&session, desired, &before, led).await?;
     if let Asked::Untaken { reason, .. } = asked {
-        outcome
-            .warn(format!("could not prevent other runs from taking a member down at the same time: {}", reason.msg));
+        outcome.warn(turn::untaken_warning(&reason));
     }
     Ok(outcome)
 }

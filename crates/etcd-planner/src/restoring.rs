@@ -36,14 +36,14 @@ pub(crate) use tasks::{FENCE, NOTE, Progress};
 
 use crate::hosts::{self, Purpose};
 use crate::observed::{Live, Observed, read};
-use etcd_facts::{Cluster, DataState, Fact, SavedMember, Snapshot};
+use etcd_facts::{Cluster, DataState, Fact, Listed, Snapshot};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// The members of the saved cluster, for messages.
 fn saved_members(snapshot: &Snapshot) -> String {
-    let label = |member: &SavedMember| {
+    let label = |member: &Listed| {
         let name = if member.name.is_empty() { &member.id } else { &member.name };
         format!("{name} at {}", member.peer_urls.join(","))
     };

@@ -233,11 +233,7 @@ fn object(variables: &Object, host: &str) -> Object {
 fn text(variables: &Object, name: &str) -> Option<String> {
     let value = variables.get(name)?;
     // Values from inventory plugins are marked as unsafe.
-    match value.get("__ansible_unsafe").unwrap_or(value) {
-        Value::String(text) if !text.trim().is_empty() => Some(text.trim().to_owned()),
-        Value::Number(number) => Some(number.to_string()),
-        _ => None,
-    }
+    etcd_variables::plain(value.get("__ansible_unsafe").unwrap_or(value))
 }
 
 /// A variable's value according to Ansible's `bool` filter; none if it is not set, or a template.

@@ -36,9 +36,9 @@ pub use params::Save;
 pub use restore::Restore;
 pub use save::{Saved, Written, save};
 
-use crate::database::{SavedMember, Snapshot};
+use crate::database::Snapshot;
 use ansible_protocol::{Context, Failure, Outcome};
-use etcd_cluster::{block_on, hex};
+use etcd_cluster::block_on;
 use serde::Deserialize;
 use serde_json::json;
 use std::path::{Path, PathBuf};
@@ -80,11 +80,6 @@ fn verify(path: &Path, without_hash: bool) -> Result<Outcome, Failure> {
 /// A file that was found whole, in the result.
 fn describe(path: &Path, found: &Snapshot, history: &[String], outcome: &mut Outcome) {
     let contents = &found.contents;
-    let member = |member: &SavedMember| etcd_facts::SavedMember {
-        id: hex(member.id),
-        name: member.name.clone(),
-        peer_urls: member.peer_urls.clone(),
-    };
     let snapshot = etcd_facts::Snapshot {
         path: path.display().to_string(),
         sha256: found.sha256.clone(),
@@ -95,7 +90,7 @@ fn describe(path: &Path, found: &Snapshot, history: &[String], outcome: &mut Out
         users: contents.users.clone(),
         roles: contents.roles.clone(),
         cluster_version: contents.cluster_version.clone(),
-        members: contents.members.iter().map(member).collect(),
+        members: contents.members.iter().map(etcd_facts::Listed::from).collect(),
         alarms: contents.alarms.iter().cloned().collect(),
         sealed: found.sealed,
         history: history.to_vec(),

@@ -19,6 +19,12 @@ pub fn applied(db: &Path) -> Option<u64> {
     database::read_applied(&File::open(db).ok()?).ok().flatten()
 }
 
+impl From<&SavedMember> for Listed {
+    fn from(member: &SavedMember) -> Self {
+        Self { id: etcd_cluster::hex(member.id), name: member.name.clone(), peer_urls: member.peer_urls.clone() }
+    }
+}
+
 /// The member list in the member's database.
 #[must_use]
 pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed>>> {
@@ -32,12 +38,7 @@ pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed
         Err(reason) => Some(Fact::Unknown(reason)),
         Ok(members) => {
             let knows_itself = members.iter().any(|member| member.id == identity.member_id);
-            let listed = |member: SavedMember| Listed {
-                id: etcd_cluster::hex(member.id),
-                name: member.name,
-                peer_urls: member.peer_urls,
-            };
-            knows_itself.then(|| Fact::Known(members.into_iter().map(listed).collect()))
+            knows_itself.then(|| Fact::Known(members.iter().map(Listed::from).collect()))
         }
     }
 }

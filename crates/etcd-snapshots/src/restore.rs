@@ -28,7 +28,6 @@ use etcd_host::datadir::{self, DataDir};
 use etcd_host::storage::{self, Asked, Guard, Plan, Seen, State, Step};
 use place::Target;
 use serde::Deserialize;
-use serde_json::Value;
 use std::fs::File;
 use std::io;
 use std::path::Path;
@@ -101,7 +100,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
         ..restored
     };
     match Guard::take(&seen) {
-        Err(_) if context.check_mode && params.predicted.iter().any(stops) => {}
+        Err(_) if context.check_mode && params.predicted.iter().any(etcd_facts::stops_member) => {}
         Err(failure) if context.check_mode => outcome.warn(format!("{}; a real run would fail here", failure.msg)),
         Err(failure) => return Err(failure),
         Ok(_) if context.check_mode => {}
@@ -131,8 +130,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
 /// The file as an earlier task has verified it elsewhere, and would have copied it here.
 fn predicted_snapshot(params: &Restore) -> Option<Snapshot> {
     let told = params.predicted.iter().find_map(|told| etcd_facts::Snapshot::deserialize(&told["snapshot"]).ok())?;
-    let member =
-        |told: &etcd_facts::SavedMember| Some(SavedMember { id: parse_id(&told.id)?, ..SavedMember::default() });
+    let member = |told: &etcd_facts::Listed| Some(SavedMember { id: parse_id(&told.id)?, ..SavedMember::default() });
     let contents = Contents {
         revision: told.revision,
         total_keys: told.total_keys,
@@ -141,11 +139,6 @@ fn predicted_snapshot(params: &Restore) -> Option<Snapshot> {
         ..Contents::default()
     };
     Some(Snapshot { size: told.size, sha256: told.sha256, contents, sealed: told.sealed })
-}
-
-/// Whether the result is from a task that would stop the member.
-fn stops(result: &Value) -> bool {
-    result["actions"].as_array().is_some_and(|actions| actions.iter().any(|word| word == "stop"))
 }
 
 /// Whether a restore like this one has been here already.

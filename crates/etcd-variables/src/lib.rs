@@ -25,7 +25,7 @@ use ansible_protocol::{Default, Kind, Object, Opt};
 pub use destination::{Bucket, Destination, Packing, Place};
 use serde_json::Value;
 pub use unit::Unit;
-pub use value::{flag, full_path, text, words};
+pub use value::{flag, full_path, plain, text, words};
 
 /// A role, and its variables.
 #[derive(Clone, Copy, Debug)]

@@ -10,7 +10,9 @@ pub fn text(variables: &Object, name: &str) -> Option<String> {
     plain(variables.get(name)?)
 }
 
-pub(crate) fn plain(value: &Value) -> Option<String> {
+/// A string or number as a trimmed string; none if it is empty.
+#[must_use]
+pub fn plain(value: &Value) -> Option<String> {
     match value {
         Value::String(text) if !text.trim().is_empty() => Some(text.trim().to_owned()),
         Value::Number(number) => Some(number.to_string()),

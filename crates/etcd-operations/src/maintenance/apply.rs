@@ -191,9 +191,7 @@ impl<'a> Work<'a> {
         if let Asked::Untaken { reason, .. } = &turn
             && !std::mem::replace(&mut self.has_missed_a_turn, true)
         {
-            let msg =
-                format!("could not prevent other runs from taking a member down at the same time: {}", reason.msg);
-            self.done.warnings.push(msg);
+            self.done.warnings.push(turn::untaken_warning(reason));
         }
         // Another run may have taken one down while this one waited.
         self.view = self.until_all_serve(id).await?;

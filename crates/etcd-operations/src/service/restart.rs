@@ -43,9 +43,7 @@ pub(crate) async fn prepare(params: &Params, operation: &str, session: &mut Sess
     match asked {
         Asked::Mine(turn) => Ok(Guarded { turn: Some(turn), ..guarded }),
         Asked::Untaken { reason, serves } if serves || params.force => {
-            let warning =
-                format!("could not prevent other runs from taking a member down at the same time: {}", reason.msg);
-            Ok(Guarded { warnings: vec![warning], ..guarded })
+            Ok(Guarded { warnings: vec![turn::untaken_warning(&reason)], ..guarded })
         }
         Asked::Untaken { reason, .. } => {
             let failure = refused!(RestartUnsafe, anyway = Force::Restart;

@@ -5,7 +5,7 @@ use crate::observed::in_use;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
-use etcd_facts::{DataState, Force, SavedMember};
+use etcd_facts::{DataState, Force, Listed};
 use etcd_history::Lineage;
 
 /// Refuses a restore without hosts that have no facts.
@@ -191,8 +191,7 @@ impl ClusterRestore<'_> {
         let ids: Vec<&String> = listed().map(|member| &member.id).chain(noted).chain(held).collect();
         let own = self.cluster.members.iter().map(|member| &member.peer_url);
         let urls: Vec<&String> = listed().flat_map(|member| &member.peer_urls).chain(own).collect();
-        let known =
-            |saved: &SavedMember| ids.contains(&&saved.id) || saved.peer_urls.iter().any(|url| urls.contains(&url));
+        let known = |saved: &Listed| ids.contains(&&saved.id) || saved.peer_urls.iter().any(|url| urls.contains(&url));
         (!snapshot.members.iter().any(known)).then(|| {
             refusal!(ForeignSnapshot, self.name(), force = Force::OtherCluster;
                 "snapshot {} belongs to another cluster than {}: its members were {}; use a snapshot of the right cluster; to replace the data, users and passwords of {} with it anyway: {force}",
