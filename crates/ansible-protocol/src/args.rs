@@ -2,6 +2,7 @@
 
 use crate::table::{Context, Kind, ModuleSpec, Opt, Rule};
 use crate::{Failure, Masker, Object, coerce};
+use itertools::Itertools;
 use serde_json::Value;
 
 /// The checked arguments of one call.
@@ -37,8 +38,8 @@ pub fn read_arguments(spec: &ModuleSpec, mut given: Object) -> (Result<Arguments
     if !check.problems.is_empty() {
         let mut msg = format!("invalid options of {}: {}", spec.name, check.problems.join("; "));
         if check.unknown {
-            let names: Vec<&str> = options.iter().map(|option| option.name).collect();
-            msg.push_str(&format!("; supported options are {}", names.join(", ")));
+            let names = options.iter().map(|option| option.name).join(", ");
+            msg.push_str(&format!("; supported options are {names}"));
         }
         return (Err(Failure::invalid_option(msg)), masker);
     }

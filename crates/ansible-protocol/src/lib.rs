@@ -39,7 +39,7 @@ mod yaml;
 pub use args::{Arguments, misspelt, nearest, read_arguments};
 pub use cli::main;
 pub use coerce::boolean;
-pub use listing::listed;
+pub use listing::{grouped, listed};
 pub use mask::Masker;
 pub use preview::Preview;
 pub use result::{Diff, ErrorKind, Failure, Fault, Outcome};

@@ -1,6 +1,7 @@
 //! Outcomes and failures, and their JSON.
 
 use crate::Object;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
@@ -89,7 +90,7 @@ impl Failure {
 
     /// One failure with the messages of all. Its kind and details are those of the first that `decides`, or else of the last.
     pub fn joined(failures: Vec<Self>, decides: impl Fn(ErrorKind) -> bool) -> Self {
-        let msg = failures.iter().map(|failure| failure.msg.as_str()).collect::<Vec<_>>().join("; ");
+        let msg = failures.iter().map(|failure| failure.msg.as_str()).join("; ");
         match failures.into_iter().reduce(|first, next| if decides(first.kind) { first } else { next }) {
             Some(decisive) => Self { msg, ..decisive },
             None => Self::new(Fault::Unreachable, msg),

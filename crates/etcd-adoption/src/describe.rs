@@ -6,6 +6,7 @@ use etcd_advice::{Command, Findings, Playbook, Progress, refusal};
 use etcd_config::file::to_yaml;
 use etcd_facts::{Force, Installer, Instance};
 use etcd_host::files;
+use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
@@ -194,7 +195,7 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
     let member = |(host, instance): (&&str, &&Instance)| {
         format!("{} ({}) on {host}", instance.text("name").unwrap_or("default"), instance.member_id)
     };
-    lines.push(format!("cluster {name} has the members {}", members.iter().map(member).collect::<Vec<_>>().join(", ")));
+    lines.push(format!("cluster {name} has the members {}", members.iter().map(member).join(", ")));
     let listed_members =
         members.values().map(|instance| &instance.members).max_by_key(|list| list.len()).into_iter().flatten();
     for other in listed_members.filter(|other| members.values().all(|instance| instance.member_id != other.id)) {

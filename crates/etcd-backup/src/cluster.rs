@@ -14,6 +14,7 @@ use etcd_cluster::leader;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_config::version::Version;
 use etcd_facts::backup::{Backup, Copied};
+use itertools::Itertools;
 use jiff::Timestamp;
 use serde_json::Value;
 use std::time::Duration;
@@ -158,10 +159,10 @@ async fn look(session: &Session, config: &Config, memory: &mut Memory) -> Result
         return Err(Failure::new(Fault::NoLeader, msg));
     };
     let Some(member) = view.members.iter().find(|member| member.name == config.member) else {
-        let names: Vec<&str> = view.members.iter().map(|member| member.name.as_str()).collect();
+        let names = view.members.iter().map(|member| member.name.as_str()).join(", ");
         return Err(refused!(RemovedMember;
-            "{} is not a member of cluster {} ({}): if it has left, disable its timer: systemctl disable --now \
-             etcd-backup.timer", config.member, config.cluster, names.join(", ")));
+            "{} is not a member of cluster {} ({names}): if it has left, disable its timer: systemctl disable --now \
+             etcd-backup.timer", config.member, config.cluster));
     };
     let alarms = view.members.iter().filter_map(|member| member.status.as_ref()).flat_map(|status| &status.errors);
     memory.no_space = alarms.into_iter().any(|alarm| alarm.contains("NOSPACE"));
@@ -183,8 +184,7 @@ fn troubles(view: &ClusterView) -> String {
         Health::Unhealthy(_, reason) => Some(format!("{}: {reason}", member.name)),
         _ => None,
     };
-    let troubles: Vec<String> = view.members.iter().filter_map(trouble).collect();
-    troubles.join("; ")
+    view.members.iter().filter_map(trouble).join("; ")
 }
 
 /// Whether the backup of this record makes one of this member unnecessary, if it is recent.

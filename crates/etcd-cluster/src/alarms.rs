@@ -1,6 +1,7 @@
 //! Alarms, parsed from the errors in a member's status. Each member reports the alarms of the whole cluster.
 
 use etcd_facts::AlarmKind;
+use itertools::Itertools;
 
 /// An active alarm.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,10 +16,7 @@ pub struct Alarm {
 /// with the ID in decimal. etcd omits an ID of 0, and the number of spaces depends on the version.
 #[must_use]
 pub fn among<'a>(troubles: impl IntoIterator<Item = &'a String>) -> Vec<Alarm> {
-    let mut alarms: Vec<Alarm> = troubles.into_iter().filter_map(|trouble| read(trouble)).collect();
-    alarms.sort();
-    alarms.dedup();
-    alarms
+    troubles.into_iter().filter_map(|trouble| read(trouble)).sorted().dedup().collect()
 }
 
 fn read(trouble: &str) -> Option<Alarm> {

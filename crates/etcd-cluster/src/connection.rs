@@ -4,6 +4,7 @@ use crate::channel::TokenCell;
 use crate::membership::address::{join, parts};
 use crate::tls::Tls;
 use ansible_protocol::{Default, Failure, Fragment, Kind, Opt};
+use itertools::Itertools;
 use secrecy::SecretString;
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
@@ -84,13 +85,8 @@ impl Session {
     ///
     /// Fails with kind `tls` if a certificate file is missing or not PEM, and with kind `invalid_option` for a malformed endpoint.
     pub fn new(connection: &Connection) -> Result<Self, Failure> {
-        let mut endpoints: Vec<String> = Vec::new();
-        for url in &connection.endpoints {
-            let url = normalise(url)?;
-            if !endpoints.contains(&url) {
-                endpoints.push(url);
-            }
-        }
+        let urls = connection.endpoints.iter().map(|url| normalise(url));
+        let endpoints = urls.process_results(|urls| urls.unique().collect_vec())?;
         if endpoints.is_empty() {
             return Err(Failure::invalid_option("endpoints is empty: name at least one client URL"));
         }

@@ -2,6 +2,7 @@
 
 use crate::view::{ClusterView, MemberView};
 use etcd_advice::{Playbook, Refusal, refusal};
+use itertools::Itertools;
 
 /// The quorum of a cluster with this number of voters.
 #[must_use]
@@ -29,13 +30,12 @@ pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Refusal> {
         return Ok(());
     }
     let who = view.label(id);
-    let reasons: Vec<String> = down.iter().map(|member| member.trouble()).collect();
+    let reasons = down.iter().map(|member| member.trouble()).join("; ");
     let voters = view.voters().count();
     let them = if down.len() == 1 { "it" } else { "them" };
     Err(refusal!(RestartVoterDown, "";
-        "member {who} is not restarted: {}; {} of {voters} voters would serve, and the quorum is {}: bring {them} back \
-         first, then run the same command again",
-        reasons.join("; "), voters.saturating_sub(down.len() + 1), quorum(voters)))
+        "member {who} is not restarted: {reasons}; {} of {voters} voters would serve, and the quorum is {}: bring {them} back \
+         first, then run the same command again", voters.saturating_sub(down.len() + 1), quorum(voters)))
 }
 
 /// The best member to transfer the leadership to: a healthy voter that no `CORRUPT` alarm names, with the highest applied index.

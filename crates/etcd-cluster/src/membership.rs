@@ -23,6 +23,7 @@ use ansible_protocol::Failure;
 use etcd_advice::refused;
 use etcd_config::version::Version;
 use etcd_facts::{Live, LiveMember};
+use itertools::Itertools;
 
 /// The state of a member.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -165,9 +166,9 @@ impl Roster {
         }
         let found: Vec<&Peer> = self.peers.iter().filter(|peer| peer.is_called(identity)).collect();
         if found.len() > 1 {
-            let labels: Vec<&str> = found.iter().map(|peer| peer.label.as_str()).collect();
+            let labels = found.iter().map(|peer| peer.label.as_str()).join(", ");
             return Err(refused!(MemberMismatch;
-                "\"{identity}\" could be any of {}; use its ID instead", labels.join(", ")));
+                "\"{identity}\" could be any of {labels}; use its ID instead"));
         }
         Ok(found.first().copied())
     }

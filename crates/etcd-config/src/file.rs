@@ -6,6 +6,7 @@
 use crate::catalogue::{KEYS, find, normalise};
 use crate::yaml;
 use ansible_protocol::Object;
+use itertools::Itertools;
 use serde_json::Value;
 
 /// The string is not a valid configuration file.
@@ -58,10 +59,7 @@ pub fn changed_keys(before: &Object, after: &Object) -> Vec<String> {
 
 fn compare(path: &str, before: &Object, after: &Object, changed: &mut Vec<String>) {
     let place = |name: &String| KEYS.iter().position(|key| key.name == *name).unwrap_or(usize::MAX);
-    let mut names: Vec<(usize, &String)> = before.keys().chain(after.keys()).map(|name| (place(name), name)).collect();
-    names.sort();
-    names.dedup();
-    for (_, name) in names {
+    for name in before.keys().chain(after.keys()).sorted_by_key(|name| (place(name), *name)).dedup() {
         let full = format!("{path}{name}");
         let section = |config: &Object| match config.get(name) {
             None => Some(Object::new()),

@@ -2,6 +2,7 @@
 
 use ansible_protocol::Object;
 use etcd_config::file::{parse, to_yaml};
+use itertools::Itertools;
 use serde_json::Value;
 
 /// The file with these keys. Entries of a mapping that it has in addition stay. `None` if nothing changes.
@@ -34,10 +35,7 @@ pub(crate) fn set(text: &str, keys: &Object) -> Result<Option<String>, String> {
     }
     match parse(&text) {
         Ok(after) if after == wanted => Ok(Some(text)),
-        _ => {
-            let keys: Vec<&str> = keys.keys().map(String::as_str).collect();
-            Err(format!("cannot get new values for {} without changes to the rest of it", keys.join(", ")))
-        }
+        _ => Err(format!("cannot get new values for {} without changes to the rest of it", keys.keys().join(", "))),
     }
 }
 

@@ -3,6 +3,7 @@
 //! Their names are in single braces, because Ansible would expand Jinja in the inventory. Each line is translated to Jinja.
 
 use etcd_host::programs::quoted;
+use itertools::Itertools;
 use minijinja::{Environment, Error, Value};
 use serde_json::json;
 
@@ -22,9 +23,7 @@ pub(crate) fn fill(template: &str, values: &Value) -> Result<String, Error> {
     jinja.add_filter("bare", |items: Vec<String>| items.join(","));
     jinja.add_filter("shell", |items: Vec<String>| quoted(&items.join(",")));
     // A string in JSON means the same in YAML and TOML.
-    jinja.add_filter("json", |items: Vec<String>| {
-        items.iter().map(|item| json!(item).to_string()).collect::<Vec<_>>().join(", ")
-    });
+    jinja.add_filter("json", |items: Vec<String>| items.iter().map(|item| json!(item).to_string()).join(", "));
     template.split_inclusive('\n').map(|line| jinja.render_str(&translate(line), values)).collect()
 }
 

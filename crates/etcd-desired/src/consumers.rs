@@ -7,6 +7,7 @@ use etcd_advice::{Findings, Refusal, refusal};
 use etcd_consumers::{Consumer, State};
 use etcd_facts::desired::Certificate;
 use etcd_facts::{Cluster, Member};
+use itertools::Itertools;
 use serde::Serialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -196,17 +197,11 @@ impl Known<'_> {
 
 /// Its hosts, each once. The controller, if it has none.
 fn hosts_of(consumer: &Consumer, groups: &BTreeMap<String, Vec<String>>) -> Vec<String> {
-    let mut hosts = Vec::new();
-    hosts.extend((consumer.hosts.is_empty() && consumer.has_files()).then(|| "localhost".to_owned()));
-    for name in &consumer.hosts {
-        let alone = vec![name.clone()];
-        for host in groups.get(name).unwrap_or(&alone) {
-            if !hosts.contains(host) {
-                hosts.push(host.clone());
-            }
-        }
+    if consumer.hosts.is_empty() && consumer.has_files() {
+        return vec!["localhost".to_owned()];
     }
-    hosts
+    let hosts = consumer.hosts.iter().flat_map(|name| groups.get(name).cloned().unwrap_or_else(|| vec![name.clone()]));
+    hosts.unique().collect()
 }
 
 #[cfg(test)]

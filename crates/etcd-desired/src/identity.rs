@@ -30,6 +30,7 @@ use ansible_protocol::Object;
 use etcd_advice::{Findings, Refusal};
 use etcd_facts::{Cluster, Member};
 use etcd_variables::{Read, default_of, named, text_or_default};
+use itertools::Itertools;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -116,11 +117,11 @@ impl Inventory {
 fn cluster(name: String, token: Option<String>, mut members: Vec<Member>) -> Cluster {
     members.sort_by_cached_key(|member| (member.seq.is_none(), member.seq, member.name.clone()));
     let list = |of: fn(&Member) -> &String| members.iter().map(|member| of(member).clone()).collect();
-    let entries: Vec<String> = members.iter().map(|member| format!("{}={}", member.name, member.peer_url)).collect();
+    let initial_cluster = members.iter().map(|member| format!("{}={}", member.name, member.peer_url)).join(",");
     Cluster {
         name,
         token,
-        initial_cluster: entries.join(","),
+        initial_cluster,
         hosts: list(|member| &member.host),
         endpoints: list(|member| &member.client_url),
         names: BTreeMap::from_iter(members.iter().map(|member| (member.peer_url.clone(), member.name.clone()))),

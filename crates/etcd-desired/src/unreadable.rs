@@ -1,9 +1,8 @@
 //! Variables that could not be rendered.
 
-use ansible_protocol::listed;
+use ansible_protocol::{grouped, listed};
 use etcd_advice::{Refusal, refusal};
 use serde_json::{Map, Value};
-use std::collections::BTreeMap;
 
 /// A variable that could not be rendered for a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -29,11 +28,7 @@ pub(crate) fn take(host: &str, variables: &mut Map<String, Value>) -> Vec<Unread
 
 /// One message for each variable and cause, with all hosts.
 pub(crate) fn problems<'a>(unreadable: impl IntoIterator<Item = &'a Unreadable>) -> Vec<Refusal> {
-    let mut causes: BTreeMap<(&str, Option<&str>, &str), Vec<&str>> = BTreeMap::new();
-    for one in unreadable {
-        causes.entry((&one.name, one.template.as_deref(), &one.reason)).or_default().push(&one.host);
-    }
-    causes
+    grouped(unreadable.into_iter().map(|one| ((&one.name, one.template.as_deref(), &one.reason), one.host.as_str())))
         .into_iter()
         .map(|((name, template, reason), hosts)| {
             let what = template.map(|template| format!(", {template},")).unwrap_or_default();

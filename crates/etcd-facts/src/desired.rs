@@ -1,6 +1,7 @@
 //! What belongs on a host. `etcd_inventory` builds it once, the host compares it, and the planner gives each step its part.
 
 use crate::{Directory, File, Jobs, Policy};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::net::IpAddr;
@@ -148,7 +149,7 @@ impl Target {
     /// Its file, in the format of `file_sd_configs`.
     #[must_use]
     pub fn file(&self) -> File {
-        let labels: Vec<String> = self.labels.iter().map(|(name, value)| format!("        {name}: {value}")).collect();
-        File::text(&self.path, format!("-   labels:\n{}\n    targets:\n    - {}\n", labels.join("\n"), self.address))
+        let labels = self.labels.iter().map(|(name, value)| format!("        {name}: {value}")).join("\n");
+        File::text(&self.path, format!("-   labels:\n{labels}\n    targets:\n    - {}\n", self.address))
     }
 }

@@ -4,6 +4,7 @@ use crate::url::Url;
 use crate::values::{text, urls};
 use ansible_protocol::Object;
 use etcd_config::catalogue::{Problem, pairs};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 const KEY: &str = "initial-cluster";
@@ -38,8 +39,7 @@ pub(crate) fn check(config: &Object, problems: &mut Vec<Problem>) {
     }
     let own_name = text(config, "name").unwrap_or("default");
     let Some(own) = members.get(own_name) else {
-        let others: Vec<&str> = members.keys().map(String::as_str).collect();
-        return refuse(format!("lacks this member, {own_name}: it has {}", others.join(", ")));
+        return refuse(format!("lacks this member, {own_name}: it has {}", members.keys().join(", ")));
     };
     // A name that occurs twice is one member with two URLs if this member has two as well, otherwise two members.
     for (name, theirs) in members.iter().filter(|(_, theirs)| theirs.len() > own.len()) {
@@ -67,13 +67,11 @@ fn mismatch(config: &Object, name: &str, own: &[Url]) -> Option<String> {
             let host = if by_name { String::new() } else { url.host.clone() };
             (url.scheme.clone(), host, url.port)
         };
-        let mut facts: Vec<_> = urls.iter().map(fact).collect();
-        facts.sort();
-        facts
+        urls.iter().map(fact).sorted().collect_vec()
     };
     if facts(own) == facts(&advertised) {
         return None;
     }
-    let list = |urls: &[Url]| urls.iter().map(|url| url.text.as_str()).collect::<Vec<_>>().join(",");
+    let list = |urls: &[Url]| urls.iter().map(|url| url.text.as_str()).join(",");
     Some(format!("is {}, but {KEY} has {} for {name}", list(&advertised), list(own)))
 }

@@ -9,6 +9,7 @@ mod needs;
 use crate::params::WantedFile;
 use ansible_protocol::Object;
 use etcd_host::programs;
+use itertools::Itertools;
 use needs::Needs;
 use std::process::Stdio;
 
@@ -84,7 +85,7 @@ fn render(needs: &Needs, unsupported: &[&str]) -> String {
     let names: Vec<&str> = unsupported.iter().map(|directive| name(directive)).collect();
     let note = (!names.is_empty()).then(|| format!("{UNSUPPORTED} {}", names.join(" ")));
     let directives = DIRECTIVES.iter().filter(|directive| !unsupported.contains(directive)).filter_map(fitted);
-    std::iter::once(HEADER).chain(note.as_deref()).chain(directives).collect::<Vec<_>>().join("\n")
+    std::iter::once(HEADER).chain(note.as_deref()).chain(directives).join("\n")
 }
 
 fn name(directive: &str) -> &str {

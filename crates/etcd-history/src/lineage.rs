@@ -1,6 +1,7 @@
 //! Cluster IDs as names have them, and which ones they were restored from.
 
 use crate::series::{Entry, Series};
+use itertools::Itertools;
 
 /// How many hexadecimal digits of a cluster ID a name has.
 const DIGITS: usize = 8;
@@ -16,13 +17,7 @@ pub struct Lineage(Vec<String>);
 impl Lineage {
     /// Takes IDs with eight digits, or whole ones as etcdctl prints them. Skips other strings, and repetitions.
     pub fn of(ids: impl IntoIterator<Item = impl AsRef<str>>) -> Self {
-        let mut lineage = Vec::new();
-        for id in ids.into_iter().filter_map(|id| short(id.as_ref())) {
-            if !lineage.contains(&id) {
-                lineage.push(id);
-            }
-        }
-        Self(lineage)
+        Self(ids.into_iter().filter_map(|id| short(id.as_ref())).unique().collect())
     }
 
     /// The ID that a user names: also in decimal, as etcdctl prints it in JSON and in fields. Empty if it is none.
@@ -94,8 +89,7 @@ impl Lineage {
     pub fn label(&self) -> String {
         let id = self.id().unwrap_or_default();
         let Some((first, nearer)) = self.earlier().split_last() else { return id.to_owned() };
-        let named: Vec<&str> = nearer.iter().take(NAMED - 1).chain([first]).map(String::as_str).collect();
-        format!("{id}-{FROM}{}", named.join("."))
+        format!("{id}-{FROM}{}", nearer.iter().take(NAMED - 1).chain([first]).join("."))
     }
 }
 

@@ -8,6 +8,7 @@ mod log;
 pub use force_new_cluster::{is_marked_force_new_cluster, mark_force_new_cluster, unmark_force_new_cluster};
 pub use log::wal_end;
 
+use itertools::Itertools;
 use log::{Entry, Metadata, Snapshot, read_record, segments};
 use prost::Message;
 use sha1::{Digest, Sha1};
@@ -148,17 +149,13 @@ fn read_identity(wal: &Path) -> std::io::Result<Option<Identity>> {
 /// `server/etcdserver/api/membership/member.go`).
 #[must_use]
 pub fn founding_member_id(peer_urls: &[String], token: &str) -> u64 {
-    let mut urls = peer_urls.to_vec();
-    urls.sort();
-    first_eight(&Sha1::digest(format!("{}{token}", urls.concat())))
+    first_eight(&Sha1::digest(format!("{}{token}", peer_urls.iter().sorted().join(""))))
 }
 
 /// Computes the ID of a cluster from the IDs of its initial members (`genID` in `server/etcdserver/api/membership/cluster.go`).
 #[must_use]
 pub fn founding_cluster_id(member_ids: &[u64]) -> u64 {
-    let mut ids = member_ids.to_vec();
-    ids.sort();
-    let bytes: Vec<u8> = ids.iter().flat_map(|id| id.to_be_bytes()).collect();
+    let bytes: Vec<u8> = member_ids.iter().sorted().flat_map(|id| id.to_be_bytes()).collect();
     first_eight(&Sha1::digest(bytes))
 }
 

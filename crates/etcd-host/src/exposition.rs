@@ -1,5 +1,7 @@
 //! Metrics in the format of Prometheus, for node_exporter's textfile collector.
 
+use itertools::Itertools;
+
 /// Gauges with their names, help texts and values, and an info metric with the given labels. All have the first `labels`.
 #[must_use]
 pub fn exposition(
@@ -17,7 +19,7 @@ pub fn exposition(
 /// A gauge with one series.
 #[must_use]
 pub fn gauge(name: &str, help: &str, labels: &[(&str, &str)], value: &str) -> String {
-    let labels = labels.iter().map(label).collect::<Vec<_>>().join(",");
+    let labels = labels.iter().map(label).join(",");
     format!("# HELP {name} {help}\n# TYPE {name} gauge\n{name}{{{labels}}} {value}\n")
 }
 
@@ -29,7 +31,7 @@ pub fn family<'a>(
     labels: &[(&str, &str)],
     series: impl Iterator<Item = ((&'a str, &'a str), String)>,
 ) -> String {
-    let labels = labels.iter().map(label).collect::<Vec<_>>().join(",");
+    let labels = labels.iter().map(label).join(",");
     let lines: String = series.map(|(own, value)| format!("{name}{{{labels},{}}} {value}\n", label(&own))).collect();
     if lines.is_empty() { lines } else { format!("# HELP {name} {help}\n# TYPE {name} gauge\n{lines}") }
 }

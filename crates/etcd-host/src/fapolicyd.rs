@@ -3,6 +3,7 @@
 use crate::release::Releases;
 use crate::{files, systemd};
 use etcd_facts::{Part, Untrusted};
+use itertools::Itertools;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -30,7 +31,7 @@ pub fn observe(etcd: Option<&Path>) -> Option<Untrusted> {
 }
 
 fn read(paths: impl IntoIterator<Item = PathBuf>) -> String {
-    paths.into_iter().filter_map(|path| fs::read_to_string(path).ok()).collect::<Vec<_>>().join("\n")
+    paths.into_iter().filter_map(|path| fs::read_to_string(path).ok()).join("\n")
 }
 
 fn is_on(config: &str, key: &str) -> bool {

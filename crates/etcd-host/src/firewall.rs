@@ -7,6 +7,7 @@ use crate::programs::{self, quoted};
 use ansible_protocol::Failure;
 use etcd_facts::{Firewall, FirewallKind, FirewallRule, Zone};
 use firewalld::Firewalld;
+use itertools::Itertools;
 use std::collections::BTreeSet;
 use std::fmt::{self, Display, Formatter};
 use std::net::IpAddr;
@@ -92,7 +93,7 @@ pub fn command(kind: FirewallKind, zone: &Zone, rules: &Rules) -> String {
         FirewallKind::Firewalld => firewalld::for_user(zone.name.as_deref(), rules),
         FirewallKind::Ufw => ufw::for_user(rules),
     };
-    Vec::from_iter(calls.iter().map(Call::to_string)).join(" && ")
+    calls.iter().join(" && ")
 }
 
 /// A port, or a range with `-` or `:`.

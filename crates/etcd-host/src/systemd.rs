@@ -5,6 +5,7 @@ use crate::programs::{command, run};
 use ansible_protocol::clock;
 use ansible_protocol::{Failure, Fault};
 pub use etcd_facts::Unit;
+use itertools::Itertools;
 use std::collections::{BTreeMap, HashMap};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -105,8 +106,8 @@ pub fn systemctl(arguments: &[&str]) -> Result<String, Failure> {
     let output = run(command("systemctl").args(arguments).args(["--no-pager", "--no-ask-password"]))
         .map_err(|error| Failure::io("run systemctl, which manages the member", error))?
         .map_err(|said| {
-            let words: Vec<&str> = arguments.iter().filter(|word| !word.starts_with("--")).copied().collect();
-            Failure::new(Fault::Io, format!("systemctl {} failed: {}", words.join(" "), said.replace('\n', " ")))
+            let words = arguments.iter().filter(|word| !word.starts_with("--")).join(" ");
+            Failure::new(Fault::Io, format!("systemctl {words} failed: {}", said.replace('\n', " ")))
         })?;
     if matches!(arguments.first(), Some(&("enable" | "disable"))) {
         sync_links(Path::new(UNITS)).map_err(|error| Failure::io(format_args!("sync {UNITS}"), error))?;

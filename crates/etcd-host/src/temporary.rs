@@ -4,6 +4,7 @@
 //! process is killed. So each file is locked while it is open, and the kernel releases the lock when the process ends.
 //! The next run removes all files that are not locked.
 
+use itertools::Itertools;
 use std::fs::{OpenOptions, TryLockError};
 use std::io;
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
@@ -40,9 +41,7 @@ pub fn left(dir: &Path, name: Option<&str>, end: &str) -> Vec<PathBuf> {
     let is_free = |path: &PathBuf| OpenOptions::new().write(true).open(path).is_ok_and(|file| file.try_lock().is_ok());
     // If the directory cannot be listed, there is nothing to remove.
     let meant = crate::files::entries(dir).filter(|entry| entry.file_name().to_str().is_some_and(is_meant));
-    let mut left: Vec<PathBuf> = meant.map(|entry| entry.path()).filter(is_free).collect();
-    left.sort();
-    left
+    meant.map(|entry| entry.path()).filter(is_free).sorted().collect()
 }
 
 /// Removes the files that killed runs left in the directory, for one target or for all.

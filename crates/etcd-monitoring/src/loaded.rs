@@ -3,6 +3,7 @@
 //! Prometheus reports an expression in its own notation, with `1e+06` for `1e6` and sorted labels. Variables change only its numbers.
 
 use crate::api::word;
+use itertools::Itertools;
 use serde_json::Value;
 
 const UNITS: [(char, u32); 5] = [('w', 604_800), ('d', 86_400), ('h', 3600), ('m', 60), ('s', 1)];
@@ -17,7 +18,7 @@ pub(crate) fn is_same(loaded: &Value, written: &Value) -> bool {
 
 /// The numbers of an expression outside of its strings. Durations are not among them.
 fn numbers(expression: &str) -> Vec<f64> {
-    let outside = expression.split('"').step_by(2).collect::<Vec<_>>().join(" ");
+    let outside = expression.split('"').step_by(2).join(" ");
     let tokens = outside.split(|letter: char| !letter.is_alphanumeric() && !"_.+-".contains(letter));
     tokens
         .filter(|token| token.starts_with(|letter: char| letter.is_ascii_digit()))

@@ -4,6 +4,7 @@ use crate::server::Server;
 use etcd_advice::{Refusal, refusal};
 use etcd_host::daemons::Daemon;
 use etcd_host::programs;
+use itertools::Itertools;
 use std::fs::Permissions;
 use std::io::Write;
 use std::os::unix::fs::PermissionsExt;
@@ -76,6 +77,6 @@ fn run(command: &mut Command) -> Result<(), String> {
         .map_err(|error| format!("{}: {error}", command.get_program().display()))?;
     let said =
         String::from_utf8_lossy(if output.stderr.is_empty() { &output.stdout } else { &output.stderr }).into_owned();
-    let words: String = said.split_whitespace().collect::<Vec<_>>().join(" ").chars().take(600).collect();
+    let words: String = said.split_whitespace().join(" ").chars().take(600).collect();
     if output.status.success() { Ok(()) } else { Err(words) }
 }

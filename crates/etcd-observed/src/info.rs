@@ -29,6 +29,7 @@ use etcd_cluster::{block_on, hex, turn};
 use etcd_facts::{AuthState, Hashes, Live, Place, Trouble};
 use etcd_host::datadir::{self, DataDir};
 use host::Host;
+use itertools::Itertools;
 pub use options::TABLE;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
@@ -342,9 +343,7 @@ async fn answering(urls: &[String], dial_timeout: Duration) -> Vec<String> {
             matches!(connected, Ok(Ok(_))).then_some((index, url))
         });
     }
-    let mut found: Vec<(usize, String)> = tasks.join_all().await.into_iter().flatten().collect();
-    found.sort();
-    found.into_iter().map(|(_, url)| url).collect()
+    tasks.join_all().await.into_iter().flatten().sorted().map(|(_, url)| url).collect()
 }
 
 impl Params {

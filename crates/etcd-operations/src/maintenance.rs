@@ -18,6 +18,7 @@ use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::Playbook;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, hex, leader};
+use itertools::Itertools;
 use metrics::Metrics;
 use plan::Wanted;
 use serde::Deserialize;
@@ -66,7 +67,7 @@ fn maintain(params: &Params, context: &Context) -> Result<apply::Done, Failure> 
         }
         let mut done = work.done;
         if !done.unchecked.is_empty() {
-            let names = Vec::from_iter(done.unchecked.iter().cloned()).join(", ");
+            let names = done.unchecked.iter().join(", ");
             done.warnings.push(format!(
                 "the free disk space of {names} was not checked, and a full disk can crash a member: pass it in the option space"
             ));

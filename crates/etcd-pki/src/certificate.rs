@@ -3,6 +3,7 @@
 use crate::limits::Limits;
 use crate::names::{self, Name};
 use crate::pem;
+use itertools::Itertools;
 use jiff::Timestamp;
 use sha2::{Digest, Sha256};
 use std::collections::BTreeSet;
@@ -88,8 +89,7 @@ impl Certificate {
 
     /// The SHA-256 fingerprint, in the format of `openssl x509 -fingerprint -sha256`.
     pub(crate) fn fingerprint(&self) -> String {
-        let hex: Vec<String> = Sha256::digest(&self.der).iter().map(|byte| format!("{byte:02X}")).collect();
-        hex.join(":")
+        Sha256::digest(&self.der).iter().map(|byte| format!("{byte:02X}")).join(":")
     }
 
     /// Subject and fingerprint, to distinguish CAs with the same name.

@@ -3,6 +3,7 @@
 //! The rules are those of Go's `crypto/x509`, with which etcd verifies its peers and clients.
 
 use crate::names::Name;
+use itertools::Itertools;
 use std::fmt;
 use std::net::IpAddr;
 use x509_parser::certificate::X509Certificate;
@@ -174,8 +175,7 @@ impl Limits {
         if permitted.is_empty() || permitted.iter().any(|one| one.covers(name)) {
             return None;
         }
-        let list: Vec<String> = permitted.iter().map(ToString::to_string).collect();
-        Some(format!("permitted {}", list.join(", ")))
+        Some(format!("permitted {}", permitted.iter().join(", ")))
     }
 }
 

@@ -8,13 +8,14 @@ use crate::issue::Subject;
 use crate::linked::Originals;
 use crate::names::Name;
 use crate::{authority, ca, chain, names, peer, provided};
-use ansible_protocol::{Context, Failure, Fault};
+use ansible_protocol::{Context, Failure, Fault, grouped};
 pub(crate) use etcd_facts::desired::Usage;
 use etcd_host::files::{not_yet, read_mode, resolve_owner};
+use itertools::Itertools;
 use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 
@@ -140,16 +141,8 @@ impl Params {
     }
 
     pub(crate) fn authority_request(&self, now: Timestamp) -> authority::Request<'_> {
-        let mut dirs: Vec<&Path> = Vec::new();
-        for dir in self.ca_dirs.iter().flatten() {
-            if !dirs.contains(&dir.as_path()) {
-                dirs.push(dir);
-            }
-        }
-        let mut trusted: BTreeMap<&Path, Vec<&str>> = BTreeMap::new();
-        for one in &self.trusted {
-            trusted.entry(&one.ca_dir).or_default().push(&one.certificates);
-        }
+        let dirs = self.ca_dirs.iter().flatten().map(PathBuf::as_path).unique().collect();
+        let trusted = grouped(self.trusted.iter().map(|one| (one.ca_dir.as_path(), one.certificates.as_str())));
         let (common_name, days) = (self.ca_common_name.as_str(), self.ca_validity_days);
         authority::Request { dirs, common_name, days, now, trusted, renews: self.renew_ca, key: self.ca_key() }
     }
@@ -215,7 +208,7 @@ impl Params {
             sources.into_iter().map(Name::Ip).partition(|name| chain::excludes(authorities, name).is_none());
         subject.names.extend(named);
         wanted.names = wanted.names.map(|_| subject.names.clone());
-        let unnamed = unnamed.difference(&subject.names).map(ToString::to_string).collect::<Vec<_>>().join(", ");
+        let unnamed = unnamed.difference(&subject.names).join(", ");
         let warning = (!unnamed.is_empty()).then(|| {
             format!("this host connects to other members from {unnamed}, which its CA cannot certify: they will reject the connection")
         });

@@ -8,6 +8,7 @@ use crate::requested::{refuse_foreign, remove_pending_key};
 use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_host::files;
+use itertools::Itertools;
 use jiff::Timestamp;
 use std::path::PathBuf;
 
@@ -177,13 +178,12 @@ fn predicted(wanted: &Wanted, host: &Files, observed: &Observed) -> Diff {
 }
 
 fn nothing_given(reasons: &[crate::decide::Reason], host: &Files) -> Failure {
-    let reasons: Vec<String> = reasons.iter().map(ToString::to_string).collect();
+    let reasons = reasons.iter().join("; ");
     Failure::new(
         Fault::Tls,
         format!(
-            "cannot install only the CA file, because {} must be replaced too: {}; run {renew} to issue a certificate",
+            "cannot install only the CA file, because {} must be replaced too: {reasons}; run {renew} to issue a certificate",
             host.certificate.display(),
-            reasons.join("; "),
             renew = Playbook::Etcd.run().tag("etcd_cert")
         ),
     )

@@ -1,7 +1,7 @@
 //! Compares the certificate authorities of a cluster's members.
 
 use crate::observed::Observed;
-use ansible_protocol::listed;
+use ansible_protocol::{grouped, listed};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Fact, Force, Installed, Issuer, Member};
 use std::collections::BTreeMap;
@@ -139,10 +139,7 @@ impl Observed {
 
 /// The CAs that issued certificates to these hosts, for messages: pairs of host and CA.
 pub(crate) fn issuers<'a>(issued: impl Iterator<Item = (&'a str, &'a str)>) -> String {
-    let mut issuers: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-    for (host, issuer) in issued {
-        issuers.entry(issuer).or_default().push(host);
-    }
+    let issuers = grouped(issued.map(|(host, issuer)| (issuer, host)));
     let one = issuers.len() == 1;
     let texts = issuers.into_iter().map(|(description, hosts)| {
         if one { description.to_owned() } else { format!("{description} of {}", listed(&hosts)) }

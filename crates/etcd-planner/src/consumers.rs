@@ -15,6 +15,7 @@ use ending::{Ending, Leaving, Moving};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
 use etcd_facts::{AuthState, Cluster};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -147,12 +148,12 @@ impl Plan<'_> {
     fn left_out(&self, cluster: &Cluster) -> Option<Refusal> {
         let name = &cluster.name;
         if cluster.rotates && !self.missed.is_empty() {
-            let hosts = Vec::from_iter(self.missed.iter().copied()).join(", ");
+            let hosts = self.missed.iter().join(", ");
             return Some(
                 refusal!(RotationUnsafe, name; "the applications on {hosts} were left as they are, for the reasons above, so the rotation of the CA pauses: correct that, and run the same command again"),
             );
         }
-        let hosts = Vec::from_iter(self.failed.iter().copied()).join(", ");
+        let hosts = self.failed.iter().join(", ");
         (!hosts.is_empty()).then(|| {
             refusal!(ConsumerLeftOut, name, refresh = Playbook::Consumers.run().limit(name);
                 "the applications on {hosts} were left as they are, for the reasons above; all others are up to date: correct that, and run {refresh}")

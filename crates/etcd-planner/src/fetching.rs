@@ -2,7 +2,7 @@
 
 use crate::backups::Action;
 use crate::steps::{StepList, Tag};
-use ansible_protocol::{clock, listed};
+use ansible_protocol::{clock, grouped, listed};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Backup, Listing, Snapshot};
@@ -225,10 +225,7 @@ impl<'a> Backups<'a> {
                 }));
         }
         doubts.extend(self.others(&newest.map(|newest| lineage(&newest.cluster_id, &newest.path)).unwrap_or_default()));
-        let mut failed: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-        for (host, cause) in &self.failed {
-            failed.entry(cause).or_default().push(host);
-        }
+        let failed = grouped(self.failed.iter().map(|(host, cause)| (cause.as_ref(), host.as_ref())));
         let sentence =
             |(cause, hosts): (&str, Vec<&str>)| format!("{} did not list snapshots: {cause}", listed(&hosts));
         doubts.extend(failed.into_iter().map(sentence));

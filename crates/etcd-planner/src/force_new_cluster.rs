@@ -4,6 +4,7 @@
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Member};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 impl Observed {
@@ -20,8 +21,7 @@ pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, qu
         let found = |member: &&Member| seen.get(member.host.as_str()).is_some_and(wanted);
         cluster.members.iter().filter(found).collect()
     };
-    let names =
-        |members: &[&Member], by: &str| members.iter().map(|member| member.host.as_str()).collect::<Vec<_>>().join(by);
+    let names = |members: &[&Member], by: &str| members.iter().map(|member| member.host.as_str()).join(by);
     let doubtful = with(&|seen| seen.may_be_own_cluster() && !seen.serving);
     let first = doubtful.first()?;
     let others = with(&|seen| seen.data.state == DataState::Member && !seen.data.alone);

@@ -3,6 +3,7 @@
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed};
 use etcd_facts::{Cluster, DataState, Listed, Member};
+use itertools::Itertools;
 use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -80,7 +81,7 @@ fn initial_cluster(cluster: &Cluster, live: &Live, urls: &BTreeSet<&str>) -> Str
         .collect();
     others.sort();
     entries.extend(others);
-    entries.into_iter().map(|(name, url)| format!("{name}={url}")).collect::<Vec<_>>().join(",")
+    entries.into_iter().map(|(name, url)| format!("{name}={url}")).join(",")
 }
 
 impl Observed {

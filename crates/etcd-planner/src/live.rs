@@ -1,6 +1,7 @@
 //! Queries on the view of a live cluster that several planners need.
 
 use crate::observed::Observed;
+use ansible_protocol::grouped;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::alarms;
 use etcd_cluster::membership::address;
@@ -62,12 +63,9 @@ pub(crate) fn tells_of(known: &LiveMember, kind: AlarmKind) -> bool {
 /// The host whose view has the most healthy members. `None` if no host knows a leader. Fails if the hosts belong to two
 /// running clusters.
 pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>) -> Result<Option<&'a str>, Refusal> {
-    let mut clusters: BTreeMap<&str, Vec<(&'a str, &Live)>> = BTreeMap::new();
-    for (host, live) in seen.iter().filter_map(|(host, seen)| Some((*host, seen.cluster.as_ref()?))) {
-        if live.leader.is_some() {
-            clusters.entry(live.id.as_str()).or_default().push((host, live));
-        }
-    }
+    let views = seen.iter().filter_map(|(host, seen)| Some((*host, seen.cluster.as_ref()?)));
+    let led = views.filter(|(_, live)| live.leader.is_some());
+    let clusters = grouped(led.map(|(host, live)| (live.id.as_str(), (host, live))));
     let most = clusters.values().map(Vec::len).max().unwrap_or(0);
     let mut largest = clusters.values().filter(|views| views.len() == most);
     let Some(views) = largest.next() else { return Ok(None) };

@@ -6,6 +6,7 @@ use ansible_protocol::ErrorKind;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::password;
 use etcd_facts::{Cluster, Fact, Force, Logins};
+use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A problem, with the hosts whose members have it.
@@ -52,7 +53,7 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Ve
     }
     let open: BTreeSet<&str> = all().flat_map(|logins| &logins.empty_password).map(String::as_str).collect();
     if let Some(hosts) = hosts(&checked, |logins| !logins.empty_password.is_empty()) {
-        problems.push(Problem::Empty { hosts, users: Vec::from_iter(open.iter().copied()).join(", ") });
+        problems.push(Problem::Empty { hosts, users: open.iter().join(", ") });
     }
     problems.retain(|problem| cluster.authenticates() || !matches!(problem, Problem::NotSetUp | Problem::Disabled));
     let rejecting = hosts(&checked, |logins| logins.enabled && !logins.accepted);

@@ -15,6 +15,7 @@ use crate::steps::{Name, StepList, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Client, Cluster, Force, Member};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -275,11 +276,10 @@ impl ClusterStatus<'_> {
                 "etcd_leader_prefer is {prefers}, which names no member of cluster {}: use names of its hosts in the inventory",
                 self.cluster.name)),
             None => {
-                let hosts: Vec<&str> = wished.iter().map(|member| member.host.as_str()).collect();
+                let hosts = wished.iter().map(|member| member.host.as_str()).join(", ");
                 Err(refusal!(LeaderUnavailable, self.cluster.name,
                     option = Command::again().set("etcd_leader_prefer", "HOST");
-                    "{} cannot lead cluster {}, because no voting member serves there: bring it back, or name another one: {option}",
-                    hosts.join(", "), self.cluster.name))
+                    "{hosts} cannot lead cluster {}, because no voting member serves there: bring it back, or name another one: {option}", self.cluster.name))
             }
         }
     }

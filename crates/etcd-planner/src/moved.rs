@@ -4,6 +4,7 @@ use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_facts::{Cluster, DataState, Force, Member};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
@@ -54,12 +55,11 @@ impl<'a> Moved<'a> {
         // Among equal ones, the first.
         let newest = self.with_data.iter().rev().max_by_key(|(_, seen)| seen.newness());
         let (source, _) = newest.filter(|_| !self.members.is_empty())?;
-        let places: Vec<String> =
-            self.members.iter().map(|(member, _)| format!("{} to {}", member.host, member.peer_url)).collect();
+        let places =
+            self.members.iter().map(|(member, _)| format!("{} to {}", member.host, member.peer_url)).join(", ");
         Some(refusal!(AddressChanged, name, converge = Playbook::Etcd.run().limit(name).tag("etcd_config"),
             restore = Playbook::Restore.run().set("etcd_snapshot", format!("{}:{}/member/snap/db", source.host, source.data_dir)).force(Force::Unhashed).limit(name);
-            "the inventory moves members of cluster {name}, {}, while the cluster is down, so they would not find each other: use the old addresses, and move one member at a time while the others serve; if the old addresses are gone for good, stop etcd on all hosts, write the new ones, and restore the newest data: {converge} && {restore}",
-            places.join(", ")))
+            "the inventory moves members of cluster {name}, {places}, while the cluster is down, so they would not find each other: use the old addresses, and move one member at a time while the others serve; if the old addresses are gone for good, stop etcd on all hosts, write the new ones, and restore the newest data: {converge} && {restore}"))
     }
 }
 

@@ -24,6 +24,7 @@ use etcd_advice::{Code, Command, Findings, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
 use etcd_facts::{Cluster, File, Member};
 use etcd_facts::{DataState, Force, Steps};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -308,5 +309,5 @@ impl<'a> ClusterRemoval<'a> {
 }
 
 fn labels<'a>(peers: impl Iterator<Item = &'a Peer>) -> String {
-    peers.map(|peer| peer.label.as_str()).collect::<Vec<_>>().join(", ")
+    peers.map(|peer| peer.label.as_str()).join(", ")
 }

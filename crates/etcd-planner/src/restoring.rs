@@ -26,6 +26,7 @@ mod tasks;
 
 pub(crate) use checks::without;
 use etcd_advice::{Findings, Playbook, refusal};
+use itertools::Itertools;
 use note::Note;
 pub(crate) use note::{restored_at, under_way};
 pub(crate) use proof::{Moved, prove};
@@ -47,7 +48,7 @@ fn saved_members(snapshot: &Snapshot) -> String {
         let name = if member.name.is_empty() { &member.id } else { &member.name };
         format!("{name} at {}", member.peer_urls.join(","))
     };
-    snapshot.members.iter().map(label).collect::<Vec<_>>().join(", ")
+    snapshot.members.iter().map(label).join(", ")
 }
 
 /// The plan. The role passes it back to the module for the next steps.

@@ -6,6 +6,7 @@ use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_consumers::username::{self, Suffix};
 use etcd_consumers::{Consumer, State};
+use itertools::Itertools;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,9 +37,7 @@ impl Consumers {
             None => false,
         };
         let users = current.users.iter().filter(|(name, user)| belongs(name, user));
-        let mut names: Vec<&str> = users.map(|(name, _)| name.as_str()).collect();
-        names.sort_by_key(|name| Reverse(username::split(name)));
-        names
+        users.map(|(name, _)| name.as_str()).sorted_by_key(|name| Reverse(username::split(name))).collect()
     }
 
     /// The existing user with the application's current password.

@@ -6,6 +6,7 @@
 use crate::address;
 use ansible_protocol::Object;
 use etcd_variables::{default_of, named};
+use itertools::Itertools;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
@@ -69,7 +70,7 @@ impl Inventory {
 
     /// The clusters' names, for messages.
     pub(crate) fn cluster_names(&self) -> String {
-        self.clusters.keys().map(String::as_str).collect::<Vec<_>>().join(", ")
+        self.clusters.keys().join(", ")
     }
 
     /// The cluster, if there is only one.

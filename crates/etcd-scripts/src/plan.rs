@@ -5,6 +5,7 @@ use crate::inventory::{Cluster, Inventory, Member};
 use crate::request::Request;
 use crate::target::{self, Chosen};
 use ansible_protocol::nearest;
+use itertools::Itertools;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
@@ -117,8 +118,8 @@ fn changes(request: &Request, chosen: Chosen<'_>, problems: &mut Vec<String>) ->
     let mut changes = Vec::new();
     for (name, (cluster, members)) in chosen {
         if let Some(wanted) = request.cluster.as_deref().filter(|wanted| *wanted != name) {
-            let hosts: Vec<&str> = members.iter().map(|member| member.host.as_str()).collect();
-            problems.push(format!("{} is in cluster {name}, not in {wanted}: remove --cluster", hosts.join(", ")));
+            let hosts = members.iter().map(|member| member.host.as_str()).join(", ");
+            problems.push(format!("{hosts} is in cluster {name}, not in {wanted}: remove --cluster"));
         }
         let (chosen, others) = cluster.members.iter().cloned().partition(|member| members.contains(&member));
         changes.push(Change { cluster: name.to_owned(), chosen, others });
@@ -164,8 +165,7 @@ fn gone(
     changes: &[Change],
     problems: &mut Vec<String>,
 ) -> Option<Gone> {
-    let texts: Vec<String> = addresses.iter().map(ToString::to_string).collect();
-    let texts = texts.join(", ");
+    let texts = addresses.iter().join(", ");
     let cluster = if request.cluster.is_some() { named } else { inventory.only_cluster() };
     let Some(cluster) = cluster else {
         if request.cluster.is_none() {
@@ -238,8 +238,8 @@ fn runs(request: &Request, inventory: &Inventory, changes: &[Change], gone: Opti
             add(Playbook::EtcdRemove, Vec::new());
         }
         Action::Remove if request.targets.is_empty() => {
-            let groups: Vec<&str> = changes.iter().map(|change| pattern(&change.cluster)).collect();
-            add(Playbook::EtcdRemove, limit(groups.join(",")));
+            let groups = changes.iter().map(|change| pattern(&change.cluster)).join(",");
+            add(Playbook::EtcdRemove, limit(groups));
         }
         Action::Remove if !hosts.is_empty() => add(Playbook::EtcdRemove, limit(hosts.join(","))),
         Action::Remove | Action::Status => {}

@@ -4,6 +4,7 @@ use crate::Action;
 use crate::address;
 use crate::inventory::Member;
 use crate::plan::{Change, Gone, Plan};
+use itertools::Itertools;
 
 /// All problems in one message.
 pub(crate) fn refusal(action: Action, problems: &[String]) -> String {
@@ -11,8 +12,8 @@ pub(crate) fn refusal(action: Action, problems: &[String]) -> String {
     match problems {
         [one] => format!("{name}: {one}. Nothing was run."),
         _ => {
-            let lines: Vec<String> = problems.iter().map(|problem| format!("  - {problem}")).collect();
-            format!("{name}: nothing was run, because of {} problems:\n{}", problems.len(), lines.join("\n"))
+            let lines = problems.iter().map(|problem| format!("  - {problem}")).join("\n");
+            format!("{name}: nothing was run, because of {} problems:\n{lines}", problems.len())
         }
     }
 }
@@ -98,11 +99,10 @@ fn deletions(member: &Member) -> String {
 }
 
 fn departed(gone: &Gone) -> String {
-    let addresses: Vec<String> = gone.addresses.iter().map(ToString::to_string).collect();
+    let addresses = gone.addresses.iter().join(", ");
     format!(
-        "Cluster {}: members that are no longer in the inventory are removed from the member list, and their hosts are not changed: {}\n  remaining members: {}",
+        "Cluster {}: members that are no longer in the inventory are removed from the member list, and their hosts are not changed: {addresses}\n  remaining members: {}",
         gone.cluster,
-        addresses.join(", "),
         labels(&gone.members)
     )
 }
@@ -117,7 +117,7 @@ fn label(member: &Member) -> String {
 }
 
 fn labels(members: &[Member]) -> String {
-    members.iter().map(label).collect::<Vec<_>>().join(", ")
+    members.iter().map(label).join(", ")
 }
 
 fn members(count: usize) -> String {
@@ -159,10 +159,10 @@ pub(crate) fn warning(plan: &Plan) -> String {
     let whole = plan.whole_clusters();
     let chosen: Vec<&Member> = plan.changes.iter().flat_map(|change| &change.chosen).collect();
     let gone = plan.gone.iter().flat_map(|gone| &gone.addresses).map(ToString::to_string);
-    let names: Vec<String> = chosen.into_iter().map(|member| member.host.clone()).chain(gone).collect();
+    let names = chosen.into_iter().map(|member| member.host.clone()).chain(gone).join(", ");
     match (plan.action, &whole[..]) {
-        (Action::Add, _) => format!("Adding {}", names.join(", ")),
-        (_, []) => format!("Removing {}", names.join(", ")),
+        (Action::Add, _) => format!("Adding {names}"),
+        (_, []) => format!("Removing {names}"),
         (_, _) => format!("REMOVING THE WHOLE CLUSTER {}", whole.join(", ")),
     }
 }
@@ -187,7 +187,7 @@ pub(crate) fn after(plan: &Plan, configure: &dyn Fn(&[&str]) -> String) -> Strin
             lines.push(format!("- applications that use cluster {cluster} need another one before their next restart"));
             continue;
         }
-        let endpoints: Vec<String> = remaining.iter().map(|member| endpoint(member)).collect();
+        let endpoints = remaining.iter().map(|member| endpoint(member)).join(",");
         let who = if remaining.iter().any(|member| member.tells_consumers) {
             format!(
                 "the applications in etcd_consumers know the endpoints of cluster {cluster}; tell them to all others"
@@ -197,7 +197,7 @@ pub(crate) fn after(plan: &Plan, configure: &dyn Fn(&[&str]) -> String) -> Strin
                 "tell the applications that use cluster {cluster} its endpoints; the playbooks do that for those in etcd_consumers"
             )
         };
-        lines.push(format!("- {who}: {}", endpoints.join(",")));
+        lines.push(format!("- {who}: {endpoints}"));
     }
     lines.join("\n")
 }

@@ -6,6 +6,7 @@ use crate::inventory::{Cluster, Inventory, Member};
 use crate::request::Request;
 use ansible_protocol::nearest;
 use etcd_advice::Playbook;
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
@@ -93,7 +94,7 @@ impl<'a> Numbers<'a> {
                 if cluster.pattern == cluster.name { &cluster.name } else { "etcd" }
             )
         };
-        format!("add {}", inventory.clusters.values().map(&mut entry).collect::<Vec<_>>().join(", or "))
+        format!("add {}", inventory.clusters.values().map(&mut entry).join(", or "))
     }
 }
 
@@ -112,8 +113,8 @@ fn find<'a>(inventory: &'a Inventory, text: &str) -> Result<Target<'a>, String> 
         [(cluster, member)] => return Ok(Target::Member(cluster, member)),
         [] => {}
         _ => {
-            let hosts: Vec<&str> = found.iter().map(|(_, member)| member.host.as_str()).collect();
-            return Err(format!("{text} is the address of {}: use the host's name", hosts.join(" and of ")));
+            let hosts = found.iter().map(|(_, member)| member.host.as_str()).join(" and of ");
+            return Err(format!("{text} is the address of {hosts}: use the host's name"));
         }
     }
     let other = inventory.others.iter().find(|(host, addresses)| is_name(host) || has(addresses));

@@ -3,6 +3,7 @@
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_cluster::view::{ClusterView, Health, MemberView, not_serving};
+use itertools::Itertools;
 use serde::Deserialize;
 
 /// The option `from`.
@@ -75,9 +76,7 @@ fn in_sync<'a>(view: &ClusterView, member: &'a MemberView) -> Result<&'a MemberV
 
 fn causes(view: &ClusterView, which: impl Fn(&MemberView) -> bool) -> String {
     let members = view.members.iter().filter(|member| which(member));
-    let causes: Vec<String> =
-        members.filter_map(|member| in_sync(view, member).err().map(|failure| failure.msg)).collect();
-    causes.join("; ")
+    members.filter_map(|member| in_sync(view, member).err().map(|failure| failure.msg)).join("; ")
 }
 
 fn next(view: &ClusterView) -> String {

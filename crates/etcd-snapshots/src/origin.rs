@@ -13,6 +13,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, hex};
 use etcd_facts::Force;
 use etcd_history::Lineage;
+use itertools::Itertools;
 use serde::Deserialize;
 use std::fs::File;
 use std::path::Path;
@@ -107,11 +108,9 @@ pub fn refuse_foreign(connection: &Connection, path: &Path, origin: &str) -> Res
     });
     let mut findings = Findings::default();
     if !is_member && !saved.meets(&own) {
-        let names: Vec<String> =
-            snapshot.contents.members.iter().map(|then| format!("{} ({})", then.name, hex(then.id))).collect();
+        let names = snapshot.contents.members.iter().map(|then| format!("{} ({})", then.name, hex(then.id))).join(", ");
         findings.problems.push(refusal!(ForeignSnapshot, "", force = Force::OtherCluster;
-            "snapshot {origin} belongs to another cluster: its members were {}, and no known restore leads from it to the cluster ID {}; use a snapshot of the right cluster; to take its keys anyway: {force}",
-            names.join(", "), own.id().unwrap_or_default()));
+            "snapshot {origin} belongs to another cluster: its members were {names}, and no known restore leads from it to the cluster ID {}; use a snapshot of the right cluster; to take its keys anyway: {force}", own.id().unwrap_or_default()));
     }
     findings.report()
 }

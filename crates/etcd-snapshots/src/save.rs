@@ -13,6 +13,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::snapshot::{Patience, SEAL_LENGTH, Sink, Streamed, stream};
 use etcd_host::files::{is_missing, parent, sync_dir};
+use itertools::Itertools;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::json;
@@ -141,9 +142,7 @@ impl Target {
             Err(error) if is_missing(&error) => Vec::new(),
             names => names.map_err(|error| Failure::io(format_args!("list {}", self.dir.display()), error))?,
         };
-        let mut found: Vec<Entry> = names.iter().filter_map(|name| series.entry(name)).collect();
-        found.sort_by(|a, b| b.cmp(a));
-        Ok(found)
+        Ok(names.iter().filter_map(|name| series.entry(name)).sorted_by(|a, b| b.cmp(a)).collect())
     }
 
     /// The snapshots that have expired once the new file exists.

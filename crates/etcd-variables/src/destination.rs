@@ -1,6 +1,7 @@
 //! Where copies of snapshots go, in which form, and how long they stay.
 
 use ansible_protocol::{Object, boolean, nearest};
+use itertools::Itertools;
 use serde_json::Value;
 use std::path::{Component, Path, PathBuf};
 
@@ -239,7 +240,7 @@ impl Settings<'_> {
                 format!("{key} belongs into etcd_backup_credentials")
             }
             Some(near) => format!("key {key} is unknown (did you mean {near}?)"),
-            None => format!("key {key} is none of {}", all().collect::<Vec<_>>().join(", ")),
+            None => format!("key {key} is none of {}", all().join(", ")),
         })
     }
 

@@ -4,6 +4,7 @@ use crate::unit::whole;
 use crate::value::{full_path, plain, words};
 use crate::{Destination, Values, Variable, named};
 use ansible_protocol::{Kind, Object, boolean, nearest};
+use itertools::Itertools;
 use serde_json::Value;
 
 impl Variable {
@@ -35,7 +36,7 @@ impl Variable {
     /// Fails with what the value must be instead.
     fn scalar(&self, value: &Value) -> Result<Value, String> {
         let given = match (value, self.values) {
-            (Value::Array(items), Values::Words(_)) => items.iter().filter_map(plain).collect::<Vec<_>>().join(","),
+            (Value::Array(items), Values::Words(_)) => items.iter().filter_map(plain).join(","),
             // Another type, such as a list, is shown as it is.
             _ => plain(value).unwrap_or_else(|| value.to_string()),
         };

@@ -2,6 +2,7 @@
 
 use super::{Peer, Roster, Standing};
 use etcd_advice::Refusal;
+use itertools::Itertools;
 
 impl Roster {
     /// A safe order for removing these members one by one: first learners and members that have never started, then
@@ -12,12 +13,7 @@ impl Roster {
     ///
     /// Fails with the first error of [`Roster::remove`].
     pub fn removal_order(&self, ids: &[u64], forced: bool) -> Result<Vec<u64>, Refusal> {
-        let mut order: Vec<u64> = Vec::new();
-        for id in ids {
-            if !order.contains(id) {
-                order.push(*id);
-            }
-        }
+        let mut order = ids.iter().copied().unique().collect_vec();
         order.sort_by_key(|id| self.peer(*id).map(|peer| self.turn(peer)));
         let mut left = self.clone();
         for id in &order {

@@ -6,6 +6,7 @@ use ansible_protocol::Failure;
 use etcd_advice::{Command, Playbook, Refusal, refusal, refused};
 use etcd_config::version::Version;
 use etcd_facts::Force;
+use itertools::Itertools;
 
 impl Roster {
     /// Checks whether a member can be added.
@@ -133,11 +134,11 @@ impl Roster {
         let Some(target) = going.iter().find_map(|id| self.peer(*id).filter(|peer| peer.voter)) else { return Ok(()) };
         let down: Vec<&Peer> = self.voters().filter(|peer| !peer.serves() && !going.contains(&peer.id)).collect();
         let Some(first) = down.first() else { return Ok(()) };
-        let troubles: Vec<String> = down.iter().map(|peer| peer.trouble()).collect();
+        let troubles = down.iter().map(|peer| peer.trouble()).join("; ");
         Err(refusal!(VoterDown, "", remove = Command::remove_member(first.address()), force = Force::Remove;
-            "cannot remove member {}: {}, and the cluster could not lose another member during the removal: {}, or \
+            "cannot remove member {}: {troubles}, and the cluster could not lose another member during the removal: {}, or \
              remove that one first: {remove}; to remove {} anyway: {force}",
-            target.label, troubles.join("; "), way_back(first), target.label))
+            target.label, way_back(first), target.label))
     }
 
     /// Checks whether the cluster has a quorum and a leader.
@@ -167,8 +168,8 @@ impl Roster {
 
     fn known(&self, id: u64) -> Result<&Peer, Refusal> {
         self.peer(id).ok_or_else(|| {
-            let labels: Vec<&str> = self.peers.iter().map(|peer| peer.label.as_str()).collect();
-            refusal!(NoSuchMember, ""; "there is no member {}; the members are {}", hex(id), labels.join(", "))
+            let labels = self.peers.iter().map(|peer| peer.label.as_str()).join(", ");
+            refusal!(NoSuchMember, ""; "there is no member {}; the members are {labels}", hex(id))
         })
     }
 

@@ -3,6 +3,7 @@
 
 use super::{KEYS, Key, Kind};
 use ansible_protocol::{Object, nearest};
+use itertools::Itertools;
 use serde_json::Value;
 
 /// Durations below 1 ms are rejected, because they are numbers of seconds or milliseconds without a unit.
@@ -32,8 +33,8 @@ pub fn coerce(kind: Kind, value: &Value) -> Result<Value, String> {
             }
             let hint = nearest(&text, choices.iter().copied()).filter(|near| !near.is_empty());
             let hint = hint.map(|near| format!(", did you mean {near}?")).unwrap_or_default();
-            let choices: Vec<&str> = choices.iter().copied().filter(|choice| !choice.is_empty()).collect();
-            Err(format!("must be one of {}, got \"{text}\"{hint}", choices.join(", ")))
+            let choices = choices.iter().copied().filter(|choice| !choice.is_empty()).join(", ");
+            Err(format!("must be one of {choices}, got \"{text}\"{hint}"))
         }
         Kind::Texts => list(value).map(Value::from).ok_or_else(|| wrong("a list of strings")),
         Kind::Commas | Kind::Urls => list(value).map(|parts| parts.join(",").into()).ok_or_else(|| wrong("a string")),

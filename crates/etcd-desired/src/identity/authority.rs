@@ -9,6 +9,7 @@ use etcd_facts::{CertMethod, Force};
 use etcd_pki::ca::{self, Authority, CaDirectory};
 use etcd_pki::peer;
 use etcd_variables::{full_path, text};
+use itertools::Itertools;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -139,20 +140,13 @@ impl Names {
     /// All names, except convenient ones that the authority cannot certify.
     pub(crate) fn allowed(&self, authority: Option<&Authority>) -> Vec<String> {
         let allowed = |name: &&String| authority.is_none_or(|authority| authority.excludes(name).is_none());
-        let mut names = Vec::new();
-        for name in self.needed.iter().chain(self.convenient.iter().filter(allowed)) {
-            if !names.contains(name) {
-                names.push(name.clone());
-            }
-        }
-        names
+        self.needed.iter().chain(self.convenient.iter().filter(allowed)).unique().cloned().collect()
     }
 
     /// Why the authority cannot certify the member.
     pub(crate) fn problem(&self, host: &str, authority: &Authority) -> Option<Refusal> {
         let excluded = self.needed.iter().filter_map(|name| Some(format!("{name} ({})", authority.excludes(name)?)));
-        let mut excluded: Vec<String> = excluded.collect();
-        excluded.dedup();
+        let excluded: Vec<String> = excluded.dedup().collect();
         (!excluded.is_empty()).then(|| {
             refusal!(CaUnsuitable, host;
                 "the CA cannot certify {host} for {}: use other names or addresses, or another CA with etcd_pki_dir",

@@ -7,6 +7,7 @@ use ansible_protocol::{Object, listed};
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_variables::{flag, text_or_default};
+use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The hosts of a cluster: its group, or without one the hosts of the group `etcd` that name it.
@@ -21,9 +22,9 @@ pub(super) fn hosts(params: &Inventory, name: &str) -> Result<Vec<String>, Refus
     let is_theirs =
         |other: &&String| params.groups.get(*other).is_some_and(|group| group.iter().any(|host| hosts.contains(host)));
     let Some(other) = others.iter().find(is_theirs) else { return Ok(hosts.into_iter().cloned().collect()) };
-    let hosts: Vec<&str> = hosts.into_iter().map(String::as_str).collect();
+    let hosts = hosts.into_iter().join(", ");
     Err(
-        refusal!(GroupMismatch, name; "etcd_cluster is {name} on {}, but the inventory has no group {name} (did you mean {other}?), and the group {other} is another cluster: correct etcd_cluster, or give each cluster a name and a group of its own", hosts.join(", ")),
+        refusal!(GroupMismatch, name; "etcd_cluster is {name} on {hosts}, but the inventory has no group {name} (did you mean {other}?), and the group {other} is another cluster: correct etcd_cluster, or give each cluster a name and a group of its own"),
     )
 }
 
@@ -47,11 +48,7 @@ pub(super) fn differing_settings(params: &Inventory, name: &str, hosts: &[String
     let mut problems = Vec::new();
     let differ = |unset: &str, of: &dyn Fn(&Object) -> Option<String>| {
         let values = BTreeSet::from_iter(hosts.iter().filter_map(|host| params.hosts.get(host)).map(of));
-        (values.len() > 1).then(|| {
-            let texts: Vec<String> =
-                values.into_iter().map(|value| value.unwrap_or_else(|| unset.to_owned())).collect();
-            texts.join(" and ")
-        })
+        (values.len() > 1).then(|| values.iter().map(|value| value.as_deref().unwrap_or(unset)).join(" and "))
     };
     for variable in ["etcd_election_timeout", "etcd_heartbeat_interval"] {
         if let Some(values) = differ("", &|variables| Some(text_or_default(variables, variable))) {

@@ -6,6 +6,7 @@ use crate::programs::quoted;
 use crate::unit_file::USER;
 use ansible_protocol::Object;
 use etcd_facts::Denied;
+use itertools::Itertools;
 use serde_json::Value;
 use std::path::Path;
 
@@ -57,7 +58,7 @@ fn remedy(path: &Path, writes: bool, user: &User) -> String {
         (true, format!("chgrp {USER} {file}")),
         (true, format!("chmod g+{} {file}", if writes { "w" } else { "r" })),
     ];
-    Vec::from_iter(commands.into_iter().filter_map(|(is_needed, command)| is_needed.then_some(command))).join(" && ")
+    commands.into_iter().filter_map(|(is_needed, command)| is_needed.then_some(command)).join(" && ")
 }
 
 #[cfg(test)]

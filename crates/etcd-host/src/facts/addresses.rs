@@ -1,5 +1,6 @@
 //! The IP addresses of the host.
 
+use itertools::Itertools;
 use nix::ifaddrs::getifaddrs;
 use nix::sys::socket::SockaddrStorage;
 use std::io;
@@ -11,10 +12,7 @@ use std::net::IpAddr;
 ///
 /// Fails with the error of the kernel.
 pub fn observe() -> io::Result<Vec<IpAddr>> {
-    let mut found: Vec<IpAddr> = getifaddrs()?.filter_map(|interface| interface.address.and_then(ip)).collect();
-    found.sort();
-    found.dedup();
-    Ok(found)
+    Ok(getifaddrs()?.filter_map(|interface| interface.address.and_then(ip)).sorted().dedup().collect())
 }
 
 /// Each address, with the name of its interface.

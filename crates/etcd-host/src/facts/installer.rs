@@ -2,6 +2,7 @@
 
 use crate::{files, unit_file};
 use etcd_facts::Installer;
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -73,8 +74,8 @@ impl Service {
     fn read(root: &Path, path: &Path) -> Self {
         let drop_ins = format!("{}.d", path.file_name().unwrap_or_default().to_string_lossy());
         let drop_ins = UNITS.iter().rev().flat_map(|directory| entries(&root.join(directory).join(&drop_ins)));
-        let parts: Vec<String> = std::iter::once(path.to_owned()).chain(drop_ins).map(|part| text(&part)).collect();
-        Self(parts.join("\n").replace("\\\n", " "))
+        let parts = std::iter::once(path.to_owned()).chain(drop_ins).map(|part| text(&part)).join("\n");
+        Self(parts.replace("\\\n", " "))
     }
 
     fn values<'a>(&'a self, key: &'a str) -> impl DoubleEndedIterator<Item = &'a str> {
@@ -96,7 +97,7 @@ impl Service {
             return false;
         }
         let scripts = words(self.command()).filter(|word| word.starts_with('/')).map(|word| text(Path::new(word)));
-        let scripts = scripts.filter(|text| text.starts_with("#!")).collect::<Vec<_>>().join("\n");
+        let scripts = scripts.filter(|text| text.starts_with("#!")).join("\n");
         if !words(self.command()).chain(words(&scripts)).any(is_etcd) {
             return false;
         }
@@ -139,9 +140,7 @@ fn resolved(path: &Path) -> PathBuf {
 }
 
 fn entries(directory: &Path) -> Vec<PathBuf> {
-    let mut paths: Vec<PathBuf> = files::entries(directory).map(|entry| entry.path()).collect();
-    paths.sort();
-    paths
+    files::entries(directory).map(|entry| entry.path()).sorted().collect()
 }
 
 /// Empty unless it is a small file with text.

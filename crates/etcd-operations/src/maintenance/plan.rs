@@ -6,6 +6,7 @@ use etcd_client::AlarmType;
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_facts::Space;
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -50,9 +51,7 @@ impl Alarm {
 
 /// The members in the order in which they are defragmented: the leader last.
 pub(crate) fn turns(view: &ClusterView) -> Vec<u64> {
-    let mut ids: Vec<u64> = view.members.iter().map(|member| member.id).collect();
-    ids.sort_by_key(|id| view.leader == Some(*id));
-    ids
+    view.members.iter().map(|member| member.id).sorted_by_key(|id| view.leader == Some(*id)).collect()
 }
 
 /// Whether more of the member's database is unused than this percentage, and at least that many bytes.

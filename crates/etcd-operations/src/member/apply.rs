@@ -12,6 +12,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
 use etcd_cluster::leader::{self, Led};
 use etcd_cluster::view::{self, ClusterView, Health, MemberView};
+use itertools::Itertools;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -242,12 +243,10 @@ fn what(view: &ClusterView, step: Step, desired: &Desired) -> String {
 /// The failure for a cluster without a leader, whose member list may be outdated.
 pub(crate) fn leaderless(view: &ClusterView) -> Failure {
     let roster = etcd_cluster::membership::Roster::from(view);
-    let down: Vec<String> =
-        roster.voters().filter(|peer| !peer.serves()).map(etcd_cluster::membership::Peer::trouble).collect();
+    let down = roster.voters().filter(|peer| !peer.serves()).map(etcd_cluster::membership::Peer::trouble).join("; ");
     let msg = format!(
-        "cluster {} has no leader, so its member list may be out of date: {}; bring its members back, then run it again",
-        etcd_cluster::hex(view.id),
-        down.join("; ")
+        "cluster {} has no leader, so its member list may be out of date: {down}; bring its members back, then run it again",
+        etcd_cluster::hex(view.id)
     );
     Failure::new(Fault::NoLeader, msg)
 }

@@ -6,6 +6,7 @@ use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::membership::{Roster, address};
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_cluster::{guard, hex};
+use itertools::Itertools;
 
 /// The next step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,11 +64,11 @@ pub(crate) fn target<'a>(view: &'a ClusterView, desired: &Desired) -> Result<Opt
         if found.is_empty() {
             return Ok(None);
         }
-        let labels: Vec<String> =
-            found.iter().map(|member| format!("{} at {}", member.label(), member.peer_urls.join(","))).collect();
+        let labels =
+            found.iter().map(|member| format!("{} at {}", member.label(), member.peer_urls.join(","))).join(" and ");
         return Err(refused!(MemberMismatch;
-            "{} matches several members, {}: set id, or remove the wrong ones",
-            desired.label(), labels.join(" and ")));
+            "{} matches several members, {labels}: set id, or remove the wrong ones",
+            desired.label()));
     };
     if let Some(name) = desired.name.as_ref().filter(|_| !named(member) && !member.name.is_empty()) {
         let peer = etcd_cluster::membership::Peer::from(*member);

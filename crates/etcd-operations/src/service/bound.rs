@@ -6,6 +6,7 @@ use ansible_protocol::{Failure, listed};
 use etcd_host::files::{existing, read_parsed, remove, write_atomic};
 use etcd_host::programs;
 use etcd_host::systemd::{self, systemctl};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -130,7 +131,7 @@ fn settle(member: &str) -> Result<Option<String>, Failure> {
 /// Starts them if that is due, and says what has happened.
 fn start(units: &[&str], is_due: bool) -> String {
     let cause = format!("{} had stopped with the member (BindsTo=)", listed(units));
-    let words = Vec::from_iter(units.iter().copied().map(programs::quoted)).join(" ");
+    let words = units.iter().copied().map(programs::quoted).join(" ");
     if !is_due {
         return format!("{cause}, which was then started outside of a run: if needed, run systemctl start {words}");
     }

@@ -6,6 +6,7 @@ use etcd_facts::{Cluster, Force, ForeignFile, Found, Member, Obstruction, Part};
 use etcd_host::programs::quoted;
 use etcd_host::release::Releases;
 use etcd_host::{access, mark};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -86,13 +87,13 @@ fn untrusted(host: &str, paths: &[&PathBuf]) -> Option<Refusal> {
         _ if path.starts_with(Releases::of_members().directory) => "dir=/opt/etcd/".to_owned(),
         path => format!("path={}", path.display()),
     });
-    let rules: Vec<String> = rules.map(|object| quoted(&format!("allow perm=execute all : {object}"))).collect();
+    let rules = rules.map(|object| quoted(&format!("allow perm=execute all : {object}"))).join(" ");
     let paths: Vec<String> = paths.iter().map(|path| path.display().to_string()).collect();
     (!paths.is_empty()).then(|| {
         refusal!(UntrustedProgram, host;
             "fapolicyd on {host} denies the execution of {}, which the member or this run needs: allow it there: \
-             printf '%s\\n' {} >>/etc/fapolicyd/rules.d/35-quorum-etcd.rules && systemctl restart fapolicyd",
-            paths.join(" and "), rules.join(" "))
+             printf '%s\\n' {rules} >>/etc/fapolicyd/rules.d/35-quorum-etcd.rules && systemctl restart fapolicyd",
+            paths.join(" and "))
     })
 }
 

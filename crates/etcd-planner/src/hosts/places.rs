@@ -4,6 +4,7 @@ use super::HostCheck;
 use etcd_advice::{Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_facts::{DataState, Fact};
+use itertools::Itertools;
 use std::net::IpAddr;
 use std::path::Path;
 
@@ -26,8 +27,7 @@ impl HostCheck<'_> {
         };
         let has = |address: &IpAddr| address.is_unspecified() || address.is_loopback() || there.contains(address);
         let wanted = self.member.listens.iter().filter_map(|url| address::host(url)?.parse::<IpAddr>().ok());
-        let mut missing: Vec<IpAddr> = wanted.filter(|address| !has(address)).collect();
-        missing.dedup();
+        let missing: Vec<IpAddr> = wanted.filter(|address| !has(address)).dedup().collect();
         let usable = there.iter().filter(|address| !address.is_loopback() && !is_link_local(address));
         let usable: Vec<String> = usable.map(ToString::to_string).collect();
         let problem = |address: IpAddr| {

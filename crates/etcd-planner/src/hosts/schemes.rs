@@ -5,19 +5,19 @@ use super::foreign::shown;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, EtcdProcess, Force, Opening, Place};
+use itertools::Itertools;
 
 /// Refuses clusters without TLS, whose clients would be locked out.
 pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     let plain: Vec<&HostCheck<'_>> = checks.iter().filter(|check| check.uses_http()).collect();
     let first = plain.first()?;
-    let hosts: Vec<&str> = plain.iter().map(|check| check.member.host.as_str()).collect();
+    let hosts = plain.iter().map(|check| check.member.host.as_str()).join(", ");
     let process = plain.iter().find_map(|check| check.plain());
     let url = process.and_then(|process| process.settings.known()?.plain_urls().next());
     let url = url.or_else(|| first.seen.last_peer_urls().first().map(String::as_str)).unwrap_or_default();
     let name = &cluster.name;
     let found = format!(
-        "the members of cluster {name} on {} use http ({url}{}), and the inventory asks for TLS",
-        hosts.join(", "),
+        "the members of cluster {name} on {hosts} use http ({url}{}), and the inventory asks for TLS",
         process.map(|process| format!(", {}", shown(process))).unwrap_or_default()
     );
     let converge = Playbook::Etcd.run().limit(name);

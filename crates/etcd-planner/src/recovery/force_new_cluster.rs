@@ -6,6 +6,7 @@ use super::{Action, Recovery};
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Force, Member};
+use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
     /// The reasons why the cluster cannot continue with this host's data.
@@ -68,10 +69,9 @@ impl ClusterRecovery<'_> {
             (Some(_), Some(tried)) => format!("has damaged data ({})", tried.msg),
             (Some(seen), None) => format!("has no data of the cluster ({})", seen.data.state),
         };
-        let hosts: Vec<&str> = remains.whole.iter().map(|(member, _)| member.host.as_str()).collect();
+        let hosts = remains.whole.iter().map(|(member, _)| member.host.as_str()).join(" or ");
         refusal!(SurvivorUnusable, from.host;
-            "cluster {} cannot continue with the data of {}, which {why}: use {} instead", self.cluster.name, from.host,
-            hosts.join(" or "))
+            "cluster {} cannot continue with the data of {}, which {why}: use {hosts} instead", self.cluster.name, from.host)
     }
 
     /// Stops all members, starts one with force-new-cluster, and lets the others join it once it serves.

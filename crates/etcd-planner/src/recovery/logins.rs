@@ -6,6 +6,7 @@ use crate::logins::{Problem, problems};
 use crate::observed::{Observed, runs};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Fact, Force, Member};
+use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action, or `None` if the other repairs can be planned in this pass.
@@ -67,10 +68,9 @@ impl ClusterRecovery<'_> {
             _ => None,
         };
         let Some(member) = member else {
-            let hosts: Vec<&str> = down.iter().map(|member| member.host.as_str()).collect();
+            let hosts = down.iter().map(|member| member.host.as_str()).join(", ");
             return vec![refusal!(LoginsBroken, name;
-                "resetting root's password of cluster {name} restarts a member, and {} does not serve: start etcd there (systemctl start etcd), and run the same command again",
-                hosts.join(", "))];
+                "resetting root's password of cluster {name} restarts a member, and {hosts} does not serve: start etcd there (systemctl start etcd), and run the same command again")];
         };
         recovery.found.push(Problem::Rejected.cause(name));
         recovery.intends.push(format!(

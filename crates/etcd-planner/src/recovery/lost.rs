@@ -12,6 +12,7 @@ use ansible_protocol::ErrorKind;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::{Force, Member};
+use itertools::Itertools;
 
 impl ClusterRecovery<'_> {
     /// Returns the problems that prevent any action.
@@ -135,7 +136,7 @@ impl ClusterRecovery<'_> {
             let tried = self.tried(member).map(|tried| tried.msg.trim_end_matches('.'));
             Some(format!("{}: {}", member.host, tried.or_else(|| seen.cluster_trouble())?))
         };
-        let reasons = || voting.iter().filter_map(reason).collect::<Vec<_>>().join("; ");
+        let reasons = || voting.iter().filter_map(reason).join("; ");
         let runs = |(member, seen): &&Found<'_>| self.tried(member).is_none() && seen.unit.active_state == "active";
         let running = voting.iter().filter(runs).count();
         if running >= quorum(voters) {

@@ -3,9 +3,11 @@
 use super::cluster::ClusterRecovery;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Log, Observed};
+use ansible_protocol::grouped;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
 use etcd_facts::{DataState, Listed, Member};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// A host with its facts.
@@ -52,12 +54,8 @@ impl ClusterRecovery<'_> {
 
     /// The ID of the cluster on the host that the user names, or else on most hosts.
     fn own_id(&self) -> Result<Option<&str>, Refusal> {
-        let mut hosts: BTreeMap<&str, Vec<Found<'_>>> = BTreeMap::new();
-        for (member, seen) in self.members_seen().filter(|(_, seen)| seen.data.unmounted.is_none()) {
-            if let Some(id) = seen.data.cluster_id.as_deref() {
-                hosts.entry(id).or_default().push((member, seen));
-            }
-        }
+        let mounted = self.members_seen().filter(|(_, seen)| seen.data.unmounted.is_none());
+        let hosts = grouped(mounted.filter_map(|found @ (_, seen)| Some((seen.data.cluster_id.as_deref()?, found))));
         let named = self.wants_data_of().and_then(|member| self.seen(member)?.data.cluster_id.as_deref());
         let all: usize = hosts.values().map(Vec::len).sum();
         let most = || hosts.iter().find(|(_, of_it)| of_it.len() > all / 2).map(|(id, _)| *id);
@@ -67,16 +65,16 @@ impl ClusterRecovery<'_> {
         if hosts.is_empty() {
             return Ok(None);
         }
-        let clusters: Vec<String> = hosts.iter().map(|(id, of_it)| format!("{id} on {}", with_logs(of_it))).collect();
-        let ways: Vec<String> = hosts
+        let clusters = hosts.iter().map(|(id, of_it)| format!("{id} on {}", with_logs(of_it))).join(", ");
+        let ways = hosts
             .values()
             .flatten()
             .map(|(member, seen)| format!("{}: {}", member.host, seen.moving(&member.data_dir)))
-            .collect();
+            .join("; ");
         Err(refusal!(SplitCluster, self.cluster.name, recover_from = Command::again().set("etcd_recover_from", "HOST"),
             recover = Playbook::Recover;
-            "the hosts of cluster {} hold data of several clusters, and none of them is on most hosts: {}; name a host with the right data: {recover_from}; or keep the data of one cluster, and on the other hosts ({}), then run {recover} again",
-            self.cluster.name, clusters.join(", "), ways.join("; ")))
+            "the hosts of cluster {} hold data of several clusters, and none of them is on most hosts: {clusters}; name a host with the right data: {recover_from}; or keep the data of one cluster, and on the other hosts ({ways}), then run {recover} again",
+            self.cluster.name))
     }
 
     /// The member list of this cluster, from a member that has no leader.
@@ -140,8 +138,7 @@ impl ClusterRecovery<'_> {
 
 /// The hosts and the positions of their logs, for messages.
 pub(super) fn with_logs(found: &[Found<'_>]) -> String {
-    let hosts: Vec<String> = found.iter().map(|(member, seen)| format!("{} ({})", member.host, seen.log())).collect();
-    hosts.join(" and ")
+    found.iter().map(|(member, seen)| format!("{} ({})", member.host, seen.log())).join(" and ")
 }
 
 impl Observed {

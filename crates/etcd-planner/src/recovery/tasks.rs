@@ -5,6 +5,7 @@ use crate::report::Row;
 use crate::steps::Task;
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Findings, Refusal};
+use itertools::Itertools;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -137,8 +138,8 @@ impl Recovery {
                 .map(|text| format!("found: {text}"));
             return found.chain(self.intends.iter().map(|text| format!("plan: {text}"))).collect();
         }
-        let clusters: Vec<&str> = asked.clusters.keys().map(String::as_str).collect();
-        let fine = self.left.is_empty().then(|| format!("no problems found in {}", clusters.join(", ")));
+        let clusters = asked.clusters.keys().join(", ");
+        let fine = self.left.is_empty().then(|| format!("no problems found in {clusters}"));
         self.done.iter().cloned().chain(fine).collect()
     }
 }

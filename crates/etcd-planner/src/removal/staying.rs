@@ -4,6 +4,7 @@ use super::{Action, ClusterRemoval, HostRemoval, Removal};
 use crate::steps::StepList;
 use etcd_advice::Playbook;
 use etcd_facts::{ClientFiles, File, Member};
+use itertools::Itertools;
 
 impl ClusterRemoval<'_> {
     /// Adds the warnings, and the scrape targets to delete.
@@ -34,7 +35,7 @@ impl ClusterRemoval<'_> {
     fn stays(&self, member: &Member, going: &HostRemoval, steps: &StepList<Action>) -> Option<String> {
         let host = &member.host;
         let data = [Some(member.data_dir.as_str()), member.wal_dir.as_deref()];
-        let data = data.into_iter().flatten().collect::<Vec<_>>().join(" and ");
+        let data = data.into_iter().flatten().join(" and ");
         if !going.reachable {
             let run = Playbook::Remove.run();
             let again = if going.ends { run.set("etcd_rm_snapshot", false) } else { run.limit(host) };

@@ -5,6 +5,7 @@ use super::{ClusterRestore, Note, Plan};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_facts::{DataState, Force};
+use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
@@ -123,11 +124,11 @@ impl ClusterRestore<'_> {
     fn of_several(&self, notes: &BTreeMap<String, Note>) -> Option<Refusal> {
         let former: BTreeSet<&String> = notes.values().filter_map(|note| note.former_cluster_id.as_ref()).collect();
         (former.len() > 1 && self.interrupted().is_some_and(|first| notes.values().any(|note| note.time != first.time))).then(|| {
-            let former: Vec<&str> = former.iter().map(|id| id.as_str()).collect();
+            let former = former.iter().map(|id| id.as_str()).join(" and ");
             refusal!(RollbackImpossible, self.name(),
                 restore = Command::again().set("etcd_snapshot", "FILE").force(Force::Restore);
-                "the previous data of the hosts of cluster {} belongs to clusters {}, because they were restored separately: restore all hosts again: {restore}",
-                self.name(), former.join(" and "))
+                "the previous data of the hosts of cluster {} belongs to clusters {former}, because they were restored separately: restore all hosts again: {restore}",
+                self.name())
         })
     }
 }

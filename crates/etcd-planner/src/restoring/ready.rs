@@ -4,6 +4,7 @@
 use super::Plan;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::Restored;
+use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -65,11 +66,11 @@ impl Plan {
         let revisions: BTreeSet<Option<i64>> =
             self.notes.keys().map(|host| of(host).and_then(|restored| restored.revision)).collect();
         let (Some(Some(revision)), 1) = (revisions.first().copied(), revisions.len()) else {
-            let each: Vec<String> = self.notes.keys().map(|host| describe(host, of(host))).collect();
+            let each = self.notes.keys().map(|host| describe(host, of(host))).join(", ");
             return Err(refusal!(RevisionsDiffer, "", rollback = Playbook::Restore.run().tag("etcd_rollback");
-                "{}: the members would start with different revisions, and so serve different data ({}): install the \
+                "{}: the members would start with different revisions, and so serve different data ({each}): install the \
                  same etcdutl on all hosts, 3.5.10 or newer, or undo the restore: {rollback}",
-                self.otherwise, each.join(", ")));
+                self.otherwise));
         };
         let mut plan = self.clone();
         let saved = plan.snapshot.as_ref().map_or(revision, |snapshot| snapshot.revision);

@@ -5,6 +5,7 @@ use super::{Candidate, ClusterUpgrade};
 use crate::observed::{Live, LiveMember};
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Force};
+use itertools::Itertools;
 use std::collections::BTreeSet;
 
 impl ClusterUpgrade<'_> {
@@ -90,11 +91,10 @@ impl ClusterUpgrade<'_> {
         let down: Vec<&Candidate<'_>> =
             candidates.iter().filter(|candidate| candidate.listed.started && !candidate.listed.healthy).collect();
         let [only] = down.as_slice() else {
-            let labels: Vec<String> = down.iter().map(|candidate| candidate.listed.label()).collect();
+            let labels = down.iter().map(|candidate| candidate.listed.label()).join(", ");
             return (!down.is_empty()).then(|| {
                 refusal!(UpgradeUnhealthy, name, recover = Playbook::Recover;
-                    "{} of cluster {name} are down, and an upgrade may begin with at most one such member: bring the others back first: {recover}",
-                    labels.join(", "))
+                    "{labels} of cluster {name} are down, and an upgrade may begin with at most one such member: bring the others back first: {recover}")
             });
         };
         // Problems with the host itself are reported already.

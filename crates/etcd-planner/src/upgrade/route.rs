@@ -9,6 +9,7 @@ use etcd_config::upgrade::{
 };
 use etcd_config::version::{KNOWN, Version};
 use etcd_facts::{AuthState, Force, InstallMethod};
+use itertools::Itertools;
 use std::collections::BTreeSet;
 
 /// The way of a cluster to the requested version.
@@ -114,11 +115,9 @@ impl ClusterUpgrade<'_> {
                     "etcd_version is not set for cluster {name}: name the version to upgrade to: {upgrade}"));
             }
             several => {
-                let several: Vec<&str> =
-                    several.iter().map(|text| if text.is_empty() { "not set" } else { *text }).collect();
+                let several = several.iter().map(|text| if text.is_empty() { "not set" } else { *text }).join(", ");
                 return Err(refusal!(InvalidTarget, name, option = Command::again().set("etcd_version", "VERSION");
-                    "etcd_version differs between the hosts of cluster {name} ({}), and all its members get the same version: set it for the whole cluster, or with {option}",
-                    several.join(", ")));
+                    "etcd_version differs between the hosts of cluster {name} ({several}), and all its members get the same version: set it for the whole cluster, or with {option}"));
             }
         };
         let release = releases
@@ -139,13 +138,13 @@ impl ClusterUpgrade<'_> {
             .max();
         let distant = |version: Version| running.is_none_or(|running| version.minor.abs_diff(running.minor) > 1);
         let distant = candidates.iter().filter(|candidate| candidate.version.is_some_and(distant));
-        let hosts: Vec<String> = distant
+        let hosts = distant
             .filter_map(|candidate| Some(format!("{} has etcd {}", candidate.member.host, candidate.version?)))
-            .collect();
+            .join(", ");
         let running = running.map_or_else(|| "the same version".to_owned(), |running| format!("etcd {running}"));
         refusal!(UpgradeUnhealthy, self.cluster.name;
-            "the members of cluster {} may be only one minor version apart, and {}: install {running} there, as on the other hosts, then run the same command again",
-            self.cluster.name, hosts.join(", "))
+            "the members of cluster {} may be only one minor version apart, and {hosts}: install {running} there, as on the other hosts, then run the same command again",
+            self.cluster.name)
     }
 
     /// The way to a version that is older than one that runs.

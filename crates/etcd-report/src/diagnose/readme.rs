@@ -5,6 +5,7 @@ use crate::diagnose::log::{BEFORE, SINCE};
 use crate::diagnose::parts::PARTS;
 use crate::diagnose::patterns::PATTERNS;
 use crate::text::Urgency;
+use itertools::Itertools;
 use serde_json::Value;
 
 /// A host, and what the tasks returned for it: null if it is not in the run.
@@ -44,9 +45,7 @@ impl Host<'_> {
 
     /// Whether etcd runs and serves, or why that is unknown.
     fn state(&self) -> String {
-        let cause = |result: &Value| {
-            result["msg"].as_str().unwrap_or_default().split_whitespace().collect::<Vec<_>>().join(" ")
-        };
+        let cause = |result: &Value| result["msg"].as_str().unwrap_or_default().split_whitespace().join(" ");
         let Some(summary) = self.collected["summary"].as_str() else {
             return match (&self.collected["unreachable"], self.collected) {
                 (_, Value::Null) => "is not in this run".to_owned(),

@@ -5,6 +5,7 @@ use etcd_cluster::hex;
 use etcd_facts::MAX_BUMP;
 use etcd_host::datadir::{Identity, founding_cluster_id, founding_member_id};
 use etcd_host::files::resolve_owner;
+use itertools::Itertools;
 use serde::Deserialize;
 use serde_json::Value;
 use std::path::PathBuf;
@@ -66,8 +67,8 @@ impl Wanted {
         });
         let peer_urls = members.iter().find(|(other, _)| *other == name).map(|(_, urls)| urls.clone());
         if peer_urls.is_none() && !members.is_empty() {
-            let names: Vec<&str> = members.iter().map(|(name, _)| name.as_str()).collect();
-            problems.push(format!("name {name} is not in initial_cluster, which has {}", names.join(", ")));
+            let names = members.iter().map(|(name, _)| name.as_str()).join(", ");
+            problems.push(format!("name {name} is not in initial_cluster, which has {names}"));
         }
         if token.is_empty() {
             problems.push("initial_cluster_token must not be empty".to_owned());

@@ -1,6 +1,7 @@
 //! Runs scripts on other hosts, through non-interactive ssh.
 
 use ansible_protocol::{Failure, Fault};
+use itertools::Itertools;
 use std::process::{Command, Stdio};
 use std::time::Instant;
 
@@ -36,7 +37,7 @@ pub(super) fn call_into(
             format!("not finished within the remaining {seconds} s; increase etcd_backup_timeout")
         }
         ("", _) => output.status.to_string(),
-        (said, code) => said.lines().collect::<Vec<_>>().join("; ") + &next_step(host, said, code).unwrap_or_default(),
+        (said, code) => said.lines().join("; ") + &next_step(host, said, code).unwrap_or_default(),
     };
     Err(Failure::new(Fault::Io, said))
 }

@@ -5,6 +5,7 @@ use ansible_protocol::Failure;
 use etcd_facts::Job;
 use etcd_host::systemd::{UNITS, Unit, systemctl};
 use etcd_host::{files, mark, unit_file};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File, Permissions};
 use std::io;
@@ -162,12 +163,11 @@ fn independent(params: &Params, unit: &Unit, drop_ins: &[PathBuf]) -> io::Result
         redirected(&text, &params.config_file.to_string_lossy(), &copy_of(&params.config_file).to_string_lossy());
     let owner = fs::metadata(params.data_dir.join("member"))?;
     let word = |path: &Path| serde_json::json!(path).to_string().replace('$', "$$").replace('%', "%%");
-    let paths: Vec<String> = directories(params).into_iter().map(word).collect();
+    let paths = directories(params).into_iter().map(word).join(" ");
     Ok(format!(
-        "{INTERIM}\n{text}\n[Service]\nExecStartPre=+/bin/chown -R -H {}:{} {}\n",
+        "{INTERIM}\n{text}\n[Service]\nExecStartPre=+/bin/chown -R -H {}:{} {paths}\n",
         owner.uid(),
-        owner.gid(),
-        paths.join(" ")
+        owner.gid()
     ))
 }
 
