@@ -64,6 +64,18 @@ impl Playbook {
     pub fn run(self) -> Command {
         Command { playbook: Some(self), ..Command::default() }
     }
+
+    /// Its name in the installed collection.
+    #[must_use]
+    pub fn qualified_name(self) -> String {
+        format!("quorum.etcd.{}", json!(self).as_str().unwrap_or_default())
+    }
+
+    /// Its file in a checkout.
+    #[must_use]
+    pub fn file_name(self) -> String {
+        format!("{}.yml", json!(self).as_str().unwrap_or_default().replace('_', "-"))
+    }
 }
 
 impl Command {
@@ -141,11 +153,11 @@ impl Command {
                 None => USUAL_SCRIPTS.to_owned(),
             };
             words.push(format!("{scripts}/etcd-rm {}", quoted(address)));
-        } else if let Some(name) = json!(self.playbook).as_str() {
+        } else if let Some(playbook) = self.playbook {
             words.push(if invocation.installed {
-                format!("ansible-playbook quorum.etcd.{name}")
+                format!("ansible-playbook {}", playbook.qualified_name())
             } else {
-                format!("./{}.yml", name.replace('_', "-"))
+                format!("./{}", playbook.file_name())
             });
         }
         let force: Vec<String> = self.force.iter().map(Force::to_string).collect();

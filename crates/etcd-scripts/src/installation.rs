@@ -1,8 +1,8 @@
 //! The playbooks and Ansible's programs: where they are, and how they are called.
 
-use crate::plan::{Playbook, Run};
+use crate::plan::Run;
 use crate::request::Request;
-use etcd_advice::Invocation;
+use etcd_advice::{Invocation, Playbook};
 use etcd_host::programs::quoted;
 use std::ffi::OsStr;
 use std::os::unix::fs::PermissionsExt;
@@ -112,15 +112,10 @@ impl Installation {
     }
 
     fn name(&self, playbook: Playbook) -> String {
-        let (file, name) = match playbook {
-            Playbook::Etcd => ("etcd.yml", "quorum.etcd.etcd"),
-            Playbook::EtcdRemove => ("etcd-rm.yml", "quorum.etcd.etcd_rm"),
-            Playbook::EtcdStatus => ("etcd-status.yml", "quorum.etcd.etcd_status"),
-        };
         match &self.checkout {
-            None => name.to_owned(),
-            Some(_) if self.is_here() => file.to_owned(),
-            Some(root) => root.join(file).to_string_lossy().into_owned(),
+            None => playbook.qualified_name(),
+            Some(_) if self.is_here() => playbook.file_name(),
+            Some(root) => root.join(playbook.file_name()).to_string_lossy().into_owned(),
         }
     }
 }

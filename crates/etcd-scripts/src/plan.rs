@@ -5,6 +5,7 @@ use crate::inventory::{Cluster, Inventory, Member};
 use crate::request::Request;
 use crate::target::{self, Chosen};
 use ansible_protocol::nearest;
+use etcd_advice::Playbook;
 use itertools::Itertools;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -45,13 +46,6 @@ pub(crate) struct Gone {
     pub(crate) addresses: Vec<IpAddr>,
     /// The cluster's remaining members.
     pub(crate) members: Vec<Member>,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Playbook {
-    Etcd,
-    EtcdRemove,
-    EtcdStatus,
 }
 
 /// One call of ansible-playbook, without the arguments that all calls have.
@@ -194,7 +188,7 @@ fn change_problems(action: Action, change: &Change) -> Vec<String> {
             "the arguments are all members of cluster {}, so there is no running cluster to join: use only the new ones, \
              or run {} to create the cluster",
             change.cluster,
-            etcd_advice::Playbook::Etcd
+            Playbook::Etcd
         ));
     }
     for member in &change.chosen {
@@ -225,7 +219,7 @@ fn runs(request: &Request, inventory: &Inventory, changes: &[Change], gone: Opti
         let members: Vec<String> = gone.addresses.iter().map(ToString::to_string).collect();
         let variable = serde_json::json!({ "etcd_rm_members": members }).to_string();
         add(
-            Playbook::EtcdRemove,
+            Playbook::Remove,
             limit(pattern(&gone.cluster).to_owned()).into_iter().chain(["-e".to_owned(), variable]).collect(),
         );
     }
@@ -235,13 +229,13 @@ fn runs(request: &Request, inventory: &Inventory, changes: &[Change], gone: Opti
             add(Playbook::Etcd, limit(hosts.join(",")).into_iter().chain(init).collect());
         }
         Action::Remove if request.targets.is_empty() && inventory.clusters.len() == 1 && request.cluster.is_none() => {
-            add(Playbook::EtcdRemove, Vec::new());
+            add(Playbook::Remove, Vec::new());
         }
         Action::Remove if request.targets.is_empty() => {
             let groups = changes.iter().map(|change| pattern(&change.cluster)).join(",");
-            add(Playbook::EtcdRemove, limit(groups));
+            add(Playbook::Remove, limit(groups));
         }
-        Action::Remove if !hosts.is_empty() => add(Playbook::EtcdRemove, limit(hosts.join(","))),
+        Action::Remove if !hosts.is_empty() => add(Playbook::Remove, limit(hosts.join(","))),
         Action::Remove | Action::Status => {}
     }
     runs

@@ -2,9 +2,10 @@
 
 use crate::installation::{Installation, missing_inventories};
 use crate::interrupts::Interrupts;
-use crate::plan::{Plan, Playbook, Run, plan};
+use crate::plan::{Plan, Run, plan};
 use crate::request::Request;
 use crate::{Action, INTERRUPTED, REFUSED, address, complain, inventory, report, say};
+use etcd_advice::Playbook;
 use nix::errno::Errno;
 use serde_json::Value;
 use std::io::{IsTerminal, Write};
@@ -87,7 +88,7 @@ fn status(installation: &Installation, request: &Request) -> Result<u8, Vec<Stri
         words.extend(["-l".to_owned(), request.targets.join(",")]);
     }
     let interrupts = Interrupts::watch().map_err(trouble("watch for Ctrl-C"))?;
-    let run = Run { playbook: Playbook::EtcdStatus, words };
+    let run = Run { playbook: Playbook::Status, words };
     interrupts.call(&installation.play(request, &run)).map_err(trouble("run ansible-playbook"))
 }
 
