@@ -11,9 +11,10 @@ use test_case::test_case;
 #[test]
 fn the_scenario_knows_each_variable() {
     let lists = etcd_config::file::parse(include_str!("../../../../molecule/desired/variables.yml")).unwrap();
-    let others = ["not_walked", "of_a_run"].into_iter().flat_map(|list| lists[list].as_array().unwrap());
-    let walked = lists["walked"].as_object().unwrap().keys().map(String::as_str);
-    let known: BTreeSet<&str> = walked.chain(others.filter_map(Value::as_str)).collect();
+    let walked =
+        ["walked", "walked_members", "refused"].into_iter().flat_map(|list| lists[list].as_object().unwrap().keys());
+    let others = lists["of_a_run"].as_array().unwrap().iter().filter_map(Value::as_str);
+    let known: BTreeSet<&str> = walked.map(String::as_str).chain(others).collect();
     let all =
         etcd_variables::ROLES.iter().flat_map(|role| role.variables).map(|variable| variable.option.name).collect();
     assert_eq!(&known ^ &all, BTreeSet::new());
