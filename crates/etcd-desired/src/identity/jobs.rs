@@ -6,7 +6,7 @@ use etcd_facts::{
 };
 use etcd_variables::{named, text, text_or_default};
 use serde_json::Value;
-use std::net::SocketAddr;
+use std::net::{IpAddr, SocketAddr};
 
 /// Those that a role manages. `given` has their variables as a task of the play sees them on the host.
 pub(super) fn of(
@@ -101,7 +101,9 @@ fn node_exporter(variables: &Object, member: &Member) -> Option<String> {
     let port = text_or_default(variables, "etcd_node_exporter_port").parse().ok().filter(|port| *port > 0)?;
     // Behind NAT, a host may not reach its own address.
     let address = text(variables, "etcd_listen_address").and_then(|address| address.parse().ok());
-    Some(SocketAddr::new(address.unwrap_or(member.address), port).to_string())
+    Some(
+        SocketAddr::new(address.filter(|at: &IpAddr| !at.is_unspecified()).unwrap_or(member.address), port).to_string(),
+    )
 }
 
 /// The keys about the member in the settings of installed jobs. They change in the same write as the member's configuration, so that
