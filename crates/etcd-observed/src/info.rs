@@ -100,7 +100,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let said = block_on(async {
         foreign::ask(&mut host.facts, &host.unit.name).await;
         if params.cluster || params.cluster_without_data && host.data == DataDir::Absent {
-            return Ok(ask_cluster(&params, &mut host).await);
+            return Ok(ask_with_any_password(&mut params, &mut host).await);
         }
         let (running, learner) = serving(&params, &host).await.ok().unzip();
         Ok(Said { running, learner: learner.unwrap_or(false), ..Said::default() })
@@ -169,6 +169,18 @@ struct Said {
     cluster: Option<Live>,
     cluster_error: Option<Trouble>,
     answering: Vec<String>,
+}
+
+/// With `logins`, a rejected password is reported there, so the previous one may show the cluster.
+async fn ask_with_any_password(params: &mut Params, host: &mut Host) -> Said {
+    let said = Box::pin(ask_cluster(params, host)).await;
+    let is_rejected = params.logins && said.cluster_error.as_ref().is_some_and(|error| error.kind == ErrorKind::Auth);
+    let previous = params.authentication.as_ref().and_then(|options| options.get("previous_passwords")?[0].as_str());
+    let Some(previous) = previous.filter(|_| is_rejected) else { return said };
+    let desired = params.connection.login_password.replace(previous.into());
+    let said = Box::pin(ask_cluster(params, host)).await;
+    params.connection.login_password = desired;
+    said
 }
 
 /// Queries the cluster, which includes the host's member.

@@ -86,7 +86,13 @@ pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Ob
 pub(crate) fn findings(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Vec<Finding> {
     let finding =
         |problem: Problem| Finding { urgency: problem.urgency(), message: problem.refusal(&cluster.name).message };
-    problems(cluster, seen).into_iter().map(finding).collect()
+    // The comparison has logged in with the previous password, and reports the change.
+    let is_changing = cluster.changes_password && seen.values().any(|seen| seen.authentication_effects.sets_password);
+    problems(cluster, seen)
+        .into_iter()
+        .filter(|problem| !(is_changing && *problem == Problem::Rejected))
+        .map(finding)
+        .collect()
 }
 
 impl Problem {
