@@ -6,7 +6,7 @@ use crate::report::{Finding, Urgency};
 use crate::start::{self, Action, Scope};
 use ansible_protocol::listed;
 use etcd_advice::{Code, Findings, Playbook};
-use etcd_facts::Steps;
+use etcd_facts::{Member, Steps};
 use std::collections::BTreeMap;
 
 /// A run without tags, in check mode.
@@ -44,13 +44,17 @@ impl ClusterStatus<'_> {
                 .push(format!("the inventory is not applied on {} ({why}): {converge} would {step}", listed(&hosts)));
         }
         // Otherwise, the findings about the members have the cause.
-        if self.cluster.hosts.iter().all(|host| self.is_ours_and_serves(host)) {
+        if self.cluster.members.iter().all(|member| self.is_ours_and_serves(&member.host) || self.is_to_join(member)) {
             let causes =
                 findings.problems.into_iter().filter(|problem| problem.code != Code::CleanForbidden).map(String::from);
             let new = causes.filter(|cause| known.iter().all(|finding| finding.message != *cause));
             messages.extend(new.map(|cause| format!("the inventory cannot be applied: {cause}")));
         }
         messages.into_iter().map(|message| Finding { urgency: Urgency::Note, message }).collect()
+    }
+
+    fn is_to_join(&self, member: &Member) -> bool {
+        member.joins && self.seen.contains_key(member.host.as_str()) && self.listed(member).is_none()
     }
 
     fn is_ours_and_serves(&self, host: &str) -> bool {
