@@ -124,6 +124,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut changes: Vec<String> = outcome.diff.iter().map(|diff| diff.after_header.clone()).collect();
     changes.extend(certificates.iter().filter_map(|due| Some(due.files.as_ref()?.cert_file.display().to_string())));
     changes.extend((outcome.changed && changes.is_empty()).then(|| "what its servers have loaded".to_owned()));
+    changes.sort();
     changes.dedup();
     Ok(outcome
         .with("changes", changes)
