@@ -24,7 +24,7 @@ pub(super) fn plain(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Refus
     Some(if plain.iter().any(|check| check.facts.has_other_installer()) {
         refusal!(PlainHttp, name, adopt = Playbook::Adopt.run().limit(name); "{found}: have an inventory written that describes them, with which they can be backed up, taken over, and then moved to TLS: {adopt}")
     } else if first.member.security.plain_clients {
-        refusal!(PlainHttp, name, converge = converge; "{found}: finish their move to TLS first: {converge}")
+        refusal!(PlainHttp, name, converge = converge; "{found}: their move to TLS has to come first: {converge}")
     } else {
         refusal!(PlainHttp, name, converge = converge; "{found}: to keep http, set etcd_tls: false; to move to TLS while clients can use both, set etcd_plain_clients: true, and run {converge}")
     })
