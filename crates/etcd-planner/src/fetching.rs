@@ -225,7 +225,7 @@ impl<'a> Backups<'a> {
                 }));
         }
         doubts.extend(self.others(&newest.map(|newest| lineage(&newest.cluster_id, &newest.path)).unwrap_or_default()));
-        let failed = grouped(self.failed.iter().map(|(host, cause)| (cause.as_ref(), host.as_ref())));
+        let failed = grouped(self.failed.iter().map(|(host, cause)| (*cause, *host)));
         let sentence =
             |(cause, hosts): (&str, Vec<&str>)| format!("{} did not list snapshots: {cause}", listed(&hosts));
         doubts.extend(failed.into_iter().map(sentence));

@@ -106,9 +106,9 @@ pub(crate) fn next(view: &ClusterView, desired: &Desired) -> Result<Step, Failur
         }
         (State::Absent, Some(member)) => {
             if desired.force {
-                roster.remove_forced(member.id)?
+                roster.remove_forced(member.id)?;
             } else {
-                roster.remove(member.id)?
+                roster.remove(member.id)?;
             }
             let leads = view.leader == Some(member.id) && guard::successor(view, member.id).is_some();
             Ok(if leads { Step::MoveLeadership(member.id) } else { Step::Remove(member.id) })
