@@ -71,6 +71,12 @@ pub(crate) fn translate(version: Version, config: &mut Object) -> Option<String>
     Some(note)
 }
 
+/// Whether one of these keys names the certificate that a member presents to its peers.
+#[must_use]
+pub fn has_certificate(keys: &[String]) -> bool {
+    keys.iter().any(|key| matches!(key.split_once('.'), Some((SECTION, "cert-file" | "client-cert-file"))))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

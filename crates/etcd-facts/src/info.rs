@@ -49,6 +49,8 @@ pub struct Facts {
     pub certificate_request: Option<CertificateRequest>,
     /// The files that `etcd_conf` would change. `None` if that was not requested, or it would fail.
     pub configuration_changes: Option<Vec<String>>,
+    /// Whether they give a member that serves another certificate for its peers.
+    pub changes_peer_certificate: bool,
     /// The changes that `etcd_auth` would make. `None` if that was not requested, or only the module itself can tell.
     pub authentication_changes: Option<Vec<String>>,
     /// What those changes mean for clients.

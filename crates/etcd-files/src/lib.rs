@@ -195,24 +195,25 @@ impl Prepared {
 
 /// The changes that the module would make to the configuration and the files. No configuration is tested, and nothing is
 /// planned for `units`. An `initial-cluster-token` without a value stands for the one in the file. The name that the file
-/// requires of peers is kept too, because the planner decides about it. `None` if the module would fail.
+/// requires of peers is kept too, because the planner decides about it. The keys that change come second. `None` if the module would
+/// fail.
 #[must_use]
-pub fn changes(mut params: Params) -> Option<Preview> {
+pub fn changes(mut params: Params) -> Option<(Preview, Vec<String>)> {
     params.keep_token();
     if let (Some(config), Ok(present)) = (&mut params.config, std::fs::read_to_string(&params.config_file)) {
         etcd_config::peers::keep(config, &etcd_config::file::parse(&present).unwrap_or_default());
     }
     let context = Context { check_mode: true, ..Context::default() };
     let Comparison { desired, wanted, disk, steps, warnings, .. } = compare(&params, &context).ok()?;
-    let keys = desired.as_ref().zip(wanted.config.as_ref()).map(|(desired, file)| {
-        let changed = report::changed_keys_of(&disk, desired, file);
-        (file.path.as_path(), changed.join(", "))
-    });
-    let change = |step: &Step| match (step.path(), &keys) {
-        (path, Some((config, keys))) if path == *config && !keys.is_empty() => format!("{} ({keys})", path.display()),
+    let config = desired.as_ref().zip(wanted.config.as_ref());
+    let keys = config.map(|(desired, file)| report::changed_keys_of(&disk, desired, file)).unwrap_or_default();
+    let change = |step: &Step| match (step.path(), config) {
+        (path, Some((_, file))) if path == file.path && !keys.is_empty() => {
+            format!("{} ({})", path.display(), keys.join(", "))
+        }
         (path, _) => path.display().to_string(),
     };
-    Some(Preview { changes: steps.iter().map(change).collect(), warnings })
+    Some((Preview { changes: steps.iter().map(change).collect(), warnings }, keys))
 }
 
 /// The desired files, those on the host, and the steps from one to the other.

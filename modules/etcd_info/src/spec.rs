@@ -63,6 +63,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("perf", "dict", "With O(perf): what M(quorum.etcd.etcd_perf) returns under this name; null otherwise, or if the host's member does not serve."),
         Ret::new("logins", "dict", "With O(logins), under C(known): whether authentication is C(enabled), the member C(has_root), and the password is C(accepted), and the users with an C(empty_password). The reason under C(unknown) if the check failed; null otherwise, or if the host's member does not serve or is a learner."),
         Ret::new("authentication_changes", "list", "With O(authentication): the changes of users, roles and permissions; null otherwise, if the host's member does not serve, or if only M(quorum.etcd.etcd_auth) itself can tell."),
+        Ret::new("changes_peer_certificate", "bool", "Whether the changes in C(configuration_changes) give a member that serves another certificate for its peers."),
         Ret::new("authentication_effects", "dict", "Whether the changes in C(authentication_changes) enable authentication (C(enables)), and create a user or set a password (C(sets_password))."),
         Ret::new(
             "cluster",

@@ -124,6 +124,7 @@ impl Host {
             certificate_request: None,
             perf: None,
             configuration_changes: None,
+            changes_peer_certificate: false,
             authentication_changes: None,
             authentication_effects: AuthEffects::default(),
             logins: None,

@@ -34,7 +34,12 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
         {
             files.retain(|file| file["path"].as_str() != kept.to_str());
         }
-        facts.configuration_changes = changes(etcd_files::TABLE.preview(options, etcd_files::changes));
+        let look = |params| {
+            let (preview, keys) = etcd_files::changes(params)?;
+            facts.changes_peer_certificate = facts.serving && etcd_config::peers::has_certificate(&keys);
+            Some(preview)
+        };
+        facts.configuration_changes = changes(etcd_files::TABLE.preview(options, look));
     }
     if let Some(options) = params.authentication.take().filter(|_| facts.serving) {
         let connection = params.own_connection(&facts.client_urls);

@@ -12,9 +12,6 @@ use etcd_advice::Playbook;
 use etcd_facts::Member;
 use serde::Serialize;
 
-/// The keys with which a member presents another certificate to its peers, once it restarts.
-const CERTIFICATE_KEYS: [&str; 2] = ["peer-transport-security.cert-file", "peer-transport-security.client-cert-file"];
-
 /// What a host's member requires of its peers after this run.
 #[derive(Clone, Debug, Default, Serialize)]
 pub(crate) struct Restriction {
@@ -46,8 +43,7 @@ impl Observed {
 
     /// Whether its process may present another certificate than the installed one.
     fn presents_another(&self) -> bool {
-        let mut changes = self.pending.iter().chain(self.configuration_changes.iter().flatten());
-        self.serving && changes.any(|change| CERTIFICATE_KEYS.iter().any(|key| change.contains(key)))
+        self.changes_peer_certificate || self.serving && etcd_config::peers::has_certificate(&self.pending)
     }
 }
 

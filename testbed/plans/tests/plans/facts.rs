@@ -50,7 +50,7 @@ fn unsaid(path: &str) -> Value {
     match path {
         "" => {
             json!({ "version": null, "advisories": [], "security_floor": null, "binary": null, "unit_etcd": null, "architecture": "amd64", "unit": {}, "data": {}, "pending": [], "client_urls": [], "serving": false,
-                      "learner": false, "upgrading": false, "certificate": null, "certificate_request": null, "configuration_changes": null, "authentication_changes": null, "authentication_effects": { "enables": false, "sets_password": false }, "logins": null, "perf": null, "restore": null, "note": null,
+                      "learner": false, "upgrading": false, "certificate": null, "certificate_request": null, "configuration_changes": null, "changes_peer_certificate": false, "authentication_changes": null, "authentication_effects": { "enables": false, "sets_password": false }, "logins": null, "perf": null, "restore": null, "note": null,
                       "configured": null, "cluster": null, "cluster_error": null, "connection_error": null, "lacks_etcdutl": false, "answering": [], "space": null, "timers": null, "job_differences": [], "schedules": {}, "clock": 1_767_323_045, "backups": {} })
         }
         "host.configured.known" | "host.processes.known.settings.known" => {

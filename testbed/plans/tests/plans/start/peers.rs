@@ -94,7 +94,8 @@ fn no_member_is_cut_off() {
         seen["cluster"]["members"].as_array_mut().unwrap().push(other);
     };
     let other_file = |seen: &mut Value| seen["pending"] = json!(["peer-transport-security.cert-file"]);
-    for change in [stranger, other_file] {
+    let next_file = |seen: &mut Value| seen["changes_peer_certificate"] = json!(true);
+    for change in [stranger, other_file, next_file] {
         let mut members = [0, 1, 2].map(|index| member(index, Has::Name));
         members.iter_mut().for_each(change);
         assert_eq!(restriction(&plan("all", &members, &[]))["begins"], false);
