@@ -20,6 +20,28 @@ pub(crate) struct Answers<T = Observed> {
     pub(crate) unreachable: BTreeMap<String, String>,
 }
 
+/// What a task with a loop has registered, by the host that ran it.
+#[derive(Debug, Deserialize)]
+pub(crate) struct Loops<T>(BTreeMap<String, Loop<T>>);
+
+/// A skipped loop has no results.
+#[derive(Debug, Deserialize)]
+struct Loop<T> {
+    #[serde(default = "Vec::new")]
+    results: Vec<T>,
+}
+
+impl<T> Loops<T> {
+    pub(crate) fn all(&self) -> impl Iterator<Item = &T> {
+        self.0.values().flat_map(|registered| &registered.results)
+    }
+
+    /// The results of the loops that these hosts ran.
+    pub(crate) fn on(&self, hosts: &[String]) -> Vec<&T> {
+        hosts.iter().filter_map(|host| self.0.get(host)).flat_map(|registered| &registered.results).collect()
+    }
+}
+
 impl<T: DeserializeOwned> From<BTreeMap<String, Value>> for Answers<T> {
     /// Converts the registered results. A result with `results` comes from a loop over hosts, with the host in `item`.
     fn from(registered: BTreeMap<String, Value>) -> Self {

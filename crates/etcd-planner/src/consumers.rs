@@ -5,7 +5,7 @@ mod ending;
 /// The steps of the role.
 mod steps;
 
-use crate::answers::Answers;
+use crate::answers::{Answers, Loops};
 use crate::authorities;
 use crate::observed::{LiveMember, Observed, read};
 use crate::restoring::restored_at;
@@ -54,15 +54,8 @@ struct Applications {
     controller: Vec<Place>,
 }
 
-/// What a loop over applications has registered, by the member's host that ran it.
-pub(crate) type Inspections = BTreeMap<String, Loop>;
-
-/// The result of a loop, which may have been skipped.
-#[derive(Debug, Deserialize)]
-pub(crate) struct Loop {
-    #[serde(default)]
-    results: Vec<Inspected>,
-}
+/// The results for applications, by a host of their cluster.
+pub(crate) type Inspections = Loops<Inspected>;
 
 /// The result of `etcd_consumer` in check mode. Failures have only a message.
 #[derive(Debug, Default, Deserialize)]
@@ -76,6 +69,14 @@ pub(crate) struct Inspected {
     pub(crate) certificate_days: Option<i64>,
     pub(crate) actions: Vec<String>,
     pub(crate) outdated: bool,
+    pub(crate) application: Option<Program>,
+}
+
+/// The program of an application.
+#[derive(Debug, Deserialize)]
+pub(crate) struct Program {
+    pub(crate) name: String,
+    pub(crate) version: String,
 }
 
 /// An application on a host.
@@ -169,11 +170,6 @@ struct Due<'a> {
     actions: &'a [String],
 }
 
-/// The results for the applications of a cluster.
-pub(crate) fn inspected<'a>(cluster: &Cluster, inspections: &'a Inspections) -> Vec<&'a Inspected> {
-    cluster.hosts.iter().filter_map(|host| inspections.get(host)).flat_map(|of_host| &of_host.results).collect()
-}
-
 /// Plans each cluster.
 pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
     let (mut plans, mut steps, check_mode) = (BTreeMap::new(), StepList::default(), context.check_mode);
@@ -192,7 +188,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         let serving: BTreeSet<&String> =
             voters.iter().filter(|voter| voter.healthy).flat_map(|voter| &voter.client_urls).collect();
         let auth = view.and_then(|live| live.auth);
-        let results = inspected(cluster, &request.consumers);
+        let results = request.consumers.on(&cluster.hosts);
         let hosts = |has: fn(&Inspected) -> bool| -> BTreeSet<&str> {
             results.iter().filter(|result| has(result)).map(|result| result.item.host.as_str()).collect()
         };

@@ -1,26 +1,20 @@
 //! How monitoring hosts differ from the inventory, as the rows and refusals of a run, and as findings.
 
+use crate::answers::Loops;
 use crate::report::{Finding, Row, Urgency};
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::Monitor;
 use etcd_facts::desired::Certificate;
 use serde::{Deserialize, Serialize};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
-/// What a loop with `etcd_monitor` in check mode has registered, by the host that ran it.
-#[derive(Debug, Deserialize)]
-pub(crate) struct Servers(BTreeMap<String, Registered>);
-
-#[derive(Debug, Deserialize)]
-struct Registered {
-    #[serde(default)]
-    results: Vec<Inspected>,
-}
+/// The results of `etcd_monitor` in check mode.
+pub(crate) type Servers = Loops<Inspected>;
 
 /// The result on one monitoring host.
 #[derive(Debug, Default, Deserialize)]
 #[serde(default)]
-struct Inspected {
+pub(crate) struct Inspected {
     item: Monitor,
     changes: Vec<String>,
     certificates: Vec<Certificate>,
@@ -41,10 +35,6 @@ pub(crate) struct Update<'a> {
 }
 
 impl Servers {
-    fn all(&self) -> impl Iterator<Item = &Inspected> {
-        self.0.values().flat_map(|registered| &registered.results)
-    }
-
     /// Those with a difference, or `all`. One whose inspection has failed fails the run after the members' steps.
     pub(crate) fn updates(&self, all: bool) -> Vec<Update<'_>> {
         let due = self.all().filter(|one| !one.unreachable && (all || !one.changes.is_empty() || one.msg.is_some()));

@@ -17,6 +17,7 @@ mod route;
 mod tools;
 
 use crate::answers::Answers;
+use crate::consumers::Inspections;
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
 use crate::live::{Listing, leading, together};
@@ -30,7 +31,6 @@ use etcd_config::version::Version;
 use etcd_facts::{Cluster, DataState, Force, Member};
 use route::Route;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 use std::collections::BTreeMap;
 
 /// The request, with the facts.
@@ -48,7 +48,7 @@ pub struct Request {
     /// The configuration of each host, as for `etcd_conf`. Without it, its keys are not checked.
     configurations: BTreeMap<String, Object>,
     /// What `etcd_consumer` returned for each application of each cluster.
-    applications: BTreeMap<String, Value>,
+    applications: Inspections,
     /// The last plan of this run. `None` in the first call.
     previous: Option<Previous>,
 }

@@ -1,6 +1,6 @@
 //! Before endpoints go away, because members leave or change their port: which applications are waited for, and what is refused.
 
-use super::{Inspected, Place, Plan, Request, inspected};
+use super::{Inspected, Place, Plan, Request};
 use crate::observed::Observed;
 use ansible_protocol::ErrorKind;
 use etcd_advice::{Code, Playbook, Refusal, refusal};
@@ -122,8 +122,7 @@ impl<'a> Ending<'a> {
         let counts = |result: &&Inspected| {
             if result.unreachable { !self.first.is_forced(Force::Unreachable) } else { result.failed }
         };
-        let results: Vec<&Inspected> =
-            inspected(self.cluster, &self.request.waited).into_iter().filter(counts).collect();
+        let results: Vec<&Inspected> = self.request.waited.on(&self.cluster.hosts).into_iter().filter(counts).collect();
         let all_away = results.iter().all(|result| result.unreachable);
         let code = if all_away { Code::ConsumerUnreachable } else { Code::ConsumerStranded };
         let causes: Vec<String> =

@@ -1,7 +1,7 @@
 //! The request: the options of the run, the results of its tasks, and the previous plan.
 
 use super::{Delegation, Hashes, Request};
-use crate::answers::Answers;
+use crate::answers::{Answers, Loops};
 use etcd_facts::{Cluster, Tried};
 use serde::Deserialize;
 use serde_json::Value;
@@ -34,16 +34,9 @@ struct Options {
     /// The results of `etcd_service` for members that were started.
     started: BTreeMap<String, Tried>,
     /// The results of `etcd_info` for clusters whose hashes were queried. They are the same on each host.
-    compared: BTreeMap<String, Compared>,
+    compared: Loops<OfCluster>,
     /// The previous plan. `None` in the first pass.
     recovery: Option<Last>,
-}
-
-/// The result of a loop over the clusters to compare.
-#[derive(Debug, Deserialize)]
-struct Compared {
-    #[serde(default)]
-    results: Vec<OfCluster>,
 }
 
 #[derive(Debug, Deserialize)]
@@ -89,9 +82,10 @@ impl From<Options> for Input {
             recovery.as_ref().map(|last| (last.logins_tried.clone(), last.done.clone())).unwrap_or_default();
         // In the first pass, registered results come from an earlier play.
         let (passes, tried) = recovery.map(|last| last.so_far(started)).unwrap_or_default();
-        let results = compared.into_values().next().into_iter().flat_map(|compared| compared.results);
-        let hashes =
-            results.map(|of| (of.item.cluster, Hashes::deserialize(&of.etcd["cluster"]["hashes"]).ok())).collect();
+        let hashes = compared
+            .all()
+            .map(|of| (of.item.cluster.clone(), Hashes::deserialize(&of.etcd["cluster"]["hashes"]).ok()))
+            .collect();
         let request = Request { from, snapshot, tried, logins_tried, hashes, hosts, passes, done };
         Self { clusters, observed, request }
     }

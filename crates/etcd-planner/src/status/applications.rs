@@ -1,15 +1,15 @@
 //! The applications of `etcd_consumers`: their certificates and their files.
 
 use super::SOON;
+use crate::consumers::Inspected;
 pub(crate) use crate::consumers::Inspections;
-use crate::consumers::{Inspected, inspected};
 use crate::report::{Finding, Urgency};
 use etcd_advice::Playbook;
 use etcd_facts::Cluster;
 
 /// The findings about the applications of a cluster.
 pub(super) fn findings(cluster: &Cluster, inspections: &Inspections) -> Vec<Finding> {
-    inspected(cluster, inspections).iter().filter_map(|inspected| inspected.finding(&cluster.name)).collect()
+    inspections.on(&cluster.hosts).iter().filter_map(|inspected| inspected.finding(&cluster.name)).collect()
 }
 
 impl Inspected {

@@ -1,6 +1,7 @@
 //! The steps of a cluster to the version that `etcd_version` asks for, and what etcd demands for them.
 
 use super::{Candidate, ClusterUpgrade};
+use crate::consumers::Program;
 use crate::observed::Live;
 use crate::releases::archive;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
@@ -247,17 +248,14 @@ impl ClusterUpgrade<'_> {
 
     /// Refuses steps after which an application cannot use the cluster.
     fn old_applications(&self, route: &Route) -> Vec<Refusal> {
-        let asked = self.cluster.hosts.iter().filter_map(|host| self.request.applications.get(host));
-        let found = asked.filter_map(|answer| answer["results"].as_array()).flatten();
         let mut problems = Vec::new();
-        for result in found {
-            let (name, version) = (&result["application"]["name"], &result["application"]["version"]);
-            let Some((application, version)) = name.as_str().zip(version.as_str()) else { continue };
+        for result in self.request.applications.on(&self.cluster.hosts) {
+            let Some(Program { name: application, version }) = &result.application else { continue };
             let Ok(release) = version.parse::<Version>() else { continue };
             let Some(least) = route.steps.iter().find_map(|step| step.needs(application, release)) else { continue };
             problems.push(refusal!(ConsumerTooOld, self.cluster.name, force = Force::Release;
                 "{application} {version} on {} cannot use cluster {} with etcd {}: upgrade it to {least}, or to the latest release of a newer series; to upgrade etcd anyway: {force}",
-                result["item"]["host"].as_str().unwrap_or("its host"), self.cluster.name, route.target));
+                result.item.host, self.cluster.name, route.target));
         }
         problems
     }
