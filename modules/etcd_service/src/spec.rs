@@ -49,6 +49,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         .default(Default::Bool(true)),
         Opt::new("predicted", Kind::List(&Kind::Dict), &["In check mode, the results of earlier M(quorum.etcd.etcd_conf) and M(quorum.etcd.etcd_cert) tasks, and of an earlier task of this module that would stop the unit."])
             .default(Default::Strs(&[])),
+        Opt::new("initial_cluster", Kind::Str, &["With O(state=started), for the first start of a member that joins: the C(initial_cluster) that M(quorum.etcd.etcd_member) has returned. It is set in O(config_file) first."]),
         Opt::new("serving_config", Kind::Dict, &["With O(state=started) and O(wait), keys to set in O(config_file) once the member serves, in place of those for its first start. Check mode leaves them out."]),
         Opt::new("kill", Kind::Bool, &["With O(state=stopped), kill the process, without a transfer of its leadership. Use it to stop all members of a cluster together."])
             .default(Default::Bool(false)),

@@ -12,19 +12,11 @@
       when: _etcd_this.joins.starts
       register: _etcd_announced
 
-    # If another member has joined or left in the meantime.
-    - name: Configure it with the current members
-      quorum.etcd.etcd_conf:
-        config: {initial-cluster: "{{ _etcd_announced.initial_cluster }}"}
-        merge: true
-        group: etcd
-      when:
-        - _etcd_this.joins.starts and not ansible_check_mode
-        - _etcd_announced.initial_cluster.split(',') | symmetric_difference(_etcd_this.initial_cluster.split(',')) | length > 0
-
     - name: Run the member and wait until it serves
       quorum.etcd.etcd_service:
         state: started
+        # Another member may have joined or left since the plan.
+        initial_cluster: "{{ _etcd_announced.initial_cluster }}"
         serving_config: "{{ _etcd_this.serving_config }}"
         force: "{{ _etcd_this.forces_start }}"
       when: _etcd_this.joins.starts

@@ -50,6 +50,7 @@ pub struct Params {
     pub(super) runtime_dir: PathBuf,
     pub(super) force: bool,
     pub(super) kill: bool,
+    pub(super) initial_cluster: Option<String>,
     pub(super) serving_config: Option<Object>,
     pub(super) predicted: Vec<predicted::Written>,
     /// The release of etcd for the state `upgraded`, and where it is.
