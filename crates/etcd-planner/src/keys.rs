@@ -1,7 +1,9 @@
 //! Plans `state=keys`: checks a request to put keys back into a running cluster.
 
-use etcd_advice::{Command, Refusal, refusal};
-use etcd_facts::Cluster;
+use ansible_protocol::{Failure, Outcome};
+use etcd_advice::{Command, Findings, Refusal, refusal};
+use etcd_facts::backup::Form;
+use etcd_facts::{Cluster, Force};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -14,9 +16,26 @@ pub struct Request {
     revision: Option<i64>,
     /// Whether keys may be overwritten or deleted.
     replaces: bool,
+    file: Option<Located>,
 }
 
-pub(crate) fn refusals(request: &Request) -> Vec<Refusal> {
+/// Where `etcd_inventory` has located the snapshot.
+#[derive(Debug, Deserialize)]
+struct Located {
+    #[serde(default)]
+    form: Form,
+}
+
+pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {
+    findings.problems.extend(refusals(request));
+    findings.report()?;
+    // `latest` and times are chosen by their history.
+    let is_chosen = request.file.as_ref().is_some_and(|file| file.form == Form::Time);
+    let is_forced = request.clusters.values().any(|cluster| cluster.is_forced(Force::OtherCluster));
+    Ok(Outcome::new(false).with("same_history", !is_chosen && !is_forced))
+}
+
+fn refusals(request: &Request) -> Vec<Refusal> {
     let names: Vec<&str> = request.clusters.keys().map(String::as_str).collect();
     let subject = names.join(",");
     let mut refusals = Vec::new();

@@ -150,11 +150,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Monitor(request) => monitoring::run(&request, context, &mut findings)?,
         Params::Consumers(request) => consumers::run(&request, context, &mut findings)?,
         Params::Catalogue(request) => catalogue::run(&request, &mut findings)?,
-        Params::Keys(request) => {
-            findings.problems.extend(keys::refusals(&request));
-            findings.report()?;
-            Outcome::new(false)
-        }
+        Params::Keys(request) => keys::run(&request, &mut findings)?,
         Params::Takeover(request) => takeover::run(&request, context, &mut findings)?,
         Params::Fetch(fetch) => {
             let plan = fetching::choose(&fetch.clusters, &fetch.listed, context.check_mode, &mut findings);

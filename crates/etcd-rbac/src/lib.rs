@@ -138,7 +138,7 @@ async fn converge(params: &Params, desired: &Desired, context: &Context) -> Resu
     let mut before = observe::observe(&client, root, desired).await?;
     // The record is compared before the names of the applications' users are known.
     let (options, desired) = (desired, &consumers::resolve(Some(&client), &mut before, desired).await?);
-    if params.retire && !before.enabled {
+    if (params.retire || params.if_enabled) && !before.enabled {
         return Ok(unchanged(before.to_value()));
     }
     let steps = plan::plan(&before, desired).map_err(|problems| params::invalid(&problems))?;

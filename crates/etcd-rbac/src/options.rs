@@ -86,6 +86,8 @@ const OPTIONS: &[Opt] = &[
     Opt::new("retire", Kind::Bool, &["Only delete the users of old passwords of O(consumers), and the users and roles of those that should have none. O(users) and O(roles) stay as they are."])
         .default(Default::Bool(false))
         .hidden(),
+    Opt::new("if_enabled", Kind::Bool, &["Change nothing while authentication is disabled."])
+        .default(Default::Bool(false)),
     Opt::new("numbered_users", Kind::Bool, &["Give the user for a new password of one of O(consumers) the next number, instead of four digits that help to guess the password. RV(auth.consumers) has the names, for O(quorum.etcd.etcd_consumer#module:username)."])
         .default(Default::Bool(false)),
     Opt::new("exact", Kind::Bool, &["The listed users and roles have nothing but what is listed. It implies O(purge_grants) and O(purge_permissions), and a user without O(users[].roles) has no roles."])

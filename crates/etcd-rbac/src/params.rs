@@ -28,6 +28,7 @@ pub struct Params {
     /// Applications, each with a user and a role of its name.
     consumers: Option<Vec<Value>>,
     pub(crate) retire: bool,
+    pub(crate) if_enabled: bool,
     numbered_users: bool,
     exact: bool,
     pub(crate) repair: bool,

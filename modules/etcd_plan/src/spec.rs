@@ -67,7 +67,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Strs(&[])),
         Opt::new("snapshot", Kind::Str, &["The snapshot, as the user named it. With O(state=restore) and O(state=backup), and with O(state=recover) to restore a cluster without quorum."])
             .default(Default::Str("")),
-        Opt::new("file", Kind::Dict, &["Where the snapshot is, as M(quorum.etcd.etcd_inventory) returned it. With O(state=restore)."]),
+        Opt::new("file", Kind::Dict, &["Where the snapshot is, as M(quorum.etcd.etcd_inventory) returned it. With O(state=restore) and O(state=keys)."]),
         Opt::new("verified", Kind::Dict, &["The result of M(quorum.etcd.etcd_snapshot) for verifying it. With O(state=restore)."]).default(Default::EmptyDict),
         Opt::new("fetch_dir", Kind::Path, &["The directory on the controller below which a snapshot from a host is stored. With O(state=restore)."]),
         Opt::new("bump", Kind::Raw, &["How far to raise revisions above the highest known one. With V(0), they are not raised. With O(state=restore)."])
@@ -186,6 +186,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("speakers", "dict", "For each cluster, the host that queries and changes it, whose member serves. A cluster that is not running yet has none.").when("O(state=start)"),
         Ret::new("voices", "dict", "The former name of RV(delegates).").when("O(state=start)"),
         Ret::new("restore", "dict", "The plan: whether it C(moves) data, is a C(rollback) and C(sends) the snapshot; why it is C(refused), empty if all hosts are ready; the C(token) and C(initial_cluster) of the restored cluster; C(bump), how far revisions are raised; the C(snapshot), and the C(source), C(fetched) and C(digest) of its copies. Pass all of it to the next call.").when("O(state=restore) or O(state=restore_ready)"),
+        Ret::new("serving_config", "dict", "The keys of the configuration with which a host that was prepared for a restore creates no other cluster.").when("O(state=restore) or O(state=restore_ready)"),
+        Ret::new("same_history", "bool", "That option of M(quorum.etcd.etcd_keys).").when("O(state=keys)"),
         Ret::new("failing", "dict", "The messages for a run that fails while it is C(replacing) data, or C(starting) members.").when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("proof", "dict", "The result of the check: a C(message), and C(password), whether the cluster accepts the root password of the inventory.").when("O(state=restored)"),
         Ret::new("leaving", "list", "Members that leave a remaining cluster, in this order, each with the C(delegate) that removes it; in check mode only the first one.").when("O(state=remove)"),

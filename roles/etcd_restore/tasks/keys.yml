@@ -5,12 +5,14 @@
     clusters: "{{ _etcd_inventory.clusters }}"
     key_prefix: "{{ _etcd_parsed_restore_prefix }}"
     snapshot: "{{ _etcd_parsed_snapshot }}"
+    file: "{{ _etcd_inventory.file | default(omit, true) }}"
     revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
     replaces: "{{ _etcd_parsed_restore_overwrite | bool or _etcd_parsed_restore_delete | bool }}"
   delegate_to: localhost
   connection: local
   become: false
   run_once: true
+  register: _etcd_restore_request
 
 - name: Put keys back
   block:
@@ -33,8 +35,7 @@
         prefix: "{{ _etcd_parsed_restore_prefix }}"
         path: "{{ _etcd_borrowed.path if _etcd_restore_reads else omit }}"
         origin: "{{ _etcd_obtained.origin if _etcd_restore_reads else omit }}"
-        # `latest` and times are chosen by their history.
-        same_history: "{{ _etcd_inventory.file.form | default('') != 'time' and 'other_cluster' not in _etcd_member.forced }}"
+        same_history: "{{ _etcd_restore_request.same_history }}"
         revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
         quota: "{{ [_etcd_member.quota, 0] | max }}"
         overwrite: "{{ _etcd_parsed_restore_overwrite }}"

@@ -70,6 +70,8 @@ pub(super) struct Planned<'a> {
     failing: Failing,
     /// The directories of the [`Files`].
     directories: [Directory; 2],
+    /// For `finish_bootstrap`.
+    serving_config: BTreeMap<&'a str, &'a str>,
 }
 
 /// The plan for one host.
@@ -117,6 +119,7 @@ impl Plan {
                 Directory::new("/var/lib/etcd-restore", "root", "0700"),
                 Directory::new("/etc/systemd/system/etcd.service.d", "root", "0755"),
             ],
+            serving_config: [("initial-cluster-state", "existing")].into(),
         };
         Outcome::new(false).with_fields(released::result(&planned, &steps))
     }

@@ -56,7 +56,9 @@ fn keys_need_a_prefix_and_one_source() {
             &more,
         ))
     };
-    keys(json!({})).accepted();
+    assert_eq!(keys(json!({})).accepted()["same_history"], true);
+    let latest = json!({ "snapshot": "latest", "revision": null, "file": { "host": "", "path": "", "form": "time" } });
+    assert_eq!(keys(latest).accepted()["same_history"], false);
     keys(json!({ "key_prefix": "", "snapshot": "latest" }))
         .refused(&[Code::InvalidRestore], &["etcd_restore_prefix is not set", "exactly one source"]);
     keys(json!({ "replaces": true })).refused(&[Code::RestoreSafeguard], &["-e etcd_safeguard=false"]);

@@ -208,3 +208,14 @@ fn a_root_without_a_password_stays_as_it_is() {
         assert_eq!(super::ok(&cluster, &options)["changed"], false, "{version:?}");
     }
 }
+
+#[test]
+fn if_enabled_changes_a_password_and_enables_nothing() {
+    let cluster = single(Version::V3_6);
+    let options = json!({ "root_password": "Sec0nd!", "previous_passwords": ["F1rst!"], "if_enabled": true });
+    assert_eq!(ok(&cluster, &options)["changed"], false);
+    assert!(cluster.etcdctl_as(None, &["get", "key"]).is_ok());
+    ok(&cluster, &json!({ "root_password": "F1rst!" }));
+    assert_eq!(ok(&cluster, &options)["changed"], true);
+    assert!(can_log_in(&cluster, "root", "Sec0nd!") && !can_log_in(&cluster, "root", "F1rst!"));
+}
