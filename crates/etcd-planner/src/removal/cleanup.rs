@@ -1,9 +1,11 @@
 //! The files and directories that a removal deletes, apart from the data and the jobs.
 
 use crate::restoring;
-use etcd_facts::{Directory, File, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, State};
+use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, State};
 use etcd_host::unit_file;
+use itertools::Itertools;
 use serde::Serialize;
+use std::path::Path;
 
 const FILES: &[&str] = &[
     PASSWORD_FILE,
@@ -24,18 +26,19 @@ const FILES: &[&str] = &[
     unit_file::PATH,
     "/etc/profile.d/etcdctl.sh",
 ];
-const DIRECTORIES: [&str; 3] = ["/etc/etcd", "/var/lib/etcd-backup", "/var/lib/etcd-status"];
 
 /// Options of `etcd_conf`.
 #[derive(Serialize)]
 pub(super) struct Cleanup {
     config_state: State,
     files: Vec<File>,
-    directories: [Directory; 3],
+    directories: Vec<Directory>,
 }
 
 pub(super) fn options() -> Cleanup {
+    let records = Job::ALL.into_iter().flat_map(|job| job.spec().records);
+    let paths = std::iter::once(Path::new("/etc/etcd")).chain(records.filter_map(|file| Path::new(file).parent()));
     let directories =
-        DIRECTORIES.map(|path| Directory { state: State::Absent, ..Directory::new(path, "root", "0755") });
+        paths.unique().map(|path| Directory { state: State::Absent, ..Directory::new(path, "root", "0755") }).collect();
     Cleanup { config_state: State::Absent, files: FILES.iter().map(File::absent).collect(), directories }
 }
