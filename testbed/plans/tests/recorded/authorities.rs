@@ -121,5 +121,6 @@ fn a_certificate_that_the_other_members_reject() {
         ["the members that serve reject the certificate of 192.0.2.13", "./etcd.yml -l etcd -e etcd_force=foreign_ca"];
     run.converge().refused(&[Code::ForeignCa], &parts);
     says(&run.status().accepted()["report"], &parts);
-    assert_eq!(Run::on("rejected_certificate_forced").converge().accepted()["hosts"][THIRD]["certifies"], true);
+    let plan = Run::on("rejected_certificate_forced").converge().accepted();
+    assert!(etcd_plans::has_step(&plan, "install_certificate", THIRD));
 }

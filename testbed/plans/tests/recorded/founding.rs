@@ -65,7 +65,7 @@ fn a_new_host_beside_a_running_cluster() {
         ],
     );
     let plan = limited.set(json!({ "etcd_init": "existing" })).converge().accepted();
-    assert_eq!(plan["join_waves"], json!([[THIRD]]));
+    assert_eq!(etcd_plans::hosts_of(&plan, "join"), json!([THIRD]));
 }
 
 #[test]

@@ -4,25 +4,25 @@ use crate::run::Run;
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
 use etcd_advice::Code;
+use etcd_plans::{has_step, hosts_of};
 use serde_json::json;
 
 #[test]
 fn a_healthy_cluster_is_left_as_it_is() {
-    assert_eq!(Run::on("healthy").converge().accepted()["acts"], false);
+    assert_eq!(Run::on("healthy").converge().accepted()["steps"], json!([]));
 }
 
 #[test]
 fn a_member_that_is_down_is_started() {
     let plan = Run::on("member_down").converge().accepted();
-    assert_eq!(HOSTS.map(|host| plan["hosts"][host]["settled"] == true), [true, true, false]);
+    assert_eq!(HOSTS.map(|host| has_step(&plan, "start", host)), [false, false, true]);
 }
 
 #[test]
 fn a_wrong_root_password_leads_to_the_login_that_refuses_it() {
     let run = Run::on("wrong_password");
     let plan = run.converge().accepted();
-    assert_eq!(plan["acts"], true);
-    let login = run.recording.result(plan["speakers"]["etcd"].as_str().unwrap(), "auth");
+    let login = run.recording.result(hosts_of(&plan, "authenticate")[0].as_str().unwrap(), "auth");
     says(&login["msg"], &["root cannot log in with etcd_root_password", "set etcd_root_password_previous"]);
     assert!(!format!("{plan} {login}").contains("Not.The.One"));
 }
@@ -96,7 +96,7 @@ fn a_host_that_was_removed_from_its_cluster() {
     let limited = run.limit(&[THIRD]);
     let plan = limited.set(json!({ "etcd_init": "existing" })).converge().accepted();
     assert_eq!(plan["hosts"][THIRD]["joins"]["stale"], true);
-    assert_eq!(limited.remove().accepted()["hosts"][THIRD]["deletes_data"], true);
+    assert!(has_step(&limited.remove().accepted(), "delete_data", THIRD));
 }
 
 #[test]

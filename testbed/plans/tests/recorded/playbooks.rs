@@ -177,8 +177,8 @@ fn plan(inventory: &Object, observed: Object, options: &Value) -> Result<Outcome
 
 /// A recovery that can do no more fails with what remains.
 fn nothing_remains(outcome: Outcome) -> Result<Outcome, Failure> {
-    let (recovery, remains) = (&outcome.values["recovery"], outcome.values["remains"].as_str().unwrap());
-    if remains.is_empty() || recovery["acts"] == true || recovery["restore"] != "" {
+    let remains = outcome.values["remains"].as_str().unwrap();
+    if outcome.values["steps"][0]["name"] != "give_up" {
         return Ok(outcome);
     }
     Err(etcd_advice::refused!(RepairIncomplete; "{remains}").with("refusals", &outcome.values["refusals"]))
