@@ -34,6 +34,21 @@ by_hand:
       on etcd-3 rm /etc/etcd/metrics.json /etc/profile.d/etcdctl.sh
     findings: [etcd-drill.service, /etc/etcd/backup.json, /etc/etcd/metrics.json, etcdctl.sh]
 
+  - name: The files of members are edited and deleted
+    prepare: |
+      on etcd-1 sed -i /^LimitNOFILE/d {{ units }}/etcd.service
+      on etcd-2 sed -i 's/^log-level.*/log-level: error/' /etc/etcd/etcd.conf
+      on etcd-2 chmod 644 /etc/etcd/etcd.pass
+      on etcd-3 rm /etc/etcd/etcd.pass /usr/local/bin/quorum-etcd
+    findings: ["{{ units }}/etcd.service", etcd.conf (log-level), /etc/etcd/etcd.pass, /usr/local/bin/quorum-etcd]
+
+  - name: The units of members are disabled and stopped, and a certificate is deleted
+    prepare: |
+      on etcd-1 systemctl disable etcd
+      on etcd-2 rm /etc/etcd/server.crt
+      on etcd-3 systemctl stop etcd
+    findings: [does not start at boot, "a new certificate is due on {{ addresses[1] }}", "on {{ addresses[2] }} does not serve"]
+
   - name: A target is deleted, and that of a lost member is left
     prepare: on etcd-4 mv /infra/targets/etcd/etcd-3.yml /infra/targets/etcd/etcd-9.yml
     findings: [etcd-3.yml, etcd-9.yml]
