@@ -3,9 +3,10 @@
 use crate::stored;
 use crate::taken::Taken;
 use ansible_protocol::clock;
+use etcd_history::Retention;
+use etcd_history::series::Entry;
 use etcd_host::files::{existing, remove};
 use etcd_snapshots::disk::file_names;
-use etcd_snapshots::series::{Entry, Retention};
 use std::path::Path;
 
 /// Does so in a directory that contains this verified one.

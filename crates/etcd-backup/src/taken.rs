@@ -1,7 +1,8 @@
 //! A snapshot that was taken.
 
 use ansible_protocol::clock;
-use etcd_snapshots::series::{Entry, Retention, Series};
+use etcd_history::Retention;
+use etcd_history::series::{Entry, Series};
 use std::path::Path;
 use std::time::Instant;
 

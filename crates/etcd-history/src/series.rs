@@ -1,7 +1,6 @@
 //! The snapshots of one cluster in one directory: their names, and their order.
 
 use crate::lineage::{FROM, is_list};
-pub use crate::retention::Retention;
 use ansible_protocol::clock;
 use jiff::Timestamp;
 

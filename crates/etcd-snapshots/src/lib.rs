@@ -1,7 +1,7 @@
 //! Saves, verifies, restores and expires snapshots of a cluster.
 //!
 //! A snapshot gets its final name only after it is complete, synced and verified ([`part`], [`save()`]). The choice of
-//! the member ([`choose`]) and of expired snapshots ([`series`]) is pure. A restored data directory gets its final name
+//! the member ([`choose`]) and of expired snapshots ([`etcd_history`]) is pure. A restored data directory gets its final name
 //! only after it is complete ([`restore`]).
 
 /// Chooses the member to save from.
@@ -31,7 +31,6 @@ mod source;
 /// Copies in object stores and on other hosts.
 pub mod stores;
 
-pub use etcd_history::series;
 pub use params::Save;
 pub use restore::Restore;
 pub use save::{Saved, Written, save};

@@ -1,9 +1,10 @@
 //! The options of the state `saved`, and their checks.
 
 use crate::choose::From;
-use crate::series::{Retention, Series};
 use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
+use etcd_history::Retention;
+use etcd_history::series::Series;
 use etcd_host::files::read_mode;
 use serde::Deserialize;
 use serde_json::Value;

@@ -89,7 +89,7 @@ impl<'a> Target<'a> {
         let configured = space::configured(Path::new(space::CONFIG_FILE));
         let replaces = configured.is_some_and(|settings| settings.data_dir == data_dir);
         let reserve = if replaces { FileSystem::spare } else { FileSystem::reserve };
-        let device = |dir: &Path| disk::nearest(dir).metadata().map(|metadata| metadata.dev()).ok();
+        let device = |dir: &Path| space::nearest(dir).metadata().map(|metadata| metadata.dev()).ok();
         for (dir, _) in &all {
             let same_device = all.iter().filter(|(other, _)| device(other) == device(dir));
             let size = same_device.map(|(_, size)| size).sum();
