@@ -15,10 +15,10 @@ use std::path::{Component, PathBuf};
 pub struct Save {
     #[serde(flatten)]
     pub(crate) connection: Connection,
-    path: Option<PathBuf>,
+    pub(crate) path: Option<PathBuf>,
     dir: Option<PathBuf>,
-    prefix: String,
-    cluster_name: Option<String>,
+    pub(crate) prefix: String,
+    pub(crate) cluster_name: Option<String>,
     pub(crate) from: From,
     keep: Option<i64>,
     keep_days: Option<i64>,
@@ -26,19 +26,11 @@ pub struct Save {
     pub(crate) force: bool,
 }
 
-/// Where to save.
-#[derive(Clone, Debug)]
-pub(crate) enum Place {
-    /// One file.
-    File(PathBuf),
-    /// A new file in a directory.
-    Dir { dir: PathBuf, prefix: String, cluster_name: Option<String> },
-}
-
 /// The checked options of the state `saved`.
 #[derive(Clone, Debug)]
 pub(crate) struct Wanted {
-    pub(crate) place: Place,
+    /// The file or the directory.
+    pub(crate) path: PathBuf,
     pub(crate) retention: Retention,
     pub(crate) mode: u32,
 }
@@ -68,22 +60,14 @@ impl Save {
     /// Kind `invalid_option`, with all problems that do not depend on the host or the cluster.
     pub(crate) fn wanted(&self) -> Result<Wanted, Failure> {
         let mut problems = Vec::new();
-        let mut absolute = |name: &str, path: &PathBuf| {
-            let clean: PathBuf = path.components().collect();
-            let up = clean.components().any(|part| part == Component::ParentDir);
-            if !clean.is_absolute() || up || (name == "path" && clean.file_name().is_none()) {
-                problems.push(format!("{name} must be absolute and without .., got {}", path.display()));
-            }
-            clean
-        };
-        let place = match (&self.path, &self.dir) {
-            (Some(path), _) => Place::File(absolute("path", path)),
-            (None, dir) => Place::Dir {
-                dir: absolute("dir", dir.as_ref().unwrap_or(&PathBuf::new())),
-                prefix: self.prefix.clone(),
-                cluster_name: self.cluster_name.clone(),
-            },
-        };
+        let is_file = self.path.is_some();
+        let given = self.path.as_ref().or(self.dir.as_ref()).cloned().unwrap_or_default();
+        let path: PathBuf = given.components().collect();
+        let up = path.components().any(|part| part == Component::ParentDir);
+        if !path.is_absolute() || up || (is_file && path.file_name().is_none()) {
+            let name = if is_file { "path" } else { "dir" };
+            problems.push(format!("{name} must be absolute and without .., got {}", given.display()));
+        }
         if !Series::is_word(&self.prefix) {
             problems.push("prefix must be letters, digits, . _ and -, and begin with a letter or digit".to_owned());
         }
@@ -96,7 +80,7 @@ impl Save {
             if count == Some(0) {
                 problems.push(format!("{name} must be 1 or more, got {}", number.unwrap_or(0)));
             }
-            if count.is_some() && self.path.is_some() {
+            if count.is_some() && is_file {
                 problems.push(format!("{name} requires dir, because path is a single file"));
             }
             count
@@ -114,7 +98,7 @@ impl Save {
             0
         });
         if problems.is_empty() {
-            return Ok(Wanted { place, retention, mode });
+            return Ok(Wanted { path, retention, mode });
         }
         let msg = format!("invalid options of etcd_snapshot: {}; nothing was saved", problems.join("; "));
         Err(Failure::invalid_option(msg))

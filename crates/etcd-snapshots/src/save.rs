@@ -2,7 +2,7 @@
 
 use crate::database::{Contents, Damage, read_contents};
 use crate::disk;
-use crate::params::{Place, Save, Wanted};
+use crate::params::{Save, Wanted};
 use crate::part::{Part, sweep};
 use crate::source::Source;
 use ansible_protocol::clock;
@@ -60,13 +60,13 @@ pub struct Written {
 /// The failure to report. Nothing was deleted then.
 pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), Failure> {
     let wanted = params.wanted()?;
-    match &wanted.place {
-        Place::File(path) => disk::check_file(path)?,
-        Place::Dir { dir, .. } => disk::check_dir(dir)?,
+    match params.path {
+        Some(_) => disk::check_file(&wanted.path)?,
+        None => disk::check_dir(&wanted.path)?,
     }
     let session = Session::new(&params.connection)?;
     let source = Source::find(params, &session).await?;
-    let target = Target::of(&wanted, &source);
+    let target = Target::of(params, &wanted.path, &source);
     let before = target.names()?;
     let (begin, taken) = (Instant::now(), clock::now());
     let mut outcome = Outcome::new(true);
@@ -86,7 +86,7 @@ pub async fn save(params: &Save, context: &Context) -> Result<(Saved, Outcome), 
         outcome.warnings = source.doubts();
         (name, size, revision, Some(Written { sha256, total_keys, cluster_version, duration_seconds }))
     };
-    let expired = target.expired(&wanted, &name)?;
+    let expired = target.expired(params, &wanted, &name)?;
     let deleted = if context.check_mode { expired } else { delete(&target.dir, expired, &mut outcome) };
     report(&target, &before, &name, deleted, &mut outcome);
     let saved = Saved {
@@ -113,18 +113,13 @@ struct Target {
 }
 
 impl Target {
-    fn of(wanted: &Wanted, source: &Source) -> Self {
-        match &wanted.place {
-            Place::File(path) => {
-                let stem = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
-                Self { dir: parent(path).to_owned(), stem, series: None }
-            }
-            Place::Dir { dir, prefix, cluster_name } => {
-                let cluster = cluster_name.clone().unwrap_or_else(|| hex(source.cluster_id));
-                let series = Some(Series::new(prefix, &cluster));
-                Self { dir: dir.clone(), stem: format!("{prefix}-{cluster}"), series }
-            }
+    fn of(params: &Save, path: &Path, source: &Source) -> Self {
+        if params.path.is_some() {
+            let stem = path.file_name().map(|name| name.to_string_lossy().into_owned()).unwrap_or_default();
+            return Self { dir: parent(path).to_owned(), stem, series: None };
         }
+        let (prefix, cluster) = (&params.prefix, params.cluster_name.clone().unwrap_or_else(|| hex(source.cluster_id)));
+        Self { dir: path.to_owned(), stem: format!("{prefix}-{cluster}"), series: Some(Series::new(prefix, &cluster)) }
     }
 
     /// The names of existing snapshots that this run may change, newest first.
@@ -146,13 +141,13 @@ impl Target {
     }
 
     /// The snapshots that have expired once the new file exists.
-    fn expired(&self, wanted: &Wanted, name: &str) -> Result<Vec<String>, Failure> {
+    fn expired(&self, params: &Save, wanted: &Wanted, name: &str) -> Result<Vec<String>, Failure> {
         let mut entries = self.entries()?;
         let new = self.series.as_ref().and_then(|series| series.entry(name));
         entries.extend(new.filter(|new| !entries.contains(new)));
-        Ok(match wanted.place {
-            Place::Dir { cluster_name: None, .. } => wanted.retention.expired(&entries, name, clock::now()),
-            _ => wanted.retention.expired_by_time(&entries, name, clock::now()),
+        Ok(match params.cluster_name {
+            None => wanted.retention.expired(&entries, name, clock::now()),
+            Some(_) => wanted.retention.expired_by_time(&entries, name, clock::now()),
         })
     }
 
