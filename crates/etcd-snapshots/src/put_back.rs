@@ -139,13 +139,7 @@ async fn put_back(params: &Params, saved: Option<(i64, Keys)>, check_mode: bool)
     let left = Box::pin(write(&live, &due, params, check_mode)).await?;
     let mut fates: BTreeMap<Fate, Vec<&Difference<'_>>> = Fate::iter().map(|fate| (fate, Vec::new())).collect();
     for one in &differences {
-        let fate = if left.conflicting.contains(one.key) {
-            Fate::Conflicting
-        } else if left.too_large.contains(one.key) {
-            Fate::TooLarge
-        } else {
-            Fate::of(one, params)
-        };
+        let fate = left.get(one.key).copied().unwrap_or_else(|| Fate::of(one, params));
         fates.entry(fate).or_default().push(one);
     }
     let same = then.len() - differences.iter().filter(|one| one.then.is_some()).count();

@@ -3,6 +3,7 @@
 //! Members do not report `max-txn-ops` and `max-request-bytes`, so a rejected transaction is halved. None is nested, because older releases
 //! check neither their quota nor their alarm for those.
 
+use super::Fate;
 use super::cluster::Live;
 use crate::keys::Difference;
 use ansible_protocol::Failure;
@@ -11,7 +12,7 @@ use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, 
 use etcd_cluster::claim::PREFIX;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::view::{self, ClusterView};
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 /// etcd's defaults allow 128 operations in a transaction, and 1.5 MiB in a request.
 const OPERATIONS: usize = 100;
@@ -22,14 +23,8 @@ const PUT_COST: usize = 256;
 const SMALL: usize = 1024;
 const WRITE: &str = "write the keys";
 
-/// The keys that were not written.
-#[derive(Debug, Default)]
-pub(super) struct Left<'a> {
-    /// Another client has written them meanwhile.
-    pub(super) conflicting: BTreeSet<&'a [u8]>,
-    /// No member accepts a request of their size.
-    pub(super) too_large: BTreeSet<&'a [u8]>,
-}
+/// The keys that were not written, each with the reason.
+pub(super) type Left<'a> = BTreeMap<&'a [u8], Fate>;
 
 /// What has become of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,8 +55,8 @@ impl Writer<'_> {
                     let (first, second) = batch.split_at(batch.len() / 2);
                     pending.extend([second, first]);
                 }
-                Answer::Conflicting => left.conflicting.extend(batch.iter().map(|change| change.key)),
-                Answer::TooLarge => left.too_large.extend(batch.iter().map(|change| change.key)),
+                Answer::Conflicting => left.extend(batch.iter().map(|change| (change.key, Fate::Conflicting))),
+                Answer::TooLarge => left.extend(batch.iter().map(|change| (change.key, Fate::TooLarge))),
             }
         }
         Ok(left)
@@ -82,7 +77,7 @@ impl Writer<'_> {
             }
             next = fitting.midpoint(end);
         }
-        Ok(Left { too_large: large[fitting..].iter().map(|change| change.key).collect(), ..Left::default() })
+        Ok(large[fitting..].iter().map(|change| (change.key, Fate::TooLarge)).collect())
     }
 
     async fn attempt(&self, batch: &[&Difference<'_>]) -> Result<Answer, Failure> {
