@@ -23,13 +23,12 @@ use etcd_advice::refused;
 use etcd_facts::backup::{Drill, Snapshot};
 use etcd_history::Lineage;
 use etcd_snapshots::database::Fingerprint;
-use etcd_snapshots::{Params, Restore};
+use etcd_snapshots::{Params, Restore, disk};
 pub use known::drill_status;
 pub(crate) use known::not_started;
 use nix::unistd::User;
 use scratch::Scratch;
 use server::Answer;
-use std::fs::File;
 use std::path::Path;
 use std::time::Instant;
 
@@ -116,31 +115,23 @@ fn restore_and_compare(config: &Config, path: &Path, taken_at: &str) -> Result<D
     let name = path.display();
     let begin = Instant::now();
     let owner = owner(config)?;
-    let expected = fingerprint(path)?;
+    let expected = disk::read(path, Fingerprint::read)?;
     let scratch = Scratch::create(&config.dir, owner)?;
-    let differ = |differences: &[String], what: &str| {
-        refused!(VerificationFailed;
-            "{what} differs from {name}: {}; do not rely on that snapshot", differences.join("; "))
+    let compare = |found: &Fingerprint, what: &str| match &differences(&expected, found)[..] {
+        [] => Ok(()),
+        differences => Err(refused!(VerificationFailed;
+            "{what} differs from {name}: {}; do not rely on that snapshot", differences.join("; "))),
     };
     restore(config, path, scratch.path(), owner)?;
     let restored_seconds = seconds(begin);
     // Without a valid login, this is the only comparison.
-    let made = differences(&expected, &fingerprint(&scratch.path().join(DATA).join("member/snap/db"))?);
-    if !made.is_empty() {
-        return Err(differ(&made, "the restored database"));
-    }
+    let restored = disk::read(&scratch.path().join(DATA).join("member/snap/db"), Fingerprint::read)?;
+    compare(&restored, "the restored database")?;
     let answer = server::serve(config, scratch.path(), owner, expected.revision)?;
     let served_seconds = seconds(begin);
-    let is_asked = match answer {
-        Answer::All(answered) => {
-            let differences = differences(&expected, &answered);
-            if !differences.is_empty() {
-                return Err(differ(&differences, "the data that etcd serves after the restore"));
-            }
-            true
-        }
-        Answer::NoLogin => false,
-    };
+    if let Answer::All(answered) = &answer {
+        compare(answered, "the data that etcd serves after the restore")?;
+    }
     scratch.remove()?;
     Ok(Drill {
         member: config.member.clone(),
@@ -152,7 +143,7 @@ fn restore_and_compare(config: &Config, path: &Path, taken_at: &str) -> Result<D
         hash: expected.hash,
         users: expected.access.users.len() as u64,
         roles: expected.access.roles.len() as u64,
-        root_password_fits: is_asked,
+        root_password_fits: matches!(answer, Answer::All(_)),
         restored_seconds,
         served_seconds,
         seconds: seconds(begin),
@@ -161,12 +152,6 @@ fn restore_and_compare(config: &Config, path: &Path, taken_at: &str) -> Result<D
 
 fn seconds(since: Instant) -> f64 {
     (since.elapsed().as_secs_f64() * 1000.0).round() / 1000.0
-}
-
-fn fingerprint(path: &Path) -> Result<Fingerprint, Failure> {
-    let failed = |cause: &dyn std::fmt::Display| Failure::io(format_args!("read {}", path.display()), cause);
-    let file = File::open(path).map_err(|error| failed(&error))?;
-    Fingerprint::read(&file).map_err(|damage| failed(&damage))
 }
 
 /// The user and group that own the data, and that the server runs as.

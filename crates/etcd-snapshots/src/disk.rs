@@ -1,11 +1,11 @@
 //! Paths, directories and free space on the host.
 
-use crate::database::is_other_file;
+use crate::database::{Damage, is_other_file};
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::refused;
 use etcd_host::files::{is_missing, parent, sync_dir};
 use etcd_host::space::{FileSystem, nearest};
-use std::fs::DirBuilder;
+use std::fs::{DirBuilder, File};
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
 use std::path::Path;
@@ -97,6 +97,16 @@ pub(crate) fn check_room_with(
          free some space{next}"
     );
     Err(Failure::new(Fault::Io, msg))
+}
+
+/// Opens a snapshot or a database, and reads it with `reader`.
+///
+/// # Errors
+///
+/// Kind `io`, with the file, also if it is damaged.
+pub fn read<T>(path: &Path, reader: impl FnOnce(&File) -> Result<T, Damage>) -> Result<T, Failure> {
+    let read = File::open(path).map_err(Damage::from).and_then(|file| reader(&file));
+    read.map_err(|damage| Failure::io(format_args!("read {}", path.display()), damage))
 }
 
 /// The names of the regular files in the directory.

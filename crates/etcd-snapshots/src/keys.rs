@@ -1,11 +1,11 @@
 //! The states `listed` and `compared`: the keys of snapshot files, without a server.
 
 use crate::database::{self, Keys, Stored};
+use crate::disk;
 use ansible_protocol::{Failure, Outcome};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
-use std::fs::File;
 use std::path::{Path, PathBuf};
 
 /// The options of both states.
@@ -22,8 +22,7 @@ pub struct Params {
 /// Verifies a file, and reads its keys with this prefix. Returns its revision too.
 pub(crate) fn read(path: &Path, prefix: &str, without_hash: bool) -> Result<(i64, Keys), Failure> {
     let revision = database::verify(path, without_hash)?.contents.revision;
-    let keys = File::open(path).map_err(Into::into).and_then(|file| database::read_keys(&file, prefix.as_bytes()));
-    Ok((revision, keys.map_err(|damage| Failure::io(format_args!("read {}", path.display()), damage))?))
+    Ok((revision, disk::read(path, |file| database::read_keys(file, prefix.as_bytes()))?))
 }
 
 /// A key or a value as text. What cannot be printed is escaped.

@@ -1,6 +1,6 @@
 //! The facts in the database of a member.
 
-use crate::database::{self, SavedMember};
+use crate::database::{self, Damage, SavedMember};
 use etcd_facts::{Fact, Listed, Log};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::files;
@@ -19,6 +19,11 @@ pub fn applied(db: &Path) -> Option<u64> {
     database::read_applied(&File::open(db).ok()?).ok().flatten()
 }
 
+/// The revision that the member starts with.
+pub(crate) fn revision(data_dir: &Path) -> Result<i64, Damage> {
+    database::read_revision(&File::open(data_dir.join("member/snap/db"))?)
+}
+
 impl From<&SavedMember> for Listed {
     fn from(member: &SavedMember) -> Self {
         Self { id: etcd_cluster::hex(member.id), name: member.name.clone(), peer_urls: member.peer_urls.clone() }
@@ -31,11 +36,8 @@ pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed
     let DataDir::Member(identity) = datadir::observe(data_dir, wal_dir) else { return None };
     let db = data_dir.join("member/snap/db");
     let file = files::existing(File::open(&db)).transpose()?;
-    let failed = |problem: &dyn std::fmt::Display| format!("{}: {problem}", db.display());
-    let members = file.map_err(|error| failed(&error));
-    let members = members.and_then(|file| database::read_members(&file).map_err(|damage| failed(&damage)));
-    match members {
-        Err(reason) => Some(Fact::Unknown(reason)),
+    match file.map_err(Damage::from).and_then(|file| database::read_members(&file)) {
+        Err(damage) => Some(Fact::Unknown(format!("{}: {damage}", db.display()))),
         Ok(members) => {
             let knows_itself = members.iter().any(|member| member.id == identity.member_id);
             knows_itself.then(|| Fact::Known(members.iter().map(Listed::from).collect()))

@@ -3,7 +3,7 @@
 //! A restore gives a cluster a new ID, and a snapshot has none. So each backup first makes sure that the cluster has its ID in a key.
 //! A cluster that finds another one there was restored from that, by whatever tool.
 
-use crate::database::{self, Damage};
+use crate::{database, disk};
 use ansible_protocol::Failure;
 use etcd_advice::{Findings, refusal};
 use etcd_client::{Client, GetOptions, ResponseHeader};
@@ -15,7 +15,6 @@ use etcd_facts::Force;
 use etcd_history::Lineage;
 use itertools::Itertools;
 use serde::Deserialize;
-use std::fs::File;
 use std::path::Path;
 
 /// The key with the lineage, below [`BACKUPS`].
@@ -49,11 +48,11 @@ pub fn last_restore() -> Lineage {
 
 /// The lineage in the keys of a snapshot. Empty if its cluster has never had a backup.
 pub(crate) fn saved(path: &Path) -> Result<Lineage, Failure> {
-    let keys = File::open(path).map_err(Damage::from).and_then(|file| database::read_keys(&file, BACKUPS.as_bytes()));
-    let keys = keys.map_err(|damage| Failure::io(format_args!("read {}", path.display()), damage))?;
-    let [history, last] = [HISTORY, LAST].map(|name| keys.get(format!("{BACKUPS}{name}").as_bytes()));
-    let [history, last] =
-        [history, last].map(|stored| stored.map(|stored| recorded(&stored.value)).unwrap_or_default());
+    let keys = disk::read(path, |file| database::read_keys(file, BACKUPS.as_bytes()))?;
+    let [history, last] = [HISTORY, LAST].map(|name| {
+        let key = keys.get(format!("{BACKUPS}{name}").as_bytes());
+        key.map(|key| recorded(&key.value)).unwrap_or_default()
+    });
     Ok(history.then(&last))
 }
 

@@ -16,7 +16,8 @@ mod tool;
 /// The checked options.
 mod wanted;
 
-use crate::database::{self, Contents, Damage, SavedMember, Snapshot};
+use crate::database::{self, Contents, SavedMember, Snapshot};
+use crate::member;
 use ansible_protocol::clock;
 use ansible_protocol::{Context, Diff, Failure, Outcome};
 use etcd_advice::{Setting, refused};
@@ -28,7 +29,6 @@ use etcd_host::datadir::{self, DataDir};
 use etcd_host::storage::{self, Asked, Guard, Plan, Seen, State, Step};
 use place::Target;
 use serde::Deserialize;
-use std::fs::File;
 use std::io;
 use std::path::Path;
 use std::time::Instant;
@@ -66,7 +66,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
             target.sweep();
         }
         // Not yet started, it is at the revision that it begins with; one that runs is not read.
-        restored.revision = target.revision();
+        restored.revision = member::revision(&seen.data.path).ok();
         return Ok(outcome.with("restored", restored));
     }
     check_token(&wanted, &snapshot, path)?;
@@ -162,8 +162,7 @@ fn is_there(wanted: &Wanted, seen: &Seen) -> Result<bool, Failure> {
 fn check_origin(params: &Restore, wanted: &Wanted, seen: &Seen, snapshot: &Snapshot) -> Result<(), Failure> {
     let wal = seen.wal.as_ref().map(|wal| wal.path.as_path());
     let started = datadir::wal_end(&wanted.data_dir, wal).is_none_or(|end| end.term > 1);
-    let database = wanted.data_dir.join("member/snap/db");
-    let revision = File::open(&database).map_err(Damage::from).and_then(|file| database::read_revision(&file));
+    let revision = member::revision(&wanted.data_dir);
     let saved = snapshot.contents.revision;
     // If the tool is gone, assumes that it could raise revisions, like most versions.
     let bump = || Tool::of(params).map_or(wanted.bump, |tool| tool.bump(wanted));

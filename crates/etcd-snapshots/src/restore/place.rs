@@ -63,11 +63,6 @@ impl<'a> Target<'a> {
         if let Log::Apart(wal) = self.log { Some(wal.home("wal")) } else { None }
     }
 
-    /// The revision of the existing database; none if it cannot be read.
-    pub(crate) fn revision(&self) -> Option<i64> {
-        File::open(self.data.path.join("member/snap/db")).ok().and_then(|db| read_revision(&db).ok())
-    }
-
     /// Deletes the temporary directories of interrupted runs.
     pub(crate) fn sweep(&self) {
         for (home, name) in [Some(self.data.home("member")), self.home_of_log()].into_iter().flatten() {
