@@ -13,6 +13,7 @@ use etcd_cluster::hex;
 use etcd_cluster::leader;
 use etcd_cluster::view::{ClusterView, Health, MemberView};
 use etcd_config::version::Version;
+use etcd_facts::AlarmKind;
 use etcd_facts::backup::{Backup, Copied};
 use itertools::Itertools;
 use jiff::Timestamp;
@@ -164,8 +165,7 @@ async fn look(session: &Session, config: &Config, memory: &mut Memory) -> Result
             "{} is not a member of cluster {} ({names}): if it has left, disable its timer: systemctl disable --now \
              etcd-backup.timer", config.member, config.cluster));
     };
-    let alarms = view.members.iter().filter_map(|member| member.status.as_ref()).flat_map(|status| &status.errors);
-    memory.no_space = alarms.into_iter().any(|alarm| alarm.contains("NOSPACE"));
+    memory.no_space = view.alarms().iter().any(|alarm| alarm.kind == AlarmKind::NoSpace);
     memory.cluster_id = view.id;
     memory.version = member.status.as_ref().and_then(|status| status.version.parse().ok());
     memory.is_corrupt = member.health.is_healthy() && member.is_voter() && view.corruption().is_some();

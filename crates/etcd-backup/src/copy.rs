@@ -4,6 +4,8 @@ use crate::taken::Taken;
 use crate::{expiry, stored};
 use ansible_protocol::{Failure, Fault};
 use etcd_host::mounts::is_mount_point;
+use etcd_host::process::file_id;
+use etcd_host::space::nearest;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::{Part, sweep};
 use etcd_snapshots::stores;
@@ -12,7 +14,6 @@ use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use std::fs::File;
 use std::io::{self, Read, Write};
-use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 /// The size of one read.
@@ -63,7 +64,7 @@ pub(crate) fn check(dir: &Path, anywhere: bool) -> Result<(), Failure> {
     if !anywhere {
         check_mounted(dir)?;
     }
-    let existing = dir.ancestors().find(|path| path.exists()).unwrap_or(dir);
+    let existing = nearest(dir);
     let usable = if existing.is_dir() { access(existing, AccessFlags::W_OK) } else { Err(Errno::ENOTDIR) };
     usable.map_err(|error| Failure::io(format_args!("copy to {}", dir.display()), io::Error::from(error)))
 }
@@ -97,8 +98,7 @@ fn transfer(from: &Path, mut to: &File) -> io::Result<()> {
 /// What is wrong with a destination that is the directory of the member's own snapshots, under any name.
 pub(crate) fn is_no_copy(place: &Place, own: &Path) -> Option<String> {
     let Place::Directory { path, .. } = place else { return None };
-    let inode = |path: &Path| path.metadata().ok().map(|found| (found.dev(), found.ino()));
-    (path == own || inode(path).is_some_and(|found| Some(found) == inode(own))).then(|| {
+    (path == own || file_id(path).is_some_and(|found| Some(found) == file_id(own))).then(|| {
         format!("{place} in etcd_backup_copy_to is etcd_backup_dir, which has the snapshots themselves: name another directory")
     })
 }

@@ -27,9 +27,7 @@ pub(crate) struct Keys {
 /// A claim of this member.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Claim {
-    lease: i64,
-    /// The revision that wrote it.
-    revision: i64,
+    held: claim::Claim,
     /// The revision of the previous backup's record; 0 without one.
     last: i64,
 }
@@ -83,7 +81,7 @@ pub(crate) async fn claim(config: &Config, client: &MemberClient, seen: &Keys) -
     let last = revision(seen.last.as_ref());
     let unchanged = [(key.as_str(), revision(seen.claim.as_ref())), (last_key.as_str(), last)];
     let claimed = claim::claim(client, "claim the backup", config.grace, (&key, value.to_string()), &unchanged).await?;
-    Ok(claimed.map(|claimed| Claim { lease: claimed.lease, revision: claimed.revision, last }))
+    Ok(claimed.map(|held| Claim { held, last }))
 }
 
 /// Renews the claim.
@@ -95,7 +93,7 @@ pub(crate) fn keep_alive(config: &Config, claim: Claim) -> Result<(), Failure> {
     block_on(async {
         // A slower renewal would be too late.
         let client = connect(config, LOOK.min(config.grace)).await?;
-        claim::keep_alive(&client, claim.lease).await
+        claim::keep_alive(&client, claim.held.lease).await
     })
 }
 
@@ -114,14 +112,14 @@ pub(crate) fn record(config: &Config, claim: Claim, name: &str, record: &Value) 
         let client = connect(config, LOOK).await?;
         let recorded = put(&client, claim, name, record).await;
         // The next member need not wait, even if there is no record.
-        let _ = claim::give_back(&client, claim.lease).await;
+        let _ = claim::give_back(&client, claim.held.lease).await;
         recorded
     })
 }
 
 async fn put(client: &MemberClient, claim: Claim, name: &str, record: &Value) -> Result<Recorded, Failure> {
     // Its claim still exists, or no other member has claimed or finished the backup since.
-    for claimed in [claim.revision, 0] {
+    for claimed in [claim.held.revision, 0] {
         let unchanged = [(&*key("claim"), claimed), (&*key("last"), claim.last)];
         let put = claim::put_if(&key(name), &record.to_string(), 0, &unchanged);
         if client.call("record the backup", async |mut etcd| etcd.txn(put.clone()).await).await?.succeeded() {

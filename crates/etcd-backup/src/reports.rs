@@ -2,6 +2,7 @@
 //! that its configuration is wrong.
 
 use ansible_protocol::Object;
+use etcd_facts::Job;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
@@ -36,11 +37,11 @@ impl Reports {
             member: text("member").unwrap_or_default().to_owned(),
             backup: Files {
                 status: path("status_file", "status_dir", "status.json"),
-                metrics: path("metrics_file", "metrics_dir", "etcd_backup.prom"),
+                metrics: path("metrics_file", "metrics_dir", Job::Backup.spec().metrics),
             },
             drill: Files {
                 status: path("drill_status_file", "status_dir", "drill.json"),
-                metrics: path("drill_metrics_file", "metrics_dir", "etcd_drill.prom"),
+                metrics: path("drill_metrics_file", "metrics_dir", Job::Drill.spec().metrics),
             },
         }
     }

@@ -59,8 +59,7 @@ fn held(config: &Config) -> Option<Lineage> {
     let text = std::fs::read_to_string(config.member_file.as_ref()?).ok()?;
     let member = settings::of_file(&text).ok().filter(|member| member.name == config.member)?;
     let DataDir::Member(identity) = datadir::observe(&member.data_dir, member.wal_dir.as_deref()) else { return None };
-    let (own, restored) = (Lineage::of([format!("{:016x}", identity.cluster_id)]), origin::last_restore());
-    Some(if restored.id() == own.id() { restored } else { own })
+    Some(origin::of_cluster(identity.cluster_id))
 }
 
 /// The newest undamaged snapshot on this host, and what may make it the wrong one: damaged newer ones, those with a time in the future,

@@ -4,6 +4,7 @@ use crate::Params;
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_facts::{Directory, File, Policy};
 use etcd_files::FileSet;
+use etcd_host::files::entries;
 use etcd_host::mark;
 use nix::unistd::{getegid, geteuid};
 use serde_json::json;
@@ -74,7 +75,7 @@ fn add_dashboard(params: &Params, set: &mut FileSet) {
 
 /// Our targets of members that these clusters no longer have.
 fn obsolete(params: &Params) -> impl Iterator<Item = PathBuf> {
-    let paths = std::fs::read_dir(params.targets_dir()).into_iter().flatten().flatten().map(|entry| entry.path());
+    let paths = entries(params.targets_dir()).map(|entry| entry.path());
     paths.filter(|path| {
         targets(params).all(|desired| desired != *path) && params.clusters.keys().any(|name| is_target_of(name, path))
     })

@@ -1,6 +1,7 @@
 //! The scrape jobs of a cluster. Each cluster has its own, because each may have its own CA. Both read the members' target files, so they
 //! follow when members join or leave.
 
+use crate::api::list;
 use crate::entries::{Entry, items};
 use ansible_protocol::Object;
 use etcd_facts::Monitored;
@@ -66,8 +67,7 @@ impl Jobs<'_> {
 /// Whether the user has a job `etcd` that reads the target files. Ours would deliver the same series again.
 pub(crate) fn has_own(config: &Object, targets_dir: &Path) -> bool {
     let jobs = items(config, LIST).iter().filter(|job| job["job_name"] == MEMBERS);
-    let sources = jobs.flat_map(|job| job["file_sd_configs"].as_array().into_iter().flatten());
-    let mut files = sources.flat_map(|source| source["files"].as_array().into_iter().flatten());
+    let mut files = jobs.flat_map(|job| list(&job["file_sd_configs"])).flat_map(|source| list(&source["files"]));
     files.any(|file| file.as_str().is_some_and(|file| Path::new(file).parent() == Some(targets_dir)))
 }
 

@@ -41,9 +41,15 @@ fn recorded(json: &[u8]) -> Lineage {
 }
 
 /// The lineage of the cluster that this host's last restore has created. Empty without a readable record.
-#[must_use]
-pub fn last_restore() -> Lineage {
+pub(crate) fn last_restore() -> Lineage {
     recorded(&std::fs::read(RESTORE_RECORD).unwrap_or_default())
+}
+
+/// The ID of this host's cluster, and those that the host's last restore has made it from.
+#[must_use]
+pub fn of_cluster(id: u64) -> Lineage {
+    let (own, restored) = (Lineage::of([format!("{id:016x}")]), last_restore());
+    if restored.id() == own.id() { restored } else { own }
 }
 
 /// The lineage in the keys of a snapshot. Empty if its cluster has never had a backup.
@@ -64,9 +70,8 @@ async fn live(client: &MemberClient) -> Result<(Lineage, Lineage), Failure> {
         let key = found.kvs().iter().find(|found| found.key() == format!("{BACKUPS}{name}").as_bytes());
         key.map(|key| recorded(key.value())).unwrap_or_default()
     });
-    let own = Lineage::of([format!("{:016x}", found.header().map_or(0, ResponseHeader::cluster_id))]);
-    let restored = Some(last_restore()).filter(|restored| restored.id() == own.id()).unwrap_or_default();
-    Ok((own.then(&restored).then(&history).then(&last), history))
+    let own = of_cluster(found.header().map_or(0, ResponseHeader::cluster_id));
+    Ok((own.then(&history).then(&last), history))
 }
 
 /// Returns the lineage of a running cluster. If it `accepts_writes`, its next snapshots contain that too.
