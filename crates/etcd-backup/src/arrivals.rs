@@ -4,10 +4,9 @@
 //! member that copied there may be gone.
 
 use crate::config::Config;
-use crate::destinations::COPIED;
 use crate::remote;
-use crate::status::seconds;
-use ansible_protocol::{Failure, clock};
+use crate::status::{Failed, seconds};
+use ansible_protocol::clock;
 use etcd_facts::backup::{Backup, Copied};
 use etcd_snapshots::stores::{Client, fingerprint};
 use etcd_variables::{Destination, Place};
@@ -36,10 +35,9 @@ pub(crate) fn after_run(
     config: &Config,
     known: &[Copied],
     last: Option<&Backup>,
-    said: &Result<String, Failure>,
+    said: &Result<String, Failed>,
 ) -> Vec<Copied> {
-    let tried = said.as_ref().err().and_then(|failure| failure.details.get(COPIED));
-    let tried: Vec<Copied> = tried.and_then(|tried| serde_json::from_value(tried.clone()).ok()).unwrap_or_default();
+    let tried = said.as_ref().err().map_or(&[][..], |failed| &failed.copied);
     let mut all: Vec<Copied> = Vec::new();
     for desired in &config.copy_to {
         let destination = desired.place.to_string();

@@ -1,6 +1,7 @@
 //! Copies a snapshot to each destination, in its form, and deletes what has expired there.
 
 use crate::config::Config;
+use crate::status::Failed;
 use crate::taken::Taken;
 use crate::{copy, remote};
 use ansible_protocol::{Failure, Fault};
@@ -15,9 +16,6 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// The field of a failure that says how each destination has fared.
-pub(crate) const COPIED: &str = "destinations";
-
 /// Returns the places of the copies.
 ///
 /// # Errors
@@ -28,7 +26,7 @@ pub(crate) fn copy_to_all(
     taken: &Taken<'_>,
     taken_at: &str,
     warnings: &mut Vec<String>,
-) -> Result<Vec<String>, Failure> {
+) -> Result<Vec<String>, Failed> {
     let (mut copies, mut results) = (Vec::new(), Vec::new());
     let mut first = config.unusable.first().map(Failure::invalid_option);
     for (destination, (copied, mut more)) in config.copy_to.iter().zip(in_turn(config, taken)) {
@@ -46,7 +44,7 @@ pub(crate) fn copy_to_all(
     let errors: Vec<&str> = errors.map(String::as_str).collect();
     let others: String = copies.iter().map(|copy| format!("; it was copied to {copy}")).collect();
     let msg = format!("{} was saved, but not copied: {}{others}", taken.path.display(), errors.join("; "));
-    Err(Failure { msg, ..first }.with(COPIED, results))
+    Err(Failed { copied: results, ..Failure { msg, ..first }.into() })
 }
 
 /// Copies to one destination after the other. Returns the result and the warnings of each.

@@ -13,9 +13,8 @@ mod scratch;
 mod server;
 
 use crate::config::Config;
-use crate::status::backup_status;
+use crate::status::{Failed, backup_status};
 use crate::stored;
-use crate::taken::DAMAGED;
 use ansible_protocol::clock;
 use ansible_protocol::{Context, ErrorKind, Failure};
 use compare::differences;
@@ -42,7 +41,7 @@ const DATA: &str = "data";
 ///
 /// When the newest snapshot is damaged, cannot be restored, or differs from what the scratch server returns. A directory without
 /// snapshots is not an error, because other members may have taken them all.
-pub(crate) fn drill(config: &Config) -> Result<String, Failure> {
+pub(crate) fn drill(config: &Config) -> Result<String, Failed> {
     let known = drill_status(config).and_then(|status| status.last);
     let begun = clock::now();
     let (said, last) = match attempt(config) {
@@ -69,10 +68,10 @@ pub fn drill_file(config: &Config, path: &Path, origin: &str) -> Result<(String,
 }
 
 /// The message, and the record of the drill if there was one.
-fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failure> {
+fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failed> {
     let found = stored::list(config)?;
     let damaged = found.damaged.join("; ");
-    let failed = |msg: String| refused!(InvalidSnapshot; "{msg}").with(DAMAGED, true);
+    let failed = |msg: String| Failed { damaged: true, ..refused!(InvalidSnapshot; "{msg}").into() };
     let Some(whole) = found.newest else {
         if !damaged.is_empty() {
             return Err(failed(format!("no snapshot on this host can be restored: {damaged}")));

@@ -57,7 +57,6 @@ mod turn;
 /// The destinations of copies on a member that has not taken the backup.
 mod untried;
 
-use ansible_protocol::Failure;
 use command::What;
 pub use config::Config;
 pub use desired::DesiredCopies;
@@ -65,6 +64,7 @@ pub use drill::{drill_file, drill_status};
 use reports::Reports;
 use serde::Serialize;
 use serde_json::Value;
+use status::Failed;
 pub use status::backup_status;
 use std::ffi::OsString;
 use std::io::Write;
@@ -84,13 +84,13 @@ fn to_value(value: &impl Serialize) -> Value {
 }
 
 /// Does the task, and returns what to print.
-fn execute(path: &Path, what: What) -> Result<String, Failure> {
+fn execute(path: &Path, what: What) -> Result<String, Failed> {
     match (what, Config::read(path)) {
         (What::Take, Ok(config)) => run::take(&config),
         (What::Take, Err(failure)) => status::not_started(&Reports::salvage(path), failure),
         (What::Drill, Ok(config)) => drill::drill(&config),
         (What::Drill, Err(failure)) => drill::not_started(&Reports::salvage(path), failure),
-        (What::Newest, config) => stored::newest(&config?),
+        (What::Newest, config) => Ok(stored::newest(&config?)?),
     }
 }
 
@@ -110,7 +110,7 @@ pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
             let _ = writeln!(std::io::stdout(), "{text}");
             ExitCode::SUCCESS
         }
-        Err(failure) => {
+        Err(Failed { failure, .. }) => {
             // Without a snapshot, the other results are still useful.
             if let Some(found) = failure.details.get(FOUND) {
                 let _ = writeln!(std::io::stdout(), "{found}");

@@ -3,7 +3,8 @@
 use crate::cluster::{self, Mine, Turn};
 use crate::config::Config;
 use crate::keys::{self, Recorded};
-use crate::{arrivals, status, take, to_value};
+use crate::status::{self, Failed};
+use crate::{arrivals, take, to_value};
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
@@ -20,7 +21,7 @@ use std::time::Instant;
 /// # Errors
 ///
 /// When there is no backup of this run, or it could not be recorded everywhere.
-pub(crate) fn take(config: &Config) -> Result<String, Failure> {
+pub(crate) fn take(config: &Config) -> Result<String, Failed> {
     let (known, copied) =
         status::backup_status(config).map(|status| (status.last, status.destinations)).unwrap_or_default();
     let begun = clock::now();
@@ -38,7 +39,7 @@ fn attempt(
     known: Option<&Backup>,
     copied: &[Copied],
     begun: Timestamp,
-) -> Result<(String, Backup), Failure> {
+) -> Result<(String, Backup), Failed> {
     let mine = match block_on(cluster::turn(config, known, copied, begun))? {
         Turn::Done(last) => {
             let last = read_record(last)?;
@@ -52,7 +53,7 @@ fn attempt(
     let Some(claim) = claim else { return taken.map(|last| (summary(&last), last)) };
     let (name, record) = match &taken {
         Ok(last) => ("last", to_value(last)),
-        Err(failure) => {
+        Err(Failed { failure, .. }) => {
             let failed_at = clock::now().to_string();
             ("failed", json!({ "member": config.member, "failed_at": failed_at, "error": failure.msg }))
         }
@@ -76,9 +77,9 @@ fn attempt(
 
 /// Takes the snapshot, and renews the claim meanwhile. A process that waits for a hanging disk cannot even be killed, so another thread
 /// does the work, and this one reports the timeout.
-fn take_in_time(config: &Config, mine: Mine, begun: Timestamp) -> Result<Backup, Failure> {
+fn take_in_time(config: &Config, mine: Mine, begun: Timestamp) -> Result<Backup, Failed> {
     let until = Instant::now() + config.timeout;
-    let claim = mine.claim;
+    let mut claim = mine.claim;
     let (sender, receiver) = mpsc::channel();
     let job = config.clone();
     thread::spawn(move || {
@@ -87,7 +88,6 @@ fn take_in_time(config: &Config, mine: Mine, begun: Timestamp) -> Result<Backup,
     });
     // Steps with their own time limit report a better cause.
     let end = until + config.grace / 3;
-    let mut is_claimed = claim.is_some();
     loop {
         let left = end.saturating_duration_since(Instant::now());
         match receiver.recv_timeout(left.min(config.grace / 3)) {
@@ -100,14 +100,14 @@ fn take_in_time(config: &Config, mine: Mine, begun: Timestamp) -> Result<Backup,
                     config.timeout.as_secs(),
                     config.dir.display()
                 );
-                return Err(Failure::new(Fault::Timeout, msg));
+                return Err(Failure::new(Fault::Timeout, msg).into());
             }
         }
-        if let (true, Some(claim)) = (is_claimed, claim) {
-            // A later renewal makes up for a failed one. After the claim has expired, another member takes a backup too, and the record
-            // shows the result.
-            let kept = keys::keep_alive(config, claim);
-            is_claimed = !kept.is_err_and(|failure| failure.kind == ErrorKind::Conflict);
+        // A later renewal makes up for a failed one. After the claim has expired, another member takes a backup too, and the record
+        // shows the result.
+        let renewed = claim.map(|claim| keys::keep_alive(config, claim));
+        if renewed.and_then(Result::err).is_some_and(|failure| failure.kind == ErrorKind::Conflict) {
+            claim = None;
         }
     }
 }

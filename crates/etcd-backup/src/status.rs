@@ -2,7 +2,6 @@
 
 use crate::config::Config;
 use crate::reports::{Files, Reports};
-use crate::taken::DAMAGED;
 use crate::to_value;
 use ansible_protocol::Failure;
 use ansible_protocol::clock;
@@ -13,6 +12,22 @@ use jiff::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::path::Path;
+
+/// A failed run, with what its status records besides the message.
+#[derive(Debug)]
+pub(crate) struct Failed {
+    pub(crate) failure: Box<Failure>,
+    /// Whether the cause is a damaged snapshot.
+    pub(crate) damaged: bool,
+    /// How each destination has fared, if the run got that far.
+    pub(crate) copied: Vec<Copied>,
+}
+
+impl From<Failure> for Failed {
+    fn from(failure: Failure) -> Self {
+        Self { failure: Box::new(failure), damaged: false, copied: Vec::new() }
+    }
+}
 
 /// The status of the last backup run; none if there was no run, or its file is not valid.
 #[must_use]
@@ -30,7 +45,7 @@ pub(crate) fn read<T: DeserializeOwned>(files: &Files) -> Option<Status<T>> {
 pub(crate) fn after<T>(
     reports: &Reports,
     begun: Timestamp,
-    said: &Result<String, Failure>,
+    said: &Result<String, Failed>,
     last: Option<T>,
 ) -> Status<T> {
     Status {
@@ -39,8 +54,8 @@ pub(crate) fn after<T>(
         last_attempt: begun.to_string(),
         last_run_success: said.is_ok(),
         message: said.as_ref().ok().cloned(),
-        error: said.as_ref().err().map(|failure| failure.msg.clone()),
-        damaged: said.as_ref().is_err_and(|failure| failure.details.contains_key(DAMAGED)),
+        error: said.as_ref().err().map(|failed| failed.failure.msg.clone()),
+        damaged: said.as_ref().is_err_and(|failed| failed.damaged),
         last,
         destinations: Vec::new(),
     }
@@ -54,18 +69,18 @@ pub(crate) fn after<T>(
 pub(crate) fn write(
     reports: &Reports,
     begun: Timestamp,
-    said: Result<String, Failure>,
+    said: Result<String, Failed>,
     last: Option<&Backup>,
     destinations: &[Copied],
-) -> Result<String, Failure> {
-    let status = |said: &Result<String, Failure>| Status {
+) -> Result<String, Failed> {
+    let status = |said: &Result<String, Failed>| Status {
         destinations: destinations.to_vec(),
         ..after(reports, begun, said, last.cloned())
     };
     // The metrics come first, so that the status can report errors of writing them.
-    let measured = put_metrics(&reports.backup, &metrics(&status(&said)));
+    let measured = put(reports.backup.metrics.as_deref(), &metrics(&status(&said)));
     let said = and_then(said, measured);
-    let written = put_status(&reports.backup, &status(&said));
+    let written = put(reports.backup.status.as_deref(), &json(&status(&said)));
     and_then(said, written)
 }
 
@@ -74,50 +89,33 @@ pub(crate) fn write(
 /// # Errors
 ///
 /// Always: this failure, and those of writing the files.
-pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failure> {
+pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failed> {
     let (last, destinations) =
         read::<Backup>(&reports.backup).map(|status| (status.last, status.destinations)).unwrap_or_default();
-    write(reports, clock::now(), Err(failure), last.as_ref(), &destinations)
+    write(reports, clock::now(), Err(failure.into()), last.as_ref(), &destinations)
 }
 
 /// Adds an error of writing to the run's result.
-pub(crate) fn and_then(said: Result<String, Failure>, written: Result<(), Failure>) -> Result<String, Failure> {
-    match (said, written) {
-        (said, Ok(())) => said,
-        (Ok(said), Err(failure)) => Err(failure.context(said)),
-        (Err(failure), Err(other)) => Err(Failure::joined(vec![failure, other], |_| true)),
-    }
+pub(crate) fn and_then(said: Result<String, Failed>, written: Result<(), Failure>) -> Result<String, Failed> {
+    let Err(unwritten) = written else { return said };
+    Err(match said {
+        Ok(said) => unwritten.context(said).into(),
+        Err(failed) => Failed { failure: Failure::joined(vec![*failed.failure, unwritten], |_| true).into(), ..failed },
+    })
 }
 
-/// Writes the status file.
+/// A record as its file has it.
+pub(crate) fn json(record: &impl Serialize) -> String {
+    format!("{:#}\n", to_value(record))
+}
+
+/// Writes a world-readable file, if the configuration names one.
 ///
 /// # Errors
 ///
 /// Kind `io`, with the file.
-pub(crate) fn put_status<T: Serialize>(files: &Files, status: &Status<T>) -> Result<(), Failure> {
-    files.status.as_ref().map_or(Ok(()), |path| put_json(path, status))
-}
-
-/// Writes a record.
-///
-/// # Errors
-///
-/// Kind `io`, with the file.
-pub(crate) fn put_json(path: &Path, record: &impl Serialize) -> Result<(), Failure> {
-    put(path, &format!("{:#}\n", to_value(record)))
-}
-
-/// Writes the metrics file, if there is one.
-///
-/// # Errors
-///
-/// Kind `io`, with the file.
-pub(crate) fn put_metrics(files: &Files, text: &str) -> Result<(), Failure> {
-    files.metrics.as_ref().map_or(Ok(()), |path| put(path, text))
-}
-
-/// Writes a world-readable file.
-fn put(path: &Path, text: &str) -> Result<(), Failure> {
+pub(crate) fn put(path: Option<&Path>, text: &str) -> Result<(), Failure> {
+    let Some(path) = path else { return Ok(()) };
     let written = write_atomic(path, text.as_bytes(), None, 0o644);
     written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
 }

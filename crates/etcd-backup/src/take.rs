@@ -2,7 +2,8 @@
 
 use crate::cluster::Mine;
 use crate::config::Config;
-use crate::taken::{DAMAGED, Taken};
+use crate::status::Failed;
+use crate::taken::Taken;
 use crate::{destinations, expiry, keys, stored};
 use ansible_protocol::clock;
 use ansible_protocol::{Context, ErrorKind, Failure, Fault};
@@ -22,7 +23,7 @@ use std::time::Instant;
 /// # Errors
 ///
 /// Those of saving it, and of the copies. Saved files are kept.
-pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instant) -> Result<Backup, Failure> {
+pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instant) -> Result<Backup, Failed> {
     let connection = config.connection()?;
     let series = config.series(mine.cluster_id);
     let mut warnings = mine.warnings.clone();
@@ -80,7 +81,7 @@ fn label(config: &Config, mine: &Mine) -> Result<String, Failure> {
 }
 
 /// Verifies the snapshot on the disk, and deletes a damaged one.
-fn check(path: &Path, written: Option<&Written>) -> Result<Snapshot, Failure> {
+fn check(path: &Path, written: Option<&Written>) -> Result<Snapshot, Failed> {
     let trouble = match stored::verify(path) {
         Ok(found) if written.is_some_and(|written| written.sha256 == found.sha256) => return Ok(found),
         Ok(found) => format!("{} differs from what was written to it: its SHA-256 is {}", path.display(), found.sha256),
@@ -91,5 +92,5 @@ fn check(path: &Path, written: Option<&Written>) -> Result<Snapshot, Failure> {
         Err(error) => format!("it cannot be deleted: {error}"),
     };
     let msg = format!("the disk has damaged the snapshot, {gone}: {trouble}; check that disk");
-    Err(Failure::new(Fault::Io, msg).with(DAMAGED, true))
+    Err(Failed { damaged: true, ..Failure::new(Fault::Io, msg).into() })
 }

@@ -6,9 +6,6 @@ use etcd_history::series::{Entry, Series};
 use std::path::Path;
 use std::time::Instant;
 
-/// Marks failures because of damaged snapshots.
-pub(crate) const DAMAGED: &str = "damaged";
-
 /// A verified snapshot in the directory, or a packed copy of it, with what is needed to store it elsewhere.
 #[derive(Clone, Copy)]
 pub(crate) struct Taken<'a> {

@@ -2,7 +2,7 @@
 
 use crate::config::Config;
 use crate::reports::Reports;
-use crate::status::{self, labels, seconds};
+use crate::status::{self, Failed, json, labels, put, seconds};
 use ansible_protocol::{Failure, clock};
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_host::exposition::exposition;
@@ -23,12 +23,12 @@ pub fn drill_status(config: &Config) -> Option<Status<Drill>> {
 pub(super) fn write(
     reports: &Reports,
     begun: Timestamp,
-    said: &Result<String, Failure>,
+    said: &Result<String, Failed>,
     last: Option<Drill>,
 ) -> Result<(), Failure> {
     let status = status::after(reports, begun, said, last);
-    status::put_status(&reports.drill, &status)?;
-    status::put_metrics(&reports.drill, &metrics(&status))
+    put(reports.drill.status.as_deref(), &json(&status))?;
+    put(reports.drill.metrics.as_deref(), &metrics(&status))
 }
 
 /// Records the successful drill of a chosen snapshot, also for the destination that it came from.
@@ -38,7 +38,7 @@ pub(super) fn write(
 /// Kind `io`, with the file.
 pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failure> {
     let Some(status) = &config.reports.drill.status else { return Ok(()) };
-    status::put_json(&status.with_file_name(CHOSEN_DRILL), drilled)?;
+    put(Some(&status.with_file_name(CHOSEN_DRILL)), &json(drilled))?;
     // A copy on a mount is named with the host that has read it.
     let mounted = drilled.path.split_once(":/").map(|(_, path)| format!("/{path}")).unwrap_or_default();
     let places = || config.copy_to.iter().map(|destination| &destination.place);
@@ -48,7 +48,7 @@ pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failu
     let mut times: BTreeMap<String, String> =
         serde_json::from_slice(&std::fs::read(&path).unwrap_or_default()).unwrap_or_default();
     times.insert(place.to_string(), drilled.finished_at.clone());
-    status::put_json(&path, &times)
+    put(Some(&path), &json(&times))
 }
 
 /// Reports a drill that could not start as a failed one.
@@ -56,9 +56,9 @@ pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failu
 /// # Errors
 ///
 /// Always: this failure, and those of writing the files.
-pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failure> {
+pub(crate) fn not_started(reports: &Reports, failure: Failure) -> Result<String, Failed> {
     let last = status::read(&reports.drill).and_then(|status| status.last);
-    let failed = Err(failure);
+    let failed = Err(failure.into());
     let written = write(reports, clock::now(), &failed, last);
     status::and_then(failed, written)
 }
