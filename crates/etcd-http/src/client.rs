@@ -1,7 +1,7 @@
 //! GET requests over HTTP/1, each on its own connection. They use no proxy, and follow no redirects.
 
 use http::header::HOST;
-use http::{Request, StatusCode, Uri, Version};
+use http::{Request, Uri, Version};
 use http_body_util::{BodyExt, Empty};
 use hyper::body::Bytes;
 use hyper::client::conn::http1;
@@ -34,6 +34,8 @@ pub struct Client {
 pub struct Response {
     /// Whether the status is 200.
     pub is_ok: bool,
+    /// The status.
+    pub status: u16,
     /// Such as `HTTP/1.0 503 Service Unavailable`.
     pub status_line: String,
     /// As much of the body as has arrived.
@@ -116,7 +118,8 @@ impl Client {
         let (head, mut rest) = response.into_parts();
         let reason = head.extensions.get::<ReasonPhrase>().and_then(|reason| str::from_utf8(reason.as_bytes()).ok());
         let reason = reason.or(head.status.canonical_reason()).unwrap_or_default();
-        let status_line = format!("{:?} {} {reason}", head.version, head.status.as_str());
+        let status = head.status.as_u16();
+        let status_line = format!("{:?} {status} {reason}", head.version);
         let mut body = Vec::new();
         let is_complete = loop {
             match timeout(self.read_timeout, rest.frame()).await {
@@ -124,7 +127,7 @@ impl Client {
                 end => break matches!(end, Ok(None)),
             }
         };
-        Ok(Response { is_ok: head.status == StatusCode::OK, status_line, body, is_complete })
+        Ok(Response { is_ok: status == 200, status, status_line, body, is_complete })
     }
 }
 

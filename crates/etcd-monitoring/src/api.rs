@@ -81,7 +81,7 @@ fn ask(url: &str, expected: &Expected, since: Timestamp) -> Result<Answer, Vec<S
             .map_err(|error| vec![format!("it does not answer at {url} ({error})")])
     };
     let own = get("/metrics")?;
-    if [" 400", " 401", " 403"].iter().any(|status| own.status_line.contains(status)) {
+    if matches!(own.status, 400 | 401 | 403) {
         return Ok(Answer::Protected(own.status_line));
     }
     let has_failed =

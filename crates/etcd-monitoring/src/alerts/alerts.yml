@@ -2,7 +2,8 @@
 # All alerts. docs/guides/alerts.md has a section for each, and collection/tests/prometheus/etcd.yml a case. In the texts,
 #
 #   @cls, @cluster  select the series of a cluster: those of etcd itself, and those of the textfile collector
-#   @threshold      is the threshold; `unit` says what it counts
+#   @threshold      is the threshold; `unit` says what it counts, and `range` limits what users may set. Requests may rightly have
+#                   a limit below 1 %. Of a quota, that is a fraction by mistake
 #   @run, @limit    begin a command with a playbook, and limit it to the cluster
 #   @NAME@          is the value of a variable of the cluster
 etcd:
@@ -45,6 +46,7 @@ etcd:
       > @threshold / 100
     threshold: 5
     unit: '% of the requests'
+    range: [0, 100]
     for: 5m
     severity: critical
     summary: etcd cluster {{ $labels.cls }} fails {{ $value | humanizePercentage }} of the requests
@@ -59,6 +61,7 @@ etcd:
       > @threshold / 100
     threshold: 5
     unit: '% of the requests'
+    range: [0, 100]
     for: 15m
     severity: warning
     summary: '{{ $value | humanizePercentage }} of the requests on etcd member {{ $labels.ins }} are slow'
@@ -135,6 +138,7 @@ etcd:
     expr: &quota max by (cls) (etcd_mvcc_db_total_size_in_bytes{@cls} / etcd_server_quota_backend_bytes{@cls}) > @threshold / 100
     threshold: 80
     unit: '% of the quota'
+    range: [1, 100]
     for: 10m
     severity: warning
     summary: The database of etcd cluster {{ $labels.cls }} has {{ $value | humanizePercentage }} of its quota
@@ -144,6 +148,7 @@ etcd:
     expr: *quota
     threshold: 95
     unit: '% of the quota'
+    range: [1, 100]
     for: 1m
     severity: critical
     summary: etcd cluster {{ $labels.cls }} refuses writes, or soon will
@@ -181,6 +186,7 @@ etcd:
     expr: max by (cls, ins) (process_open_fds{job="etcd", @cls} / process_max_fds{job="etcd", @cls}) > @threshold / 100
     threshold: 80
     unit: '% of the limit'
+    range: [1, 100]
     for: 10m
     severity: warning
     summary: etcd member {{ $labels.ins }} uses {{ $value | humanizePercentage }} of its file descriptors

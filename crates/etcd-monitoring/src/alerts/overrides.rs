@@ -55,12 +55,7 @@ impl Override {
         match key {
             "threshold" if alert.threshold.is_none() => return Err("that alert has none".to_owned()),
             "threshold" => {
-                // Requests may rightly have a limit below 1 %. Of a quota, that is a fraction by mistake.
-                let (least, most) = match alert.unit.as_str() {
-                    "% of the requests" => (0.0, 100.0),
-                    unit if unit.starts_with('%') => (1.0, 100.0),
-                    _ => (0.0, 1e9),
-                };
+                let (least, most) = alert.range.unwrap_or((0.0, 1e9));
                 let number = text.parse().ok().filter(|number| (least..=most).contains(number));
                 self.threshold =
                     Some(number.ok_or_else(|| format!("it must be a number from {least} to {most} ({})", alert.unit))?);

@@ -16,6 +16,8 @@ pub struct Alert {
     /// What that number counts.
     #[serde(default)]
     pub unit: String,
+    /// The least and the greatest threshold that a user may set, if the unit limits them.
+    pub(crate) range: Option<(f64, f64)>,
     /// How long the expression has to hold.
     #[serde(rename = "for")]
     pub duration: Option<String>,
