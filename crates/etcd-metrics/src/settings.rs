@@ -4,12 +4,12 @@ use ansible_protocol::{Context, Failure, Object};
 use etcd_facts::{Facts, Job};
 use etcd_host::files::{existing, read_parsed};
 use etcd_observed::info;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 
 /// The settings of one member.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Debug, Deserialize)]
 pub(crate) struct Settings {
     pub cluster: String,
     pub member: String,
@@ -19,7 +19,6 @@ pub(crate) struct Settings {
     pub client_cert: PathBuf,
     pub client_key: PathBuf,
     /// The member's certificate, if that is not `client_cert`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cert_file: Option<PathBuf>,
     pub password_file: PathBuf,
     /// Whether the inventory asks for authentication.

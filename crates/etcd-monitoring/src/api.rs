@@ -54,11 +54,6 @@ impl Display for Expected {
     }
 }
 
-/// Asks until the server has scraped and evaluated all `since` that time, or the time is over. Fails with what is wrong then.
-pub(crate) fn wait(url: &str, expected: &Expected, since: Timestamp, deadline: Instant) -> Result<Answer, Vec<String>> {
-    until(deadline, || ask(url, expected, since))
-}
-
 /// Repeats a question until its answer is no error, or the time is over.
 pub(crate) fn until<T, E>(deadline: Instant, ask: impl Fn() -> Result<T, E>) -> Result<T, E> {
     loop {
@@ -73,7 +68,8 @@ pub(crate) fn client() -> Client {
     Client::new(Duration::from_secs(5), Duration::from_secs(20))
 }
 
-fn ask(url: &str, expected: &Expected, since: Timestamp) -> Result<Answer, Vec<String>> {
+/// Asks whether the server has scraped and evaluated all `since` that time. Fails with what is wrong.
+pub(crate) fn ask(url: &str, expected: &Expected, since: Timestamp) -> Result<Answer, Vec<String>> {
     let client = client();
     let get = |path: &str| {
         client

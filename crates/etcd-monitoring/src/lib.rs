@@ -146,7 +146,7 @@ fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<
         let Some(url) = &plan.server.url else { continue };
         let unit = &plan.server.name;
         let changed_at = plan.changed_at(params);
-        let answer = api::wait(url, &plan.expected, changed_at, deadline).and_then(|answer| {
+        let answer = api::until(deadline, || api::ask(url, &plan.expected, changed_at)).and_then(|answer| {
             outcome.warnings.extend(series::wait(plan.server, params, changed_at, deadline)?);
             Ok(answer)
         });
