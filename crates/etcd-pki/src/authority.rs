@@ -2,6 +2,7 @@
 
 use crate::certificate::Certificate;
 use crate::key::Key;
+use crate::params::Params;
 use crate::{chain, issue, pem, renewal, rotation};
 use ansible_protocol::{Context, Diff, Failure, Fault, Object, Outcome};
 use etcd_advice::{Playbook, refused};
@@ -9,7 +10,6 @@ use etcd_facts::Force;
 use etcd_host::files;
 use jiff::Timestamp;
 use serde_json::json;
-use std::collections::BTreeMap;
 use std::fs::{DirBuilder, File};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
@@ -36,44 +36,30 @@ pub(crate) struct Authority {
     pub(crate) pem: String,
 }
 
-/// The options of the state `authority`.
-#[derive(Debug)]
-pub(crate) struct Request<'a> {
-    pub(crate) dirs: Vec<&'a Path>,
-    pub(crate) common_name: &'a str,
-    pub(crate) days: i64,
-    pub(crate) now: Timestamp,
-    /// Additional certificates to trust in PEM format, by the directory of the new CA.
-    pub(crate) trusted: BTreeMap<&'a Path, Vec<&'a str>>,
-    /// Whether to renew a CA that expires soon, and its key if `ca.key` is encrypted.
-    pub(crate) renews: bool,
-    pub(crate) key: Option<&'a str>,
-}
-
 /// Creates the missing CAs, and returns all of them.
-pub(crate) fn ensure(request: &Request<'_>, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn ensure(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome, Failure> {
     // Checks all directories before it creates anything.
     let mut problems = Vec::new();
-    for dir in &request.dirs {
-        let found = lock(dir).and_then(|_lock| load(dir, None, request.now));
-        let current = |found: Authority| refuse_expired(dir, &found.certificate, request.now);
-        problems.extend(found.and_then(|found| found.filter(|_| !request.renews).map_or(Ok(()), current)).err());
+    for dir in params.ca_dirs() {
+        let found = open(dir, None, now);
+        let current = |found: Authority| refuse_expired(dir, &found.certificate, now);
+        problems.extend(found.and_then(|found| found.filter(|_| !params.renew_ca).map_or(Ok(()), current)).err());
     }
     if !problems.is_empty() {
         return Err(Failure::joined(problems, |_| true));
     }
     let mut outcome = Outcome::default();
     let mut authorities = Object::new();
-    for dir in &request.dirs {
-        let renewed = if request.renews { renew(dir, request, context)? } else { None };
-        let (mut authority, made) = ensure_one(dir, request, context)?;
+    for dir in params.ca_dirs() {
+        let renewed = if params.renew_ca { renew(dir, params, now, context)? } else { None };
+        let (mut authority, made) = ensure_one(dir, params, now, context)?;
         if context.check_mode && renewed.is_some() {
             authority = None;
         }
         outcome.changed |= made || renewed.is_some();
         outcome.diff.extend(renewed);
         if made {
-            let after = authority.as_ref().map_or_else(|| predicted(request), |made| summary(&made.certificate));
+            let after = authority.as_ref().map_or_else(|| predicted(params), |made| summary(&made.certificate));
             outcome.diff.push(Diff::of(dir.join(CERTIFICATE).display().to_string(), "", after));
             let (dir, key, certificate) = (dir.display(), dir.join(KEY), dir.join(CERTIFICATE));
             outcome.warn(if context.check_mode {
@@ -87,7 +73,7 @@ pub(crate) fn ensure(request: &Request<'_>, context: &Context) -> Result<Outcome
             });
         }
         let facts = authority.as_ref().map(|authority| {
-            outcome.warnings.extend(warnings(dir, authority, request.now));
+            outcome.warnings.extend(warnings(dir, authority, now));
             &authority.certificate
         });
         authorities.insert(
@@ -103,10 +89,14 @@ pub(crate) fn ensure(request: &Request<'_>, context: &Context) -> Result<Outcome
     Ok(outcome.with("authorities", authorities))
 }
 
-fn ensure_one(dir: &Path, request: &Request<'_>, context: &Context) -> Result<(Option<Authority>, bool), Failure> {
+fn ensure_one(
+    dir: &Path,
+    params: &Params,
+    now: Timestamp,
+    context: &Context,
+) -> Result<(Option<Authority>, bool), Failure> {
     if context.check_mode {
-        let _lock = lock(dir)?;
-        let found = load(dir, None, request.now)?;
+        let found = open(dir, None, now)?;
         let made = found.is_none();
         return Ok((found, made));
     }
@@ -114,27 +104,27 @@ fn ensure_one(dir: &Path, request: &Request<'_>, context: &Context) -> Result<(O
     let _lock = lock(dir)?;
     let incomplete = is_incomplete(dir);
     finish_interrupted(dir)?;
-    if let Some(found) = load(dir, None, request.now)? {
+    if let Some(found) = load(dir, None, now)? {
         return Ok((Some(found), incomplete));
     }
-    make(dir, request)?;
-    let made = load(dir, None, request.now)?;
+    make(dir, params, now)?;
+    let made = load(dir, None, now)?;
     Ok((made, true))
 }
 
 /// Replaces the first certificate of `ca.crt` if it expires soon.
-fn renew(dir: &Path, request: &Request<'_>, context: &Context) -> Result<Option<Diff>, Failure> {
+fn renew(dir: &Path, params: &Params, now: Timestamp, context: &Context) -> Result<Option<Diff>, Failure> {
     let _lock = lock(dir)?;
-    let due = |found: &Authority| found.certificate.remaining_days(request.now) < ENDS_SOON_DAYS;
-    let Some(old) = load(dir, request.key, request.now)?.filter(due) else { return Ok(None) };
+    let due = |found: &Authority| found.certificate.remaining_days(now) < ENDS_SOON_DAYS;
+    let Some(old) = load(dir, params.ca_key.as_deref(), now)?.filter(due) else { return Ok(None) };
     let path = dir.join(CERTIFICATE);
     let failed = |problem: String| refused!(CaUnsuitable as Conflict; "cannot renew {}: {problem}", path.display());
     let key =
         old.key.as_ref().ok_or_else(|| failed(format!("{KEY} is encrypted with ansible-vault; pass it as ca_key")))?;
-    let new = renewal::renew(&old.certificate, key, request.now, request.days).map_err(failed)?;
+    let new = renewal::renew(&old.certificate, key, now, params.ca_validity_days).map_err(failed)?;
     if !context.check_mode {
         let all = std::iter::once(&new).chain(old.all.iter().skip(1));
-        let text: String = all.map(|one| pem::encode("CERTIFICATE", &one.der)).collect();
+        let text: String = all.map(|one| pem::encode(&one.der)).collect();
         files::write_atomic(&path, text.as_bytes(), None, 0o644).map_err(|error| unwritable(dir, &error))?;
     }
     Ok(Some(Diff::of(path.display().to_string(), summary(&old.certificate), summary(&new))))
@@ -199,12 +189,12 @@ fn is_ours(dir: &Path, name: &str) -> bool {
     read(dir.join(name)).is_some_and(|content| read(dir.join(STAGING).join(name)) == Some(content))
 }
 
-fn make(dir: &Path, request: &Request<'_>) -> Result<(), Failure> {
+fn make(dir: &Path, params: &Params, now: Timestamp) -> Result<(), Failure> {
     let internal =
         |problem: String| Failure::new(Fault::Io, format!("cannot create a CA in {}: {problem}", dir.display()));
     let key = Key::generate().map_err(internal)?;
-    let certificate = issue::authority(&key, request.common_name, request.now, request.days).map_err(internal)?;
-    let certificate = with_trusted(certificate, request.trusted.get(dir)).map_err(internal)?;
+    let certificate = issue::authority(&key, &params.ca_common_name, now, params.ca_validity_days).map_err(internal)?;
+    let certificate = with_trusted(certificate, params.trusted(dir)).map_err(internal)?;
     let staging = dir.join(STAGING);
     let write = || {
         DirBuilder::new().mode(0o700).create(&staging)?;
@@ -218,14 +208,14 @@ fn make(dir: &Path, request: &Request<'_>) -> Result<(), Failure> {
 }
 
 /// The certificate, followed by the additional ones to trust, without duplicates.
-fn with_trusted(certificate: String, trusted: Option<&Vec<&str>>) -> Result<String, String> {
+fn with_trusted<'a>(certificate: String, trusted: impl Iterator<Item = &'a str>) -> Result<String, String> {
     let mut blocks = Vec::new();
-    for text in trusted.into_iter().flatten() {
+    for text in trusted {
         blocks.extend(pem::blocks(text, |label| label == "CERTIFICATE")?.into_iter().map(|block| block.contents));
     }
     blocks.sort();
     blocks.dedup();
-    Ok(blocks.iter().fold(certificate, |all, block| all + &pem::encode("CERTIFICATE", block)))
+    Ok(blocks.iter().fold(certificate, |all, block| all + &pem::encode(block)))
 }
 
 /// Links the staged files to their final names. Existing files are never replaced.
@@ -294,7 +284,7 @@ fn load_pair(dir: &Path, key: Option<&str>) -> Result<Option<Authority>, String>
             if all.iter().any(|other| other.public == public) { "; put the key's own certificate first" } else { "" };
         return Err(format!("{KEY} does not belong to {CERTIFICATE}, {}{place}", first.describe()));
     }
-    if let Some(why) = first.limits.forbids() {
+    if let Some(why) = first.limits.forbids {
         return Err(format!("{CERTIFICATE}, {}, is not the certificate of a CA: {why}", first.describe()));
     }
     let pem = pem::certificates_only(&certificate);
@@ -331,6 +321,6 @@ fn summary(certificate: &Certificate) -> String {
     format!("subject: {}\nnot_after: {}\n", certificate.subject, certificate.not_after)
 }
 
-fn predicted(request: &Request<'_>) -> String {
-    format!("subject: CN={}\nvalid for: {} days\n", request.common_name, request.days)
+fn predicted(params: &Params) -> String {
+    format!("subject: CN={}\nvalid for: {} days\n", params.ca_common_name, params.ca_validity_days)
 }

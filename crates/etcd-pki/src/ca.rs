@@ -106,14 +106,8 @@ pub fn inspect_certificates(file: &Path) -> CaDirectory {
         let own = all.first().ok_or("it has no certificate")?;
         let dates =
             (!own.is_valid_at(now)).then(|| format!("it is valid only from {} to {}", own.not_before, own.not_after));
-        let problems: Vec<String> = own
-            .limits
-            .forbids()
-            .map(ToString::to_string)
-            .into_iter()
-            .chain(dates)
-            .chain(chain::problems(&all))
-            .collect();
+        let forbids = own.limits.forbids.map(str::to_owned);
+        let problems: Vec<String> = forbids.into_iter().chain(dates).chain(chain::problems(&all)).collect();
         if !problems.is_empty() {
             return Err(unusable(problems.join("; ")));
         }
@@ -135,15 +129,15 @@ pub fn is_name(text: &str) -> bool {
 /// * `issued_by`: `description` and `fingerprint` of the CA that issued it; null if the host does not trust that CA.
 #[must_use]
 pub fn installed(certificate: &Path, trusted: &Path) -> Option<Fact<Installed>> {
-    let chain = match disk::read(certificate) {
+    let chain = match disk::read(certificate, Certificate::all_from_pem) {
         Found::Absent => return None,
         Found::Unreadable(why) => Err(why),
-        Found::Present(text) => Certificate::all_from_pem(&text),
+        Found::Present(chain) => Ok(chain),
     };
     let found: Result<Installed, String> = chain.and_then(|chain| {
         let leaf = chain.first().ok_or("it holds no certificate")?;
         let now = clock::now();
-        let trusted = disk::read(trusted).present().and_then(|text| Certificate::all_from_pem(text).ok());
+        let trusted = disk::certificates(trusted);
         let issuer = trusted.as_deref().and_then(|trusted| anchor(&chain, trusted));
         Ok(Installed {
             certificate: leaf.facts(now),
@@ -166,8 +160,7 @@ pub struct Expiry {
 /// The expiry of the certificate on a host, if it can be read. Trusted CAs that have not issued it do not count.
 #[must_use]
 pub fn expiry(certificate: &Path, trusted: &Path) -> Option<Expiry> {
-    let read = |path| Certificate::all_from_pem(disk::read(path).present()?).ok();
-    let all = [read(certificate)?, read(trusted).unwrap_or_default()].concat();
+    let all = [disk::certificates(certificate)?, disk::certificates(trusted).unwrap_or_default()].concat();
     let mut ends = crate::chain::path(&all).into_iter().map(|one| one.not_after.as_second());
     Some(Expiry { certificate: ends.next()?, authority: ends.min() })
 }

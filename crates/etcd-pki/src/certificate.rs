@@ -13,8 +13,14 @@ use x509_parser::oid_registry::{OID_PKCS1_MD5WITHRSAENC, OID_PKCS1_SHA1WITHRSA, 
 use x509_parser::prelude::FromDer;
 use x509_parser::public_key::PublicKey;
 
-/// The extended key usage of servers.
-pub(crate) const SERVER_AUTH: &str = "serverAuth";
+/// A usage that a member's certificate needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+#[display(rename_all = "camelCase")]
+pub(crate) enum Purpose {
+    ServerAuth,
+    ClientAuth,
+    DigitalSignature,
+}
 
 /// A parsed certificate.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +51,7 @@ pub(crate) struct Certificate {
     /// Its subject key identifier, if any.
     pub(crate) key_identifier: Option<Vec<u8>>,
     /// Usages that etcd's servers and peers need and it lacks.
-    pub(crate) missing_usages: Vec<&'static str>,
+    pub(crate) missing_usages: Vec<Purpose>,
     /// Why current TLS implementations reject it.
     pub(crate) weakness: Option<String>,
 }
@@ -110,7 +116,7 @@ impl Certificate {
 
     /// Whether it is a CA's certificate.
     pub(crate) fn is_authority(&self) -> bool {
-        self.limits.forbids().is_none()
+        self.limits.forbids.is_none()
     }
 
     /// Whether the certificate is valid at that time.
@@ -188,16 +194,17 @@ fn key_identifier(parsed: &X509Certificate<'_>) -> Option<Vec<u8>> {
     })
 }
 
-fn missing_usages(parsed: &X509Certificate<'_>) -> Vec<&'static str> {
+fn missing_usages(parsed: &X509Certificate<'_>) -> Vec<Purpose> {
+    let cannot_sign = parsed.key_usage().ok().flatten().is_some_and(|usage| !usage.value.digital_signature());
+    missing_extended_usages(parsed).into_iter().chain(cannot_sign.then_some(Purpose::DigitalSignature)).collect()
+}
+
+/// What its extendedKeyUsage lacks. An absent extension restricts nothing.
+pub(crate) fn missing_extended_usages(parsed: &X509Certificate<'_>) -> Vec<Purpose> {
     let extended = parsed.extended_key_usage().ok().flatten().map(|usage| usage.value);
-    let usage = parsed.key_usage().ok().flatten().map(|usage| usage.value);
-    // An absent extension restricts nothing.
-    let lacks = [
-        (SERVER_AUTH, extended.is_some_and(|usage| !usage.any && !usage.server_auth)),
-        ("clientAuth", extended.is_some_and(|usage| !usage.any && !usage.client_auth)),
-        ("digitalSignature", usage.is_some_and(|usage| !usage.digital_signature())),
-    ];
-    lacks.into_iter().filter_map(|(name, lacks)| lacks.then_some(name)).collect()
+    let Some(usage) = extended.filter(|usage| !usage.any) else { return Vec::new() };
+    let all = [(Purpose::ServerAuth, usage.server_auth), (Purpose::ClientAuth, usage.client_auth)];
+    all.into_iter().filter_map(|(purpose, has)| (!has).then_some(purpose)).collect()
 }
 
 fn weakness(parsed: &X509Certificate<'_>) -> Option<String> {

@@ -8,7 +8,7 @@ use crate::linked::{self, Originals};
 use crate::pem;
 use crate::present::{self, Write};
 use crate::provided::Provided;
-use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
+use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::Playbook;
 use etcd_config::{file, peers};
 use etcd_facts::Force;
@@ -48,19 +48,12 @@ pub(crate) fn run(
         refuse_cut_off(&provided, &observed, host, Path::new(RUNTIME_DIR)).map_err(unusable)?;
     }
     let leaf = provided.chain.first();
-    let write = |path: &Path, content: String, mode, before: String, after: String| Write {
-        diff: Diff::of(path.display().to_string(), before, after),
-        path: path.to_owned(),
-        content,
-        mode,
-    };
-    let list =
-        |all: Option<&Vec<Certificate>>| all.into_iter().flatten().map(|one| one.describe() + "\n").collect::<String>();
     let mut writes = Vec::new();
     let ca_changed = observed.trusted.present() != Some(&provided.authorities);
     if ca_changed {
-        let (before, after) = (list(observed.trusted.present()), list(Some(&provided.authorities)));
-        writes.push(write(&host.authority, pem::certificates_only(&texts.authorities), host.mode, before, after));
+        let before = observed.trusted.present().map(|all| present::list(all)).unwrap_or_default();
+        let content = pem::certificates_only(&texts.authorities);
+        writes.push(Write::new(&host.authority, content, host.mode, &before, &present::list(&provided.authorities)));
     }
     let obstacle = texts.originals.as_ref().and_then(|originals| originals.obstacle(host));
     let links = texts.originals.as_ref().filter(|_| obstacle.is_none());
@@ -71,23 +64,10 @@ pub(crate) fn run(
         let missing =
             || Failure::invalid_option(format!("{} does not belong to the certificate: set key", host.key.display()));
         let key = texts.key.clone().or_else(|| context.check_mode.then(String::new)).ok_or_else(missing)?;
-        writes.push(write(
-            &host.key,
-            key.trim_end().to_owned() + "\n",
-            host.key_mode,
-            String::new(),
-            "a new private key\n".into(),
-        ));
+        writes.push(Write::new(&host.key, key.trim_end().to_owned() + "\n", host.key_mode, "", "a new private key\n"));
     }
     if links.is_none() && (unlinks || observed.chain.present() != Some(&provided.chain)) {
-        let after = leaf.map(Certificate::summary).unwrap_or_default();
-        writes.push(write(
-            &host.certificate,
-            pem::certificates_only(&texts.certificate),
-            host.mode,
-            present::leaf_summary(&observed),
-            after,
-        ));
+        writes.push(Write::certificate(&texts.certificate, &provided.chain, host, &observed));
     }
     if !context.check_mode {
         present::replace(&writes, host)?;
@@ -128,15 +108,15 @@ fn is_overdue(leaf: &Certificate, now: Timestamp) -> bool {
 
 /// Refuses files with which this member and those that still have the present ones would reject each other.
 fn refuse_cut_off(new: &Provided, observed: &Observed, host: &Files, runtime_dir: &Path) -> Result<(), String> {
-    let read = |path: &Path| Certificate::all_from_pem(disk::read(path).present()?).ok();
     if host.authority.parent() != Some(Path::new("/etc/etcd")) {
         return Ok(());
     }
     refuse_nameless(new, host, runtime_dir)?;
     // Until it has separate files for its peers, a member uses those for its clients.
-    let running = match read(&runtime_dir.join(host.authority.file_name().unwrap_or_default())) {
+    let running = match disk::certificates(&runtime_dir.join(host.authority.file_name().unwrap_or_default())) {
         Some(trusted) => observed.chain.present().cloned().map(|chain| (chain, trusted)),
-        None => read(&host.certificate.with_file_name("server.crt")).zip(read(&runtime_dir.join("ca.crt"))),
+        None => disk::certificates(&host.certificate.with_file_name("server.crt"))
+            .zip(disk::certificates(&runtime_dir.join("ca.crt"))),
     };
     let Some((chain, trusted)) = running else { return Ok(()) };
     let works = chain.first().is_some_and(|leaf| leaf.is_valid_at(observed.now));

@@ -1,6 +1,6 @@
 //! Decides whether a host needs a new certificate, and why. Pure: it compares the observed with the desired state.
 
-use crate::certificate::{Certificate, SERVER_AUTH, same_set};
+use crate::certificate::{Certificate, Purpose, same_set};
 use crate::chain::anchor;
 use crate::names::{self, Name};
 use crate::params::Usage;
@@ -40,6 +40,13 @@ pub(crate) struct Observed {
     pub(crate) public: Found<Vec<u8>>,
     /// The CAs in the CA file.
     pub(crate) trusted: Found<Vec<Certificate>>,
+}
+
+impl Observed {
+    /// The member's certificate.
+    pub(crate) fn leaf(&self) -> Option<&Certificate> {
+        self.chain.present()?.first()
+    }
 }
 
 /// What a host should have.
@@ -88,8 +95,8 @@ pub(crate) enum Reason {
     CommonName { has: String, wanted: String },
     #[display("its subject alternative names: {}", name_differences(missing, extra))]
     Names { missing: BTreeSet<Name>, extra: BTreeSet<Name> },
-    #[display("it lacks the usage {}", _0.join(", "))]
-    Usages(Vec<&'static str>),
+    #[display("it lacks the usage {}", _0.iter().join(", "))]
+    Usages(Vec<Purpose>),
     #[display("it belongs to a client, but is valid for servers too")]
     ValidForServers,
     #[display("it is too weak for current TLS: {_0}")]
@@ -142,7 +149,7 @@ pub(crate) fn decide(wanted: &Wanted, observed: &Observed) -> Decision {
 
 fn key_reasons(wanted: &Wanted, observed: &Observed) -> Vec<Reason> {
     let mut reasons = Vec::new();
-    let leaf = observed.chain.present().and_then(|chain| chain.first());
+    let leaf = observed.leaf();
     match &observed.public {
         Found::Absent => reasons.push(Reason::KeyMissing),
         Found::Unreadable(why) => reasons.push(Reason::KeyUnreadable(why.clone())),
@@ -178,8 +185,8 @@ fn leaf_reasons(wanted: &Wanted, now: Timestamp, leaf: &Certificate) -> Vec<Reas
     }
     let mut missing = leaf.missing_usages.clone();
     if wanted.usage == Usage::Client {
-        reasons.extend((!missing.contains(&SERVER_AUTH)).then_some(Reason::ValidForServers));
-        missing.retain(|usage| *usage != SERVER_AUTH);
+        reasons.extend((!missing.contains(&Purpose::ServerAuth)).then_some(Reason::ValidForServers));
+        missing.retain(|usage| *usage != Purpose::ServerAuth);
     }
     if !missing.is_empty() {
         reasons.push(Reason::Usages(missing));

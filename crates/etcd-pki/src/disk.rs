@@ -27,21 +27,23 @@ pub(crate) struct Files {
     pub(crate) create_directory: bool,
 }
 
-/// The content of a file that may be absent or unreadable.
-pub(crate) fn read(path: &Path) -> Found<String> {
+/// The parsed content of a file that may be absent or unreadable.
+pub(crate) fn read<T>(path: &Path, parse: impl Fn(&str) -> Result<T, String>) -> Found<T> {
     match std::fs::read(path) {
-        Ok(bytes) => Found::Present(pem::text(&bytes)),
+        Ok(bytes) => parse(&pem::text(&bytes)).map_or_else(Found::Unreadable, Found::Present),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Found::Absent,
         Err(error) => Found::Unreadable(error.to_string()),
     }
 }
 
-fn parse<T>(found: Found<String>, parse: impl Fn(&str) -> Result<T, String>) -> Found<T> {
-    match found {
-        Found::Present(text) => parse(&text).map_or_else(Found::Unreadable, Found::Present),
-        Found::Absent => Found::Absent,
-        Found::Unreadable(why) => Found::Unreadable(why),
-    }
+/// The text of a file, if it can be read.
+pub(crate) fn text(path: &Path) -> Option<String> {
+    std::fs::read(path).ok().map(|bytes| pem::text(&bytes))
+}
+
+/// The certificates in a file, if it can be read and has any.
+pub(crate) fn certificates(path: &Path) -> Option<Vec<Certificate>> {
+    Certificate::all_from_pem(&text(path)?).ok()
 }
 
 impl Files {
@@ -51,24 +53,18 @@ impl Files {
         files::parent(&self.key).join(format!(".{name}.quorum-new"))
     }
 
-    /// The key in use.
-    pub(crate) fn read_key(&self) -> Found<Key> {
-        parse(read(&self.key), Key::from_pem)
-    }
-
     /// The new key that has no certificate yet.
     pub(crate) fn read_pending_key(&self) -> Found<Key> {
-        parse(read(&self.pending_key()), Key::from_pem)
+        read(&self.pending_key(), Key::from_pem)
     }
 
     /// Reads the state of the host's files.
     pub(crate) fn observe(&self, now: Timestamp) -> Observed {
-        let public = parse(read(&self.key), Key::public_from_pem);
         Observed {
             now,
-            chain: parse(read(&self.certificate), Certificate::all_from_pem),
-            public,
-            trusted: parse(read(&self.authority), Certificate::all_from_pem),
+            chain: read(&self.certificate, Certificate::all_from_pem),
+            public: read(&self.key, Key::public_from_pem),
+            trusted: read(&self.authority, Certificate::all_from_pem),
         }
     }
 

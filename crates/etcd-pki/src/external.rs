@@ -4,23 +4,13 @@ use crate::certificate::Certificate;
 use crate::issue::{self, Subject};
 use crate::params::Usage;
 use crate::{names, pem};
-use ansible_protocol::{Context, Failure, Fault, Outcome};
+use ansible_protocol::{Failure, Fault, Outcome};
 use jiff::Timestamp;
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-/// Runs the command with the request on its standard input. Check mode does not, because the CA may record each certificate.
-pub(crate) fn run(
-    command: &str,
-    csr: Option<&str>,
-    subject: &Subject,
-    now: Timestamp,
-    context: &Context,
-) -> Result<Outcome, Failure> {
-    if context.check_mode {
-        return Ok(Outcome::new(true).with("certificate", None::<String>).with("issued", None::<String>));
-    }
-    let csr = csr.ok_or_else(|| Failure::invalid_option("csr is required when state is signed"))?;
+/// Runs the command with the request on its standard input.
+pub(crate) fn run(command: &str, csr: &str, subject: &Subject, now: Timestamp) -> Result<Outcome, Failure> {
     let names = names::strings(&subject.names).join(",");
     let failed = |problem: String| {
         Failure::new(Fault::Tls, format!("etcd_cert_command has not signed the request for {names}: {problem}"))

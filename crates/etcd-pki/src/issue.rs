@@ -11,13 +11,19 @@ use rcgen::{
 };
 use std::collections::BTreeSet;
 use std::time::Duration;
-use x509_parser::certificate::X509Certificate;
+use x509_parser::asn1_rs::Any;
 use x509_parser::certification_request::X509CertificationRequest;
 use x509_parser::extensions::ParsedExtension;
 use x509_parser::prelude::FromDer;
 
 /// The tolerated difference between clocks, in seconds. Certificates are valid from this long before they are issued.
 const CLOCK_SKEW: i64 = 3600;
+/// The places of fields in the signed part of a certificate of version 3 (RFC 5280, section 4.1).
+pub(crate) const ALGORITHM: usize = 2;
+const ISSUER: usize = 3;
+pub(crate) const VALIDITY: usize = 4;
+const SEQUENCE: u8 = 0x30;
+const BIT_STRING: u8 = 0x03;
 
 /// The subject of a certificate.
 #[derive(Clone, Debug)]
@@ -51,9 +57,7 @@ pub(crate) fn request(key: &Key, subject: &Subject) -> Result<String, String> {
 
 /// An issued certificate.
 pub(crate) struct Issued {
-    /// The certificate in PEM format.
-    pub(crate) pem: String,
-    /// The same, parsed.
+    /// The certificate.
     pub(crate) certificate: Certificate,
     /// Whether its validity was shortened, because its CA expires earlier.
     pub(crate) capped: bool,
@@ -89,18 +93,16 @@ pub(crate) fn sign(
         Usage::Member => vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth],
         Usage::Client => vec![ExtendedKeyUsagePurpose::ClientAuth],
     };
-    let der = issue(&params, &asked.public_key, key, authority)?;
-    let pem = crate::pem::encode("CERTIFICATE", &der);
-    let issued = Certificate::from_der(der)?;
+    let issued = Certificate::from_der(issue(params, &asked.public_key, key, authority)?)?;
     check_issued(&issued, &public, authority)?;
-    Ok(Issued { pem, certificate: issued, capped: wanted_end > authority.not_after })
+    Ok(Issued { certificate: issued, capped: wanted_end > authority.not_after })
 }
 
 /// Returns the certificate in DER, whose issuer is the CA's subject byte for byte, because verifiers compare the bytes.
 /// The library cannot write repeated attributes or other string types, so this function inserts the issuer and signs
 /// the result.
 fn issue(
-    params: &CertificateParams,
+    mut params: CertificateParams,
     public: &impl rcgen::PublicKeyData,
     key: &Key,
     authority: &Certificate,
@@ -108,35 +110,39 @@ fn issue(
     let failed = |error: &dyn std::fmt::Display| format!("cannot sign it: {error}");
     let mut stand_in = CertificateParams::default();
     stand_in.distinguished_name = distinguished_name("issuer");
-    let mut params = params.clone();
     match &authority.key_identifier {
         Some(identifier) => stand_in.key_identifier_method = KeyIdMethod::PreSpecified(identifier.clone()),
         None => params.use_authority_key_identifier_extension = false,
     }
     let made = params.signed_by(public, &Issuer::new(stand_in, key.pair())).map_err(|error| failed(&error))?;
-    let (_, parsed) = X509Certificate::from_der(made.der()).map_err(|error| failed(&error))?;
-    let (before, issuer) = (parsed.tbs_certificate.as_ref(), parsed.issuer().as_raw());
-    // The issuer is the first name in the certificate.
-    let at = before.windows(issuer.len()).position(|part| part == issuer).ok_or_else(|| failed(&"no issuer"))?;
-    let start = content_start(before).filter(|start| *start <= at).ok_or_else(|| failed(&"no content"))?;
-    let content = [&before[start..at], &authority.raw_subject, &before[at + issuer.len()..]].concat();
-    let signed = tagged(SEQUENCE, &content);
-    let signature = key.pair().sign(&signed).map_err(|error| failed(&error))?;
-    let bits = |signature: &[u8]| tagged(BIT_STRING, &[&[0], signature].concat());
-    let whole = made.der();
-    let end = whole.len().saturating_sub(bits(&parsed.signature_value.data).len());
-    let outer = content_start(whole).ok_or_else(|| failed(&"no content"))?;
-    let algorithm = whole.get(outer + before.len()..end).ok_or_else(|| failed(&"no algorithm"))?;
-    Ok(tagged(SEQUENCE, &[&signed, algorithm, &bits(&signature)].concat()))
+    let mut fields = signed_fields(made.der()).map_err(|problem| failed(&problem))?;
+    fields[ISSUER] = &authority.raw_subject;
+    sign_fields(&fields, key).map_err(|error| failed(&error))
 }
 
-pub(crate) const SEQUENCE: u8 = 0x30;
-pub(crate) const BIT_STRING: u8 = 0x03;
+/// The encoded fields in the signed part of a certificate, at least up to [`VALIDITY`].
+pub(crate) fn signed_fields(der: &[u8]) -> Result<Vec<&[u8]>, String> {
+    let fields = elements(der).and_then(|parts| elements(parts.first()?));
+    fields.filter(|fields| fields.len() > VALIDITY).ok_or_else(|| "it is damaged".to_owned())
+}
 
-/// The offset of a DER value's content, after tag and length.
-fn content_start(der: &[u8]) -> Option<usize> {
-    let length = *der.get(1)?;
-    Some(if length & 0x80 == 0 { 2 } else { 2 + usize::from(length & 0x7f) })
+/// The certificate with these fields, in DER. Their [`ALGORITHM`] has to be that of the key.
+pub(crate) fn sign_fields(fields: &[&[u8]], key: &Key) -> Result<Vec<u8>, rcgen::Error> {
+    let signed = tagged(SEQUENCE, &fields.concat());
+    let bits = tagged(BIT_STRING, &[&[0], key.pair().sign(&signed)?.as_slice()].concat());
+    Ok(tagged(SEQUENCE, &[&signed, fields[ALGORITHM], &bits].concat()))
+}
+
+/// The encoded elements of a DER sequence.
+fn elements(sequence: &[u8]) -> Option<Vec<&[u8]>> {
+    let mut rest = Any::from_der(sequence).ok()?.1.data;
+    let mut found = Vec::new();
+    while !rest.is_empty() {
+        let (after, _) = Any::from_der(rest).ok()?;
+        found.push(&rest[..rest.len() - after.len()]);
+        rest = after;
+    }
+    Some(found)
 }
 
 /// Verifies that the request is for exactly the subject that the controller expects. Returns its public key.

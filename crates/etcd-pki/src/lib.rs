@@ -65,16 +65,6 @@ pub use options::TABLE;
 use params::State;
 use serde::Serialize;
 
-/// Facts of the first certificate in a PEM string: subject, names, validity, issuer, serial, fingerprint.
-///
-/// # Errors
-///
-/// Returns why the text holds no certificate.
-pub fn facts(pem: &str) -> Result<etcd_facts::Certificate, String> {
-    let certificates = certificate::Certificate::all_from_pem(pem)?;
-    certificates.first().map(|first| first.facts(clock::now())).ok_or_else(|| "it contains no certificate".to_owned())
-}
-
 /// How the files on this host compare with a desired certificate.
 #[derive(Debug)]
 pub struct Comparison {
@@ -122,8 +112,8 @@ fn params(state: &str, options: impl Serialize) -> Result<Params, Failure> {
 fn compare(params: &Params) -> Result<Comparison, Failure> {
     let context = Context { check_mode: true, ..Context::default() };
     params.check(&context)?;
-    let Outcome { changed, values, warnings, .. } = on_host(params, &params.files(&context)?.0, &context)?;
-    Ok(Comparison { is_due: changed || values["needed"].get(0).is_some(), warnings })
+    let (outcome, lacks_files) = on_host(params, &params.files(&context)?.0, &context)?;
+    Ok(Comparison { is_due: outcome.changed || lacks_files, warnings: outcome.warnings })
 }
 
 /// Does what the parameters ask for or, in check mode, predicts it.
@@ -135,40 +125,24 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let now = clock::now();
     params.check(context)?;
     match params.state {
-        State::Authority => authority::ensure(&params.authority_request(now), context),
-        State::Rotated => rotation::advance(&params.authority_request(now), context),
-        State::Signed => {
-            let (csr, dir, key) = (params.csr(), params.ca_dir(), params.ca_key());
-            let subject = params.subject_to_sign()?;
-            signed::refuse_peer_addresses(&subject, params.peers()?.as_slice())?;
-            match params.sign_command() {
-                Some(command) => external::run(command, csr, &subject, now, context),
-                None => signed::run(csr, (dir, key), &subject, params.validity_days, now, context),
-            }
-        }
+        State::Authority => authority::ensure(&params, now, context),
+        State::Rotated => rotation::advance(&params, now, context),
+        State::Signed => signed::run(&params, now, context),
         State::Requested | State::Present | State::Copied => {
             let (files, warning) = params.files(context)?;
-            let mut outcome = on_host(&params, &files, context)?;
+            let (mut outcome, _) = on_host(&params, &files, context)?;
             outcome.warnings.extend(warning);
             Ok(outcome)
         }
     }
 }
 
-fn on_host(params: &Params, files: &disk::Files, context: &Context) -> Result<Outcome, Failure> {
+/// Also returns whether the host needs files that this state does not write.
+fn on_host(params: &Params, files: &disk::Files, context: &Context) -> Result<(Outcome, bool), Failure> {
     let now = clock::now();
-    if params.state == State::Copied {
-        return copied::run(&params.texts()?, &params.wanted()?, files, now, context);
+    match params.state {
+        State::Copied => Ok((copied::run(&params.texts()?, &params.wanted()?, files, now, context)?, false)),
+        State::Present => Ok((present::run(params, files, now, context)?, false)),
+        _ => requested::run(params, files, now, context),
     }
-    if params.state == State::Present {
-        let given = present::Given { certificate: params.certificate(), authorities: params.ca_certificate() };
-        // `requested` has already decided whether to renew.
-        let wanted = decide::Wanted { renew_before_days: 0, ..params.wanted()? };
-        return present::run(&given, &wanted, files, now, context);
-    }
-    let (wanted, subject, unnamed) = params.with_sources()?;
-    let sources = names::strings(subject.names.difference(&params.subject()?.names));
-    let mut outcome = requested::run(&wanted, &subject, (files, params.named_ca_dir()), now, context)?;
-    outcome.warnings.extend(unnamed);
-    Ok(outcome.with("source_addresses", sources))
 }

@@ -2,6 +2,7 @@
 //!
 //! The rules are those of Go's `crypto/x509`, with which etcd verifies its peers and clients.
 
+use crate::certificate::{Purpose, missing_extended_usages};
 use crate::names::Name;
 use itertools::Itertools;
 use std::fmt;
@@ -17,11 +18,11 @@ const HANDLED: &[u64] = &[14, 15, 17, 19, 30, 31, 32, 33, 35, 36, 37, 54];
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Limits {
     /// Why it cannot issue any certificates.
-    forbids: Option<&'static str>,
+    pub(crate) forbids: Option<&'static str>,
     /// The maximum number of CAs between it and a member's certificate.
     path_len: Option<u32>,
     /// Usages that members need and its extendedKeyUsage lacks.
-    lacking: Vec<&'static str>,
+    lacking: Vec<Purpose>,
     permitted: Vec<Subtree>,
     excluded: Vec<Subtree>,
     /// Critical extensions that etcd does not support.
@@ -105,11 +106,6 @@ impl Limits {
             Some(_) if usage.is_some_and(|usage| !usage.key_cert_sign()) => Some("its keyUsage lacks keyCertSign"),
             Some(_) => None,
         };
-        let extended = parsed.extended_key_usage().ok().flatten().map(|found| found.value);
-        let lacking = [
-            ("serverAuth", extended.is_some_and(|usage| !usage.any && !usage.server_auth)),
-            ("clientAuth", extended.is_some_and(|usage| !usage.any && !usage.client_auth)),
-        ];
         let constraints = parsed.name_constraints();
         let (permitted, excluded) =
             constraints.as_ref().ok().and_then(Option::as_ref).map(|found| subtrees(found.value)).unwrap_or_default();
@@ -129,16 +125,11 @@ impl Limits {
         Self {
             forbids,
             path_len: basic.and_then(|basic| basic.path_len_constraint),
-            lacking: lacking.into_iter().filter_map(|(name, lacks)| lacks.then_some(name)).collect(),
+            lacking: missing_extended_usages(parsed),
             permitted,
             excluded,
             unhandled,
         }
-    }
-
-    /// Why it cannot issue any certificates.
-    pub(crate) fn forbids(&self) -> Option<&'static str> {
-        self.forbids
     }
 
     /// Why members would reject every certificate that is issued through it, with this number of CAs below it.
@@ -148,7 +139,7 @@ impl Limits {
             problems.push(why.into());
         }
         if !self.lacking.is_empty() {
-            problems.push(format!("its extendedKeyUsage lacks {}", self.lacking.join(" and ")));
+            problems.push(format!("its extendedKeyUsage lacks {}", self.lacking.iter().join(" and ")));
         }
         if let Some(most) = self.path_len.filter(|most| usize::try_from(*most).is_ok_and(|most| most < below)) {
             problems.push(format!(

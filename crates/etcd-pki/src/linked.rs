@@ -88,7 +88,7 @@ pub(crate) fn is_short_lived(certificate: &Certificate) -> bool {
 /// Whether a member that runs as the user etcd would miss the renewals of a short-lived certificate, because it needs copies.
 #[must_use]
 pub fn misses_renewals(certificate: &Path, key: &Path) -> bool {
-    let chain = disk::read(certificate).present().and_then(|text| Certificate::all_from_pem(text).ok());
+    let chain = disk::certificates(certificate);
     let user = User::etcd();
     // The member's own files get the right owner.
     let is_read = |path: &Path| {

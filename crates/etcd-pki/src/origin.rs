@@ -17,8 +17,7 @@ pub(crate) fn own_key(host: &Files, certificate: &Certificate, subject: &Subject
     if host.key.is_symlink() {
         return None;
     }
-    let file = disk::read(&host.key);
-    let key = Key::from_generated(file.present()?).filter(|key| key.public() == certificate.public)?;
+    let key = Key::from_generated(&disk::text(&host.key)?).filter(|key| key.public() == certificate.public)?;
     let is_requested = is_signed_here(certificate) || is_signed_by_command(certificate, subject);
     (is_requested && is_for_this_host(certificate, subject)).then_some(key)
 }
@@ -26,9 +25,8 @@ pub(crate) fn own_key(host: &Files, certificate: &Certificate, subject: &Subject
 /// Whether this collection has written a client's key and certificate, as far as they exist. `common_name` is the one that it requests.
 #[must_use]
 pub fn are_own_client_files(certificate: &Path, key: &Path, common_name: &str) -> bool {
-    let leaf =
-        disk::read(certificate).present().and_then(|text| Certificate::all_from_pem(text).ok()?.into_iter().next());
-    let generated = disk::read(key).present().and_then(|text| Key::from_generated(text));
+    let leaf = disk::certificates(certificate).and_then(|chain| chain.into_iter().next());
+    let generated = disk::text(key).and_then(|text| Key::from_generated(&text));
     match (leaf, generated) {
         _ if certificate.is_symlink() || key.is_symlink() => false,
         (Some(leaf), _) if is_signed_here(&leaf) => true,

@@ -7,13 +7,12 @@ use crate::disk::Files;
 use crate::issue::Subject;
 use crate::linked::Originals;
 use crate::names::Name;
-use crate::{authority, ca, chain, names, peer, provided};
-use ansible_protocol::{Context, Failure, Fault, grouped};
+use crate::{ca, chain, names, peer, provided};
+use ansible_protocol::{Context, Failure, Fault};
 pub(crate) use etcd_facts::desired::Usage;
 use etcd_host::files::{not_yet, read_mode, resolve_owner};
 use itertools::Itertools;
-use jiff::Timestamp;
-use serde::Deserialize;
+use serde::{Deserialize, Deserializer};
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -47,21 +46,25 @@ pub(crate) enum State {
 pub struct Params {
     pub(crate) state: State,
     ca_dirs: Option<Vec<PathBuf>>,
-    ca_dir: Option<PathBuf>,
-    ca_common_name: String,
-    ca_validity_days: i64,
-    renew_ca: bool,
+    pub(crate) ca_dir: Option<PathBuf>,
+    pub(crate) ca_common_name: String,
+    pub(crate) ca_validity_days: i64,
+    pub(crate) renew_ca: bool,
     common_name: Option<String>,
     subject_alt_names: Option<Vec<String>>,
     usage: Usage,
     peers: Vec<String>,
     source_addresses: Vec<String>,
-    csr: Option<String>,
-    ca_key: Option<String>,
+    #[serde(default, deserialize_with = "given")]
+    pub(crate) csr: Option<String>,
+    #[serde(default, deserialize_with = "given")]
+    pub(crate) ca_key: Option<String>,
     trusted: Vec<Trusted>,
     pub(crate) validity_days: i64,
-    certificate: Option<String>,
-    ca_certificate: Option<String>,
+    #[serde(default, deserialize_with = "given")]
+    pub(crate) certificate: Option<String>,
+    #[serde(default, deserialize_with = "given")]
+    pub(crate) ca_certificate: Option<String>,
     key_file: PathBuf,
     cert_file: PathBuf,
     ca_file: PathBuf,
@@ -75,7 +78,9 @@ pub struct Params {
     replace_foreign: bool,
     trust_beside: bool,
     create_directory: bool,
-    sign_command: Option<String>,
+    #[serde(default, deserialize_with = "given")]
+    pub(crate) sign_command: Option<String>,
+    #[serde(default, deserialize_with = "given")]
     key: Option<String>,
     certificate_src: Option<PathBuf>,
     key_src: Option<PathBuf>,
@@ -131,7 +136,7 @@ impl Params {
         }
         problems
             .extend([("key_mode", &self.key_mode), ("mode", &self.mode)].iter().filter_map(|(n, v)| mode(n, v).err()));
-        if self.state == State::Present && self.ca_certificate().is_none() && !context.check_mode {
+        if self.state == State::Present && self.ca_certificate.is_none() && !context.check_mode {
             problems.push("ca_certificate is required when state is present".into());
         }
         if problems.is_empty() {
@@ -140,15 +145,14 @@ impl Params {
         Err(Failure::invalid_option(format!("invalid options of etcd_cert: {}", problems.join("; "))))
     }
 
-    pub(crate) fn authority_request(&self, now: Timestamp) -> authority::Request<'_> {
-        let dirs = self.ca_dirs.iter().flatten().map(PathBuf::as_path).unique().collect();
-        let trusted = grouped(self.trusted.iter().map(|one| (one.ca_dir.as_path(), one.certificates.as_str())));
-        let (common_name, days) = (self.ca_common_name.as_str(), self.ca_validity_days);
-        authority::Request { dirs, common_name, days, now, trusted, renews: self.renew_ca, key: self.ca_key() }
+    /// The directories of the CAs, each once.
+    pub(crate) fn ca_dirs(&self) -> impl Iterator<Item = &Path> {
+        self.ca_dirs.iter().flatten().map(PathBuf::as_path).unique()
     }
 
-    pub(crate) fn sign_command(&self) -> Option<&str> {
-        given(self.sign_command.as_ref())
+    /// Additional certificates to trust with the new CA in this directory, in PEM format.
+    pub(crate) fn trusted(&self, dir: &Path) -> impl Iterator<Item = &str> {
+        self.trusted.iter().filter(move |one| one.ca_dir == dir).map(|one| one.certificates.as_str())
     }
 
     /// The user's own files, from the options or from the host.
@@ -165,25 +169,17 @@ impl Params {
             originals.filter(|(certificate, key)| self.link && certificate.is_absolute() && key.is_absolute());
         Ok(Texts {
             originals: originals.map(|(certificate, key)| Originals { certificate, key }),
-            certificate: text(self.certificate(), self.certificate_src.as_ref())?
+            certificate: text(self.certificate.as_deref(), self.certificate_src.as_ref())?
                 .ok_or_else(|| missing("certificate or certificate_src"))?,
-            authorities: text(self.ca_certificate(), self.ca_src.as_ref())?
+            authorities: text(self.ca_certificate.as_deref(), self.ca_src.as_ref())?
                 .ok_or_else(|| missing("ca_certificate or ca_src"))?,
             server_only: self.server_only,
-            key: text(given(self.key.as_ref()), self.key_src.as_ref())?,
+            key: text(self.key.as_deref(), self.key_src.as_ref())?,
             origin: self.certificate_src.as_ref().map_or_else(
                 || format!("the certificate for {}", self.cert_file.display()),
                 |path| path.display().to_string(),
             ),
         })
-    }
-
-    pub(crate) fn csr(&self) -> Option<&str> {
-        given(self.csr.as_ref())
-    }
-
-    pub(crate) fn ca_key(&self) -> Option<&str> {
-        given(self.ca_key.as_ref())
     }
 
     /// The addresses of the other members.
@@ -215,23 +211,6 @@ impl Params {
         Ok((wanted, subject, warning))
     }
 
-    pub(crate) fn certificate(&self) -> Option<&str> {
-        given(self.certificate.as_ref())
-    }
-
-    pub(crate) fn ca_certificate(&self) -> Option<&str> {
-        given(self.ca_certificate.as_ref())
-    }
-
-    /// The directory of the CA, if set.
-    pub(crate) fn named_ca_dir(&self) -> Option<&Path> {
-        self.ca_dir.as_deref()
-    }
-
-    pub(crate) fn ca_dir(&self) -> &Path {
-        self.ca_dir.as_deref().unwrap_or(Path::new(""))
-    }
-
     pub(crate) fn subject(&self) -> Result<Subject, Failure> {
         let strings = self.subject_alt_names.as_deref().unwrap_or_default();
         let names = names::parse(strings).map_err(Failure::invalid_option)?;
@@ -240,10 +219,10 @@ impl Params {
 
     pub(crate) fn wanted(&self) -> Result<Wanted, Failure> {
         let strings = self.subject_alt_names.as_deref();
-        let authorities = self.ca_certificate().map(Certificate::all_from_pem).transpose();
+        let authorities = self.ca_certificate.as_deref().map(Certificate::all_from_pem).transpose();
         let authorities =
             authorities.map_err(|problem| Failure::new(Fault::Tls, format!("cannot use ca_certificate: {problem}")))?;
-        let unusable = authorities.iter().flatten().find_map(|one| Some((one.describe(), one.limits.forbids()?)));
+        let unusable = authorities.iter().flatten().find_map(|one| Some((one.describe(), one.limits.forbids?)));
         if let Some((what, why)) = unusable {
             let msg = format!("cannot use ca_certificate: {what} is not the certificate of a CA: {why}");
             return Err(Failure::new(Fault::Tls, msg));
@@ -285,8 +264,8 @@ impl Params {
 }
 
 /// Treats an empty string as unset: ansible-core before 2.19 passes a template's null that way.
-fn given(text: Option<&String>) -> Option<&str> {
-    text.map(String::as_str).filter(|text| !text.trim().is_empty())
+fn given<'de, D: Deserializer<'de>>(value: D) -> Result<Option<String>, D::Error> {
+    Ok(Option::<String>::deserialize(value)?.filter(|text| !text.trim().is_empty()))
 }
 
 fn addresses(option: &str, texts: &[String]) -> Result<Vec<IpAddr>, Failure> {

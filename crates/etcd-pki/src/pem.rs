@@ -18,12 +18,10 @@ pub(crate) fn text(bytes: &[u8]) -> String {
     text.strip_prefix('\u{feff}').unwrap_or(&text).to_owned()
 }
 
-/// Encodes a PEM block.
-pub(crate) fn encode(label: &str, contents: &[u8]) -> String {
-    ::pem::encode_config(
-        &::pem::Pem::new(label, contents),
-        ::pem::EncodeConfig::new().set_line_ending(::pem::LineEnding::LF),
-    )
+/// Encodes a certificate.
+pub(crate) fn encode(der: &[u8]) -> String {
+    let config = ::pem::EncodeConfig::new().set_line_ending(::pem::LineEnding::LF);
+    ::pem::encode_config(&::pem::Pem::new("CERTIFICATE", der), config)
 }
 
 /// The PEM blocks whose label is accepted, in order. Other blocks, and text between blocks, are skipped.

@@ -3,6 +3,8 @@
 use crate::certificate::Certificate;
 use crate::decide::{Found, Observed, Wanted, decide};
 use crate::disk::{self, Files};
+use crate::key::Key;
+use crate::params::Params;
 use crate::pem;
 use crate::requested::{refuse_foreign, remove_pending_key};
 use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
@@ -10,33 +12,33 @@ use etcd_advice::{Playbook, refused};
 use etcd_host::files;
 use itertools::Itertools;
 use jiff::Timestamp;
-use std::path::PathBuf;
-
-/// What the controller passes to the host.
-#[derive(Debug)]
-pub(crate) struct Given<'a> {
-    /// The certificate; none to keep the one on the host.
-    pub(crate) certificate: Option<&'a str>,
-    /// The CA certificates.
-    pub(crate) authorities: Option<&'a str>,
-}
+use std::path::{Path, PathBuf};
 
 /// A file to write, with its diff.
 pub(crate) struct Write {
-    pub(crate) path: PathBuf,
-    pub(crate) content: String,
-    pub(crate) mode: u32,
+    path: PathBuf,
+    content: String,
+    mode: u32,
     pub(crate) diff: Diff,
 }
 
-/// Verifies all files, then writes those that differ.
-pub(crate) fn run(
-    given: &Given<'_>,
-    wanted: &Wanted,
-    host: &Files,
-    now: Timestamp,
-    context: &Context,
-) -> Result<Outcome, Failure> {
+impl Write {
+    pub(crate) fn new(path: &Path, content: String, mode: u32, before: &str, after: &str) -> Self {
+        Self { path: path.to_owned(), content, mode, diff: Diff::of(path.display().to_string(), before, after) }
+    }
+
+    /// The certificate file with this text, which contains this chain.
+    pub(crate) fn certificate(text: &str, chain: &[Certificate], host: &Files, observed: &Observed) -> Self {
+        let after = chain.first().map(Certificate::summary).unwrap_or_default();
+        Self::new(&host.certificate, pem::certificates_only(text), host.mode, &leaf_summary(observed), &after)
+    }
+}
+
+/// Verifies all files, then writes those that differ. Without a certificate in the options, keeps the one on the host.
+pub(crate) fn run(params: &Params, host: &Files, now: Timestamp, context: &Context) -> Result<Outcome, Failure> {
+    // `requested` has already decided whether to renew.
+    let wanted = &Wanted { renew_before_days: 0, ..params.wanted()? };
+    let authorities = params.ca_certificate.as_deref();
     let observed = host.observe(now);
     let decision = decide(wanted, &observed);
     refuse_foreign(&decision, wanted, &observed, host)?;
@@ -44,24 +46,24 @@ pub(crate) fn run(
     let mut writes = Vec::new();
     let ca_changed = decision.authority;
     if ca_changed {
-        let write = authority_write(given, wanted, host, &observed);
+        let write = authority_write(authorities, wanted, host, &observed);
         outcome.diff.push(write.diff.clone());
-        writes.extend(given.authorities.map(|_| write));
+        writes.extend(authorities.map(|_| write));
     }
     // Check mode has no certificate of a CA that it would renew, so nothing can be verified against that.
-    let leaf = match given.certificate.filter(|_| given.authorities.is_some()) {
+    let leaf = match params.certificate.as_deref().filter(|_| authorities.is_some()) {
         Some(text) => {
             let chain = given_chain(text)?;
             verify(&chain, wanted, host, now)?;
             let key = key_write(&chain, host, context)?;
-            outcome.diff.extend(key.iter().map(|write| write.diff.clone()));
-            writes.extend(key);
-            let certificate = certificate_write(text, &chain, host, &observed);
-            outcome.diff.extend(certificate.iter().map(|write| write.diff.clone()));
-            writes.extend(certificate);
+            let is_new = observed.chain.present() != Some(&chain);
+            for write in key.into_iter().chain(is_new.then(|| Write::certificate(text, &chain, host, &observed))) {
+                outcome.diff.push(write.diff.clone());
+                writes.push(write);
+            }
             chain.into_iter().next()
         }
-        None if decision.reasons.is_empty() => observed.chain.present().and_then(|chain| chain.first().cloned()),
+        None if decision.reasons.is_empty() => observed.leaf().cloned(),
         // In check mode, the certificate was not issued.
         None if context.check_mode => {
             outcome.diff.push(predicted(wanted, host, &observed));
@@ -99,7 +101,7 @@ fn verify(chain: &[Certificate], wanted: &Wanted, host: &Files, now: Timestamp) 
         public: Found::Present(leaf.public.clone()),
         trusted: Found::Absent,
     };
-    let strict = Wanted { renew_before_days: 0, new_key: false, replace_foreign: true, ..wanted.clone() };
+    let strict = Wanted { new_key: false, replace_foreign: true, ..wanted.clone() };
     let problems: Vec<String> = decide(&strict, &observed).reasons.iter().map(ToString::to_string).collect();
     if problems.is_empty() {
         return Ok(());
@@ -118,16 +120,14 @@ fn verify(chain: &[Certificate], wanted: &Wanted, host: &Files, now: Timestamp) 
 /// The key file to write, if the certificate belongs to the new key.
 fn key_write(chain: &[Certificate], host: &Files, context: &Context) -> Result<Option<Write>, Failure> {
     let belongs = |public: &[u8]| chain.first().is_some_and(|leaf| leaf.public == public);
-    if host.read_key().present().is_some_and(|key| belongs(&key.public())) {
+    if disk::read(&host.key, Key::from_pem).present().is_some_and(|key| belongs(&key.public())) {
         return Ok(None);
     }
-    let pending = disk::read(&host.pending_key());
-    if host.read_pending_key().present().is_some_and(|key| belongs(&key.public()))
-        && let Found::Present(content) = pending
+    if let Some(content) = disk::text(&host.pending_key())
+        && Key::from_pem(&content).is_ok_and(|key| belongs(&key.public()))
     {
         let before = if host.key.exists() { "a private key\n" } else { "" };
-        let diff = Diff::of(host.key.display().to_string(), before, "a new private key\n");
-        return Ok(Some(Write { path: host.key.clone(), content, mode: host.key_mode, diff }));
+        return Ok(Some(Write::new(&host.key, content, host.key_mode, before, "a new private key\n")));
     }
     let check = if context.check_mode { " (check mode creates none)" } else { "" };
     let (key, pending) = (host.key.display(), host.pending_key());
@@ -136,34 +136,28 @@ fn key_write(chain: &[Certificate], host: &Files, context: &Context) -> Result<O
         pending.display()))
 }
 
-fn certificate_write(text: &str, chain: &[Certificate], host: &Files, observed: &Observed) -> Option<Write> {
-    if observed.chain.present().map(Vec::as_slice) == Some(chain) {
-        return None;
-    }
-    let after = chain.first().map(Certificate::summary).unwrap_or_default();
-    let diff = Diff::of(host.certificate.display().to_string(), leaf_summary(observed), after);
-    Some(Write { path: host.certificate.clone(), content: pem::certificates_only(text), mode: host.mode, diff })
-}
-
-pub(crate) fn leaf_summary(observed: &Observed) -> String {
-    match &observed.chain {
-        Found::Present(chain) => chain.first().map(Certificate::summary).unwrap_or_default(),
+/// The content of a file with certificates, for diffs.
+fn summary(found: &Found<Vec<Certificate>>, show: impl Fn(&[Certificate]) -> String) -> String {
+    match found {
+        Found::Present(all) => show(all),
         Found::Absent => String::new(),
         Found::Unreadable(why) => format!("unreadable: {why}\n"),
     }
 }
 
-fn authority_write(given: &Given<'_>, wanted: &Wanted, host: &Files, observed: &Observed) -> Write {
-    let list = |all: &[Certificate]| all.iter().map(|one| format!("{}\n", one.describe())).collect::<String>();
-    let before = match &observed.trusted {
-        Found::Present(trusted) => list(trusted),
-        Found::Absent => String::new(),
-        Found::Unreadable(why) => format!("unreadable: {why}\n"),
-    };
+fn leaf_summary(observed: &Observed) -> String {
+    summary(&observed.chain, |chain| chain.first().map(Certificate::summary).unwrap_or_default())
+}
+
+/// A line for each CA.
+pub(crate) fn list(all: &[Certificate]) -> String {
+    all.iter().map(|one| one.describe() + "\n").collect()
+}
+
+fn authority_write(text: Option<&str>, wanted: &Wanted, host: &Files, observed: &Observed) -> Write {
     let after = wanted.authorities.as_deref().map_or_else(|| "a new CA\n".to_owned(), list);
-    let diff = Diff::of(host.authority.display().to_string(), before, after);
-    let content = given.authorities.map(pem::certificates_only).unwrap_or_default();
-    Write { path: host.authority.clone(), content, mode: host.mode, diff }
+    let content = text.map(pem::certificates_only).unwrap_or_default();
+    Write::new(&host.authority, content, host.mode, &summary(&observed.trusted, list), &after)
 }
 
 fn predicted(wanted: &Wanted, host: &Files, observed: &Observed) -> Diff {

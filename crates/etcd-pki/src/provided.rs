@@ -1,11 +1,12 @@
 //! The user's own certificate, key and CAs: whether etcd and its clients would accept them.
 
-use crate::certificate::Certificate;
+use crate::certificate::{Certificate, Purpose};
 use crate::chain::anchor;
 use crate::key::Key;
 use crate::names::{self, Name};
 use crate::pem;
 use ansible_protocol::clock;
+use itertools::Itertools;
 use jiff::Timestamp;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -76,11 +77,10 @@ impl Provided {
             problems
                 .push(format!("it lacks the subject alternative name {missing} of the member's URL, and has [{has}]"));
         }
-        let missing: Vec<&str> =
-            leaf.missing_usages.iter().copied().filter(|usage| !(server_only && *usage == "clientAuth")).collect();
+        let is_needed = |usage: &&Purpose| !(server_only && **usage == Purpose::ClientAuth);
+        let missing = leaf.missing_usages.iter().filter(is_needed).join(" and ");
         if !missing.is_empty() {
-            problems
-                .push(format!("it lacks the usage {}, and a member is both server and client", missing.join(" and ")));
+            problems.push(format!("it lacks the usage {missing}, and a member is both server and client"));
         }
         problems.extend(leaf.weakness.iter().map(|why| format!("it is too weak for current TLS: {why}; have one issued with SHA-256, for a key with ECDSA or at least 2048 bits of RSA")));
         for one in self.chain.iter().chain(issuer).filter(|one| !one.is_valid_at(now)) {

@@ -1,15 +1,9 @@
 //! Extends the validity of a CA. Its key, subject and extensions stay, so that old and new certificates verify against both.
 
 use crate::certificate::Certificate;
-use crate::issue;
-use crate::key::{Key, tagged};
+use crate::issue::{self, ALGORITHM, VALIDITY, sign_fields, signed_fields};
+use crate::key::Key;
 use jiff::Timestamp;
-use rcgen::SigningKey;
-use x509_parser::asn1_rs::{Any, FromDer};
-
-/// The places of the signature algorithm and the validity in the signed part of a certificate of version 3 (RFC 5280, section 4.1).
-const ALGORITHM: usize = 2;
-const VALIDITY: usize = 4;
 
 /// The certificate of a self-signed CA, valid for so many days from now.
 pub(crate) fn renew(old: &Certificate, key: &Key, now: Timestamp, days: i64) -> Result<Certificate, String> {
@@ -18,33 +12,13 @@ pub(crate) fn renew(old: &Certificate, key: &Key, now: Timestamp, days: i64) -> 
     }
     // The library cannot write all subjects and extensions, so it only supplies the two fields that change.
     let model = Certificate::all_from_pem(&issue::authority(key, "model", now, days)?)?;
-    let model = signed_fields(model.first().ok_or("no certificate was made")?)?;
-    let mut fields = signed_fields(old)?;
+    let model = signed_fields(&model.first().ok_or("no certificate was made")?.der)?;
+    let mut fields = signed_fields(&old.der)?;
     for place in [ALGORITHM, VALIDITY] {
         fields[place] = model[place];
     }
-    let signed = tagged(issue::SEQUENCE, &fields.concat());
-    let signature = key.pair().sign(&signed).map_err(|error| error.to_string())?;
-    let bits = tagged(issue::BIT_STRING, &[&[0], signature.as_slice()].concat());
-    let renewed = Certificate::from_der(tagged(issue::SEQUENCE, &[&signed, model[ALGORITHM], &bits].concat()))?;
+    let renewed = Certificate::from_der(sign_fields(&fields, key).map_err(|error| error.to_string())?)?;
     if renewed.is_signed_by(old) { Ok(renewed) } else { Err("the result does not verify".into()) }
-}
-
-fn signed_fields(certificate: &Certificate) -> Result<Vec<&[u8]>, String> {
-    let fields = elements(&certificate.der).and_then(|parts| elements(parts.first()?));
-    fields.filter(|fields| fields.len() > VALIDITY).ok_or_else(|| "it is damaged".to_owned())
-}
-
-/// The encoded elements of a DER sequence.
-fn elements(sequence: &[u8]) -> Option<Vec<&[u8]>> {
-    let mut rest = Any::from_der(sequence).ok()?.1.data;
-    let mut found = Vec::new();
-    while !rest.is_empty() {
-        let (after, _) = Any::from_der(rest).ok()?;
-        found.push(&rest[..rest.len() - after.len()]);
-        rest = after;
-    }
-    Some(found)
 }
 
 #[cfg(test)]

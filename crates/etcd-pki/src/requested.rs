@@ -6,23 +6,24 @@ use crate::decide::{Decision, Found, Observed, Wanted, decide, expires_with_ca};
 use crate::disk::{self, Files};
 use crate::issue::{self, Subject};
 use crate::key::Key;
-use crate::{origin, pem};
+use crate::params::Params;
+use crate::{names, origin, pem};
 use ansible_protocol::{Context, Diff, Failure, Fault, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_facts::Force;
 use etcd_host::files;
 use jiff::Timestamp;
 use serde_json::json;
-use std::path::Path;
 
-/// Decides what the host needs, creates a new key if necessary, and corrects owners and modes.
+/// Decides what the host needs, creates a new key if necessary, and corrects owners and modes. Also returns whether it needs anything.
 pub(crate) fn run(
-    wanted: &Wanted,
-    subject: &Subject,
-    (host, ca_dir): (&Files, Option<&Path>),
+    params: &Params,
+    host: &Files,
     now: Timestamp,
     context: &Context,
-) -> Result<Outcome, Failure> {
+) -> Result<(Outcome, bool), Failure> {
+    let (wanted, subject, unnamed) = &params.with_sources()?;
+    let sources = names::strings(subject.names.difference(&params.subject()?.names));
     let observed = host.observe(now);
     let decision = decide(wanted, &observed);
     refuse_foreign(&decision, wanted, &observed, host)?;
@@ -31,16 +32,18 @@ pub(crate) fn run(
     if decision.postponed {
         outcome.warn(postponement(host));
     }
+    let leaf = observed.leaf();
     let mut csr = None;
     let mut new_key = false;
     if decision.reasons.is_empty() {
         outcome.diff.extend(remove_pending_key(host, context)?);
     } else {
-        let chosen = choose_key(wanted, subject, host, &observed);
-        new_key = !matches!(chosen, Chosen::InUse(_));
-        let key = match chosen {
-            Chosen::InUse(key) | Chosen::Pending(key) => Some(key),
-            Chosen::ToCreate => {
+        // The key in use if it was generated here and may be kept, otherwise an existing new one, otherwise one to create.
+        let kept = leaf.filter(|_| !wanted.new_key).and_then(|leaf| origin::own_key(host, leaf, subject));
+        new_key = kept.is_none();
+        let key = match kept.map_or_else(|| host.read_pending_key(), Found::Present) {
+            Found::Present(key) => Some(key),
+            Found::Absent | Found::Unreadable(_) => {
                 let pending = host.pending_key().display().to_string();
                 outcome.diff.push(Diff::of(pending, "", "a new private key, without a certificate yet\n"));
                 if context.check_mode { None } else { Some(create_pending_key(host)?) }
@@ -55,11 +58,10 @@ pub(crate) fn run(
     needed.extend((!decision.reasons.is_empty()).then_some("certificate"));
     needed.extend(decision.authority.then_some("authority"));
     let reasons: Vec<String> = decision.reasons.iter().map(ToString::to_string).collect();
-    let beside = ca_dir.filter(|_| decision.postponed && wanted.authorities.is_none());
+    let beside = params.ca_dir.as_ref().filter(|_| decision.postponed && wanted.authorities.is_none());
     let trusted = beside
-        .zip(disk::read(&host.authority).present().cloned())
+        .zip(disk::text(&host.authority))
         .map(|(ca_dir, text)| json!({ "ca_dir": ca_dir, "certificates": pem::certificates_only(&text) }));
-    let leaf = observed.chain.present().and_then(|chain| chain.first());
     outcome
         .warnings
         .extend(leaf.filter(|_| !decision.reasons.is_empty()).and_then(|leaf| lost_names(leaf, subject, host)));
@@ -72,14 +74,17 @@ pub(crate) fn run(
             Playbook::Etcd.run().force(Force::RenewCa)
         ));
     }
-    Ok(outcome
-        .with("needed", needed)
+    outcome.warnings.extend(unnamed.clone());
+    let outcome = outcome
+        .with("needed", &needed)
         .with("reasons", reasons)
-        .with("subject_alt_names", crate::names::strings(&subject.names))
+        .with("subject_alt_names", names::strings(&subject.names))
         .with("csr", csr)
         .with("new_key", new_key)
         .with("certificate", leaf.map(|leaf| leaf.facts(now)))
-        .with("trusted", Vec::from_iter(trusted)))
+        .with("trusted", Vec::from_iter(trusted))
+        .with("source_addresses", sources);
+    Ok((outcome, !needed.is_empty()))
 }
 
 /// Refuses to replace a valid certificate with one of another CA.
@@ -110,7 +115,7 @@ pub(crate) fn refuse_foreign(
 
 /// Warns if the certificate of another issuer has names that its successor lacks. Clients may connect by them.
 fn lost_names(leaf: &Certificate, subject: &Subject, host: &Files) -> Option<String> {
-    let lost = crate::names::strings(leaf.names.difference(&subject.names));
+    let lost = names::strings(leaf.names.difference(&subject.names));
     (!lost.is_empty() && origin::own_key(host, leaf, subject).is_none()).then(|| {
         let owner = if subject.common_name.is_empty() { String::new() } else { format!(" of {}", subject.common_name) };
         format!(
@@ -127,24 +132,6 @@ fn postponement(host: &Files) -> String {
          restart all members with the new CA file, then run this again",
         host.certificate.display()
     )
-}
-
-enum Chosen {
-    InUse(Key),
-    Pending(Key),
-    ToCreate,
-}
-
-/// Chooses the key in use if it was generated here and may be kept, otherwise an existing new one, otherwise one to create.
-fn choose_key(wanted: &Wanted, subject: &Subject, host: &Files, observed: &Observed) -> Chosen {
-    let leaf = observed.chain.present().and_then(|chain| chain.first()).filter(|_| !wanted.new_key);
-    if let Some(key) = leaf.and_then(|leaf| origin::own_key(host, leaf, subject)) {
-        return Chosen::InUse(key);
-    }
-    match host.read_pending_key() {
-        Found::Present(key) => Chosen::Pending(key),
-        Found::Absent | Found::Unreadable(_) => Chosen::ToCreate,
-    }
 }
 
 /// Creates a key. If a concurrent run has just created one, uses that.

@@ -3,14 +3,16 @@
 //! The subdirectory `rotation` has the new and the old CA. Each step is one write of `ca.crt`, whose content therefore says how far the
 //! rotation has come, wherever a run was interrupted.
 
-use crate::authority::{self, CERTIFICATE, KEY, Request};
+use crate::authority::{self, CERTIFICATE, KEY};
 use crate::certificate::Certificate;
 use crate::key::Key;
+use crate::params::Params;
 use crate::{issue, pem};
-use ansible_protocol::{Context, Failure, Outcome};
+use ansible_protocol::{Context, Failure, Outcome, clock};
 use etcd_advice::refused;
 use etcd_facts::Rotation;
 use etcd_host::files;
+use jiff::Timestamp;
 use std::fs::DirBuilder;
 use std::io;
 use std::os::unix::fs::DirBuilderExt;
@@ -48,11 +50,11 @@ pub(crate) fn progress(dir: &Path, all: &[Certificate]) -> Option<Rotation> {
 }
 
 /// Takes the next step in each directory. The caller has made sure that all hosts and applications have the previous one.
-pub(crate) fn advance(request: &Request<'_>, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn advance(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome, Failure> {
     let mut outcome = Outcome::new(true);
     let mut due = Vec::new();
-    for dir in &request.dirs {
-        let found = authority::open(dir, None, request.now)?;
+    for dir in params.ca_dirs() {
+        let found = authority::open(dir, None, now)?;
         let found = found.ok_or_else(|| refused!(CaMissing; "there is no CA in {} to rotate", dir.display()))?;
         if !found.certificate.is_signed_by(&found.certificate) {
             return Err(refused!(RotationUnsafe;
@@ -68,7 +70,7 @@ pub(crate) fn advance(request: &Request<'_>, context: &Context) -> Result<Outcom
         let _lock = authority::lock(dir)?;
         let failed = |error: io::Error| Failure::io(format!("rotate the CA in {}", dir.display()), error);
         if progress.is_none() {
-            create(dir, request).map_err(failed)?;
+            create(dir, params, now).map_err(failed)?;
             if found.key.is_none() {
                 outcome.warn(format!(
                     "unlike the old key, the new one in {} is not encrypted with ansible-vault",
@@ -78,16 +80,16 @@ pub(crate) fn advance(request: &Request<'_>, context: &Context) -> Result<Outcom
         } else if progress == Some(Rotation::Replaced) {
             outcome.warn(format!("{} has a new CA: back up {KEY} and {CERTIFICATE}", dir.display()));
         }
-        step(dir, found.all, progress.unwrap_or(Rotation::Created), request).map_err(failed)?;
+        step(dir, found.all, progress.unwrap_or(Rotation::Created), now).map_err(failed)?;
     }
     Ok(outcome)
 }
 
-fn create(dir: &Path, request: &Request<'_>) -> io::Result<()> {
+fn create(dir: &Path, params: &Params, now: Timestamp) -> io::Result<()> {
     let key = Key::generate().map_err(io::Error::other)?;
     // Some clients choose among the CAs that they trust by the name alone.
-    let name = format!("{} {}", request.common_name, request.now.strftime("%Y%m%dT%H%M%SZ"));
-    let certificate = issue::authority(&key, &name, request.now, request.days).map_err(io::Error::other)?;
+    let name = format!("{} {}", params.ca_common_name, clock::compact(now));
+    let certificate = issue::authority(&key, &name, now, params.ca_validity_days).map_err(io::Error::other)?;
     let staging = dir.join(STAGING);
     files::existing(std::fs::remove_dir_all(&staging))?;
     DirBuilder::new().mode(0o700).create(&staging)?;
@@ -99,17 +101,17 @@ fn create(dir: &Path, request: &Request<'_>) -> io::Result<()> {
     files::sync_dir(dir)
 }
 
-fn step(dir: &Path, mut all: Vec<Certificate>, progress: Rotation, request: &Request<'_>) -> io::Result<()> {
+fn step(dir: &Path, mut all: Vec<Certificate>, progress: Rotation, now: Timestamp) -> io::Result<()> {
     let (new, old) = pair(dir).ok_or_else(|| io::Error::other(format!("its subdirectory {DIRECTORY} is damaged")))?;
     all.retain(|one| *one != new && (*one != old || progress != Rotation::Signing));
     all.insert(if progress == Rotation::Created { all.len() } else { 0 }, new);
-    let text: String = all.iter().map(|one| pem::encode("CERTIFICATE", &one.der)).collect();
+    let text: String = all.iter().map(|one| pem::encode(&one.der)).collect();
     files::write_atomic(&dir.join(CERTIFICATE), text.as_bytes(), None, 0o644)?;
     if progress != Rotation::Created {
         files::write_atomic(&dir.join(KEY), &std::fs::read(new_key(dir))?, None, 0o600)?;
     }
     if progress == Rotation::Replaced {
-        let retired = dir.join(format!("retired-{}", request.now.strftime("%Y%m%dT%H%M%SZ")));
+        let retired = dir.join(format!("retired-{}", clock::compact(now)));
         std::fs::rename(dir.join(DIRECTORY), &retired)?;
         files::sync_dir(dir)?;
         [KEY, CERTIFICATE].iter().try_for_each(|name| files::remove(&retired.join(name)))?;

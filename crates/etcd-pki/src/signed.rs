@@ -1,47 +1,39 @@
 //! The state `signed`: signs a host's request on the controller.
 
-use crate::authority;
-use crate::chain;
-use crate::issue::{self, Subject};
 use crate::names::Name;
+use crate::params::Params;
+use crate::{authority, chain, external, issue, pem};
 use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::{Playbook, refused};
 use jiff::Timestamp;
-use std::net::IpAddr;
 use std::path::Path;
 
-/// Refuses a request that contains the address of another member. Hosts add the addresses from which they connect.
-pub(crate) fn refuse_peer_addresses(subject: &Subject, peers: &[IpAddr]) -> Result<(), Failure> {
-    let foreign = peers.iter().find(|peer| subject.names.contains(&Name::Ip(**peer)));
-    foreign.map_or(Ok(()), |peer| {
-        Err(refused!(CertificateFailed;
+/// Signs the request with the CA, or has the user's command sign it. Changes no files.
+pub(crate) fn run(params: &Params, now: Timestamp, context: &Context) -> Result<Outcome, Failure> {
+    let subject = &params.subject_to_sign()?;
+    // Hosts add the addresses from which they connect.
+    if let Some(peer) = params.peers()?.into_iter().find(|peer| subject.names.contains(&Name::Ip(*peer))) {
+        return Err(refused!(CertificateFailed;
             "cannot sign the request for \"{}\": it contains {peer}, which is the address of another member",
-            subject.common_name))
-    })
-}
-
-/// Signs the request. Changes no files.
-pub(crate) fn run(
-    csr: Option<&str>,
-    (dir, key): (&Path, Option<&str>),
-    subject: &Subject,
-    days: i64,
-    now: Timestamp,
-    context: &Context,
-) -> Result<Outcome, Failure> {
+            subject.common_name));
+    }
     let predicted = || Ok(Outcome::new(true).with("certificate", None::<String>).with("issued", None::<String>));
-    let authority = authority::open(dir, key, now)?;
-    let (csr, authority) = match (csr, authority) {
-        // In check mode, the key for the request, or the CA, may not exist yet.
-        (None, _) | (_, None) if context.check_mode => return predicted(),
-        // Or an earlier task has only predicted the renewal of the CA.
-        (_, Some(found)) if context.check_mode && now > found.certificate.not_after => return predicted(),
-        (None, _) => return Err(Failure::invalid_option("csr is required when state is signed")),
-        (Some(_), None) => {
-            return Err(refused!(CaMissing, renew = Playbook::Etcd.run().tag("etcd_cert");
-                "cannot sign: there is no CA in {}; run {renew} to create one", dir.display()));
-        }
-        (Some(csr), Some(authority)) => (csr, authority),
+    let csr = params.csr.as_deref().ok_or_else(|| Failure::invalid_option("csr is required when state is signed"));
+    if let Some(command) = &params.sign_command {
+        // Check mode does not run it, because the CA may record each certificate.
+        return if context.check_mode { predicted() } else { external::run(command, csr?, subject, now) };
+    }
+    let (dir, days) = (params.ca_dir.as_deref().unwrap_or(Path::new("")), params.validity_days);
+    let authority = authority::open(dir, params.ca_key.as_deref(), now)?;
+    // In check mode, the key for the request, or the CA, may not exist yet. Or an earlier task has only predicted the renewal of the CA.
+    if context.check_mode && (csr.is_err() || authority.as_ref().is_none_or(|found| now > found.certificate.not_after))
+    {
+        return predicted();
+    }
+    let csr = csr?;
+    let Some(authority) = authority else {
+        return Err(refused!(CaMissing, renew = Playbook::Etcd.run().tag("etcd_cert");
+            "cannot sign: there is no CA in {}; run {renew} to create one", dir.display()));
     };
     authority::refuse_expired(dir, &authority.certificate, now)?;
     let Some(key) = &authority.key else {
@@ -68,7 +60,8 @@ pub(crate) fn run(
             ),
         )
     })?;
-    let mut outcome = Outcome::new(true).with("certificate", &issued.pem).with("issued", issued.certificate.facts(now));
+    let text = pem::encode(&issued.certificate.der);
+    let mut outcome = Outcome::new(true).with("certificate", text).with("issued", issued.certificate.facts(now));
     if issued.capped {
         outcome.warn(format!(
             "the certificate of \"{}\" expires with its CA at {}, not after {days} days; \
