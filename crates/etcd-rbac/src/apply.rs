@@ -14,21 +14,29 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Applies the steps in order, and adds each completed change to `done`.
+/// Applies the steps in order. A failure names the changes that were completed.
 pub(crate) async fn apply(
     client: &mut MemberClient,
     desired: &Desired,
     steps: &[Step],
     deadline: Instant,
-    done: &mut Vec<String>,
 ) -> Result<(), Failure> {
-    for step in steps {
-        apply_step(client, desired, step, deadline).await?;
-        if step.changes() {
-            done.push(step.to_string());
-        }
+    for (done, step) in steps.iter().enumerate() {
+        let applied = apply_step(client, desired, step, deadline).await;
+        applied.map_err(|failure| partly_applied(failure, &steps[..done]))?;
     }
     Ok(())
+}
+
+/// Adds the steps that were completed before the failure. The next run continues from there.
+pub(crate) fn partly_applied(failure: Failure, done: &[Step]) -> Failure {
+    let actions = Step::actions(done);
+    if actions.is_empty() {
+        return failure;
+    }
+    let mut failure = failure.with("changed", true).with("actions", &actions);
+    failure.msg = format!("{}; completed before that: {}; run it again to continue", failure.msg, actions.join(", "));
+    failure
 }
 
 async fn apply_step(
@@ -157,7 +165,8 @@ async fn set_password(client: &mut MemberClient, desired: &Desired, name: &str) 
     let LoginMethod::Password(password) = login_method(desired, name) else {
         return Err(Failure::new(Fault::Internal, format!("no password is known for {name}")));
     };
-    change_password(client, name, &password).await?;
+    let change = async |mut etcd: Client| etcd.user_change_password(name, password.expose_secret()).await;
+    client.call(&format!("set the password of {name}"), change).await?;
     if client.login_user() == Some(name) {
         log_in_again(client, name, &password).await?;
     }
@@ -171,12 +180,6 @@ async fn log_in_again(client: &mut MemberClient, name: &str, password: &SecretSt
         PasswordCheck::Right => Ok(()),
         PasswordCheck::Wrong | PasswordCheck::NoPassword => Err(login_failed(client, name)),
     }
-}
-
-async fn change_password(client: &MemberClient, name: &str, password: &SecretString) -> Result<(), Failure> {
-    let what = format!("set the password of {name}");
-    let change = async |mut etcd: Client| etcd.user_change_password(name, password.expose_secret()).await;
-    client.call(&what, change).await.map(drop)
 }
 
 /// Enables authentication. Retries only if there was no leader or no answer, and authentication is still disabled.
@@ -197,18 +200,12 @@ pub async fn enable(client: &MemberClient, deadline: Instant) -> Result<(), Fail
 }
 
 /// Verifies that the user can log in as desired, which is impossible while authentication is disabled. If not, corrects
-/// the credential.
+/// the credential, unless it is root's.
 async fn verify_login(client: &mut MemberClient, desired: &Desired, name: &str) -> Result<(), Failure> {
     let login = login_method(desired, name);
-    if name == ROOT {
-        let LoginMethod::Password(password) = &login else { return Ok(()) };
-        return match client.check_password(ROOT, password).await? {
-            PasswordCheck::Right => Ok(()),
-            PasswordCheck::Wrong | PasswordCheck::NoPassword => Err(login_failed(client, name)),
-        };
-    }
     match check(client, name, &login).await? {
         Credential::Matches | Credential::Unknown => return Ok(()),
+        _ if name == ROOT => return Err(login_failed(client, name)),
         Credential::OtherPassword => set_password(client, desired, name).await?,
         Credential::OtherKind => {
             let roles = roles_of(client, name).await?;

@@ -14,6 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Consumers {
     pub(crate) all: Vec<Consumer>,
+    /// Whether the options have a list of them, which may be empty.
+    pub(crate) given: bool,
     /// Whether the users of new passwords get numbers.
     pub(crate) numbered: bool,
     /// Whether the task only deletes what they no longer need.
@@ -154,7 +156,10 @@ fn retire(consumer: &Consumer, old: &[&str], current: &Current, desired: &mut De
 
 /// Warnings that name users which the inventory no longer asks for, and which are not deleted.
 pub(crate) fn forgotten(after: &Current, desired: &Desired) -> Vec<String> {
-    let Some(listed) = &desired.listed else { return Vec::new() };
+    if !desired.consumers.given || desired.consumers.retire {
+        return Vec::new();
+    }
+    let listed = BTreeSet::from_iter(desired.consumers.all.iter().map(|consumer| consumer.name.as_str()));
     let unnamed = || after.users.iter().filter(|(name, _)| !desired.users.contains_key(*name));
     let is_forgotten = |(name, user): &(&String, &User)| match username::split(name) {
         Some((consumer, Suffix::Digest)) => !listed.contains(consumer) && user.roles.iter().eq([consumer]),

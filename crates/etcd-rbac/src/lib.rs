@@ -52,7 +52,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     if context.check_mode && params.predicted_new {
         let mut empty = Current::default();
         let desired = block_on(consumers::resolve(None, &mut empty, &desired))?;
-        return predict(&empty, &desired);
+        return Ok(predict(&empty, &desired, &steps(&empty, &desired)?));
     }
     block_on(converge(&params, &desired, context))
 }
@@ -72,8 +72,8 @@ pub fn changes(params: &Params, cluster_id: Option<u64>) -> Option<(Preview, Aut
         }
         let mut before = observe::observe(&login.client, login.root, &desired).await?;
         let desired = consumers::resolve(Some(&login.client), &mut before, &desired).await?;
-        let steps = plan::plan(&before, &desired).map_err(|problems| params::invalid(&problems))?;
-        let changes: Vec<String> = steps.iter().filter(|step| step.changes()).map(Step::to_string).collect();
+        let steps = steps(&before, &desired)?;
+        let changes = Step::actions(&steps);
         let unrecorded = changes.is_empty() && login.start.is_some();
         let preview = Preview { changes, warnings: unchecked(&before, &desired).into_iter().collect() };
         Ok((!unrecorded).then(|| (preview, Step::effects(&steps))))
@@ -141,24 +141,22 @@ async fn converge(params: &Params, desired: &Desired, context: &Context) -> Resu
     if (params.retire || params.if_enabled) && !before.enabled {
         return Ok(unchanged(before.to_value()));
     }
-    let steps = plan::plan(&before, desired).map_err(|problems| params::invalid(&problems))?;
+    let steps = steps(&before, desired)?;
     apply::guard(&session, &client, desired, &steps).await?;
     if context.check_mode {
-        return predict(&before, desired);
+        return Ok(predict(&before, desired, &steps));
     }
-    if !steps.iter().any(Step::changes) {
-        let mut outcome = predict(&before, desired)?;
+    if Step::actions(&steps).is_empty() {
+        let mut outcome = predict(&before, desired, &steps);
         // A concurrent change raises the revision above this one, so the record would not match.
         if let (Some(path), Some(revision)) = (record, start) {
             outcome.warnings.extend(record::write(path, revision, options, &desired.describe(&before)));
         }
         return Ok(outcome);
     }
-    let mut actions = Vec::new();
-    let applied = apply::apply(&mut client, desired, &steps, session.deadline(), &mut actions).await;
-    applied.map_err(|failure| partly_applied(failure, &actions))?;
+    apply::apply(&mut client, desired, &steps, session.deadline()).await?;
     let after = observe::read(&client, desired.enabled).await?;
-    let mut outcome = outcome(&before, &after, desired, &actions);
+    let mut outcome = outcome(&before, &after, desired, &steps);
     if let (Some(path), Some(start)) = (record, start) {
         // Not after a concurrent change, which the record would hide. If etcd does not answer, the next run checks all
         // users again.
@@ -172,36 +170,28 @@ async fn converge(params: &Params, desired: &Desired, context: &Context) -> Resu
 
 /// The outcome if the last run found the desired state, and nothing has changed since.
 fn unchanged(auth: serde_json::Value) -> Outcome {
-    let text = text(&auth);
+    let text = yaml(&auth);
     let mut outcome = Outcome::new(false).with("auth", auth).with("actions", [""; 0]);
     outcome.diff.push(Diff::of("authentication", text.clone(), text));
     outcome
 }
 
-/// The predicted outcome of a run.
-fn predict(before: &Current, desired: &Desired) -> Result<Outcome, Failure> {
-    let steps = plan::plan(before, desired).map_err(|problems| params::invalid(&problems))?;
-    let actions: Vec<String> = steps.iter().filter(|step| step.changes()).map(Step::to_string).collect();
-    let after = steps.iter().fold(before.clone(), Current::after);
-    Ok(outcome(before, &after, desired, &actions))
+fn steps(before: &Current, desired: &Desired) -> Result<Vec<Step>, Failure> {
+    plan::plan(before, desired).map_err(|problems| params::invalid(&problems))
 }
 
-fn outcome(before: &Current, after: &Current, desired: &Desired, actions: &[String]) -> Outcome {
+/// The predicted outcome of a run.
+fn predict(before: &Current, desired: &Desired, steps: &[Step]) -> Outcome {
+    outcome(before, &steps.iter().fold(before.clone(), Current::after), desired, steps)
+}
+
+fn outcome(before: &Current, after: &Current, desired: &Desired, steps: &[Step]) -> Outcome {
+    let actions = Step::actions(steps);
     let mut outcome = Outcome::new(!actions.is_empty()).with("auth", desired.describe(after)).with("actions", actions);
-    outcome.diff.push(Diff::of("authentication", yaml(before), yaml(after)));
+    outcome.diff.push(Diff::of("authentication", yaml(&before.to_value()), yaml(&after.to_value())));
     outcome.warnings.extend(unchecked(before, desired));
     outcome.warnings.extend(consumers::forgotten(after, desired));
     outcome
-}
-
-/// Adds the steps that were completed before the failure. The next run continues from there.
-fn partly_applied(failure: Failure, actions: &[String]) -> Failure {
-    if actions.is_empty() {
-        return failure;
-    }
-    let mut failure = failure.with("changed", true).with("actions", actions);
-    failure.msg = format!("{}; completed before that: {}; run it again to continue", failure.msg, actions.join(", "));
-    failure
 }
 
 /// A warning that names existing users whose passwords cannot be checked, because authentication is disabled.
@@ -219,10 +209,6 @@ fn unchecked(before: &Current, desired: &Desired) -> Option<String> {
     (!names.is_empty()).then(|| format!("{msg}: {}", names.join(", ")))
 }
 
-fn yaml(state: &Current) -> String {
-    text(&state.to_value())
-}
-
-fn text(auth: &serde_json::Value) -> String {
+fn yaml(auth: &serde_json::Value) -> String {
     serde_saphyr::to_string(auth).unwrap_or_else(|error| format!("# {error}\n"))
 }

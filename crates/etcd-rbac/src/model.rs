@@ -73,8 +73,6 @@ pub(crate) struct Desired {
     pub(crate) roles: BTreeMap<String, Option<BTreeMap<Range, Access>>>,
     pub(crate) purge: Purge,
     pub(crate) consumers: Consumers,
-    /// The names of all consumers. `None` if the options have no list of them.
-    pub(crate) listed: Option<BTreeSet<String>>,
 }
 
 impl Desired {
@@ -131,9 +129,9 @@ pub(crate) enum Step {
 }
 
 impl Step {
-    /// Whether the step is a change.
-    pub(crate) fn changes(&self) -> bool {
-        !matches!(self, Self::VerifyLogin(_))
+    /// The descriptions of those steps that are changes.
+    pub(crate) fn actions(steps: &[Self]) -> Vec<String> {
+        steps.iter().filter(|step| !matches!(step, Self::VerifyLogin(_))).map(Self::to_string).collect()
     }
 
     pub(crate) fn effects(steps: &[Self]) -> AuthEffects {

@@ -6,7 +6,7 @@ use crate::range::{Access, Range};
 use ansible_protocol::Failure;
 use etcd_cluster::connection::Connection;
 use etcd_cluster::password;
-use etcd_consumers::{Consumer, State as Presence};
+use etcd_consumers::Consumer;
 use etcd_facts::State;
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -118,11 +118,11 @@ impl Params {
             consumers: Consumers {
                 numbered: self.numbered_users,
                 retire: self.retire,
+                given: self.consumers.is_some(),
                 other_users: self.users.iter().map(|user| user.name.clone()).collect(),
                 other_roles: self.roles.iter().map(|role| role.name.clone()).collect(),
                 ..Consumers::default()
             },
-            listed: None,
             prefix,
         };
         for (index, user) in self.users.iter().enumerate().filter(|_| !self.retire) {
@@ -140,7 +140,6 @@ impl Params {
                 problems.push(format!("{prefix}roles lists {} twice", role.name));
             }
         }
-        desired.listed = self.consumers.as_ref().filter(|_| !self.retire).map(|_| BTreeSet::new());
         for consumer in self.consumers.iter().flatten() {
             let consumer = match etcd_consumers::read(consumer) {
                 Ok(consumer) => consumer,
@@ -149,14 +148,10 @@ impl Params {
                     continue;
                 }
             };
-            if let Some(listed) = &mut desired.listed {
-                listed.insert(consumer.name.clone());
-            }
             desired.consumers.all.push(consumer.clone());
-            let (user, permissions) = of_consumer(&consumer).filter(|_| !self.retire).unzip();
-            let Some(user) = user else { continue };
+            let Some((user, permissions)) = of_consumer(&consumer).filter(|_| !self.retire) else { continue };
             let twice = desired.users.insert(consumer.username(), Some(user)).is_some();
-            if desired.roles.insert(consumer.name.clone(), permissions).is_some() || twice {
+            if desired.roles.insert(consumer.name.clone(), Some(permissions)).is_some() || twice {
                 problems.push(format!("{} is a consumer, and also a user or role of its own", consumer.name));
             }
         }
@@ -166,7 +161,7 @@ impl Params {
 
 /// The user and the permissions of an application. `None` if they should not exist.
 fn of_consumer(consumer: &Consumer) -> Option<(DesiredUser, BTreeMap<Range, Access>)> {
-    let user = consumer.user.as_ref().filter(|_| consumer.state == Presence::Present)?;
+    let user = consumer.user.as_ref().filter(|_| consumer.state == State::Present)?;
     let login = user.password.clone().map_or(LoginMethod::NoPassword, LoginMethod::Password);
     let prefixes = |prefixes: &[String], access| {
         let range = |prefix: &String| Some((Range::of_option(prefix, None, true).ok()?, access));

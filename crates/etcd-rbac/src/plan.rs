@@ -74,7 +74,7 @@ struct Planner<'a> {
 
 impl Planner<'_> {
     fn push(&mut self, step: Step) {
-        self.state = std::mem::replace(&mut self.state, self.before.clone()).after(&step);
+        self.state = std::mem::take(&mut self.state).after(&step);
         self.steps.push(step);
     }
 

@@ -9,7 +9,7 @@ use etcd_cluster::client::MemberClient;
 use etcd_host::files::write_atomic;
 use hmac::{Hmac, KeyInit, Mac};
 use secrecy::{ExposeSecret, SecretString};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use serde_json::{Value, json};
 use sha2::Sha256;
 use std::path::Path;
@@ -28,7 +28,7 @@ impl AuthRevision {
     }
 }
 
-#[derive(Debug, Deserialize, Serialize)]
+#[derive(Debug, Deserialize)]
 struct Record {
     /// The digest of the cluster's ID, its auth revision and the options.
     digest: String,

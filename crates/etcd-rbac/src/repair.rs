@@ -39,22 +39,17 @@ pub(crate) async fn repair(
         Some(Mixed { old_voter: None, failure }) => return Err(failure),
     };
     let steps: Vec<Step> = damaged.iter().map(|(name, _)| Step::SetPassword((*name).to_owned())).collect();
-    if check_mode {
-        return Ok(steps.iter().map(Step::to_string).collect());
-    }
-    let mut actions = Vec::new();
-    let applied = apply::apply(&mut client, desired, &steps, session.deadline(), &mut actions).await;
-    applied.map_err(|failure| crate::partly_applied(failure, &actions))?;
-    for (name, password) in damaged {
-        if is_damaged(&voters, name, password).await? {
-            return Err(crate::partly_applied(
-                refused!(VerificationFailed;
-                "the password of {name} was set, and still differs between the members"),
-                &actions,
-            ));
+    if !check_mode {
+        apply::apply(&mut client, desired, &steps, session.deadline()).await?;
+        for (name, password) in damaged {
+            if is_damaged(&voters, name, password).await? {
+                let failure = refused!(VerificationFailed;
+                    "the password of {name} was set, and still differs between the members");
+                return Err(apply::partly_applied(failure, &steps));
+            }
         }
     }
-    Ok(actions)
+    Ok(Step::actions(&steps))
 }
 
 /// Adds the users of applications. They are found by their passwords, which only some members may have.

@@ -226,8 +226,7 @@ prop_compose! {
             roles: roles.into_iter().map(|(name, wanted)| (name.to_owned(), wanted)).collect(),
             purge: Purge { users: purge.0, roles: purge.1, grants: purge.2, permissions: purge.3 },
             consumers: Default::default(),
-            listed: None,
-prefix: "",
+            prefix: "",
         }
     }
 }
