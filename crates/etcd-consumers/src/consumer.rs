@@ -3,7 +3,7 @@
 use crate::format::Format;
 use crate::username::with_digest;
 use ansible_protocol::{Default, Failure, Kind, Object, Opt};
-use etcd_facts::desired;
+use etcd_facts::{State, desired};
 use nix::unistd::{getegid, geteuid};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -56,16 +56,6 @@ impl Preset {
     }
 }
 
-/// Whether the consumer, its user and its files should exist.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-pub enum State {
-    /// It should.
-    Present,
-    /// It should not.
-    Absent,
-}
-
 /// A consumer.
 #[derive(Clone, Debug, Deserialize)]
 pub struct Consumer {
@@ -115,14 +105,6 @@ pub(crate) struct Certificate {
     pub owner: Option<String>,
     pub group: Option<String>,
     on_change: Option<Reaction>,
-}
-
-impl Certificate {
-    /// The files of the authority, the certificate and its key.
-    #[must_use]
-    pub(crate) fn files(&self) -> [PathBuf; 3] {
-        ["ca.crt", "client.crt", "client.key"].map(|name| self.directory.join(name))
-    }
 }
 
 /// The file with the endpoints, the user and the paths of the certificate.
@@ -214,8 +196,7 @@ impl Consumer {
     /// Its certificate on a host, from the authority of a member's one. `None` if it needs none.
     #[must_use]
     pub fn desired_certificate(&self, of_member: &desired::Certificate, host: &str) -> Option<desired::Certificate> {
-        let [ca_file, cert_file, key_file] =
-            self.certificate.as_ref().filter(|_| self.state == State::Present)?.files();
+        let [ca_file, cert_file, key_file] = self.certificate_files().filter(|_| self.state == State::Present)?;
         let (owner, group) = self.owner();
         Some(desired::Certificate {
             common_name: self.common_name().into(),
@@ -344,15 +325,13 @@ impl Consumer {
             refuse(template != file.content.is_some(), "endpoints.content is for format: template, and required there");
             refuse(!file.path.is_absolute(), "endpoints.path is not an absolute path");
         }
-        let members = |one: &Certificate| one.directory.starts_with("/etc/etcd");
-        refuse(
-            self.certificate.as_ref().is_some_and(members),
-            "certificate.directory is that of the members: choose another one",
-        );
-        refuse(
-            self.certificate.as_ref().is_some_and(|one| !one.directory.is_absolute()),
-            "certificate.directory is not an absolute path",
-        );
+        if let Some(directory) = self.certificate_directory() {
+            refuse(
+                directory.starts_with("/etc/etcd"),
+                "certificate.directory is that of the members: choose another one",
+            );
+            refuse(!directory.is_absolute(), "certificate.directory is not an absolute path");
+        }
         problems
     }
 
@@ -367,7 +346,8 @@ impl Consumer {
 
     /// The paths of the authority, the certificate and its key.
     pub(crate) fn certificate_files(&self) -> Option<[PathBuf; 3]> {
-        self.certificate.as_ref().map(Certificate::files)
+        let directory = self.certificate_directory()?;
+        Some(["ca.crt", "client.crt", "client.key"].map(|name| directory.join(name)))
     }
 
     /// The user and the group of its files, unless the file with the endpoints has its own.
@@ -396,9 +376,4 @@ pub fn read(value: &Value) -> Result<Consumer, Failure> {
     let (params, masker) = crate::TABLE.parameters::<crate::Params>(options);
     let hide = |failure: Failure| Failure { msg: masker.mask(&failure.msg), ..failure };
     Ok(params.map_err(hide)?.consumer)
-}
-
-/// The text of a path.
-pub(crate) fn shown(path: &Path) -> String {
-    path.display().to_string()
 }

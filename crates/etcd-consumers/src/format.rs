@@ -1,6 +1,6 @@
 //! The formats of the file that tells a consumer how to reach the cluster.
 
-use crate::consumer::{Consumer, Endpoints, shown};
+use crate::consumer::{Consumer, Endpoints};
 use crate::template;
 use ansible_protocol::{Failure, Fault, Object};
 use etcd_http::address::without_scheme;
@@ -81,7 +81,7 @@ Environment=\"ETCD_ARGS=--etcd-servers={endpoints} --etcd-cafile={ca_file} --etc
 
 impl Values {
     pub(crate) fn of(consumer: &Consumer, endpoints: &[String], username: String) -> Self {
-        let files = consumer.certificate_files().map(|files| files.map(|path| shown(&path)));
+        let files = consumer.certificate_files().map(|files| files.map(|path| path.display().to_string()));
         let [ca_file, cert_file, key_file] = files.unwrap_or_default();
         let password = consumer.user.as_ref().and_then(|user| user.password.as_ref());
         let password = password.map(|password| password.expose_secret().to_owned()).unwrap_or_default();

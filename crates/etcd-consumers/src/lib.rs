@@ -31,8 +31,9 @@ pub mod username;
 
 use ansible_protocol::clock::read_compact;
 use ansible_protocol::{Context, Failure, Fault, Object, Outcome};
-pub use consumer::{CONSUMER, Consumer, State, User, read};
+pub use consumer::{CONSUMER, Consumer, User, read};
 use etcd_advice::refused;
+pub use etcd_facts::State;
 use etcd_host::files;
 use file::Change;
 use format::Values;
@@ -119,10 +120,11 @@ impl Params {
         let application = Application::observe(consumer, &self.state_dir)?;
         let file = consumer.endpoints.as_ref();
         let username = self.username();
-        let content =
-            file.map(|file| Values::of(consumer, &self.endpoints, username.clone()).render(file)).transpose()?;
-        let change = match file.zip(content) {
-            Some((file, content)) => Change::of(file, content, &consumer.owner())?,
+        let change = match file {
+            Some(file) => {
+                let content = Values::of(consumer, &self.endpoints, username.clone()).render(file)?;
+                Change::of(file, content, &consumer.owner())?
+            }
             None => None,
         };
         let (certify, warnings) = match self.certificate {
