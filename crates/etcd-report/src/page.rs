@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 /// Fails if the template has a defect.
 pub fn page(clusters: &BTreeMap<String, Status>) -> Result<String, Failure> {
     let section = |(name, status): (&String, &Status)| {
-        let findings = status.findings.iter().map(|one| (one.urgency, one.urgency.word(), &one.message));
+        let findings = status.findings.iter().map(|one| (one.urgency, one.urgency.to_string(), &one.message));
         json!({
             "summary": status.summary(name),
             "colour": colour(status),

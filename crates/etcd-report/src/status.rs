@@ -23,8 +23,9 @@ pub struct Status {
 }
 
 /// What a member does.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
+#[display(rename_all = "snake_case")]
 pub enum Role {
     /// It leads the cluster.
     Leader,
@@ -116,17 +117,10 @@ impl Status {
 impl MemberStatus {
     pub(crate) fn cells(&self) -> [String; 9] {
         let known = |value: Option<String>| value.unwrap_or_else(|| "-".to_owned());
-        let role = match self.role {
-            Role::Leader => "leader",
-            Role::Follower => "follower",
-            Role::Learner => "learner",
-            Role::Down => "down",
-            Role::Unknown => "unknown",
-        };
         [
             self.name.clone(),
             known(self.host.clone()),
-            role.to_owned(),
+            self.role.to_string(),
             known(self.version.clone()),
             known(self.behind.map(|entries| entries.to_string())),
             known(self.db_size.map(size)),

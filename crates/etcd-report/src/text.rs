@@ -67,8 +67,9 @@ pub fn size(bytes: i64) -> String {
 }
 
 /// How urgent a finding is.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
+#[display(rename_all = "UPPERCASE")]
 pub enum Urgency {
     /// Clients suffer, or data may be lost.
     Critical,
@@ -80,24 +81,12 @@ pub enum Urgency {
 
 /// Something that a cluster needs: what, why, and the next step.
 #[derive(Clone, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
-#[display("{}: {message}", urgency.word())]
+#[display("{urgency}: {message}")]
 pub struct Finding {
     /// How urgent it is.
     pub urgency: Urgency,
     /// The whole sentence.
     pub message: String,
-}
-
-impl Urgency {
-    /// The label of a finding.
-    #[must_use]
-    pub fn word(self) -> &'static str {
-        match self {
-            Self::Critical => "CRITICAL",
-            Self::Warning => "WARNING",
-            Self::Note => "NOTE",
-        }
-    }
 }
 
 #[cfg(test)]

@@ -76,10 +76,7 @@ pub(crate) fn readme(title: &str, hosts: &[Host<'_>]) -> (String, Vec<String>) {
         headlines.push(line);
     }
     text.push_str("\nFINDINGS IN THE LOGS, the most urgent first\n");
-    let urgencies = [Urgency::Critical, Urgency::Warning, Urgency::Note];
-    let all =
-        urgencies.into_iter().flat_map(|urgency| PATTERNS.iter().filter(move |pattern| pattern.urgency == urgency));
-    for pattern in all {
+    for pattern in PATTERNS.iter().sorted_by_key(|pattern| pattern.urgency) {
         let found = hosts.iter().filter_map(|host| {
             let mut findings = host.collected["findings"].as_array()?.iter();
             Some((host.name, findings.find(|finding| finding["pattern"] == pattern.name)?))
@@ -88,7 +85,7 @@ pub(crate) fn readme(title: &str, hosts: &[Host<'_>]) -> (String, Vec<String>) {
         if found.is_empty() {
             continue;
         }
-        let line = format!("{}: {}. Next: {}", pattern.urgency.word(), pattern.meaning, (pattern.next)());
+        let line = format!("{}: {}. Next: {}", pattern.urgency, pattern.meaning, (pattern.next)());
         text.extend([line.as_str(), "\n"]);
         for (host, finding) in found {
             let word = |name: &str| finding[name].as_str().unwrap_or_default();
