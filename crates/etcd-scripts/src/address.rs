@@ -35,11 +35,6 @@ pub(crate) fn is_reachable(address: IpAddr) -> bool {
     !(address.is_unspecified() || address.is_loopback() || address.is_multicast() || broadcast)
 }
 
-/// The address and port as part of a URL.
-pub(crate) fn with_port(address: IpAddr, port: u16) -> String {
-    std::net::SocketAddr::new(address, port).to_string()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

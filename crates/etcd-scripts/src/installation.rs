@@ -56,12 +56,7 @@ impl Installation {
 
     /// How the user runs playbooks, for the commands in messages.
     pub(crate) fn invocation(&self, request: &Request) -> Invocation {
-        Invocation {
-            installed: !self.is_here(),
-            inventories: request.inventories.clone(),
-            scripts: None,
-            options: Vec::new(),
-        }
+        Invocation { installed: !self.is_here(), inventories: request.inventories.clone(), ..Invocation::default() }
     }
 
     /// The call that shows the inventory as JSON.

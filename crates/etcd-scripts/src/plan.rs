@@ -39,6 +39,11 @@ impl Change {
     }
 }
 
+/// The hosts that join, or are removed.
+pub(crate) fn hosts(changes: &[Change]) -> impl Iterator<Item = &str> {
+    changes.iter().flat_map(|change| &change.chosen).map(|member| member.host.as_str())
+}
+
 /// Members to remove whose hosts are no longer in the inventory.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Gone {
@@ -76,16 +81,19 @@ pub(crate) fn plan(request: &Request, inventory: &Inventory) -> Result<Plan, Vec
         return Err(problems);
     }
     problems.extend(inventory.problems.iter().cloned());
-    let named = request.cluster.as_deref().and_then(|name| named_cluster(inventory, name, &mut problems));
+    let cluster = match &request.cluster {
+        Some(name) => named_cluster(inventory, name, &mut problems),
+        None => inventory.only_cluster(),
+    };
     let (chosen, unknown) = target::choose(request, inventory, &mut problems);
     let mut changes = if request.targets.is_empty() {
-        whole_cluster(request, inventory, named, &mut problems)
+        whole_cluster(request, inventory, cluster, &mut problems)
     } else {
         changes(request, chosen, &mut problems)
     };
     changes.sort_by(|one, other| one.cluster.cmp(&other.cluster));
     let gone =
-        if unknown.is_empty() { None } else { gone(request, inventory, named, unknown, &changes, &mut problems) };
+        if unknown.is_empty() { None } else { gone(request, inventory, cluster, unknown, &changes, &mut problems) };
     let concerned = changes.iter().map(|change| &change.cluster).chain(gone.iter().map(|gone| &gone.cluster));
     for name in BTreeSet::from_iter(concerned) {
         problems.extend(inventory.clusters.get(name).into_iter().flat_map(|cluster| cluster.problems.iter().cloned()));
@@ -125,10 +133,9 @@ fn changes(request: &Request, chosen: Chosen<'_>, problems: &mut Vec<String>) ->
 fn whole_cluster(
     request: &Request,
     inventory: &Inventory,
-    named: Option<&Cluster>,
+    cluster: Option<&Cluster>,
     problems: &mut Vec<String>,
 ) -> Vec<Change> {
-    let cluster = if request.cluster.is_some() { named } else { inventory.only_cluster() };
     if cluster.is_none() && request.cluster.is_none() && !inventory.clusters.is_empty() {
         problems.push(format!(
             "the inventory has several clusters, {}: choose one with --cluster NAME",
@@ -154,13 +161,12 @@ fn whole_cluster(
 fn gone(
     request: &Request,
     inventory: &Inventory,
-    named: Option<&Cluster>,
+    cluster: Option<&Cluster>,
     addresses: Vec<IpAddr>,
     changes: &[Change],
     problems: &mut Vec<String>,
 ) -> Option<Gone> {
     let texts = addresses.iter().join(", ");
-    let cluster = if request.cluster.is_some() { named } else { inventory.only_cluster() };
     let Some(cluster) = cluster else {
         if request.cluster.is_none() {
             problems.push(format!("{texts} is not in the inventory{}, and it has several clusters, {}: set its cluster with --cluster NAME", target::near(inventory, &texts), inventory.cluster_names()));
@@ -202,12 +208,11 @@ fn change_problems(action: Action, change: &Change) -> Vec<String> {
 }
 
 fn runs(request: &Request, inventory: &Inventory, changes: &[Change], gone: Option<&Gone>) -> Vec<Run> {
-    let hosts: Vec<&str> =
-        changes.iter().flat_map(|change| &change.chosen).map(|member| member.host.as_str()).collect();
+    let hosts = hosts(changes).join(",");
     let pattern = |name: &str| inventory.clusters.get(name).map_or("", |cluster| cluster.pattern.as_str());
-    let limit = |pattern: String| vec!["-l".to_owned(), pattern];
     let mut runs = Vec::new();
-    let mut add = |playbook: Playbook, mut words: Vec<String>| {
+    let mut add = |playbook: Playbook, words: &[&str]| {
+        let mut words: Vec<String> = words.iter().map(ToString::to_string).collect();
         if request.check {
             words.extend(["--check".to_owned(), "--diff".to_owned()]);
         }
@@ -218,24 +223,18 @@ fn runs(request: &Request, inventory: &Inventory, changes: &[Change], gone: Opti
     if let Some(gone) = gone {
         let members: Vec<String> = gone.addresses.iter().map(ToString::to_string).collect();
         let variable = serde_json::json!({ "etcd_rm_members": members }).to_string();
-        add(
-            Playbook::Remove,
-            limit(pattern(&gone.cluster).to_owned()).into_iter().chain(["-e".to_owned(), variable]).collect(),
-        );
+        add(Playbook::Remove, &["-l", pattern(&gone.cluster), "-e", &variable]);
     }
     match request.action {
-        Action::Add => {
-            let init = ["-e".to_owned(), "etcd_init=existing".to_owned()];
-            add(Playbook::Etcd, limit(hosts.join(",")).into_iter().chain(init).collect());
-        }
+        Action::Add => add(Playbook::Etcd, &["-l", &hosts, "-e", "etcd_init=existing"]),
         Action::Remove if request.targets.is_empty() && inventory.clusters.len() == 1 && request.cluster.is_none() => {
-            add(Playbook::Remove, Vec::new());
+            add(Playbook::Remove, &[]);
         }
         Action::Remove if request.targets.is_empty() => {
             let groups = changes.iter().map(|change| pattern(&change.cluster)).join(",");
-            add(Playbook::Remove, limit(groups));
+            add(Playbook::Remove, &["-l", &groups]);
         }
-        Action::Remove if !hosts.is_empty() => add(Playbook::Remove, limit(hosts.join(","))),
+        Action::Remove if !changes.is_empty() => add(Playbook::Remove, &["-l", &hosts]),
         Action::Remove | Action::Status => {}
     }
     runs

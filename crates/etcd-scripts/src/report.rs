@@ -3,8 +3,9 @@
 use crate::Action;
 use crate::address;
 use crate::inventory::Member;
-use crate::plan::{Change, Gone, Plan};
+use crate::plan::{Change, Gone, Plan, hosts};
 use itertools::Itertools;
+use std::net::SocketAddr;
 
 /// All problems in one message.
 pub(crate) fn refusal(action: Action, problems: &[String]) -> String {
@@ -157,9 +158,8 @@ fn advice(cluster: &str, all: &[&Member]) -> Option<String> {
 /// The line before the countdown.
 pub(crate) fn warning(plan: &Plan) -> String {
     let whole = plan.whole_clusters();
-    let chosen: Vec<&Member> = plan.changes.iter().flat_map(|change| &change.chosen).collect();
     let gone = plan.gone.iter().flat_map(|gone| &gone.addresses).map(ToString::to_string);
-    let names = chosen.into_iter().map(|member| member.host.clone()).chain(gone).join(", ");
+    let names = hosts(&plan.changes).map(str::to_owned).chain(gone).join(", ");
     match (plan.action, &whole[..]) {
         (Action::Add, _) => format!("Adding {names}"),
         (_, []) => format!("Removing {names}"),
@@ -210,8 +210,7 @@ fn added(configure: &dyn Fn(&[&str]) -> String, lines: &mut Vec<String>) {
 }
 
 fn removed(plan: &Plan, configure: &dyn Fn(&[&str]) -> String, lines: &mut Vec<String>) {
-    let hosts: Vec<&str> =
-        plan.changes.iter().flat_map(|change| &change.chosen).map(|member| member.host.as_str()).collect();
+    let hosts: Vec<&str> = hosts(&plan.changes).collect();
     if !hosts.is_empty() {
         lines.push(format!("- remove {} from the inventory", hosts.join(", ")));
     }
@@ -239,12 +238,11 @@ fn outcome(plan: &Plan) -> Vec<(&str, Vec<&Member>)> {
 }
 
 fn endpoint(member: &Member) -> String {
-    let address = member.address.map(|address| address::with_port(address, member.port));
-    format!(
-        "http{}://{}",
-        if member.plain { "" } else { "s" },
-        address.unwrap_or_else(|| format!("{}:{}", member.host, member.port))
-    )
+    let scheme = if member.plain { "http" } else { "https" };
+    match member.address {
+        Some(address) => format!("{scheme}://{}", SocketAddr::new(address, member.port)),
+        None => format!("{scheme}://{}:{}", member.host, member.port),
+    }
 }
 
 #[cfg(test)]
