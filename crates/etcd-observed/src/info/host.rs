@@ -11,6 +11,7 @@ use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, 
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::Wanted;
 use etcd_host::files::read_parsed;
+use etcd_host::process::file_id;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Files, Started};
 use etcd_host::systemd::{self, Unit};
@@ -18,7 +19,6 @@ use etcd_host::{access, fapolicyd, firewall, mark, mounts, programs};
 use etcd_snapshots::member;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 /// The facts of the host.
@@ -175,8 +175,7 @@ impl Host {
 
 /// Whether the process runs this file, not one that has been replaced since.
 fn runs(pid: u32, binary: &Path) -> bool {
-    let file = |path: &Path| std::fs::metadata(path).map(|metadata| (metadata.dev(), metadata.ino())).ok();
-    pid != 0 && file(Path::new(&format!("/proc/{pid}/exe"))).is_some_and(|running| file(binary) == Some(running))
+    pid != 0 && file_id(Path::new(&format!("/proc/{pid}/exe"))).is_some_and(|running| file_id(binary) == Some(running))
 }
 
 /// What `etcd-backup` has noted of its last runs. Without any, its configuration tells whether there will be one.

@@ -41,10 +41,7 @@ fn of(path: &Path, there: &Path) -> io::Result<Disk> {
     let room = statvfs(there)?;
     let database = path.join("member/snap/db").metadata().map_or(0, |metadata| metadata.len());
     let taken = time_writes(there)?;
-    let percentile = |percent: usize| {
-        let time = taken.get(taken.len().saturating_sub(1) * percent / 100);
-        time.map_or(0, |time| time.unsigned_abs())
-    };
+    let percentile = |percent: usize| taken.get(taken.len().saturating_sub(1) * percent / 100).copied().unwrap_or(0);
     Ok(Disk {
         path: path.to_path_buf(),
         kind: mounts::kind(there)?,
@@ -55,7 +52,7 @@ fn of(path: &Path, there: &Path) -> io::Result<Disk> {
 }
 
 /// The times that synced writes take, in microseconds, shortest first.
-fn time_writes(directory: &Path) -> io::Result<Vec<i64>> {
+fn time_writes(directory: &Path) -> io::Result<Vec<u64>> {
     let (name, end) = ("etcd-preflight", ".tmp");
     temporary::sweep(directory, Some(name), end);
     let mut file = temporary::create(directory, name, end)?;
@@ -68,7 +65,7 @@ fn time_writes(directory: &Path) -> io::Result<Vec<i64>> {
         let before = Instant::now();
         file.write_all(&ENTRY)?;
         file.as_file().sync_data()?;
-        taken.push(i64::try_from(before.elapsed().as_micros()).unwrap_or(i64::MAX));
+        taken.push(u64::try_from(before.elapsed().as_micros()).unwrap_or(u64::MAX));
     }
     taken.sort_unstable();
     Ok(taken)
