@@ -156,7 +156,7 @@ impl Prepared {
     /// The paths that change or, without any, the timers whose state does.
     #[must_use]
     pub fn changes(&self) -> Vec<String> {
-        if self.comparison.steps.is_empty() && !self.timers.actions.is_empty() {
+        if self.comparison.steps.is_empty() && !self.timers.descriptions().is_empty() {
             return self.params.units.iter().map(|unit| format!("the state of {unit}")).collect();
         }
         self.comparison.steps.iter().map(|step| step.path().display().to_string()).collect()
@@ -177,9 +177,10 @@ impl Prepared {
         };
         let report = Report { wanted: &wanted, disk: &disk, steps: &steps, backups: &backups };
         let mut outcome = report.outcome(desired.as_ref());
-        outcome.changed |= !timers.actions.is_empty();
+        let actions = timers.descriptions();
+        outcome.changed |= !actions.is_empty();
         if !params.units.is_empty() {
-            outcome = outcome.with("actions", timers.descriptions());
+            outcome = outcome.with("actions", actions);
         }
         outcome.warnings = warnings;
         outcome.warnings.extend(foreign.warnings(&backups));

@@ -11,8 +11,10 @@ use std::path::Path;
 /// The actions on units.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Plan {
-    /// The systemctl command, and its unit, if any.
-    pub(crate) actions: Vec<(&'static str, Option<String>)>,
+    /// The timers to disable before the files change.
+    disable: Vec<String>,
+    /// What follows the changes of files: the systemctl command, and its unit, if any.
+    actions: Vec<(&'static str, Option<String>)>,
 }
 
 /// Calls systemctl.
@@ -70,7 +72,7 @@ pub(crate) fn plan(
     let is_absent = |unit: &&String| files.iter().any(|file| file.present.is_none() && file.path.ends_with(unit));
     for unit in units.iter().filter(is_absent) {
         if shown[unit].is_enabled() || shown[unit].is_active() {
-            plan.actions.push(("disable", Some(unit.clone())));
+            plan.disable.push(unit.clone());
         }
     }
     if !changed.is_empty() {
@@ -95,7 +97,12 @@ impl Plan {
     ///
     /// Kind `io`, with the message of systemctl.
     pub(crate) fn before(&self, systemctl: Systemctl) -> Result<(), Failure> {
-        self.call(systemctl, true)
+        for timer in &self.disable {
+            systemctl(&["disable", "--now", timer])?;
+            // Otherwise systemd would still list the service as failed.
+            systemctl(&["reset-failed", &timer.replace(".timer", ".*")])?;
+        }
+        Ok(())
     }
 
     /// Runs the actions that follow the changes of files.
@@ -104,28 +111,17 @@ impl Plan {
     ///
     /// Kind `io`, with the message of systemctl.
     pub(crate) fn after(&self, systemctl: Systemctl) -> Result<(), Failure> {
-        self.call(systemctl, false)
+        self.commands().try_for_each(|words| systemctl(&words).map(drop))
     }
 
-    fn call(&self, systemctl: Systemctl, before: bool) -> Result<(), Failure> {
-        for (word, unit) in self.actions.iter().filter(|(word, _)| (*word == "disable") == before) {
-            let now: &[&str] = if before { &["--now"] } else { &[] };
-            let words: Vec<&str> = [*word].iter().chain(now).copied().chain(unit.as_deref()).collect();
-            systemctl(&words)?;
-            if let (true, Some(timer)) = (before, unit) {
-                // Otherwise systemd would still list the service as failed.
-                systemctl(&["reset-failed", &timer.replace(".timer", ".*")])?;
-            }
-        }
-        Ok(())
+    fn commands(&self) -> impl Iterator<Item = Vec<&str>> {
+        self.actions.iter().map(|(word, unit)| [*word].into_iter().chain(unit.as_deref()).collect())
     }
 
     /// The actions as strings, for the result.
     pub(crate) fn descriptions(&self) -> Vec<String> {
-        self.actions
-            .iter()
-            .map(|(word, unit)| format!("{word} {}", unit.as_deref().unwrap_or_default()).trim_end().to_owned())
-            .collect()
+        let disabled = self.disable.iter().map(|timer| format!("disable {timer}"));
+        disabled.chain(self.commands().map(|words| words.join(" "))).collect()
     }
 }
 

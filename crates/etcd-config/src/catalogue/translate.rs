@@ -50,9 +50,10 @@ impl Translation {
         };
         if done {
             self.config.shift_remove(key.name);
-            self.notes.push(match super::successor(key) {
-                Some(new) => format!("{} is written as {}", key.name, new.trim_end_matches("=true")),
-                None => format!("{} is left out: etcd {} has no such key", key.name, self.version),
+            self.notes.push(match (key.now, super::successor(key)) {
+                (Now::Gate(gate), _) => format!("{} is written as {GATES_KEY}: {gate}", key.name),
+                (_, Some(new)) => format!("{} is written as {new}", key.name),
+                (_, None) => format!("{} is left out: etcd {} has no such key", key.name, self.version),
             });
         }
     }
