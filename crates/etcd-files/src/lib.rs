@@ -60,7 +60,6 @@ use crate::desired::Desired;
 use crate::disk::Disk;
 use crate::foreign::Foreign;
 use crate::params::{Findings, Wanted};
-use crate::report::Report;
 use crate::steps::Step;
 use ansible_protocol::{Context, Failure, Fault, Object, Outcome, Preview};
 use etcd_facts::Policy;
@@ -137,17 +136,16 @@ pub struct Prepared {
 impl Prepared {
     fn of(params: Params, context: &Context) -> Result<Self, Failure> {
         let mut comparison = compare(&params, context)?;
-        let Comparison { desired, wanted, disk, steps, foreign, warnings } = &mut comparison;
         if params.foreign_files != Policy::Replace && !params.units.is_empty() {
-            foreign::refuse_exposed(wanted)?;
+            foreign::refuse_exposed(&comparison.wanted)?;
         }
-        if let Some((desired, file)) = desired.as_ref().zip(wanted.config.as_ref()) {
-            let changed = report::restart_keys_of(disk, desired, file);
-            match trial::run(&desired.config, &changed, &params.etcd_binary) {
-                Ok(untried) => warnings.extend(untried),
-                Err(failure) => return Err(Failure { warnings: warnings.clone(), ..failure }),
+        if let Some((desired, _)) = comparison.config() {
+            match trial::run(&desired.config, &comparison.restart_keys(), &params.etcd_binary) {
+                Ok(untried) => comparison.warnings.extend(untried),
+                Err(failure) => return Err(Failure { warnings: comparison.warnings, ..failure }),
             }
         }
+        let Comparison { wanted, steps, foreign, .. } = &comparison;
         let own_units: Vec<String> = params.units.iter().filter(|unit| !foreign.has_unit(unit)).cloned().collect();
         let timers = units::plan(&own_units, &wanted.files, steps, etcd_host::systemd::show_all)?;
         Ok(Self { params, comparison, timers })
@@ -168,27 +166,25 @@ impl Prepared {
     ///
     /// The failure to report.
     pub fn apply(self, context: &Context) -> Result<Outcome, Failure> {
-        let Self { params, comparison: Comparison { desired, wanted, disk, steps, foreign, warnings }, timers } = self;
+        let Self { params, comparison, timers } = self;
         let backups = if context.check_mode {
             Default::default()
         } else {
             timers.before(systemctl)?;
-            apply::apply(&steps)?
+            apply::apply(&comparison.steps)?
         };
-        let report = Report { wanted: &wanted, disk: &disk, steps: &steps, backups: &backups };
-        let mut outcome = report.outcome(desired.as_ref());
+        let mut outcome = comparison.outcome(&backups);
         let actions = timers.descriptions();
         outcome.changed |= !actions.is_empty();
         if !params.units.is_empty() {
             outcome = outcome.with("actions", actions);
         }
-        outcome.warnings = warnings;
-        outcome.warnings.extend(foreign.warnings(&backups));
+        outcome.warnings = [comparison.warnings.clone(), comparison.foreign.warnings(&backups)].concat();
         if !context.check_mode {
             timers.after(systemctl).map_err(|failure| failure.with("changed", true))?;
         }
         if !params.restarts_follow {
-            outcome.warnings.extend(report.pending(desired.as_ref()));
+            outcome.warnings.extend(comparison.pending());
         }
         Ok(outcome)
     }
@@ -205,16 +201,13 @@ pub fn changes(mut params: Params) -> Option<(Preview, Vec<String>)> {
         etcd_config::peers::keep(config, &etcd_config::file::parse(&present).unwrap_or_default());
     }
     let context = Context { check_mode: true, ..Context::default() };
-    let Comparison { desired, wanted, disk, steps, warnings, .. } = compare(&params, &context).ok()?;
-    let config = desired.as_ref().zip(wanted.config.as_ref());
-    let keys = config.map(|(desired, file)| report::changed_keys_of(&disk, desired, file)).unwrap_or_default();
-    let change = |step: &Step| match (step.path(), config) {
-        (path, Some((_, file))) if path == file.path && !keys.is_empty() => {
-            format!("{} ({})", path.display(), keys.join(", "))
-        }
-        (path, _) => path.display().to_string(),
+    let comparison = compare(&params, &context).ok()?;
+    let (config, keys) = (comparison.config().map(|(_, file)| file.path.as_path()), comparison.changed_keys());
+    let change = |step: &Step| match step.path() {
+        path if Some(path) == config && !keys.is_empty() => format!("{} ({})", path.display(), keys.join(", ")),
+        path => path.display().to_string(),
     };
-    Some((Preview { changes: steps.iter().map(change).collect(), warnings }, keys))
+    Some((Preview { changes: comparison.steps.iter().map(change).collect(), warnings: comparison.warnings }, keys))
 }
 
 /// The desired files, those on the host, and the steps from one to the other.

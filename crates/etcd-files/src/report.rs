@@ -1,37 +1,17 @@
 //! The module's result and diffs.
 
+use crate::Comparison;
 use crate::apply::Backups;
 use crate::content::Content;
 use crate::desired::Desired;
 use crate::disk::{Disk, Entry};
-use crate::params::{Attributes, NOT_YET, Wanted, WantedFile};
+use crate::params::{Attributes, NOT_YET, WantedFile};
 use crate::removal::is_private_key;
 use crate::steps::Step;
 use ansible_protocol::{Diff, Masker, Object, Outcome};
 use etcd_config::file::{changed_keys, parse, restart_keys};
 use serde_json::{Value, json};
 use std::path::Path;
-
-/// What the result is made from. In check mode, the steps are predicted.
-pub(crate) struct Report<'a> {
-    pub(crate) wanted: &'a Wanted,
-    pub(crate) disk: &'a Disk,
-    pub(crate) steps: &'a [Step],
-    pub(crate) backups: &'a Backups,
-}
-
-/// The changed keys that need a restart; empty if there was no configuration before.
-pub(crate) fn restart_keys_of(disk: &Disk, desired: &Desired, file: &WantedFile) -> Vec<String> {
-    match disk.at(&file.path) {
-        Entry::File(..) => restart_keys(&changed_keys_of(disk, desired, file)),
-        _ => Vec::new(),
-    }
-}
-
-/// The changed keys of the configuration, with their section.
-pub(crate) fn changed_keys_of(disk: &Disk, desired: &Desired, file: &WantedFile) -> Vec<String> {
-    changed_keys(&present_config(disk, &file.path), &desired.config)
-}
 
 /// The current configuration; empty if there is none, or it cannot be parsed.
 fn present_config(disk: &Disk, path: &Path) -> Object {
@@ -41,44 +21,58 @@ fn present_config(disk: &Disk, path: &Path) -> Object {
     }
 }
 
-impl Report<'_> {
-    /// The module's result.
-    pub(crate) fn outcome(&self, desired: Option<&Desired>) -> Outcome {
+impl Comparison {
+    /// The desired configuration and its file, if there is to be one.
+    pub(crate) fn config(&self) -> Option<(&Desired, &WantedFile)> {
+        self.desired.as_ref().zip(self.wanted.config.as_ref())
+    }
+
+    /// The changed keys of the configuration, with their section.
+    pub(crate) fn changed_keys(&self) -> Vec<String> {
+        let Some((desired, file)) = self.config() else { return Vec::new() };
+        changed_keys(&present_config(&self.disk, &file.path), &desired.config)
+    }
+
+    /// The changed keys that need a restart; empty if there was no configuration before.
+    pub(crate) fn restart_keys(&self) -> Vec<String> {
+        let existed = self.config().is_some_and(|(_, file)| matches!(self.disk.at(&file.path), Entry::File(..)));
+        if existed { restart_keys(&self.changed_keys()) } else { Vec::new() }
+    }
+
+    /// The module's result. In check mode, the steps are predicted.
+    pub(crate) fn outcome(&self, backups: &Backups) -> Outcome {
         let mut outcome = Outcome::new(!self.steps.is_empty());
         if let Some(file) = &self.wanted.config {
-            let config = match desired {
-                Some(desired) => self.config(desired, file),
-                None => self.result(&file.path),
-            };
-            outcome = outcome.with("config", config);
+            outcome = outcome.with("config", self.config_result(file, backups));
         }
-        let files: Vec<Object> = self.wanted.files.iter().map(|file| self.result(&file.path)).collect();
+        let files: Vec<Object> = self.wanted.files.iter().map(|file| self.result(&file.path, backups)).collect();
         let above = self.steps.iter().filter_map(|step| match step {
             Step::CreateDirectory(path, None) => Some(path),
             _ => None,
         });
         let directories = above.chain(self.wanted.directories.iter().map(|directory| &directory.path));
-        let directories: Vec<Object> = directories.map(|path| self.result(path)).collect();
+        let directories: Vec<Object> = directories.map(|path| self.result(path, backups)).collect();
         outcome = outcome.with("files", files).with("directories", directories);
-        let secrets = self.secrets(desired);
+        let secrets = self.secrets();
         outcome.diff = self.steps.iter().map(|step| self.diff(step, &secrets)).collect();
         outcome
     }
 
-    fn result(&self, path: &Path) -> Object {
+    fn result(&self, path: &Path, backups: &Backups) -> Object {
         let changed = self.steps.iter().any(|step| step.path() == path);
         let mut result = Object::new();
         result.insert("path".into(), path.to_string_lossy().into());
         result.insert("changed".into(), changed.into());
-        if let Some(backup) = self.backups.get(path) {
+        if let Some(backup) = backups.get(path) {
             result.insert("backup".into(), backup.to_string_lossy().into());
         }
         result
     }
 
-    fn config(&self, desired: &Desired, file: &WantedFile) -> Object {
-        let changed = changed_keys_of(self.disk, desired, file);
-        let mut result = self.result(&file.path);
+    fn config_result(&self, file: &WantedFile, backups: &Backups) -> Object {
+        let mut result = self.result(&file.path, backups);
+        let Some(desired) = &self.desired else { return result };
+        let changed = self.changed_keys();
         result.insert("restart_keys".into(), restart_keys(&changed).into());
         result.insert("changed_keys".into(), changed.into());
         result.insert("version".into(), desired.version.map(|version| version.to_string()).into());
@@ -87,15 +81,10 @@ impl Report<'_> {
     }
 
     /// A warning that names the changed keys that need a restart.
-    pub(crate) fn pending(&self, desired: Option<&Desired>) -> Option<String> {
-        let (desired, file) = desired.zip(self.wanted.config.as_ref())?;
-        let keys = restart_keys_of(self.disk, desired, file);
+    pub(crate) fn pending(&self) -> Option<String> {
+        let (path, keys) = (self.wanted.config.as_ref()?.path.display(), self.restart_keys());
         (!keys.is_empty()).then(|| {
-            format!(
-                "{} changed, and a running member applies these keys only after a restart: {}",
-                file.path.display(),
-                keys.join(", ")
-            )
+            format!("{path} changed, and a running member applies these keys only after a restart: {}", keys.join(", "))
         })
     }
 
@@ -161,10 +150,10 @@ impl Report<'_> {
     }
 
     /// The secrets that the configuration may contain.
-    fn secrets(&self, desired: Option<&Desired>) -> Masker {
+    fn secrets(&self) -> Masker {
         let mut masker = Masker::default();
-        let present = self.wanted.config.as_ref().map(|config| present_config(self.disk, &config.path));
-        for config in present.iter().chain(desired.map(|desired| &desired.config)) {
+        let present = self.wanted.config.as_ref().map(|config| present_config(&self.disk, &config.path));
+        for config in present.iter().chain(self.desired.as_ref().map(|desired| &desired.config)) {
             let auth = config.get("discovery-config").and_then(|discovery| discovery.get("client")?.get("auth"));
             for key in ["password", "token"] {
                 masker.learn(auth.and_then(|auth| auth.get(key)).unwrap_or(&Value::Null));
