@@ -115,22 +115,22 @@ pub fn converge(params: &Params, unit: Unit, context: &Context) -> Result<Outcom
         return password_reset::run(params, &unit, context);
     }
     let plan = block_on(plan(params, unit, context))?;
-    let outcome = plan.outcome();
     // A process may still run after its unit file was removed.
-    let only_to_stop = params.state == State::Stopped && !plan.steps.is_empty();
-    if plan.unit.load_state != "loaded" && !only_to_stop {
-        return missing_unit(params, &plan, context, outcome);
+    if plan.unit.load_state != "loaded" && params.state != State::Stopped {
+        return missing_unit(&plan, context);
     }
-    block_on(carry_out(params, plan, context, outcome))
+    block_on(carry_out(params, plan, context))
+}
+
+/// The result of a state that has no plan, and at most one action.
+fn outcome_of(action: Option<&str>) -> Outcome {
+    Outcome::new(action.is_some()).with("actions", Vec::from_iter(action)).with_fields(Restart::default())
 }
 
 /// Fails because the unit is missing, unless in check mode an earlier task would write it.
-fn missing_unit(params: &Params, plan: &Plan, context: &Context, outcome: Outcome) -> Result<Outcome, Failure> {
-    if params.state == State::Stopped {
-        return Ok(Outcome::new(false).with("actions", Vec::<String>::new()).with_fields(Restart::default()));
-    }
+fn missing_unit(plan: &Plan, context: &Context) -> Result<Outcome, Failure> {
     if context.check_mode && plan.unit.load_state == "not-found" {
-        return Ok(outcome);
+        return Ok(plan.outcome());
     }
     let msg = format!(
         "cannot start the unit {}: systemd reports it as {}; write it with {write}, or unmask it",

@@ -14,12 +14,8 @@ use etcd_facts::Force;
 use etcd_host::datadir;
 use etcd_host::systemd::{self, systemctl};
 
-pub(super) async fn carry_out(
-    params: &Params,
-    mut plan: Plan,
-    context: &Context,
-    mut outcome: Outcome,
-) -> Result<Outcome, Failure> {
+pub(super) async fn carry_out(params: &Params, mut plan: Plan, context: &Context) -> Result<Outcome, Failure> {
+    let mut outcome = plan.outcome();
     if params.state == State::Stopped {
         outcome.warnings.extend(stop::carry_out(params, &plan.steps, context, &mut systemctl).await?);
         return Ok(outcome);

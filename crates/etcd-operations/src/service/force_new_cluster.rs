@@ -9,13 +9,12 @@
 mod checks;
 
 use crate::service::transient::{self, Transient};
-use crate::service::{Params, Step, predicted};
+use crate::service::{Params, outcome_of, predicted};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Fault, Object, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client, Member};
 use etcd_cluster::connection::Session;
 use etcd_cluster::{block_on, hex, view};
-use etcd_facts::Restart;
 use etcd_host::datadir::{self, DataDir, Identity};
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
@@ -50,12 +49,9 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     if !unit.is_running() && !to_be_stopped {
         checks::no_loss(params)?;
     }
-    let mut outcome = Outcome::new(true).with("actions", [Step::ForceNewCluster]).with_fields(Restart::default());
-    outcome.diff.push(Diff::of(
-        params.data_dir.to_string_lossy(),
-        "one of several members\n".to_owned(),
-        "the only member of its cluster\n".to_owned(),
-    ));
+    let mut outcome = outcome_of(Some("alone"));
+    let (before, after) = ("one of several members\n", "the only member of its cluster\n");
+    outcome.diff.push(Diff::of(params.data_dir.to_string_lossy(), before, after));
     if context.check_mode {
         return Ok(outcome);
     }

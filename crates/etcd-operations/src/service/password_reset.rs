@@ -4,15 +4,14 @@
 //! once with a temporary configuration: it takes part in its cluster as usual, but serves clients only on loopback, and
 //! only with a certificate for root that this module has just created. Authentication stays enabled on all members.
 
-use crate::service::Params;
 use crate::service::transient::Transient;
+use crate::service::{Params, outcome_of};
 use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::refused;
 use etcd_client::Client;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, password, series};
-use etcd_facts::Restart;
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
@@ -37,7 +36,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     };
     let etcd = programs::etcd(&params.binary)
         .ok_or_else(|| Failure::new(Fault::Io, format!("{} is not installed: install it", params.binary)))?;
-    let outcome = Outcome::new(true).with("actions", ["password_reset"]).with_fields(Restart::default());
+    let outcome = outcome_of(Some("password_reset"));
     if context.check_mode {
         return Ok(outcome);
     }

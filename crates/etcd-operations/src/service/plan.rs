@@ -93,7 +93,7 @@ fn diff(plan: &Plan) -> Option<Diff> {
             Step::Start => then.0 = true,
             Step::Stop => then.0 = false,
             Step::Reset => remark = "no longer failed\n".into(),
-            Step::ForceNewCluster | Step::Unmark | Step::Note => {}
+            Step::Unmark | Step::Note => {}
             Step::Restart | Step::RestartNotServing if plan.pending.is_empty() => remark = "restarted\n".into(),
             Step::Restart | Step::RestartNotServing => remark = format!("restarted for: {}\n", plan.pending.join(", ")),
         }
@@ -124,7 +124,7 @@ mod tests {
                 Step::Disable => state.1 = false,
                 Step::Start | Step::Restart | Step::RestartNotServing => state.0 = true,
                 Step::Stop => state.0 = false,
-                Step::Reset | Step::ForceNewCluster | Step::Unmark | Step::Note => {}
+                Step::Reset | Step::Unmark | Step::Note => {}
             }
         }
         self::unit(state.0, state.1)

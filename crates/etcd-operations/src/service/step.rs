@@ -12,8 +12,6 @@ pub(crate) enum Step {
     RestartNotServing,
     Stop,
     Reset,
-    #[serde(rename = "alone")]
-    ForceNewCluster,
     Unmark,
     Note,
 }

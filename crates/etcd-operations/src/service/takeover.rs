@@ -10,11 +10,11 @@ mod saved;
 
 use crate::release::user;
 use crate::service::wait::{self, Run};
-use crate::service::{Params, State, bound, record, restart, start};
+use crate::service::{Params, State, bound, outcome_of, record, restart, start};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_cluster::block_on;
-use etcd_facts::{Place, Restart};
+use etcd_facts::Place;
 use etcd_host::facts::{self, Wanted};
 use etcd_host::programs;
 use etcd_host::systemd::{self, systemctl};
@@ -22,45 +22,34 @@ use etcd_host::unit_file::{self, USER};
 use saved::Saved;
 
 pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure> {
-    let outcome = |action: Option<&str>| {
-        Outcome::new(action.is_some()).with("actions", Vec::from_iter(action)).with_fields(Restart::default())
-    };
     if params.state == State::TakeoverSettled
         && !Saved::exists()
         && (!unit_file::is_ours() || former::units().is_empty())
     {
-        return Ok(outcome(None));
+        return Ok(outcome_of(None));
     }
     if context.check_mode {
         let stopping = if params.state == State::TakenOver { running_unit(params)? } else { None };
         let warning = stopping.map(|unit| bound::predict(&params.host, &unit, &mut systemctl)).transpose()?.flatten();
-        return Ok(Outcome { warnings: Vec::from_iter(warning), ..outcome(Some("takeover")) });
+        return Ok(Outcome { warnings: Vec::from_iter(warning), ..outcome_of(Some("takeover")) });
     }
     // The module of an interrupted run may still be at work.
     let _lock = saved::lock()?;
-    let mut warnings = Vec::new();
-    let action = match (params.state, Saved::read()?) {
-        (State::TakeoverPrepared, None) => prepare(params).map(|()| Some("prepare"))?,
+    let (action, warnings) = match (params.state, Saved::read()?) {
+        (State::TakeoverPrepared, None) => prepare(params).map(|()| (Some("prepare"), Vec::new()))?,
         (State::TakenOver, None) => {
             return Err(Failure::invalid_option("state taken_over needs state takeover_prepared first"));
         }
-        (State::TakenOver, Some(saved)) => {
-            warnings = block_on(Box::pin(switch(params, &saved)))?;
-            Some("takeover")
-        }
+        (State::TakenOver, Some(saved)) => (Some("takeover"), block_on(Box::pin(switch(params, &saved)))?),
         (State::TakeoverSettled, Some(saved)) if unit_file::is_ours() => {
-            warnings = block_on(Box::pin(finish(params, &saved)))?;
-            Some("takeover")
+            (Some("takeover"), block_on(Box::pin(finish(params, &saved)))?)
         }
-        (State::TakeoverSettled, Some(saved)) => {
-            warnings = block_on(Box::pin(put_back(params, &saved)))?;
-            Some("put back")
-        }
+        (State::TakeoverSettled, Some(saved)) => (Some("put back"), block_on(Box::pin(put_back(params, &saved)))?),
         // An earlier release has left the old unit.
-        (State::TakeoverSettled, None) => former::retire()?.then_some("takeover"),
-        _ => None,
+        (State::TakeoverSettled, None) => (former::retire()?.then_some("takeover"), Vec::new()),
+        _ => (None, Vec::new()),
     };
-    Ok(Outcome { warnings, ..outcome(action) })
+    Ok(Outcome { warnings, ..outcome_of(action) })
 }
 
 /// The unit that runs etcd with the member's data.

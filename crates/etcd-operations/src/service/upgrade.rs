@@ -18,14 +18,13 @@ mod v2store;
 
 use crate::service::restart::{self, Guarded};
 use crate::service::wait::{self, Run, Trouble};
-use crate::service::{Params, bound, start};
+use crate::service::{Params, bound, outcome_of, start};
 use ansible_protocol::{Context, Diff, Failure, Outcome};
 use etcd_advice::{Command, Playbook, Setting, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
-use etcd_facts::Restart;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
 use etcd_host::systemd::{self, Unit, systemctl};
 use etcd_host::{etcdutl, programs};
@@ -145,11 +144,8 @@ impl Found {
     }
 
     fn outcome(&self, to: Version) -> Outcome {
-        let changes = !self.is_at(to);
-        let mut outcome = Outcome::new(changes)
-            .with("actions", if changes { vec!["upgrade"] } else { vec![] })
-            .with_fields(Restart::default());
-        if changes {
+        let mut outcome = outcome_of((!self.is_at(to)).then_some("upgrade"));
+        if outcome.changed {
             let before = self.serves.or(self.installed).map(|version| format!("etcd {version}\n"));
             outcome.diff.push(Diff::of(&self.unit.name, before.unwrap_or_default(), format!("etcd {to}\n")));
         }
