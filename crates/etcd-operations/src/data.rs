@@ -64,31 +64,25 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     };
     let plan = planned(&seen)?;
     let mut outcome = outcome(params.state, &seen, &plan);
-    let warn = |outcome: &mut Outcome, failure: &Failure| {
-        outcome.warn(format!("{}; a real run would fail here", failure.msg));
-    };
-    if plan.steps.is_empty() {
+    let checked = if plan.steps.is_empty() {
         // Otherwise a running restore would replace the data later.
-        match storage::refuse_restore_at_work(&seen) {
-            Err(failure) if context.check_mode => warn(&mut outcome, &failure),
-            answer => answer?,
-        }
-        return Ok(outcome);
-    }
-    if context.check_mode && params.predicted.iter().any(etcd_facts::stops_member) {
-        return Ok(outcome);
-    }
-    match unused(&params, &seen) {
-        Ok(_) if context.check_mode => {}
+        storage::refuse_restore_at_work(&seen).map(|()| None)
+    } else if context.check_mode && params.predicted.iter().any(etcd_facts::stops_member) {
+        Ok(None)
+    } else {
+        unused(&params, &seen).map(Some)
+    };
+    match checked {
         // The lock is held until the end, because etcd waits for it before it opens its database.
-        Ok(_guard) => {
+        Ok(Some(_guard)) if !context.check_mode => {
             if planned(&Seen::observe(&params.data_dir, params.wal_dir.as_deref())?)?.steps != plan.steps {
                 let data_dir = seen.data.path.display();
                 return Err(refused!(OtherRun; "{data_dir} has just been changed by another run: run it again"));
             }
             storage::apply(&plan.steps)?;
         }
-        Err(failure) if context.check_mode => warn(&mut outcome, &failure),
+        Ok(_) => {}
+        Err(failure) if context.check_mode => outcome.warn(format!("{failure}; a real run would fail here")),
         Err(failure) => return Err(failure),
     }
     Ok(outcome)
