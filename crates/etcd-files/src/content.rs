@@ -10,9 +10,10 @@ use std::time::SystemTime;
 const OWN: &str = "/proc/self/exe";
 
 /// The content of a file.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::From)]
 pub(crate) enum Content {
     /// These bytes.
+    #[from]
     Bytes(Vec<u8>),
     /// The running executable.
     Executable,
@@ -50,12 +51,6 @@ impl Content {
             Self::Bytes(bytes) if bytes.contains(&0) => format!("({} bytes of binary data)\n", bytes.len()),
             Self::Bytes(bytes) => String::from_utf8_lossy(bytes).into_owned(),
         }
-    }
-}
-
-impl From<Vec<u8>> for Content {
-    fn from(bytes: Vec<u8>) -> Self {
-        Self::Bytes(bytes)
     }
 }
 

@@ -3,6 +3,7 @@
 use super::plan::Step;
 use crate::files::{parent, sync_dir};
 use ansible_protocol::Failure;
+use itertools::Itertools;
 use std::fmt::Display;
 use std::fs::DirBuilder;
 use std::io;
@@ -24,13 +25,11 @@ pub fn apply(steps: &[Step]) -> Result<(), Failure> {
 ///
 /// Fails with the first step that fails. The message has the completed steps, and ends with `next`.
 pub fn in_order<S: Display>(steps: &[S], carry_out: impl Fn(&S) -> io::Result<()>, next: &str) -> Result<(), Failure> {
-    let mut done: Vec<String> = Vec::new();
-    for step in steps {
+    for (done, step) in steps.iter().enumerate() {
         carry_out(step).map_err(|error| {
-            let before = if done.is_empty() { "nothing was changed".into() } else { done.join(", ") };
-            Failure::io(step, format_args!("{error}; before that: {before}; {next}")).with("changed", !done.is_empty())
+            let before = if done == 0 { "nothing was changed".into() } else { steps[..done].iter().join(", ") };
+            Failure::io(step, format_args!("{error}; before that: {before}; {next}")).with("changed", done > 0)
         })?;
-        done.push(step.to_string());
     }
     Ok(())
 }
@@ -77,19 +76,4 @@ fn rename(from: &Path, to: &Path) -> io::Result<()> {
         return Err(io::Error::new(io::ErrorKind::AlreadyExists, format!("{} already exists", to.display())));
     }
     std::fs::rename(from, to)
-}
-
-impl Display for Step {
-    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Self::Move { from, to } => write!(formatter, "rename {} to {}", from.display(), to.display()),
-            Self::Gather { directory, into, .. } => {
-                write!(formatter, "move the log in {} to {}", directory.display(), into.display())
-            }
-            Self::Spread { from, into } => {
-                write!(formatter, "move the log in {} to {}", from.display(), into.display())
-            }
-            Self::Delete(path) | Self::RemoveEmpty(path) => write!(formatter, "remove {}", path.display()),
-        }
-    }
 }

@@ -5,7 +5,6 @@ use crate::datadir::{DataDir, Identity};
 use ansible_protocol::Failure;
 use etcd_advice::{Playbook, refused};
 use etcd_cluster::hex;
-use serde::Deserialize;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
@@ -18,8 +17,7 @@ const LOST_AND_FOUND: &str = "lost+found";
 const NAMED: usize = 5;
 
 /// The requested state of the data.
-#[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
     /// The data is deleted.
     Absent,
@@ -41,9 +39,10 @@ pub struct Asked {
 }
 
 /// A step of a plan.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
 pub enum Step {
     /// Renames a directory.
+    #[display("rename {} to {}", from.display(), to.display())]
     Move {
         /// The current path.
         from: PathBuf,
@@ -51,6 +50,7 @@ pub enum Step {
         to: PathBuf,
     },
     /// Moves entries of a directory into a new subdirectory.
+    #[display("move the log in {} to {}", directory.display(), into.display())]
     Gather {
         /// The directory.
         directory: PathBuf,
@@ -60,6 +60,7 @@ pub enum Step {
         into: PathBuf,
     },
     /// Moves all entries of a directory into an existing one, and removes the empty directory.
+    #[display("move the log in {} to {}", from.display(), into.display())]
     Spread {
         /// The source directory.
         from: PathBuf,
@@ -67,8 +68,10 @@ pub enum Step {
         into: PathBuf,
     },
     /// Deletes a directory with its contents.
+    #[display("remove {}", _0.display())]
     Delete(PathBuf),
     /// Removes an empty directory.
+    #[display("remove {}", _0.display())]
     RemoveEmpty(PathBuf),
 }
 

@@ -2,21 +2,25 @@
 
 use crate::release::observe::Entry;
 use etcd_config::version::Version;
-use std::fmt;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// One change.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, derive_more::Display)]
 pub(crate) enum Step {
     /// Creates the system user.
+    #[display("create the user {_0}")]
     CreateUser(String),
     /// Moves the unpacked release to its directory. In check mode, its version may be unknown.
+    #[display("unpack {}", etcd(*_0))]
     Unpack(Option<Version>),
     /// Makes a release the current one.
+    #[display("make {} the current release", etcd(*to))]
     Switch { from: Option<Version>, to: Option<Version> },
     /// Links an executable to that of the current release, in place of the former entry.
+    #[display("{} to the current release", linking(path, former))]
     Link { path: PathBuf, to: PathBuf, former: Entry },
     /// Removes a release.
+    #[display("remove etcd {_0}")]
     Remove(Version),
 }
 
@@ -45,23 +49,11 @@ impl Step {
     }
 }
 
-impl fmt::Display for Step {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::CreateUser(user) => write!(formatter, "create the user {user}"),
-            Self::Unpack(version) => write!(formatter, "unpack {}", etcd(*version)),
-            Self::Switch { to, .. } => write!(formatter, "make {} the current release", etcd(*to)),
-            Self::Link { path, former: Entry::Missing, .. } => {
-                write!(formatter, "link {} to the current release", path.display())
-            }
-            Self::Link { path, former: Entry::Link(_), .. } => {
-                write!(formatter, "change the link {} to the current release", path.display())
-            }
-            Self::Link { path, .. } => {
-                write!(formatter, "replace the file {} with a link to the current release", path.display())
-            }
-            Self::Remove(version) => write!(formatter, "remove etcd {version}"),
-        }
+fn linking(path: &Path, former: &Entry) -> String {
+    match former {
+        Entry::Missing => format!("link {}", path.display()),
+        Entry::Link(_) => format!("change the link {}", path.display()),
+        Entry::File | Entry::Other => format!("replace the file {} with a link", path.display()),
     }
 }
 

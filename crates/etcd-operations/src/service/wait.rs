@@ -33,20 +33,15 @@ pub enum Run<'a> {
 }
 
 /// Why the member does not serve.
-#[derive(Debug)]
+#[derive(Debug, derive_more::From)]
 pub enum Trouble {
     /// The process that was already starting has exited. It may have read a configuration that was corrected since.
     EarlierRunEnded(Box<Unit>),
     /// The member still loads its data, which must not be interrupted.
     Loading(Failure),
     /// Any other problem.
+    #[from]
     Failed(Failure),
-}
-
-impl From<Failure> for Trouble {
-    fn from(failure: Failure) -> Self {
-        Self::Failed(failure)
-    }
 }
 
 impl From<Trouble> for Failure {
