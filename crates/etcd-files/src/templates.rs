@@ -63,7 +63,7 @@ pub fn render(name: &str, values: &Value) -> Result<String, String> {
         jinja.add_global("cert", "/etc/etcd/server.crt");
         jinja.add_global("key", "/etc/etcd/server.key");
         jinja.add_filter("quote", quote);
-        jinja.add_filter("word", word);
+        jinja.add_filter("word", |text: String| etcd_host::unit_file::word(&text));
         jinja.render_named_str(name, source, Serde(values))
     });
     rendered.map_err(|error| format!("template {name} cannot be rendered: {error}"))
@@ -73,11 +73,6 @@ pub fn render(name: &str, values: &Value) -> Result<String, String> {
 fn quote(text: String) -> String {
     let is_plain = text.chars().all(|letter| letter.is_ascii_alphanumeric() || "/._-".contains(letter));
     if is_plain { text } else { format!("'{}'", text.replace('\'', r"'\''")) }
-}
-
-/// One word of a command in a unit. systemd makes one dollar or percent sign of two.
-fn word(text: String) -> String {
-    Value::from(text).to_string().replace('$', "$$").replace('%', "%%")
 }
 
 #[cfg(test)]

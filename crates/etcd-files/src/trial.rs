@@ -16,9 +16,9 @@ use etcd_host::programs;
 use nix::unistd::Uid;
 use serde_json::{Value, json};
 use std::fs::Permissions;
-use std::io::{self, Write};
+use std::io;
 use std::net::TcpListener;
-use std::os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, chown};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
 use std::time::{Duration, Instant};
 use tempfile::TempDir;
@@ -243,16 +243,10 @@ fn logs(outputs: &[Value]) -> Vec<String> {
 
 /// Creates a temporary directory with the configuration, which may contain secrets, so only its owner and root have
 /// access. It is deleted when dropped.
-fn scratch(text: &str, (user, group): (u32, u32)) -> io::Result<TempDir> {
+fn scratch(text: &str, owner: (u32, u32)) -> io::Result<TempDir> {
     let private = Permissions::from_mode(0o700);
     let scratch = tempfile::Builder::new().prefix("quorum-etcd-").permissions(private).tempdir_in("/tmp")?;
-    let file = scratch.path().join(FILE);
-    let mut options = std::fs::OpenOptions::new();
-    options.write(true).create_new(true).mode(0o600).open(&file)?.write_all(text.as_bytes())?;
-    // The directory last, because its owner could then replace the file.
-    for path in [file.as_path(), scratch.path()] {
-        chown(path, Some(user), Some(group))?;
-    }
+    beside::write_config(&scratch.path().join(FILE), text, owner)?;
     Ok(scratch)
 }
 

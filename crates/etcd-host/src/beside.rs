@@ -10,10 +10,10 @@ use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::sys::prctl::set_pdeathsig;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{Gid, Pid, Uid, getppid, setgid, setgroups, setuid};
-use std::fs::File;
-use std::io;
+use std::fs::{File, OpenOptions};
+use std::io::{self, Write};
 use std::net::TcpListener;
-use std::os::unix::fs::FileExt;
+use std::os::unix::fs::{FileExt, OpenOptionsExt, chown};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -120,6 +120,17 @@ fn bind_to_parent(command: &mut Command, owner: Option<(u32, u32)>) {
     };
     // SAFETY: the closure only makes system calls. It neither allocates nor takes a lock.
     unsafe { command.pre_exec(prepare) };
+}
+
+/// Writes a configuration, which may contain secrets, into a private directory, and gives both to `owner`.
+///
+/// # Errors
+///
+/// Fails if the file exists, or cannot be written.
+pub fn write_config(file: &Path, text: &str, (user, group): (u32, u32)) -> io::Result<()> {
+    OpenOptions::new().write(true).create_new(true).mode(0o600).open(file)?.write_all(text.as_bytes())?;
+    // The directory last, because its owner could then replace the file.
+    [file, crate::files::parent(file)].into_iter().try_for_each(|path| chown(path, Some(user), Some(group)))
 }
 
 /// Returns different loopback ports that are not in use.

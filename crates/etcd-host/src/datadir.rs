@@ -14,7 +14,7 @@ use prost::Message;
 use sha1::{Digest, Sha1};
 use std::fs::File;
 use std::io::BufReader;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The member that a data directory belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
@@ -57,6 +57,12 @@ pub enum DataDir {
     },
 }
 
+/// The directory of the log: the configured one, or else etcd's default.
+#[must_use]
+pub fn wal(data_dir: &Path, wal_dir: Option<&Path>) -> PathBuf {
+    wal_dir.map_or_else(|| data_dir.join("member/wal"), Path::to_path_buf)
+}
+
 /// Reads the state of a data directory.
 #[must_use]
 pub fn observe(data_dir: &Path, wal_dir: Option<&Path>) -> DataDir {
@@ -66,7 +72,7 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>) -> DataDir {
         Ok(true) => {}
         Err(error) => return DataDir::Unreadable { reason: format!("{}: {error}", member.display()) },
     }
-    let wal = wal_dir.map_or_else(|| member.join("wal"), Path::to_path_buf);
+    let wal = wal(data_dir, wal_dir);
     match read_identity(&wal) {
         Ok(Some(identity)) => DataDir::Member(identity),
         // etcd creates `member` before it writes the log, so a bootstrap that was interrupted this early left no data.

@@ -111,8 +111,7 @@ pub fn contradiction(
 
 /// The normalized paths of both directories.
 fn places(data_dir: &Path, wal_dir: Option<&Path>) -> (PathBuf, PathBuf) {
-    let wal_dir = wal_dir.map_or_else(|| data_dir.join("member/wal"), Path::to_path_buf);
-    (data_dir.components().collect(), wal_dir.components().collect())
+    (data_dir.components().collect(), datadir::wal(data_dir, wal_dir).components().collect())
 }
 
 fn is_mounted(point: &Path) -> bool {

@@ -33,6 +33,12 @@ pub fn own_drop_ins(unit: &Unit) -> Vec<PathBuf> {
     unit.drop_in_paths.iter().filter(is_own).cloned().collect()
 }
 
+/// One word of a command in a unit. systemd makes one dollar or percent sign of two.
+#[must_use]
+pub fn word(text: &str) -> String {
+    serde_json::Value::from(text).to_string().replace('$', "$$").replace('%', "%%")
+}
+
 /// The executable of the unit's command, if that is an absolute path.
 #[must_use]
 pub fn executable(text: &str) -> Option<PathBuf> {

@@ -15,9 +15,8 @@ use std::path::{Path, PathBuf};
 /// their end or the first damage, also while etcd writes to them.
 #[must_use]
 pub fn wal_end(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Log> {
-    let wal = wal_dir.map_or_else(|| data_dir.join("member/wal"), Path::to_path_buf);
     let (mut end, mut commit) = (None, None);
-    for segment in segments(&wal).ok()?.iter().rev() {
+    for segment in segments(&super::wal(data_dir, wal_dir)).ok()?.iter().rev() {
         // Skip segments that cannot be opened, because older ones are still useful.
         let (its_end, its_commit) = read_segment(segment).unwrap_or_default();
         end = end.or(its_end);

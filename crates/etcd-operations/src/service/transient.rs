@@ -9,9 +9,8 @@ use etcd_host::beside::{self, Beside};
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
 use serde_json::json;
 use std::ffi::OsStr;
-use std::fs::{DirBuilder, OpenOptions};
-use std::io::Write;
-use std::os::unix::fs::{DirBuilderExt, MetadataExt, OpenOptionsExt, chown};
+use std::fs::DirBuilder;
+use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tokio::time::Instant;
@@ -118,15 +117,11 @@ fn listen_locally(config: &mut Object, port: u16) -> String {
     url
 }
 
-/// Creates a directory with the configuration, which may contain secrets, so only etcd and root have access. The owner
-/// is changed last, because etcd's user could then replace the file.
+/// Creates a directory with the configuration, which may contain secrets, so only etcd and root have access.
 fn write_config(directory: &Path, text: &str, owner: (u32, u32)) -> std::io::Result<PathBuf> {
     let file = directory.join("etcd.conf");
     DirBuilder::new().recursive(true).mode(0o700).create(directory)?;
-    OpenOptions::new().write(true).create_new(true).mode(0o600).open(&file)?.write_all(text.as_bytes())?;
-    for path in [&file, directory] {
-        chown(path, Some(owner.0), Some(owner.1))?;
-    }
+    beside::write_config(&file, text, owner)?;
     Ok(file)
 }
 

@@ -162,8 +162,7 @@ fn independent(params: &Params, unit: &Unit, drop_ins: &[PathBuf]) -> io::Result
     let text =
         redirected(&text, &params.config_file.to_string_lossy(), &copy_of(&params.config_file).to_string_lossy());
     let owner = fs::metadata(params.data_dir.join("member"))?;
-    let word = |path: &Path| serde_json::json!(path).to_string().replace('$', "$$").replace('%', "%%");
-    let paths = directories(params).into_iter().map(word).join(" ");
+    let paths = directories(params).into_iter().map(|path| unit_file::word(&path.to_string_lossy())).join(" ");
     Ok(format!(
         "{INTERIM}\n{text}\n[Service]\nExecStartPre=+/bin/chown -R -H {}:{} {paths}\n",
         owner.uid(),

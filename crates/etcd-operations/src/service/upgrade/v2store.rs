@@ -9,10 +9,9 @@ use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::view::{ClusterView, status};
-use etcd_config::file;
 use etcd_config::version::Version;
 use etcd_facts::Force;
-use etcd_host::{files, programs};
+use etcd_host::{datadir, files, programs, space};
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -32,11 +31,9 @@ pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> 
 
 /// Refuses a member that still serves the v2 API. What its clients write stops members with etcd 3.6 for good.
 pub(super) fn refuse_server(params: &Params, to: Version) -> Result<(), Failure> {
-    let read = |path: &Path| file::parse(&std::fs::read_to_string(path).ok()?).ok();
     // The copy is what the process was started with.
-    let copy = params.config_file.file_name().and_then(|name| read(&params.runtime_dir.join(name)));
-    let config = copy.or_else(|| read(&params.config_file)).unwrap_or_default();
-    if config.get("enable-v2") != Some(&json!(true)) {
+    let copy = params.config_file.file_name().and_then(|name| space::configured(&params.runtime_dir.join(name)));
+    if !copy.or_else(|| space::configured(&params.config_file)).is_some_and(|settings| settings.enables_v2) {
         return Ok(());
     }
     Err(refused!(V2Store as Conflict, apply = Playbook::Etcd;
@@ -123,7 +120,7 @@ fn find(params: &Params, etcdutl: &Path) -> Result<Option<Content>, Failure> {
 }
 
 fn wal_dir(params: &Params) -> PathBuf {
-    params.wal_dir.clone().unwrap_or_else(|| params.data_dir.join("member/wal"))
+    datadir::wal(&params.data_dir, params.wal_dir.as_deref())
 }
 
 fn content(said: &str) -> Result<Content, Failure> {
