@@ -33,8 +33,7 @@ pub(crate) fn apply(steps: &[Step]) -> Result<Backups, Failure> {
     for step in steps {
         work.finish(step).map_err(|error| work.failure(step, &error))?;
     }
-    let touched = std::mem::take(&mut work.touched);
-    for directory in touched {
+    for directory in work.touched {
         files::sync_dir(&directory).map_err(|error| Failure::io(format!("sync {}", directory.display()), error))?;
     }
     Ok(work.backups)
@@ -52,15 +51,11 @@ impl Work {
     /// Creates directories, and writes new files under temporary names.
     fn begin(&mut self, step: &Step) -> io::Result<()> {
         match step {
-            Step::RemoveLeftover(path) => match std::fs::remove_file(path) {
-                // Another run has removed it.
-                Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
-                result => result,
-            },
+            // Another run may have removed it.
+            Step::RemoveLeftover(path) => files::existing(std::fs::remove_file(path)).map(drop),
             Step::CreateDirectory(path, attributes) => {
                 create_directory(path, *attributes)?;
-                self.touched.insert(parent(path).to_owned());
-                self.done.push(format!("created {}", path.display()));
+                self.note("created", path);
                 Ok(())
             }
             Step::WriteFile { path, content, attributes, .. } => {
@@ -78,6 +73,10 @@ impl Work {
 
     /// Renames the new files, sets attributes, and removes files.
     fn finish(&mut self, step: &Step) -> io::Result<()> {
+        if let Step::WriteFile { path, keep_previous: true, .. } | Step::RemoveFile { path, keep_previous: true } = step
+        {
+            self.backups.insert(path.clone(), keep(path)?);
+        }
         match step {
             Step::RemoveLeftover(_) | Step::CreateDirectory(..) => {}
             Step::SetAttributes(path, attributes) => {
@@ -85,32 +84,29 @@ impl Work {
                 set_attributes(&file, *attributes)?;
                 self.done.push(format!("set owner and mode of {}", path.display()));
             }
-            Step::WriteFile { path, keep_previous, .. } => {
-                if *keep_previous {
-                    self.backups.insert(path.clone(), keep(path)?);
-                }
+            Step::WriteFile { path, .. } => {
                 if let Some(staged) = self.staged.remove(path) {
                     staged.replace()?;
                 }
-                self.touched.insert(parent(path).to_owned());
-                self.done.push(format!("wrote {}", path.display()));
+                self.note("wrote", path);
             }
-            Step::RemoveFile { path, keep_previous } => {
-                if *keep_previous {
-                    self.backups.insert(path.clone(), keep(path)?);
-                }
+            Step::RemoveFile { path, .. } => {
                 std::fs::remove_file(path)?;
-                self.touched.insert(parent(path).to_owned());
-                self.done.push(format!("removed {}", path.display()));
+                self.note("removed", path);
             }
             Step::RemoveDirectory(path) => {
                 std::fs::remove_dir(path)?;
                 self.touched.remove(path);
-                self.touched.insert(parent(path).to_owned());
-                self.done.push(format!("removed {}", path.display()));
+                self.note("removed", path);
             }
         }
         Ok(())
+    }
+
+    /// Notes a completed change of an entry, whose directory is synced at the end.
+    fn note(&mut self, verb: &str, path: &Path) {
+        self.touched.insert(parent(path).to_owned());
+        self.done.push(format!("{verb} {}", path.display()));
     }
 
     fn failure(&self, step: &Step, error: &io::Error) -> Failure {

@@ -146,7 +146,6 @@ impl Found<'_> {
                 _ => {}
             }
         }
-        let file = |key: &str| self.config.get(section).and_then(|section| text(section.as_object()?, key));
         let has_certificate = file("cert-file").is_some();
         let can_tls = has_certificate || self.is_on(section, "auto-tls");
         for key in lists {

@@ -13,7 +13,6 @@ use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
-use std::os::unix::fs::MetadataExt;
 use std::path::{Component, Path, PathBuf};
 
 /// The ID for a user or group that does not exist yet, which only check mode accepts. No real one has it.
@@ -161,9 +160,7 @@ impl Params {
         let mut read = Reader { check_mode, findings, seen: Vec::new() };
         let mut wanted = Wanted::default();
         for item in &self.directories {
-            let existing = item.path.metadata().ok().filter(|_| item.preserve);
-            let existing =
-                existing.map(|found| Attributes { uid: found.uid(), gid: found.gid(), mode: found.mode() & 0o7777 });
+            let existing = item.path.metadata().ok().filter(|_| item.preserve).map(|found| Attributes::of(&found));
             let attributes = (item.state == State::Present)
                 .then(|| existing.unwrap_or_else(|| read.attributes(&item.path, &item.owner, &item.group, &item.mode)));
             let directory =

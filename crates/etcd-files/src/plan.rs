@@ -49,10 +49,7 @@ impl Plan {
                         }
                         Entry::Missing | Entry::Directory(_) => {}
                         Entry::File(..) => return self.problem(above, "is a file, not a directory"),
-                        Entry::Other(what) => {
-                            let what = what.clone();
-                            return self.problem(above, what);
-                        }
+                        Entry::Other(what) => return self.problem(above, what),
                     }
                 }
                 made.insert(path.to_owned());

@@ -2,6 +2,7 @@
 
 use crate::url::Url;
 use ansible_protocol::Object;
+use itertools::Itertools;
 
 /// The value of a key, if it is a non-empty string.
 pub(crate) fn text<'a>(config: &'a Object, key: &str) -> Option<&'a str> {
@@ -11,6 +12,5 @@ pub(crate) fn text<'a>(config: &'a Object, key: &str) -> Option<&'a str> {
 /// The valid URLs of a key, and the problems of the others.
 pub(crate) fn urls(config: &Object, key: &str) -> (Vec<Url>, Vec<String>) {
     let parts = text(config, key).unwrap_or_default().split(',').filter(|part| !part.is_empty()).map(Url::parse);
-    let (good, bad): (Vec<_>, Vec<_>) = parts.partition(Result::is_ok);
-    (good.into_iter().flatten().collect(), bad.into_iter().filter_map(Result::err).collect())
+    parts.partition_result()
 }

@@ -158,20 +158,12 @@ pub fn journal_of_run(unit: &str, invocation_id: &str, lines: usize) -> Vec<Stri
 /// the name of the unit or, in old versions, a verb and its description. Each run starts with one.
 fn last_run(unit: &str, lines: Vec<String>) -> Vec<String> {
     let service = format!("{}.service", unit.trim_end_matches(".service"));
-    let mut runs: Vec<Vec<String>> = vec![Vec::new()];
-    for line in lines {
-        if line.starts_with("Starting ") && line.ends_with("...") {
-            runs.push(Vec::new());
-        }
-        if let Some(run) = runs.last_mut() {
-            run.push(line);
-        }
-    }
+    let is_start = |line: &String| line.starts_with("Starting ") && line.ends_with("...");
+    let mut runs = lines.chunk_by(|_, next| !is_start(next));
     let verbs = ["Starting ", "Started ", "Stopping ", "Stopped ", "Failed to start "];
     let is_systemd = |line: &String| line.contains(&service) || verbs.iter().any(|verb| line.starts_with(verb));
-    let speaks = |run: &Vec<String>| !run.iter().all(is_systemd);
-    let last = runs.iter().rposition(speaks).unwrap_or(runs.len() - 1);
-    runs.swap_remove(last)
+    let last_that_speaks = runs.clone().rfind(|run| !run.iter().all(is_systemd));
+    last_that_speaks.or_else(|| runs.next_back()).unwrap_or_default().to_vec()
 }
 
 fn journalctl(arguments: &[&str]) -> Vec<String> {

@@ -7,7 +7,6 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, status};
 use etcd_cluster::{downgrade, leader};
 use etcd_config::version::Version;
-use std::cmp::Ordering;
 use tokio::time::Instant;
 
 /// Waits until all members report that the cluster has agreed on the version, which takes a few seconds, and that no
@@ -69,6 +68,6 @@ async fn disagreement(
         return Ok(Some(format!("{url} still reports a downgrade to {to}")));
     }
     let Some(found) = client.agreed_version().await? else { return Ok(None) };
-    let differs = found.series().cmp(&version.series()) != Ordering::Equal;
+    let differs = found.series() != version.series();
     Ok(differs.then(|| format!("{url} still reports version {}.{} of the cluster", found.major, found.minor)))
 }

@@ -7,7 +7,7 @@ use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
-use etcd_cluster::view::{ClusterView, Health, status};
+use etcd_cluster::view::{ClusterView, status};
 use etcd_config::version::Version;
 use tokio::time::Instant;
 
@@ -70,8 +70,7 @@ async fn unprepared(session: &Session, view: &ClusterView, to: Version) -> Resul
 ///
 /// Fails if no member does, or if it cannot be reached.
 pub(super) async fn voter(session: &Session, view: &ClusterView) -> Result<MemberClient, Failure> {
-    let mut voters =
-        view.members.iter().filter(|member| !member.is_learner && matches!(member.health, Health::Healthy));
+    let mut voters = view.voters().filter(|member| member.health.is_healthy());
     match voters.find_map(|member| member.reached_at().first()) {
         Some(url) => Ok(session.connect(url).await?.with_deadline(session.soon())),
         None => session.connect_any().await,
