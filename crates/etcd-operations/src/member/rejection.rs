@@ -5,44 +5,39 @@ use etcd_advice::{Code, Refusal, Setting};
 use strum::{EnumIter, IntoEnumIterator};
 
 /// Why etcd does not change the member list. For a removed member and one that never existed, clients get the same
-/// error.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumIter)]
+/// error. It is displayed with etcd's message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumIter, derive_more::Display)]
 pub enum Rejection {
+    #[display("too many learner members in cluster")]
     TooManyLearners,
     // Must precede the next one, whose text is a prefix of its text.
+    #[display("can only promote a learner member which is in sync with leader")]
     NotInSync,
+    #[display("can only promote a learner member")]
     NotLearner,
+    #[display("member not found")]
     NotFound,
+    #[display("unhealthy cluster")]
     Unhealthy,
+    #[display("re-configuration failed due to not enough started members")]
     NotEnoughStarted,
+    #[display("member ID already exist")]
     IdExists,
+    #[display("Peer URLs already exists")]
     PeerUrlExists,
+    #[display("not leader")]
     NotLeader,
 }
 
 impl Rejection {
     /// The rejection in an error message. The messages are the same from 3.4 to 3.7.
     pub(crate) fn of(text: &str) -> Option<Self> {
-        Self::iter().find(|rejection| text.contains(rejection.text()))
-    }
-
-    fn text(self) -> &'static str {
-        match self {
-            Self::TooManyLearners => "too many learner members in cluster",
-            Self::NotInSync => "can only promote a learner member which is in sync with leader",
-            Self::NotLearner => "can only promote a learner member",
-            Self::NotFound => "member not found",
-            Self::Unhealthy => "unhealthy cluster",
-            Self::NotEnoughStarted => "re-configuration failed due to not enough started members",
-            Self::IdExists => "member ID already exist",
-            Self::PeerUrlExists => "Peer URLs already exists",
-            Self::NotLeader => "not leader",
-        }
+        Self::iter().find(|rejection| text.contains(&rejection.to_string()))
     }
 
     /// The failure of what was tried, such as `promote etcd-2 (8e9e…)`.
     pub(crate) fn explain(self, what: &str, endpoint: &str) -> Failure {
-        let message = |cause: &str| format!("cannot {what} on {endpoint}: {cause} (etcd: {})", self.text());
+        let message = |cause: &str| format!("cannot {what} on {endpoint}: {cause} (etcd: {self})");
         let (code, cause) = match self {
             Self::TooManyLearners => (
                 Code::SeveralLearners,
