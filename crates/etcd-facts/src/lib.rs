@@ -84,7 +84,7 @@ pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried, stops_member};
-pub use snapshot::{MAX_BUMP, Restored, Snapshot};
+pub use snapshot::{MAX_BUMP, Phase, Restored, Snapshot};
 pub use space::Space;
 pub use timer::{Obstacle, Timer};
 pub use unit::Unit;

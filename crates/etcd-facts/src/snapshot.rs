@@ -70,3 +70,19 @@ pub struct Restored {
     /// The duration in seconds.
     pub duration_seconds: Option<f64>,
 }
+
+/// The phase of a restore.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Phase {
+    /// Not all hosts are known to have the restored data. etcd must not start.
+    Restoring,
+    /// All hosts have the restored data. etcd may start.
+    Starting,
+    /// The restored cluster was checked.
+    Restored,
+    /// The previous data is being put back. etcd must not start.
+    Returning,
+    /// All hosts have their previous data. etcd may start.
+    Returned,
+}

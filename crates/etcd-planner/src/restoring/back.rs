@@ -1,10 +1,9 @@
 //! Plans to put the previous data back.
 
-use super::note::Phase;
 use super::{ClusterRestore, Note, Plan};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
-use etcd_facts::{DataState, Force};
+use etcd_facts::{DataState, Force, Phase};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

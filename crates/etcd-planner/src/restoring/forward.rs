@@ -1,14 +1,13 @@
 //! Plans to restore a snapshot.
 
 use super::interrupted::Continuation;
-use super::note::Phase;
 use super::{ClusterRestore, Note, Plan, Snapshot, saved_members};
 use crate::observed::Observed;
 use crate::{moved, own};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::hex;
-use etcd_facts::MAX_BUMP;
 use etcd_facts::Member;
+use etcd_facts::{MAX_BUMP, Phase};
 use etcd_host::datadir;
 use std::collections::BTreeMap;
 use std::path::PathBuf;

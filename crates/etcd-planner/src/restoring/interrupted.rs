@@ -1,9 +1,8 @@
 //! Finds interrupted restores of earlier runs, and decides how this run continues.
 
-use super::note::Phase;
 use super::{ClusterRestore, Note, Snapshot};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::Force;
+use etcd_facts::{Force, Phase};
 
 /// How a restore deals with earlier ones.
 #[derive(Debug)]

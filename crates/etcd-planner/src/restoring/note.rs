@@ -2,7 +2,7 @@
 
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, Force};
+use etcd_facts::{Cluster, DataState, Force, Phase};
 use etcd_history::Lineage;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -44,22 +44,6 @@ pub(crate) struct Note {
     pub(super) bump: u64,
     /// The revision that the restored cluster starts with.
     pub(super) revision: Option<i64>,
-}
-
-/// The phase of a restore.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
-#[serde(rename_all = "snake_case")]
-pub(crate) enum Phase {
-    /// Not all hosts are known to have the restored data. etcd must not start.
-    Restoring,
-    /// All hosts have the restored data. etcd may start.
-    Starting,
-    /// The restored cluster was checked.
-    Restored,
-    /// The previous data is being put back. etcd must not start.
-    Returning,
-    /// All hosts have their previous data. etcd may start.
-    Returned,
 }
 
 impl Note {

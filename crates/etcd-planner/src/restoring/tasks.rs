@@ -1,11 +1,11 @@
 //! The steps on each host in the format of the role, and the messages for failures.
 
 use self::Step::{Preparing, Replacing, Starting};
-use super::note::{Note, Phase};
+use super::note::Note;
 use super::{Plan, released};
 use crate::steps::{StepList, Task};
 use ansible_protocol::{Context, Outcome};
-use etcd_facts::{Directory, File, MEMBER_RECORD};
+use etcd_facts::{Directory, File, MEMBER_RECORD, Phase};
 use serde::Serialize;
 use std::collections::BTreeMap;
 

@@ -3,20 +3,25 @@
 use super::wanted::Wanted;
 use ansible_protocol::Failure;
 use etcd_advice::{Playbook, refused};
-use serde_json::Value;
+use etcd_facts::Phase;
+use serde::Deserialize;
+use serde_json::json;
 use std::path::Path;
+
+#[derive(Deserialize)]
+struct Record {
+    phase: Phase,
+    token: String,
+}
 
 /// Refuses if the record has another restore or phase. A module may still run after its playbook was interrupted and
 /// another run has undone the restore.
 pub(crate) fn check(record: Option<&Path>, wanted: &Wanted) -> Result<(), Failure> {
     let Some(path) = record else { return Ok(()) };
     let name = path.display();
-    let read = std::fs::read_to_string(path).map_err(|error| error.to_string());
-    let found: Result<Value, String> =
-        read.and_then(|text| serde_json::from_str(&text).map_err(|error| error.to_string()));
-    let what = match found {
-        Ok(record) if record["phase"] == "restoring" && record["token"] == wanted.token => return Ok(()),
-        Ok(record) => format!("has phase {} of restore {}", record["phase"], record["token"]),
+    let what = match std::fs::read(path).and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)) {
+        Ok(Record { phase: Phase::Restoring, token }) if token == wanted.token => return Ok(()),
+        Ok(Record { phase, token }) => format!("has phase {} of restore {token:?}", json!(phase)),
         Err(cause) => format!("cannot be read ({cause})"),
     };
     Err(refused!(OtherRestore, restore = Playbook::Restore;
