@@ -186,7 +186,7 @@ codes! {
             "etcd would refuse every write; the unit is missing";
         UnrenderedVariable: InvalidOption, "a variable that cannot be rendered, such as one that needs facts",
             "one message lists all hosts, variables and causes";
-        LoginRejected: Conflict, "a wrong root password",
+        LoginRejected: Conflict, "a wrong root password, or any for a root that logs in only by certificate",
             "no password is guessed; `./etcd-recover.yml -e etcd_force=root_password` resets a lost one";
         MixedPasswords: Conflict, "setting a password while members with 3.4 and with a newer etcd run together",
             "those with 3.4 would accept an empty one";

@@ -1,9 +1,7 @@
 //! Validates passwords: whether etcd accepts them, and whether programs read them unchanged from files and the environment.
 
-use ansible_protocol::{Failure, Fault};
-
-/// The part of a message by which [`none`] is recognized in the facts of a host.
-pub const NONE: &str = "has no password, and logs in only by certificate";
+use ansible_protocol::Failure;
+use etcd_advice::{Code, refused};
 
 /// The maximum length for bcrypt in bytes. etcd 3.4 silently truncates longer passwords, later releases reject them.
 pub const LONGEST: usize = 72;
@@ -21,10 +19,15 @@ pub fn problem(password: &str) -> Option<String> {
 /// The error for a login as a user who has no password. `what` is such as "log in as root".
 #[must_use]
 pub fn none(endpoint: &str, what: &str) -> Failure {
-    let msg = format!(
-        "cannot {what} on {endpoint}: the user {NONE}: set etcd_client_cert_file and etcd_client_key_file to a certificate with its name as the common name"
-    );
-    Failure::new(Fault::Auth, msg)
+    refused!(LoginRejected as Auth;
+        "cannot {what} on {endpoint}: the user has no password, and logs in only by certificate: set etcd_client_cert_file and \
+         etcd_client_key_file to a certificate with its name as the common name")
+}
+
+/// Whether it is that error.
+#[must_use]
+pub fn is_none(failure: &Failure) -> bool {
+    failure.code == Some(Code::LoginRejected.to_string())
 }
 
 /// Returns a message if the password is longer than etcd accepts.

@@ -146,7 +146,9 @@ impl MemberView {
             healthy: self.health.is_healthy(),
             corrupt,
             error: match &self.health {
-                Health::Unhealthy(kind, reason) => Some(Trouble { kind: *kind, reason: reason.clone() }),
+                Health::Unhealthy(kind, reason) => {
+                    Some(Trouble { kind: *kind, reason: reason.clone(), needs_certificate: false })
+                }
                 Health::Healthy | Health::Unstarted => None,
             },
             status: self.status.clone().map(Into::into),

@@ -89,6 +89,9 @@ pub struct Trouble {
     pub kind: ErrorKind,
     /// The error message.
     pub reason: String,
+    /// Whether the user has no password, and logs in only by certificate.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_certificate: bool,
 }
 
 /// The status that a member reports.

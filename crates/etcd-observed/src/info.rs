@@ -131,7 +131,7 @@ async fn connect(connection: &Connection) -> Result<MemberClient, Failure> {
 }
 
 fn trouble(failure: Failure) -> Trouble {
-    Trouble { kind: failure.kind, reason: failure.msg }
+    Trouble { needs_certificate: etcd_cluster::password::is_none(&failure), kind: failure.kind, reason: failure.msg }
 }
 
 /// The metrics of the host's own member, and the hash of its keys, or the reasons why they are unknown.

@@ -4,7 +4,6 @@ use crate::observed::Observed;
 use crate::report::{Finding, Urgency};
 use ansible_protocol::ErrorKind;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_cluster::password;
 use etcd_facts::{Cluster, Fact, Force, Logins};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,7 +71,7 @@ fn hosts(checked: &[(&str, &Logins)], has_problem: fn(&Logins) -> bool) -> Optio
 /// The refusal of a change for which the cluster has to be queried, if it has rejected the login on one of these hosts.
 pub(crate) fn rejection<'a>(cluster: &str, mut seen: impl Iterator<Item = &'a Observed>) -> Option<Refusal> {
     let error = seen.find_map(|seen| seen.cluster_error.as_ref().filter(|error| error.kind == ErrorKind::Auth))?;
-    if error.reason.contains(password::NONE) {
+    if error.needs_certificate {
         return Some(
             refusal!(LoginRejected, cluster; "cluster {cluster} runs, but rejects the login: {}", error.reason),
         );
