@@ -114,7 +114,7 @@ pub(crate) struct Plan {
     pub(crate) next_round: Option<Round>,
 }
 
-/// A round of a move to TLS, or of a rotation of the CA.
+/// A round of a move to TLS, of a rotation of the CA, or of a change of the certificates for peers.
 #[derive(Debug, Serialize)]
 pub(crate) struct Round {
     number: usize,
@@ -276,6 +276,9 @@ fn add_steps(planners: &[ClusterStart<'_>], scope: Scope<'_>, plan: &mut Plan) {
     plan.next_round = next_round(planners, scope, regroups);
     for planner in planners.iter().filter(|_| !scope.check_mode) {
         plan.summary.extend(plan.steps.summary(|host| planner.cluster.hosts.contains(host)));
+        if starts && !regroups && planner.migrates() && planner.kept_plain().is_empty() {
+            plan.summary.push(migration::DONE.to_owned());
+        }
         plan.closing.extend(planner.closing(scope, &plan.steps));
     }
 }
@@ -293,7 +296,8 @@ fn next_round(planners: &[ClusterStart<'_>], scope: Scope<'_>, regroups: bool) -
     let plain = |planner: &ClusterStart<'_>| {
         if regroups { planner.other_round().unwrap_or_else(|| planner.kept_plain()) } else { planner.next_round() }
     };
-    (regroups || (rotates || migrates) && !scope.check_mode)
+    let restricts = planners.iter().any(|planner| planner.restricts_next(scope));
+    (regroups || (rotates || migrates || restricts) && !scope.check_mode)
         .then(|| Round { number: scope.round + 1, plain_peers: planners.iter().flat_map(plain).collect() })
 }
 

@@ -1,5 +1,5 @@
 ---
-# A move to TLS and a rotation of the CA take several rounds, each with a plan of its own.
+# Some changes, such as a move to TLS, take several rounds, each with a plan of its own.
 - name: Begin round {{ _etcd_plan.next_round.number }}
   ansible.builtin.set_fact:
     _etcd_round: "{{ _etcd_plan.next_round.number }}"

@@ -15,6 +15,9 @@ use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Member};
 use std::collections::BTreeSet;
 
+/// For the summary of the round in which the last member gets TLS.
+pub(super) const DONE: &str = "done - move to TLS; clients can use http too, until etcd_plain_clients is removed";
+
 /// The hosts whose members keep a peer URL with http.
 pub(super) type Plain = BTreeSet<String>;
 

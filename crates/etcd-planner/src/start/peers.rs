@@ -117,10 +117,17 @@ impl ClusterStart<'_> {
         }
     }
 
+    /// Whether members get the requirement in a further round, because they first restart with other certificates for their peers.
+    pub(super) fn restricts_next(&self, scope: Scope<'_>) -> bool {
+        let restarts_all = scope.round == 0 && scope.steps.launch && self.outside().next().is_none();
+        let is_open = |name| self.open(name, scope).any(|(_, seen)| supports(seen));
+        restarts_all && self.peer_name().is_some_and(is_open) && self.seen.values().any(Observed::presents_another)
+    }
+
     /// The warning about members that go on accepting any certificate of the CA.
     pub(super) fn unrestricted(&self, scope: Scope<'_>) -> Option<String> {
         // The last round of a move to TLS restricts them.
-        let name = self.peer_name().filter(|_| !self.migrates())?;
+        let name = self.peer_name().filter(|_| !self.migrates() && !self.restricts_next(scope))?;
         let open: Vec<_> = self.open(name, scope).collect();
         let hosts: Vec<&str> = open.iter().map(|(member, _)| member.host.as_str()).collect();
         let cause = if open.iter().all(|(_, seen)| supports(seen)) {

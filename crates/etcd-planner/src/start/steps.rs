@@ -292,12 +292,6 @@ impl ClusterStart<'_> {
         // The plan of the restarts has their line.
         let restarts =
             self.seen.iter().any(|(host, seen)| !seen.pending.is_empty() && steps.has(Action::PlanRestarts, host));
-        if scope.round > 0
-            && self.cluster.members.iter().any(|member| member.security.plain_clients)
-            && !scope.steps.rotate
-        {
-            lines.push("done - move to TLS; clients can use http too, until etcd_plain_clients is removed".to_owned());
-        }
         if scope.steps.launch
             && self.ending_urls().iter().any(|url| url.starts_with("http://"))
             && self.cluster.endpoints.iter().all(|url| url.starts_with("https://"))

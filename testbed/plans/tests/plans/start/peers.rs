@@ -101,3 +101,17 @@ fn no_member_is_cut_off() {
         assert_eq!(restriction(&plan("all", &members, &[]))["begins"], false);
     }
 }
+
+#[test]
+fn other_certificates_for_peers_take_a_further_round() {
+    let mut members = [0, 1, 2].map(|index| member(index, Has::Name));
+    assert_eq!(plan("all", &members, &[]).values["next_round"], Value::Null);
+    members.iter_mut().for_each(|seen| seen["changes_peer_certificate"] = json!(true));
+    let outcome = plan("all", &members, &[]);
+    assert_eq!(outcome.values["next_round"]["number"], 1);
+    assert!(!outcome.warnings.concat().contains("may lack"), "{:?}", outcome.warnings);
+    // Without restarts, the next round would find the same.
+    let outcome = plan("etcd_conf", &members, &[]);
+    assert_eq!(outcome.values["next_round"], Value::Null);
+    assert!(outcome.warnings.concat().contains("may lack"), "{:?}", outcome.warnings);
+}
