@@ -1,6 +1,6 @@
 //! Compares the certificate authorities of a cluster's members.
 
-use crate::observed::Observed;
+use crate::observed::{Observed, members_seen};
 use ansible_protocol::{grouped, listed};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Fact, Force, Installed, Issuer, Member};
@@ -51,12 +51,11 @@ impl<'a> ForeignCertificates<'a> {
         if !cluster.hosts.iter().all(|host| seen.contains_key(host.as_str())) {
             return None;
         }
-        let serves = |member: &&Member| seen.get(member.host.as_str()).is_some_and(|seen| seen.serving);
-        let mut serving = cluster.members.iter().filter(serves).peekable();
+        let mut serving = members_seen(cluster, seen).filter(|(_, seen)| seen.serving).peekable();
         serving.peek()?;
         // The first one in ca.crt issues certificates. Others there are trusted until members have changed.
-        let fits = |member: &Member| {
-            let issuer = seen.get(member.host.as_str())?.installed()?.issued_by.as_ref()?;
+        let fits = |(member, seen): (&Member, &Observed)| {
+            let issuer = seen.installed()?.issued_by.as_ref()?;
             Some(member.authority.as_ref()?.trusted.first()? == &issuer.fingerprint)
         };
         (!hosts.is_empty() && serving.all(|member| fits(member) == Some(true))).then(|| {

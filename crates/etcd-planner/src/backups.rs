@@ -3,7 +3,7 @@
 use crate::answers::Answers;
 use crate::hosts::{self, Purpose};
 use crate::jobs;
-use crate::observed::{Observed, read, runs};
+use crate::observed::{Observed, members_seen, read, runs};
 use crate::steps::{StepList, Tag};
 use ansible_protocol::{Context, Failure, Outcome, listed};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
@@ -129,8 +129,7 @@ fn check(request: &Request, findings: &mut Findings) {
 
 /// Refuses an inventory whose names are not those of the running members. Each backup would fail, because it looks for its own member.
 fn misnamed(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    cluster.members.iter().find_map(|member| {
-        let seen = seen.get(member.host.as_str())?;
+    members_seen(cluster, seen).find_map(|(member, seen)| {
         let process = seen.host.processes.known()?.iter().find(|process| process.place == Place::Here)?;
         let running = &process.settings.known()?.name;
         let is_listed = seen.listed().iter().any(|listed| listed.name == member.name);

@@ -1,7 +1,7 @@
 //! Data directories on which force-new-cluster was interrupted. Such a member may be a cluster of its own, so it is not
 //! started with the others.
 
-use crate::observed::Observed;
+use crate::observed::{Observed, members_seen};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Member};
 use itertools::Itertools;
@@ -18,8 +18,7 @@ impl Observed {
 /// depend on whether the cluster is known to have a quorum.
 pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, quorum: bool) -> Option<Refusal> {
     let with = |wanted: &dyn Fn(&Observed) -> bool| -> Vec<&Member> {
-        let found = |member: &&Member| seen.get(member.host.as_str()).is_some_and(wanted);
-        cluster.members.iter().filter(found).collect()
+        members_seen(cluster, seen).filter(|(_, seen)| wanted(seen)).map(|(member, _)| member).collect()
     };
     let names = |members: &[&Member], by: &str| members.iter().map(|member| member.host.as_str()).join(by);
     let doubtful = with(&|seen| seen.may_be_own_cluster() && !seen.serving);

@@ -20,7 +20,7 @@ pub(crate) use executable::other_release;
 pub(crate) use foreign::replaced;
 
 use crate::answers::Answers;
-use crate::observed::Observed;
+use crate::observed::{Observed, members_seen};
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Host, Machine, Member, Part};
@@ -166,10 +166,7 @@ pub(crate) fn left_drop_ins(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) 
 }
 
 fn checks<'a>(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> impl Iterator<Item = HostCheck<'a>> {
-    cluster.members.iter().filter_map(|member| {
-        let seen = seen.get(member.host.as_str())?;
-        Some(HostCheck { member, seen, facts: &seen.host })
-    })
+    members_seen(cluster, seen).map(|(member, seen)| HostCheck { member, seen, facts: &seen.host })
 }
 
 impl HostCheck<'_> {

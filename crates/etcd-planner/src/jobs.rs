@@ -2,7 +2,7 @@
 
 use crate::answers::Answers;
 use crate::hosts::paths;
-use crate::observed::{Observed, read};
+use crate::observed::{Observed, members_seen, read};
 use crate::report::Row;
 use crate::start::Action;
 use crate::steps::StepList;
@@ -38,9 +38,7 @@ pub(crate) fn plan<A: Copy + Ord>(
     for cluster in clusters.values() {
         let observed = read(cluster, answers, findings);
         let mut blocked: BTreeMap<(Code, &str), Vec<&str>> = BTreeMap::new();
-        for (member, facts) in
-            cluster.members.iter().filter_map(|member| Some((member, observed.get(member.host.as_str())?)))
-        {
+        for (member, facts) in members_seen(cluster, &observed) {
             steps.add(apply, &member.host).rows(changes(&member.host, facts));
             for (job, difference) in &facts.job_differences {
                 let Difference::Blocked { cause, code } = difference else { continue };

@@ -1,7 +1,7 @@
 //! Plans which hosts join a running cluster, in which order, and with which `initial-cluster`.
 
 use crate::live::Listing;
-use crate::observed::{Live, LiveMember, Observed};
+use crate::observed::{Live, LiveMember, Observed, members_seen};
 use etcd_facts::{Cluster, DataState, Listed, Member};
 use itertools::Itertools;
 use serde::Serialize;
@@ -33,20 +33,17 @@ pub(crate) struct Joining {
 impl Joining {
     /// Plans the joins. `seen` contains the hosts of the run.
     pub(crate) fn of(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, live: &Live) -> Self {
-        let candidate = |member: &&Member| {
-            seen.get(member.host.as_str()).is_some_and(|seen| {
-                let absent = seen.data.state == DataState::Absent && member.joins && !has_started(live, member);
-                absent || seen.is_stale(member, live) || seen.only_learns(live) && !member.learns
-            })
+        let candidate = |(member, seen): &(&Member, &Observed)| {
+            let absent = seen.data.state == DataState::Absent && member.joins && !has_started(live, member);
+            absent || seen.is_stale(member, live) || seen.only_learns(live) && !member.learns
         };
-        let mut candidates: Vec<&Member> = cluster.members.iter().filter(candidate).collect();
+        let mut candidates: Vec<_> = members_seen(cluster, seen).filter(candidate).collect();
         // A cluster has at most one learner at a time, so permanent learners come last. The sort is stable, so the
         // order is otherwise that of `etcd_seq`.
-        candidates.sort_by_key(|member| member.learns);
+        candidates.sort_by_key(|(member, _)| member.learns);
         let mut urls = BTreeSet::from_iter(live.members.iter().flat_map(|known| &known.peer_urls).map(String::as_str));
         let mut joining = Self::default();
-        for (wave, member) in candidates.into_iter().enumerate() {
-            let Some(seen) = seen.get(member.host.as_str()) else { continue };
+        for (wave, (member, seen)) in candidates.into_iter().enumerate() {
             urls.insert(&member.peer_url);
             let stale = seen.is_stale(member, live);
             let entry = Entry {
@@ -94,8 +91,7 @@ impl Observed {
 
     /// Whether the host's member is a learner.
     fn only_learns(&self, live: &Live) -> bool {
-        let of_host = |known: &&LiveMember| self.data.member_id.as_ref() == Some(&known.id);
-        live.members.iter().find(of_host).is_some_and(|known| known.is_learner)
+        live.by_id(self.data.member_id.as_deref()).is_some_and(|known| known.is_learner)
     }
 
     /// The cluster according to the member's database, for runs that did not query the cluster.

@@ -16,7 +16,11 @@ pub(crate) trait Listing {
     /// The member that already has the name of this member in the inventory.
     fn named(&self, member: &Member) -> Option<&LiveMember>;
     fn healthy(&self) -> usize;
-    fn has(&self, id: Option<&str>) -> bool;
+    /// The member with this ID.
+    fn by_id(&self, id: Option<&str>) -> Option<&LiveMember>;
+
+    /// The member that is at the host's address, or else the one whose data the host has.
+    fn of_host(&self, member: &Member, seen: Option<&Observed>) -> Option<&LiveMember>;
     /// Whether an alarm of this type is active, for any member.
     fn has_alarm(&self, kind: AlarmKind) -> bool;
     /// Whether a `CORRUPT` alarm names this member, or no member.
@@ -36,8 +40,12 @@ impl Listing for Live {
         self.members.iter().filter(|member| member.healthy).count()
     }
 
-    fn has(&self, id: Option<&str>) -> bool {
-        self.members.iter().any(|member| Some(member.id.as_str()) == id)
+    fn by_id(&self, id: Option<&str>) -> Option<&LiveMember> {
+        self.members.iter().find(|member| Some(member.id.as_str()) == id)
+    }
+
+    fn of_host(&self, member: &Member, seen: Option<&Observed>) -> Option<&LiveMember> {
+        self.by_url(&member.peer_url).or_else(|| self.by_id(seen?.data.member_id.as_deref()))
     }
 
     fn has_alarm(&self, kind: AlarmKind) -> bool {
@@ -72,7 +80,9 @@ pub(crate) fn leading<'a>(cluster: &Cluster, seen: &BTreeMap<&'a str, Observed>)
     let best = views.iter().min_by_key(|(_, live)| Reverse(live.healthy()));
     // force-new-cluster on one member while the others have a quorum creates a second cluster with the same ID.
     let two = best.and_then(|(host, live)| {
-        let apart = |other: &Live| !(live.has(other.leader.as_deref()) && other.has(live.leader.as_deref()));
+        let apart = |other: &Live| {
+            live.by_id(other.leader.as_deref()).is_none() || other.by_id(live.leader.as_deref()).is_none()
+        };
         let other = largest.next().and_then(|views| views.first());
         other.or_else(|| views.iter().find(|(_, other)| apart(other))).map(|other| ((host, live), other))
     });
@@ -89,7 +99,7 @@ pub(crate) fn together(seen: &BTreeMap<&str, Observed>, host: &str) -> Option<Li
     let others = seen.values().filter_map(|seen| seen.cluster.as_ref());
     for other in others.filter(|other| other.id == live.id) {
         for known in &mut live.members {
-            let Some(same) = other.members.iter().find(|same| same.id == known.id) else { continue };
+            let Some(same) = other.by_id(Some(&known.id)) else { continue };
             let corrupt = known.corrupt || same.corrupt;
             if same.healthy && !known.healthy {
                 known.clone_from(same);

@@ -1,6 +1,6 @@
 //! Members whose address or peer port in the inventory differs from the one in their data.
 
-use crate::observed::Observed;
+use crate::observed::{Observed, members_seen};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_facts::{Cluster, DataState, Force, Member};
@@ -18,8 +18,8 @@ pub(crate) struct Moved<'a> {
 
 impl<'a> Moved<'a> {
     pub(crate) fn of(cluster: &'a Cluster, seen: &'a BTreeMap<&str, Observed>) -> Self {
-        let all = cluster.members.iter().filter_map(|member| Some((member, seen.get(member.host.as_str())?)));
-        let with_data: Vec<_> = all.filter(|(_, seen)| seen.data.state == DataState::Member).collect();
+        let with_data: Vec<_> =
+            members_seen(cluster, seen).filter(|(_, seen)| seen.data.state == DataState::Member).collect();
         let is_moved = |(member, seen): &(&Member, &Observed)| {
             let urls = old_urls(seen);
             !urls.is_empty() && !urls.iter().any(|url| address::same_url(url, &member.peer_url))

@@ -156,6 +156,14 @@ pub(crate) fn read<'a>(
     hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone().with_present_scheme()))).collect()
 }
 
+/// The members whose hosts have facts, in the order of the inventory.
+pub(crate) fn members_seen<'a>(
+    cluster: &'a Cluster,
+    seen: &'a BTreeMap<&str, Observed>,
+) -> impl Iterator<Item = (&'a Member, &'a Observed)> {
+    cluster.members.iter().filter_map(|member| Some((member, seen.get(member.host.as_str())?)))
+}
+
 /// The ID of the cluster whose data most hosts have. If there are several, prefers `founding`, the ID of a new cluster
 /// of this inventory.
 pub(crate) fn most_common<'a>(seen: &'a BTreeMap<&str, Observed>, founding: &str) -> Option<&'a str> {

@@ -1,7 +1,7 @@
 //! Whether the disks of members have room for a step. etcd exits when its disk is full.
 
 use crate::live::Listing;
-use crate::observed::{Live, LiveMember, Observed};
+use crate::observed::{Live, LiveMember, Observed, members_seen};
 use crate::status::size;
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Member, Space};
@@ -23,12 +23,11 @@ pub(crate) fn free(bytes: u64) -> String {
 
 /// The free space of the cluster's members.
 pub(crate) fn spaces(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, live: &Live) -> Spaces {
-    let of = |member: &Member| {
-        let seen = seen.get(member.host.as_str())?;
+    let of = |(member, seen): (&Member, &Observed)| {
         let listed = live.by_url(&member.peer_url).map(|listed| &listed.id);
         Some((listed.or(seen.data.member_id.as_ref())?.clone(), seen.space))
     };
-    cluster.members.iter().filter_map(of).collect()
+    members_seen(cluster, seen).filter_map(of).collect()
 }
 
 /// Why a member cannot be defragmented.

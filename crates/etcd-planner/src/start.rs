@@ -48,7 +48,7 @@ use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
 use crate::joining::Joining;
 use crate::monitors::Servers;
-use crate::observed::{Live, Observed, read};
+use crate::observed::{Live, Observed, members_seen, read};
 use crate::own;
 use crate::releases;
 use crate::restoring::under_way;
@@ -346,7 +346,7 @@ impl<'a> ClusterStart<'a> {
     }
 
     fn members_seen(&self) -> impl Iterator<Item = (&Member, &Observed)> {
-        self.cluster.members.iter().filter_map(|member| Some((member, self.seen.get(member.host.as_str())?)))
+        members_seen(self.cluster, &self.seen)
     }
 
     /// Hosts outside of the run that query the cluster for joining hosts, which have no certificate yet, and report their scheduled jobs
@@ -370,11 +370,6 @@ impl<'a> ClusterStart<'a> {
     fn initial_cluster(&self, member: &Member) -> String {
         let entry = self.joining.entries.get(&member.host).filter(|entry| entry.starts);
         entry.map_or(&self.cluster.initial_cluster, |entry| &entry.initial_cluster).clone()
-    }
-
-    fn data_dir(&self, host: &str) -> &str {
-        let member = self.cluster.members.iter().find(|member| member.host == host);
-        member.map_or("", |member| member.data_dir.as_str())
     }
 
     fn with_data(&self) -> impl Iterator<Item = (&Member, &Observed)> {

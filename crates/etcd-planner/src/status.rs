@@ -176,9 +176,7 @@ impl<'a> ClusterStatus<'a> {
 
     /// The member of the cluster that is at the host's address, or whose data the host has.
     pub(crate) fn listed(&self, member: &Member) -> Option<&LiveMember> {
-        let id = self.seen.get(member.host.as_str()).and_then(|seen| seen.data.member_id.as_ref());
-        let live = self.live.as_ref()?;
-        live.by_url(&member.peer_url).or_else(|| live.members.iter().find(|listed| id == Some(&listed.id)))
+        self.live.as_ref()?.of_host(member, self.seen.get(member.host.as_str()))
     }
 
     /// Whether all hosts answer, and etcd runs on none of them.

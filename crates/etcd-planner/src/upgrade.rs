@@ -287,9 +287,7 @@ impl<'a> ClusterUpgrade<'a> {
     fn candidates<'b>(&'b self, live: &'b Live) -> Vec<Candidate<'b>> {
         let candidate = |member: &'b Member| {
             let seen = self.seen.get(member.host.as_str());
-            let id = seen.and_then(|seen| seen.data.member_id.as_ref());
-            let held = || live.members.iter().find(|listed| id == Some(&listed.id));
-            let listed = live.by_url(&member.peer_url).or_else(held)?;
+            let listed = live.of_host(member, seen)?;
             let running = listed.status.as_ref().map(|status| status.version.as_str());
             let version = running.or_else(|| {
                 let in_unit = seen?.unit_etcd.as_ref().and_then(|unit| unit.version.as_deref());

@@ -1,6 +1,6 @@
 //! Checks the paths of the parts that a run writes or starts: files of others, closed directories, and who can change root's programs.
 
-use crate::observed::Observed;
+use crate::observed::{Observed, members_seen};
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Force, ForeignFile, Found, Member, Obstruction, Part};
 use etcd_host::programs::quoted;
@@ -30,8 +30,7 @@ pub(crate) fn unwritable(member: &Member, observed: &Observed, parts: &[Part]) -
 
 /// The same for all hosts of a cluster.
 pub(crate) fn all_unwritable(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, parts: &[Part]) -> Vec<Refusal> {
-    let members = cluster.members.iter().filter_map(|member| Some((member, observed.get(member.host.as_str())?)));
-    members.flat_map(|(member, observed)| unwritable(member, observed, parts)).collect()
+    members_seen(cluster, observed).flat_map(|(member, observed)| unwritable(member, observed, parts)).collect()
 }
 
 /// Whether the user has asked to replace the file. To ask for another release is to ask that for the executables that the member has now.
@@ -54,15 +53,13 @@ pub(super) fn unstartable(member: &Member, observed: &Observed) -> Vec<Refusal> 
 
 /// Refuses the hosts of a cluster on which the collection's unit could not start.
 pub(crate) fn all_unstartable(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
-    let members = cluster.members.iter().filter_map(|member| Some((member, observed.get(member.host.as_str())?)));
-    members.flat_map(|(member, observed)| unstartable(member, observed)).collect()
+    members_seen(cluster, observed).flat_map(|(member, observed)| unstartable(member, observed)).collect()
 }
 
 /// Refuses the hosts of a cluster on which fapolicyd denies the tools of the member's release, which a restore runs outside of the sandbox.
 pub(crate) fn all_untrusted_tools(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
     // For the others, `unstartable` names the same programs.
-    let members = cluster.members.iter().filter_map(|member| Some((member, observed.get(member.host.as_str())?)));
-    let unwatched = members.filter(|(member, observed)| !is_watched(member, observed));
+    let unwatched = members_seen(cluster, observed).filter(|(member, observed)| !is_watched(member, observed));
     let refusals = unwatched.filter_map(|(member, observed)| {
         let mut paths = denied(observed, &[Part::Unit]);
         paths.retain(|path| path.starts_with(Releases::of_members().directory));

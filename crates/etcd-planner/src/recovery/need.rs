@@ -26,10 +26,7 @@ impl ClusterRecovery<'_> {
         let host = &member.host;
         let name = &self.cluster.name;
         let seen = self.seen(member);
-        let listed = live.by_url(&member.peer_url).or_else(|| {
-            let id = seen?.data.member_id.as_ref()?;
-            live.members.iter().find(|known| known.id == *id)
-        });
+        let listed = live.of_host(member, seen);
         let (Some(seen), Some(listed)) = (seen, listed) else {
             let why = self.why_unseen(host);
             return match (seen, listed) {

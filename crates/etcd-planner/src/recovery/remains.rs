@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterRecovery;
 use crate::live::Listing;
-use crate::observed::{Live, LiveMember, Log, Observed};
+use crate::observed::{Live, LiveMember, Log, Observed, members_seen};
 use ansible_protocol::grouped;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
@@ -49,7 +49,7 @@ impl ClusterRecovery<'_> {
     }
 
     pub(super) fn members_seen(&self) -> impl Iterator<Item = Found<'_>> {
-        self.cluster.members.iter().filter_map(|member| Some((member, self.seen(member)?)))
+        members_seen(self.cluster, &self.seen)
     }
 
     /// The ID of the cluster on the host that the user names, or else on most hosts.
@@ -110,9 +110,7 @@ impl ClusterRecovery<'_> {
 
     /// Whether the member with this data is a voter.
     pub(super) fn votes(&self, remains: &Remains<'_>, (member, seen): Found<'_>) -> bool {
-        let id = seen.data.member_id.as_deref();
-        let listed =
-            self.listed(remains).and_then(|live| live.members.iter().find(|known| Some(known.id.as_str()) == id));
+        let listed = self.listed(remains).and_then(|live| live.by_id(seen.data.member_id.as_deref()));
         listed.map_or(!member.learns, |listed| !listed.is_learner)
     }
 

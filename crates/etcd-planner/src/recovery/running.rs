@@ -142,8 +142,7 @@ impl ClusterRecovery<'_> {
         if self.request.passes > 0 {
             return None;
         }
-        let leader = live.members.iter().find(|known| Some(&known.id) == live.leader.as_ref());
-        let leader = leader.map_or_else(String::new, LiveMember::label);
+        let leader = live.by_id(live.leader.as_deref()).map_or_else(String::new, LiveMember::label);
         let name = &self.cluster.name;
         if let Some(member) = self.wants_data_of()
             // An interrupted run has already done this, and only the other members have to join.

@@ -2,7 +2,7 @@
 
 use super::interrupted::Continuation;
 use super::{ClusterRestore, Note, Plan, Snapshot, saved_members};
-use crate::observed::Observed;
+use crate::observed::{Observed, members_seen};
 use crate::{moved, own};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::hex;
@@ -36,9 +36,8 @@ impl ClusterRestore<'_> {
         findings.warnings.extend(crate::v2::lost_by_restore(self.cluster, &self.seen));
         findings.problems.extend(self.too_old(snapshot));
         findings.problems.extend(self.too_large(snapshot));
-        let unconfigured =
-            |member: &Member| moved::unconfigured(self.cluster, member, self.seen.get(member.host.as_str())?);
-        findings.problems.extend(self.cluster.members.iter().filter_map(unconfigured));
+        let unconfigured = |(member, seen)| moved::unconfigured(self.cluster, member, seen);
+        findings.problems.extend(members_seen(self.cluster, &self.seen).filter_map(unconfigured));
         if !matches!(continuation, Continuation::Continue(_)) {
             findings.problems.extend(self.unknown_members());
             match self.foreign(snapshot) {

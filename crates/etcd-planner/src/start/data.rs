@@ -12,7 +12,8 @@ impl ClusterStart<'_> {
         let unreadable = |seen: &Observed| seen.data.state == DataState::Unreadable && seen.host.uid == 0;
         self.seen.iter().filter(move |(_, seen)| unreadable(seen)).map(|(host, seen)| {
             let reason = seen.data.reason.as_deref().unwrap_or_default();
-            let data_dir = self.data_dir(host);
+            let member = self.cluster.members.iter().find(|member| member.host == *host);
+let data_dir = member.map_or("", |member| member.data_dir.as_str());
             refusal!(UnreadableData, host;
                 "the data directory {data_dir} of {host} holds no readable etcd data ({reason}), and is left unchanged: repair it, or {}",
                 seen.moving(data_dir))
@@ -25,7 +26,7 @@ impl ClusterStart<'_> {
             let recorded = seen.note().map(|note| note.record.whose()).unwrap_or_default();
             refusal!(RecordMismatch, member.host;
                 "{} of {host} holds the data of member {} of cluster {}, but {host} is {recorded}: mount its own disk there; if the data was replaced on purpose, delete the host's record: rm /etc/etcd/member.json on {host}",
-                self.data_dir(&member.host), seen.data.member_id.as_deref().unwrap_or_default(),
+                member.data_dir, seen.data.member_id.as_deref().unwrap_or_default(),
                 seen.data.cluster_id.as_deref().unwrap_or_default(), host = member.host)
         })
     }
@@ -46,8 +47,7 @@ impl ClusterStart<'_> {
         let mut problems = Vec::new();
         let wanted = self.reference();
         for (member, seen) in self.with_data().filter(|(member, _)| !self.is_swapped(member)) {
-            let host = &member.host;
-            let data_dir = self.data_dir(host);
+            let Member { host, data_dir, .. } = member;
             let cluster = seen.data.cluster_id.as_deref().unwrap_or_default();
             let id = seen.data.member_id.as_deref().unwrap_or_default();
             if Some(cluster) != wanted {
@@ -90,8 +90,7 @@ impl ClusterStart<'_> {
             let other = owner(&member.host, id)?;
             Some(refusal!(ForeignData, member.host;
                 "{data_dir} of {host} holds the data of member {id}, which is that of {}, and two hosts cannot run the same member: correct etcd_address if it is wrong; if this data is a copy, {}",
-                other.host, seen.moving(self.data_dir(&member.host)), data_dir = self.data_dir(&member.host),
-                host = member.host))
+                other.host, seen.moving(&member.data_dir), data_dir = member.data_dir, host = member.host))
         };
         self.with_data().filter(|(member, _)| !self.is_swapped(member)).filter_map(copy).collect()
     }

@@ -17,7 +17,7 @@ impl ClusterStart<'_> {
             match live.by_url(&member.peer_url) {
                 Some(known) if known.started => problems.push(refusal!(DataLost, host, recover = Playbook::Recover;
                     "{host} is member {} ({}) of the running cluster {}, but its data directory {} is empty: its data is lost, and etcd would not start; replace it: {recover}",
-                    known.name, known.id, self.cluster.name, self.data_dir(host))),
+                    known.name, known.id, self.cluster.name, member.data_dir)),
                 None if let Some(known) = live.named(member) => problems.push(refusal!(NameTaken, host,
                     remove = Playbook::Remove.run().set("etcd_rm_members", [&known.id]);
                     "{host} has no data, and the address {} in the inventory, but {} ({}) of cluster {} is already a member at {}: correct etcd_address, etcd_peer_port or etcd_seq; if that was {host} before, remove it first: {remove}",

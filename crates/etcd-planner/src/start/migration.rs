@@ -8,6 +8,7 @@
 //! no quorum.
 
 use super::{Action, ClusterStart, Scope};
+use crate::live::Listing;
 use crate::observed::Observed;
 use crate::steps::StepList;
 use ansible_protocol::listed;
@@ -28,7 +29,7 @@ fn is_http(url: &str) -> bool {
 impl ClusterStart<'_> {
     /// Whether the cluster has a peer URL with http for a member that is to have TLS.
     fn is_plain(&self, member: &Member, seen: &Observed) -> bool {
-        let listed = self.live.as_ref().and_then(|live| Self::listed(live, seen));
+        let listed = self.live.as_ref().and_then(|live| live.by_id(seen.data.member_id.as_deref()));
         let urls = listed.map_or_else(|| seen.last_peer_urls(), |listed| &listed.peer_urls);
         member.security.plain_clients && seen.data.state == DataState::Member && urls.iter().any(|url| is_http(url))
     }

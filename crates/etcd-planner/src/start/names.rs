@@ -9,11 +9,6 @@ use etcd_cluster::membership::address;
 use etcd_facts::Member;
 
 impl ClusterStart<'_> {
-    /// The host's entry in the member list, by the member ID in its data.
-    pub(super) fn listed<'b>(live: &'b Live, seen: &Observed) -> Option<&'b LiveMember> {
-        live.members.iter().find(|known| seen.data.member_id.as_ref() == Some(&known.id))
-    }
-
     /// The member list of the running cluster, from the cluster itself or from the data of a member that serves.
     pub(super) fn running(&self) -> Option<&Live> {
         let serves = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
@@ -22,8 +17,9 @@ impl ClusterStart<'_> {
 
     /// The current name of a host's member, in the cluster or in its configuration file.
     fn present_name<'b>(&'b self, seen: &'b Observed) -> Option<&'b str> {
-        let listed = self.listed.as_ref().and_then(|live| Self::listed(live, seen)).map(|known| known.name.as_str());
-        listed.filter(|name| !name.is_empty()).or_else(|| seen.configured().map(|settings| settings.name.as_str()))
+        let listed = self.listed.as_ref().and_then(|live| live.by_id(seen.data.member_id.as_deref()));
+        let name = listed.map(|known| known.name.as_str());
+        name.filter(|name| !name.is_empty()).or_else(|| seen.configured().map(|settings| settings.name.as_str()))
     }
 
     /// Refuses hosts that would get the name of another member, for example because `etcd_seq` is the position in a list.
@@ -72,7 +68,7 @@ impl ClusterStart<'_> {
             return moved.while_down().filter(|_| all && (starts || !moved.is_final())).into_iter().collect();
         };
         let moved = self.with_data().filter_map(|(member, seen)| {
-            let known = Self::listed(live, seen).filter(|known| !known.peer_urls.is_empty())?;
+            let known = live.by_id(seen.data.member_id.as_deref()).filter(|known| !known.peer_urls.is_empty())?;
             if is_at(known, &member.peer_url) {
                 return None;
             }
