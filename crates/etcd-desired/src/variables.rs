@@ -1,14 +1,13 @@
 //! Checks of a host's variables that are possible before anything is changed.
 
 use crate::identity::{security, urls};
-use ansible_protocol::{Object, listed};
+use ansible_protocol::{Object, grouped, listed};
 use etcd_advice::{Code, Refusal, refusal};
 use etcd_config::catalogue::{self, Severity};
 use etcd_config::version::Version;
 use etcd_facts::{Force, Opening};
 use etcd_variables::{Read, default_of, named, text, text_or_default, words};
 use serde_json::Value;
-use std::collections::BTreeMap;
 use std::path::Path;
 
 /// Keys of etcd's configuration file that the role derives from variables. Other parts of the role use the same
@@ -29,12 +28,11 @@ pub(crate) fn forced(variables: &Object) -> Vec<Force> {
 
 /// Values that contradict each other or the role. Hosts with the same problem share a message.
 pub(crate) fn invalid<'a>(hosts: impl IntoIterator<Item = (&'a String, &'a Object)>) -> Vec<Refusal> {
-    let mut found: BTreeMap<(Problem, Code), Vec<&str>> = BTreeMap::new();
-    for (host, variables) in hosts {
-        for problem in contradictions(variables) {
-            found.entry(problem).or_default().push(host);
-        }
-    }
+    let found = grouped(
+        hosts
+            .into_iter()
+            .flat_map(|(host, variables)| contradictions(variables).map(|problem| (problem, host.as_str()))),
+    );
     let refusal = |(((name, problem), code), hosts): (_, Vec<&str>)| {
         Refusal::new(code, hosts.join(","), format!("{name} of {}{problem}", listed(&hosts)))
     };

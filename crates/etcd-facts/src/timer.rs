@@ -42,7 +42,7 @@ impl Timer {
             Obstacle::Unknown(error)
         } else if let Some(unit) = [timer, service].into_iter().find(|unit| unit.load_state != "loaded") {
             Obstacle::NotLoaded(unit)
-        } else if timer.active_state != "active" {
+        } else if !timer.is_active() {
             Obstacle::Inactive
         } else if timer.unit_file_state != "enabled" {
             Obstacle::Disabled

@@ -13,7 +13,6 @@ use crate::steps::StepList;
 use ansible_protocol::{Context, Failure, Outcome};
 use ending::{Ending, Leaving, Moving};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_config::version::Version;
 use etcd_facts::{AuthState, Cluster};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -188,6 +187,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         let serving: BTreeSet<&String> =
             voters.iter().filter(|voter| voter.healthy).flat_map(|voter| &voter.client_urls).collect();
         let auth = view.and_then(|live| live.auth);
+        let newest = seen.values().filter_map(Observed::release).max();
         let results = request.consumers.on(&cluster.hosts);
         let hosts = |has: fn(&Inspected) -> bool| -> BTreeSet<&str> {
             results.iter().filter(|result| has(result)).map(|result| result.item.host.as_str()).collect()
@@ -199,7 +199,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
             endpoints: if endpoints.is_empty() { desired } else { endpoints },
             serving: serving.into_iter().cloned().collect(),
             restored_at: seen.values().find_map(restored_at).unwrap_or_default(),
-            etcd_version: newest_version(&seen).map(|version| version.to_string()).unwrap_or_default(),
+            etcd_version: newest.map(|version| version.to_string()).unwrap_or_default(),
             // In check mode, the cluster may not exist yet. Authentication that is off stays off.
             creates_users: !check_mode && auth != Some(AuthState::Off) && cluster.authenticates(),
             deletes_users: !check_mode || auth == Some(AuthState::On),
@@ -256,8 +256,4 @@ fn decide<'a>(
         return untold;
     }
     untold.or(unsigned).or_else(|| ending.leave(plan))
-}
-
-fn newest_version(seen: &BTreeMap<&str, Observed>) -> Option<Version> {
-    seen.values().filter_map(|seen| seen.version.as_deref()?.parse().ok()).max()
 }

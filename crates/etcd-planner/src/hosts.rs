@@ -18,6 +18,7 @@ mod schemes;
 
 pub(crate) use executable::other_release;
 pub(crate) use foreign::replaced;
+pub(crate) use schemes::is_http;
 
 use crate::answers::Answers;
 use crate::observed::{Observed, members_seen};

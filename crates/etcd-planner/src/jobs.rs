@@ -6,7 +6,7 @@ use crate::observed::{Observed, members_seen, read};
 use crate::report::Row;
 use crate::start::Action;
 use crate::steps::StepList;
-use ansible_protocol::{Context, Failure, Outcome, listed};
+use ansible_protocol::{Context, Failure, Outcome, grouped, listed};
 use etcd_advice::{Code, Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, Difference, Job, JobRole, Member, Part};
 use serde::Deserialize;
@@ -119,18 +119,14 @@ pub(crate) fn findings(
     observed: &BTreeMap<&str, Observed>,
     counts: impl Fn(&Observed, Job, &Difference) -> bool,
 ) -> Vec<String> {
-    let mut grouped: BTreeMap<&(Job, Difference), Vec<&str>> = BTreeMap::new();
-    for (host, facts) in observed {
-        for found in facts.job_differences.iter().filter(|(job, difference)| counts(facts, *job, difference)) {
-            grouped.entry(found).or_default().push(host);
-        }
-    }
-    grouped
-        .into_iter()
-        .map(|((job, difference), hosts)| {
-            finding(cluster, &repairing(cluster, observed, *job), *job, difference, &hosts)
-        })
-        .collect()
+    let found = observed.iter().flat_map(|(host, facts)| {
+        let counted = facts.job_differences.iter().filter(|(job, difference)| counts(facts, *job, difference));
+        counted.map(|found| (found, *host))
+    });
+    let message = |((job, difference), hosts): (&(Job, Difference), Vec<&str>)| {
+        finding(cluster, &repairing(cluster, observed, *job), *job, difference, &hosts)
+    };
+    grouped(found).into_iter().map(message).collect()
 }
 
 fn finding(cluster: &Cluster, run: &Command, job: Job, difference: &Difference, hosts: &[&str]) -> String {

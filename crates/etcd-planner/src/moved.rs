@@ -67,7 +67,7 @@ impl<'a> Moved<'a> {
 pub(crate) fn unconfigured(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {
     let (settings, host, name) = (seen.configured()?, &member.host, &cluster.name);
     let urls = &settings.advertise_peer_urls;
-    if !urls.iter().any(|url| address::same_url(url, &member.peer_url)) {
+    if !seen.is_at(&member.peer_url) {
         return Some(
             refusal!(AddressNotConfigured, host, converge = Playbook::Etcd.run().limit(name).tag("etcd_config");
                 "etcd on {host} is configured for {}, and the inventory puts it at {}: correct the inventory, or write the new address first: {converge}",

@@ -4,8 +4,10 @@ use crate::answers::Answers;
 use ansible_protocol::ErrorKind;
 use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
+use etcd_config::version::Version;
 use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Force, Listed, Member, Mismatch, Place, Settings};
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
+use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -18,7 +20,7 @@ impl Observed {
     /// Whether the member serves with its current configuration, starts at boot, and is a voter unless it should stay a learner.
     pub(crate) fn is_settled(&self, member: &Member) -> bool {
         let unit = &self.unit;
-        let up = unit.active_state == "active" && unit.unit_file_state == "enabled" && !unit.need_daemon_reload;
+        let up = unit.is_active() && unit.unit_file_state == "enabled" && !unit.need_daemon_reload;
         let noted = self.note().is_some_and(|note| note.current);
         let as_wanted = self.serving && self.pending.is_empty() && noted;
         up && as_wanted && (!self.learner || member.learns) && self.is_named_and_placed(member)
@@ -84,7 +86,7 @@ impl Observed {
     /// The instruction for moving a data directory, which includes stopping a process that uses it.
     pub(crate) fn moving(&self, data_dir: &str) -> String {
         let mut processes = self.host.processes.known().into_iter().flatten();
-        if processes.any(|process| process.place != Place::Elsewhere) || self.unit.active_state == "active" {
+        if processes.any(|process| process.place != Place::Elsewhere) || self.unit.is_active() {
             return format!(
                 "if its data is not needed, stop the etcd that uses it (systemctl stop etcd), then move it: mv {data_dir} {data_dir}.old"
             );
@@ -116,6 +118,11 @@ impl Observed {
             (Some(live), _) if live.leader.is_none() => Some(unreached(live).unwrap_or("its cluster has no leader")),
             _ => None,
         }
+    }
+
+    /// The installed version, if it can be parsed.
+    pub(crate) fn release(&self) -> Option<Version> {
+        self.version.as_deref()?.parse().ok()
     }
 
     /// Whether the installed version differs from the requested one.
@@ -167,19 +174,21 @@ pub(crate) fn members_seen<'a>(
 /// The ID of the cluster whose data most hosts have. If there are several, prefers `founding`, the ID of a new cluster
 /// of this inventory.
 pub(crate) fn most_common<'a>(seen: &'a BTreeMap<&str, Observed>, founding: &str) -> Option<&'a str> {
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    for id in seen.values().filter_map(|seen| seen.data.cluster_id.as_deref()) {
-        *counts.entry(id).or_default() += 1;
-    }
-    counts.into_iter().max_by_key(|(id, count)| (*count, *id == founding)).map(|(id, _)| id)
+    let counts = seen.values().filter_map(|seen| seen.data.cluster_id.as_deref()).counts();
+    counts.into_iter().max_by_key(|(id, count)| (*count, *id == founding, *id)).map(|(id, _)| id)
 }
 
-/// The message about the clients of a cluster. `act` is the operation that they prevent, such as `remove it`.
-pub(crate) fn in_use(code: Code, name: &str, seen: &BTreeMap<&str, Observed>, act: &str) -> Option<Refusal> {
+/// The message about the clients of a cluster, unless `etcd_force` has `in_use`. `act` is the operation that they prevent, such as
+/// `remove it`.
+pub(crate) fn in_use(code: Code, cluster: &Cluster, seen: &BTreeMap<&str, Observed>, act: &str) -> Option<Refusal> {
+    if cluster.is_forced(Force::InUse) {
+        return None;
+    }
+    let name = &cluster.name;
     let anyway = |message| Refusal::new(code, name, message).or(&format!("to {act} anyway:"), Force::InUse);
     let Some(usage) = seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref()) else {
         // A stopped cluster has no clients, a running one may have some.
-        let (host, seen) = seen.iter().find(|(_, seen)| seen.unit.active_state == "active")?;
+        let (host, seen) = seen.iter().find(|(_, seen)| seen.unit.is_active())?;
         let failed = seen.cluster_error.as_ref().map(|error| error.reason.as_str());
         let reason = failed.or_else(|| seen.cluster_trouble()).unwrap_or("it does not answer");
         return Some(anyway(format!(

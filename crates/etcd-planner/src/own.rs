@@ -3,7 +3,7 @@
 use crate::observed::Observed;
 use etcd_facts::{Cluster, DataState, Fact, Founding, Member, Mismatch, Note};
 use etcd_host::datadir;
-use std::collections::BTreeMap;
+use itertools::Itertools;
 
 impl Observed {
     /// The evidence that a host without data has been a member. `None` if there is none. A bootstrap that was
@@ -52,14 +52,8 @@ pub(crate) fn token<'a>(
             let founding = seen.configured.as_ref()?.known()?;
             wanted(seen, founding).then_some(founding.initial_cluster_token.as_deref()).flatten()
         });
-        let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-        for token in configured {
-            *counts.entry(token).or_default() += 1;
-        }
-        counts
-            .into_iter()
-            .max_by_key(|(token, count)| (*count, std::cmp::Reverse(*token)))
-            .map(|(token, _)| token.to_owned())
+        let most = configured.counts().into_iter().max_by_key(|(token, count)| (*count, std::cmp::Reverse(*token)));
+        most.map(|(token, _)| token.to_owned())
     };
     let has_data = |seen: &Observed, _: &Founding| seen.data.state == DataState::Member;
     let founds = |_: &Observed, founding: &Founding| founding.initial_cluster_state.as_deref() == Some("new");

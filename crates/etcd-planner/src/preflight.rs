@@ -51,6 +51,13 @@ struct Check {
     message: String,
 }
 
+impl Check {
+    /// That of a value that could not be measured.
+    fn unknown(name: &'static str, verdict: Verdict, message: String) -> Self {
+        Self { name, value: "unknown".into(), limit: "-".into(), verdict, message }
+    }
+}
+
 /// The result of all checks.
 #[derive(Debug, Default)]
 pub(crate) struct Report {
@@ -84,17 +91,8 @@ pub(crate) fn check(asked: &Input, now: i64) -> Report {
 
 /// A host that was not measured.
 fn missing(host: &str, observed: &Answers<Preflight>) -> Check {
-    Check {
-        name: "all",
-        value: "unknown".into(),
-        limit: "-".into(),
-        verdict: Verdict::Problem,
-        message: format!(
-            "{host} {}: correct that, then check it again: {status}",
-            observed.why_unknown(host),
-            status = Playbook::Status.run().tag("etcd_preflight")
-        ),
-    }
+    let (why, status) = (observed.why_unknown(host), Playbook::Status.run().tag("etcd_preflight"));
+    Check::unknown("all", Verdict::Problem, format!("{host} {why}: correct that, then check it again: {status}"))
 }
 
 impl Report {

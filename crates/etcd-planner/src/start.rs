@@ -360,8 +360,7 @@ impl<'a> ClusterStart<'a> {
     /// The initial member that starts before the others. A new member asks them, in the order of their peer URLs, whether it was in their
     /// cluster before, until one answers. It waits a second for each that listens already and does not answer yet.
     fn starts_first(&self) -> Option<&Member> {
-        let founding =
-            || self.members_seen().filter(|(member, seen)| seen.data.state == DataState::Absent && !member.joins);
+        let founding = || self.members_seen().filter(|(member, seen)| self.bootstraps(member, seen));
         let first = founding().map(|(member, _)| member).min_by_key(|member| &member.peer_url);
         first.filter(|_| founding().count() > 1)
     }
@@ -392,9 +391,8 @@ impl<'a> ClusterStart<'a> {
 
     /// A host whose member serves, preferably one of the run.
     fn serving_host(&self) -> Option<&'a str> {
-        let hosts = || self.cluster.members.iter().map(|member| member.host.as_str());
-        let serves = |host: &&str| self.seen.get(host).is_some_and(|seen| seen.serving);
-        hosts().find(serves).or_else(|| hosts().find(|host| self.others.get(host).is_some_and(|seen| seen.serving)))
+        let mut hosts = self.cluster.members.iter().map(|member| member.host.as_str());
+        self.delegate(true).or_else(|| hosts.find(|host| self.others.get(host).is_some_and(|seen| seen.serving)))
     }
 
     /// Members with a wrong name or address in the inventory, or with wrong data.
@@ -426,9 +424,7 @@ impl<'a> ClusterStart<'a> {
             Some(live) => {
                 problems.extend(self.fresh_beside_live(live));
                 problems.extend(self.other_series(live));
-                let new = self
-                    .members_seen()
-                    .filter(|(member, _)| self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts));
+                let new = self.members_seen().filter(|(member, _)| self.starts_late(member));
                 problems.extend(new.filter_map(|(member, seen)| room::for_joining(member, seen, live)));
             }
             // Without a running cluster, the plan for hosts without data depends on the others being in order.

@@ -16,10 +16,10 @@ pub(crate) fn finding(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) ->
 /// The warning of a restore. If the cluster does not answer, only its configuration is known.
 pub(crate) fn lost_by_restore(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Option<String> {
     let answers = observed.values().any(|host| host.cluster.is_some());
-    let mut configured = observed.values().filter_map(|host| host.host.configured.known()?.as_ref());
+    let mut configured = observed.values().filter_map(Observed::configured);
     let has = if has_keys(observed) {
         "has"
-    } else if !answers && configured.any(|configured| configured.settings.enables_v2) {
+    } else if !answers && configured.any(|settings| settings.enables_v2) {
         "may have"
     } else {
         return None;

@@ -12,7 +12,6 @@ use etcd_config::catalogue;
 use etcd_facts::{Force, Member, Trust};
 use etcd_pki::ca::Authority;
 use etcd_variables::{flag, text, text_or_default};
-use serde_json::Value;
 use std::net::IpAddr;
 
 /// The member of a host, if its variables are valid.
@@ -118,7 +117,7 @@ pub(super) fn read(
         prefers: text_or_default(variables, "etcd_leader_prefer"),
         joins: text_or_default(variables, "etcd_init") == "existing",
         learns: flag(variables, "etcd_learner") == Some(true),
-        wal_dir: wal_dir(variables),
+        wal_dir: extra(variables, "wal-dir"),
         version: text(variables, "etcd_version"),
         // An invalid value is already reported.
         install_method: serde_json::from_value(text_or_default(variables, "etcd_install_method").into())
@@ -161,9 +160,8 @@ fn number(variables: &Object, name: &str) -> i64 {
 
 /// The number of a key in etcd's configuration, which has a variable of the same name. None if it is 0.
 fn setting(variables: &Object, key: &str) -> Option<i64> {
-    let extra = variables.get("etcd_config_extra").and_then(Value::as_object);
-    let extra = extra.and_then(|extra| text(&catalogue::normalise(extra), key));
-    let number = extra.unwrap_or_else(|| text_or_default(variables, &format!("etcd_{}", key.replace('-', "_"))));
+    let number =
+        extra(variables, key).unwrap_or_else(|| text_or_default(variables, &format!("etcd_{}", key.replace('-', "_"))));
     number.parse().ok().filter(|number| *number != 0)
 }
 
@@ -212,9 +210,9 @@ pub(super) fn is_local(url: &str) -> bool {
 
 /// The URLs of a key in a host's `etcd_config_extra`.
 pub(crate) fn urls(variables: &Object, key: &str) -> Option<Vec<String>> {
-    let extra = catalogue::normalise(variables.get("etcd_config_extra")?.as_object()?);
-    let list = text(&extra, key)?;
-    Some(list.split(',').map(str::trim).filter(|url| !url.is_empty()).map(ToOwned::to_owned).collect())
+    Some(
+        extra(variables, key)?.split(',').map(str::trim).filter(|url| !url.is_empty()).map(ToOwned::to_owned).collect(),
+    )
 }
 
 /// The URL of the member's metrics: a separate one if other hosts can reach it, otherwise the client URL.
@@ -230,13 +228,12 @@ fn metrics_url(variables: &Object, address: IpAddr, client_url: &str) -> String 
     own.iter().flatten().find_map(reached).unwrap_or_else(|| client_url.to_owned())
 }
 
-fn wal_dir(variables: &Object) -> Option<String> {
-    let extra = variables.get("etcd_config_extra")?.as_object()?;
-    text(&catalogue::normalise(extra), "wal-dir")
+/// The value of a key in a host's `etcd_config_extra`.
+fn extra(variables: &Object, key: &str) -> Option<String> {
+    text(&catalogue::normalise(variables.get("etcd_config_extra")?.as_object()?), key)
 }
 
 /// The `initial-cluster-token` in a host's `etcd_config_extra`.
 pub(super) fn token(variables: &Object) -> Option<String> {
-    let extra = variables.get("etcd_config_extra")?.as_object()?;
-    text(&catalogue::normalise(extra), "initial-cluster-token")
+    extra(variables, "initial-cluster-token")
 }

@@ -4,8 +4,9 @@ use super::HostCheck;
 use super::foreign::is_in_unit;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Holds, Place, Settings};
+use etcd_host::datadir::wal;
 use etcd_host::programs::quoted;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 impl HostCheck<'_> {
     /// Refuses that, because no run moves data, and says how to move it.
@@ -13,8 +14,8 @@ impl HostCheck<'_> {
         let (host, member) = (&self.member.host, self.member);
         let settings = self.own_settings()?;
         let (old, new) = (settings.data_dir.as_path(), Path::new(&member.data_dir));
-        let old_log = log(old, settings.wal_dir.as_deref());
-        let new_log = log(new, member.wal_dir.as_deref().map(Path::new));
+        let old_log = wal(old, settings.wal_dir.as_deref());
+        let new_log = wal(new, member.wal_dir.as_deref().map(Path::new));
         // The member's data is at the new place too: under another path, or as a copy made while it was stopped.
         let has_arrived = self.seen.data.state == DataState::Member
             && self.processes().all(|process| !is_in_unit(process) || process.place != Place::Elsewhere);
@@ -25,7 +26,7 @@ impl HostCheck<'_> {
         let mut log_now = old_log.clone();
         if old != new {
             moves.push(format!("install -d {0} && mv -T {1} {0}/member", word(new), word(&old.join("member"))));
-            log_now = log(new, settings.wal_dir.as_deref());
+            log_now = wal(new, settings.wal_dir.as_deref());
         }
         if log_now != new_log {
             moves.push(format!("install -d {0} && mv {1}/*.wal {0}", word(&new_log), word(&log_now)));
@@ -58,10 +59,6 @@ impl HostCheck<'_> {
 
 fn is_member(holds: &Holds) -> bool {
     matches!(holds, Holds::Member { .. })
-}
-
-fn log(data_dir: &Path, wal_dir: Option<&Path>) -> PathBuf {
-    wal_dir.map_or_else(|| data_dir.join("member/wal"), Path::to_owned)
 }
 
 fn word(path: &Path) -> String {

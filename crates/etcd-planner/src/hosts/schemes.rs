@@ -59,7 +59,7 @@ pub(super) fn weakened(cluster: &Cluster, checks: &[HostCheck<'_>]) -> Option<Re
     })
 }
 
-fn is_http(url: &str) -> bool {
+pub(crate) fn is_http(url: &str) -> bool {
     url.starts_with("http://")
 }
 

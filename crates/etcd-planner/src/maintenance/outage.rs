@@ -36,8 +36,8 @@ impl ClusterStatus<'_> {
         findings.problems.extend(self.unclear());
         findings.problems.extend(under_way(self.cluster, &self.seen));
         // Without a leader, there is nobody whom it serves.
-        if self.live.is_some() && !self.cluster.is_forced(Force::InUse) {
-            findings.problems.extend(in_use(Code::StopInUse, name, &self.seen, "stop it"));
+        if self.live.is_some() {
+            findings.problems.extend(in_use(Code::StopInUse, self.cluster, &self.seen, "stop it"));
         }
         let saves = self.host.filter(|_| self.live.is_some());
         if saves.is_none() {

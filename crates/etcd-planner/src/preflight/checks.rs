@@ -71,13 +71,7 @@ impl Measured<'_> {
     }
 
     fn unknown(&self, name: &'static str, reason: &str) -> Check {
-        Check {
-            name,
-            value: "unknown".into(),
-            limit: "-".into(),
-            verdict: Verdict::Warning,
-            message: format!("cannot check the {name} of {}: {reason}", self.member.host),
-        }
+        Check::unknown(name, Verdict::Warning, format!("cannot check the {name} of {}: {reason}", self.member.host))
     }
 
     fn disk(&self, disk: &Disk) -> [Check; 3] {

@@ -6,6 +6,7 @@ use crate::live::{Listing, tells_of};
 use crate::observed::{Live, LiveMember};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Member};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// The result of comparing the members' data.
@@ -67,10 +68,7 @@ impl ClusterRecovery<'_> {
             .filter_map(|listed| Some((listed.id.as_str(), held_by(hashes, live, listed)?)))
             .collect();
         let each = describe(hashes, live);
-        let mut counts: BTreeMap<Held, usize> = BTreeMap::new();
-        for held in voters().filter_map(|listed| held.get(listed.id.as_str())) {
-            *counts.entry(*held).or_default() += 1;
-        }
+        let counts = voters().filter_map(|listed| held.get(listed.id.as_str()).copied()).counts();
         let right = counts.iter().find(|(_, count)| **count > voters().count() / 2).map(|(held, _)| *held);
         if right.is_none() && counts.len() > 1 {
             return Compared::Unclear(refusal!(NoMajority, name, restore = self.restore();

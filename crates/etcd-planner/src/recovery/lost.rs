@@ -106,14 +106,14 @@ impl ClusterRecovery<'_> {
     /// Whether the member has data, is stopped, and was not started by this run. After an interrupted
     /// force-new-cluster, it must stay stopped.
     fn is_idle(&self, (member, seen): Found<'_>) -> bool {
-        self.tried(member).is_none() && seen.unit.active_state != "active" && !seen.may_be_own_cluster()
+        self.tried(member).is_none() && !seen.unit.is_active() && !seen.may_be_own_cluster()
     }
 
     /// Refuses if a member rejects the password or the certificate.
     fn access_denied(&self) -> Option<Refusal> {
         let (host, reason) = self.seen.iter().find_map(|(host, seen)| {
             // Any cluster rejects a host without a certificate, so that proves nothing.
-            let asks = seen.unit.active_state == "active" || seen.certificate.is_some();
+            let asks = seen.unit.is_active() || seen.certificate.is_some();
             let refused = |kind: ErrorKind| kind == ErrorKind::Auth || (kind == ErrorKind::Tls && asks);
             let of_all = seen.cluster_error.as_ref().filter(|error| refused(error.kind));
             let members = seen.cluster.iter().flat_map(|live| &live.members);
@@ -137,7 +137,7 @@ impl ClusterRecovery<'_> {
             Some(format!("{}: {}", member.host, tried.or_else(|| seen.cluster_trouble())?))
         };
         let reasons = || voting.iter().filter_map(reason).join("; ");
-        let runs = |(member, seen): &&Found<'_>| self.tried(member).is_none() && seen.unit.active_state == "active";
+        let runs = |(member, seen): &&Found<'_>| self.tried(member).is_none() && seen.unit.is_active();
         let running = voting.iter().filter(runs).count();
         if running >= quorum(voters) {
             return Some(refusal!(QuorumOfData, name;

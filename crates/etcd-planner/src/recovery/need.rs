@@ -2,7 +2,7 @@
 
 use super::cluster::ClusterRecovery;
 use crate::live::Listing;
-use crate::observed::{Live, LiveMember, Observed};
+use crate::observed::{Live, LiveMember, Observed, runs};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{DataState, Force, Member};
 
@@ -46,8 +46,7 @@ impl ClusterRecovery<'_> {
                 _ => Need::Nothing,
             };
         };
-        let unmounted = || self.unmounted(member).filter(|_| !listed.healthy);
-        if let Some(sentence) = unmounted() {
+        if let Some(sentence) = self.unmounted(member).filter(|_| !listed.healthy) {
             return Need::Left(sentence);
         }
         if !listed.started {
@@ -131,8 +130,7 @@ impl ClusterRecovery<'_> {
         let unit = &seen.unit;
         let trouble = listed.error.as_ref().map_or("", |error| error.reason.as_str());
         // A member that was stopped because its data differs must not start with that data again.
-        let down = !matches!(unit.active_state.as_str(), "active" | "activating" | "reloading");
-        if down && unit.unit_file_state == "disabled" && live.accuses(listed) {
+        if !runs(seen) && unit.unit_file_state == "disabled" && live.accuses(listed) {
             return Need::Replace(
                 listed,
                 format!(

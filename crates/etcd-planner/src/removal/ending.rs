@@ -12,7 +12,7 @@ impl ClusterRemoval<'_> {
     pub(super) fn end(&self, removal: &mut Removal, findings: &mut Findings) {
         findings.problems.extend(self.unknown_members());
         findings.problems.extend(self.out_of_reach());
-        findings.problems.extend(self.in_use());
+        findings.problems.extend(in_use(Code::RemoveInUse, self.cluster, &self.seen, "remove it"));
         let token = own::token(self.cluster, self.seen.values(), false).unwrap_or_else(|| self.cluster.name.clone());
         let founding = own::founding_id(self.cluster, &token);
         findings.problems.extend(self.foreign_data(self.id().or_else(|| most_common(&self.seen, &founding))));
@@ -51,14 +51,6 @@ impl ClusterRemoval<'_> {
                 "{} cannot be reached over SSH, and may still serve cluster {}: bring it back; to remove the others anyway: {force}",
                 hosts.join(" and "), self.cluster.name)
         })
-    }
-
-    fn in_use(&self) -> Option<Refusal> {
-        if self.cluster.is_forced(Force::InUse) {
-            None
-        } else {
-            in_use(Code::RemoveInUse, &self.cluster.name, &self.seen, "remove it")
-        }
     }
 
     /// The host that takes the last snapshot: that of the leader, or else of another healthy member.

@@ -70,23 +70,15 @@ impl ClusterRestore<'_> {
                 unconfigured.push(*host);
             }
         }
-        if !bare.is_empty() {
-            problems.push(refusal!(RestoreHostNotReady, bare.join(","),
+        let unprepared = [
+            (bare, "no unit etcd: install and configure etcd"),
+            (without, "no working etcd (etcd_binary): install and configure it"),
+            (unconfigured, "no configuration of etcd: write it and the certificates"),
+        ];
+        for (hosts, lack) in unprepared.into_iter().filter(|(hosts, _)| !hosts.is_empty()) {
+            problems.push(refusal!(RestoreHostNotReady, hosts.join(","),
                 converge = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config");
-                "{} has no unit etcd: install and configure etcd first, without starting it: {converge}",
-                bare.join(", ")));
-        }
-        if !without.is_empty() {
-            problems.push(refusal!(RestoreHostNotReady, without.join(","),
-                converge = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config");
-                "{} has no working etcd (etcd_binary): install and configure it first, without starting it: {converge}",
-                without.join(", ")));
-        }
-        if !unconfigured.is_empty() {
-            problems.push(refusal!(RestoreHostNotReady, unconfigured.join(","),
-                converge = Playbook::Etcd.run().tag("etcd_install").tag("etcd_config");
-                "{} has no configuration of etcd: write it and the certificates first, without starting it: {converge}",
-                unconfigured.join(", ")));
+                "{} has {lack} first, without starting it: {converge}", hosts.join(", ")));
         }
         if !masked.is_empty() {
             problems.push(refusal!(RestoreHostNotReady, masked.join(",");
@@ -113,11 +105,7 @@ impl ClusterRestore<'_> {
     /// Refuses while clients use the cluster. A `leaderless` cluster, for example after an interrupted run, has no clients.
     pub(super) fn used(&self, leaderless: bool) -> Option<Refusal> {
         let known = self.seen.values().any(|seen| seen.cluster.as_ref().is_some_and(|live| live.usage.is_some()));
-        if self.cluster.is_forced(Force::InUse) || (leaderless && !known) {
-            None
-        } else {
-            in_use(Code::RestoreInUse, self.name(), &self.seen, self.verb())
-        }
+        if leaderless && !known { None } else { in_use(Code::RestoreInUse, self.cluster, &self.seen, self.verb()) }
     }
 
     /// Refuses a snapshot with which the first write would raise `NOSPACE`. One that has the alarm already causes only a warning, because
@@ -137,7 +125,7 @@ impl ClusterRestore<'_> {
     pub(super) fn too_old(&self, snapshot: &Snapshot) -> Option<Refusal> {
         let saved: Version = snapshot.cluster_version.as_deref()?.parse().ok()?;
         let older = self.seen.iter().filter_map(|(host, seen)| {
-            let version: Version = seen.version.as_deref()?.parse().ok()?;
+            let version = seen.release()?;
             (version.series() < saved.series()).then(|| format!("{host} ({version})"))
         });
         let older: Vec<String> = older.collect();

@@ -5,10 +5,7 @@ use super::{ClusterRestore, Note, Plan, Snapshot, saved_members};
 use crate::observed::{Observed, members_seen};
 use crate::{moved, own};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_cluster::hex;
-use etcd_facts::Member;
 use etcd_facts::{MAX_BUMP, Phase};
-use etcd_host::datadir;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -63,7 +60,7 @@ impl ClusterRestore<'_> {
             Continuation::New | Continuation::Replace(_) => (self.bump(snapshot), None),
         };
         let revision = revision.unwrap_or_else(|| snapshot.revision.saturating_add_unsigned(bump));
-        let cluster_id = self.restored_id(&token);
+        let cluster_id = own::founding_id(self.cluster, &token);
         let moves = self.may_still_run() || !self.all_hold(&cluster_id);
         if moves {
             findings.problems.extend(self.used(begun.is_some() || (self.request.recovers && self.live().is_none())));
@@ -159,11 +156,6 @@ impl ClusterRestore<'_> {
     fn source(&self) -> PathBuf {
         let file = &self.request.file;
         if file.host.is_empty() { file.path.clone() } else { self.fetched().join("snapshot.db") }
-    }
-
-    fn restored_id(&self, token: &str) -> String {
-        let founder = |member: &Member| datadir::founding_member_id(std::slice::from_ref(&member.peer_url), token);
-        hex(datadir::founding_cluster_id(&self.cluster.members.iter().map(founder).collect::<Vec<_>>()))
     }
 
     /// The host's record of an interrupted restore, which contains the location of the previous data.

@@ -113,7 +113,7 @@ impl RestoredCluster<'_> {
                 let id = seen.data.cluster_id.as_deref().unwrap_or("none");
                 problems.push(format!("{} holds data of cluster {id}, not {}", member.host, plan.cluster_id));
             }
-            if seen.unit.active_state != "active" {
+            if !seen.unit.is_active() {
                 problems.push(format!("etcd is {} on {}", seen.unit.active_state, member.host));
             }
         }

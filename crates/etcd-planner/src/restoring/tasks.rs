@@ -146,7 +146,7 @@ impl Plan {
                 (Starting(Action::RemoveCopy), true),
                 (Starting(Action::Report), !check_mode),
             ];
-            all.into_iter().filter(|(_, due)| *due).for_each(|(action, _)| _ = steps.add(action, host));
+            steps.add_due(all, host);
         }
         steps
     }

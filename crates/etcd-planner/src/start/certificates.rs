@@ -63,7 +63,7 @@ impl ClusterStart<'_> {
         }
         let foreign_certificates = foreign_certificates.trusted_there();
         let (first, _) = foreign_certificates.0.first()?;
-        let runs = self.live.is_some() || self.seen.values().any(|seen| seen.unit.active_state == "active");
+        let runs = self.live.is_some() || self.seen.values().any(|seen| seen.unit.is_active());
         // A single member, or members that are all down, can change at once.
         if forced && (self.cluster.members.len() == 1 || !runs && self.outside().next().is_none()) {
             return None;

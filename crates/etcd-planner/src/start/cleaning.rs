@@ -14,7 +14,7 @@ impl ClusterStart<'_> {
 
     /// Hosts with an etcd instance.
     pub(super) fn instances(&self) -> impl Iterator<Item = &Member> {
-        let there = |seen: &Observed| seen.data.state != DataState::Absent || seen.unit.active_state == "active";
+        let there = |seen: &Observed| seen.data.state != DataState::Absent || seen.unit.is_active();
         self.members_seen().filter(move |(_, seen)| there(seen)).map(|(member, _)| member)
     }
 

@@ -8,6 +8,7 @@
 //! no quorum.
 
 use super::{Action, ClusterStart, Scope};
+use crate::hosts::is_http;
 use crate::live::Listing;
 use crate::observed::Observed;
 use crate::steps::StepList;
@@ -21,10 +22,6 @@ pub(super) const DONE: &str = "done - move to TLS; clients can use http too, unt
 
 /// The hosts whose members keep a peer URL with http.
 pub(super) type Plain = BTreeSet<String>;
-
-fn is_http(url: &str) -> bool {
-    url.starts_with("http://")
-}
 
 impl ClusterStart<'_> {
     /// Whether the cluster has a peer URL with http for a member that is to have TLS.

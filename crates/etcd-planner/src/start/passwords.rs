@@ -5,7 +5,6 @@ use super::{ClusterStart, Scope};
 use crate::observed::Observed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::series;
-use etcd_config::version::Version;
 use etcd_facts::Fact;
 
 /// Whether the host keeps its password file, without which its timers could not log in.
@@ -37,9 +36,7 @@ impl ClusterStart<'_> {
         }
         let (mut old, mut new, mut newest) = (Vec::new(), Vec::new(), None);
         for (member, seen) in self.members_seen().filter(|(member, seen)| !self.installs(member, seen)) {
-            let Some(version) = seen.version.as_deref().and_then(|version| version.parse::<Version>().ok()) else {
-                continue;
-            };
+            let Some(version) = seen.release() else { continue };
             if series::loses_passwords(version) { &mut old } else { &mut new }.push(member.host.clone());
             newest = newest.max(Some(version));
         }

@@ -147,5 +147,5 @@ impl ClusterStart<'_> {
 }
 
 fn supports(seen: &Observed) -> bool {
-    seen.version.as_deref().and_then(|version| version.parse().ok()) != Some(etcd_config::peers::UNSUPPORTED)
+    seen.release() != Some(etcd_config::peers::UNSUPPORTED)
 }

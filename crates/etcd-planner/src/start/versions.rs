@@ -11,8 +11,7 @@ use std::collections::BTreeSet;
 
 /// Whether the installed etcd is older than the supported ones.
 fn is_too_old(seen: &Observed) -> bool {
-    let version = seen.version.as_ref().and_then(|version| version.parse::<Version>().ok());
-    version.is_some_and(|version| version.series() < KNOWN.oldest)
+    seen.release().is_some_and(|version| version.series() < KNOWN.oldest)
 }
 
 /// Whether the member serves although its etcd is not found.
@@ -129,8 +128,7 @@ impl ClusterStart<'_> {
 
     /// Refuses hosts that would join the running cluster with another series of etcd.
     pub(super) fn other_series(&self, live: &Live) -> Vec<Refusal> {
-        let joins = |member: &Member| self.joining.entries.get(&member.host).is_some_and(|entry| entry.starts);
-        let joining = self.members_seen().filter(|(member, _)| joins(member));
+        let joining = self.members_seen().filter(|(member, _)| self.starts_late(member));
         joining.filter_map(|host| releases::other_series(self.cluster, live, self.archives, host)).collect()
     }
 
@@ -156,7 +154,7 @@ impl ClusterStart<'_> {
 
     pub(super) fn version_warnings(&self) -> Vec<String> {
         let newer = |(host, seen): (&&str, &Observed)| {
-            let version: Version = seen.version.as_deref()?.parse().ok()?;
+            let version = seen.release()?;
             let (major, minor) = KNOWN.newest;
             (version.series() > KNOWN.newest).then(|| {
                 format!("etcd {version} on {host} is newer than {major}.{minor}, the newest this release knows: its configuration is checked as that of {major}.{minor}")

@@ -5,9 +5,9 @@ use super::{Action, Candidate, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade};
 use crate::observed::Live;
 use crate::report::Row;
 use crate::room;
+use ansible_protocol::grouped;
 use etcd_advice::Findings;
 use etcd_config::upgrade::{Gate, Step};
-use etcd_config::version::Version;
 use std::collections::BTreeMap;
 
 /// The turn of a member. One that is down comes first, because the others have the quorum without it, and the leader
@@ -169,10 +169,8 @@ impl HostPlan {
 
 /// The hosts with each version.
 fn versions(candidates: &[Candidate<'_>]) -> BTreeMap<String, Vec<String>> {
-    let mut versions: BTreeMap<String, Vec<String>> = BTreeMap::new();
-    for candidate in candidates {
-        let version = candidate.version.map_or_else(|| "unknown".to_owned(), |version: Version| version.to_string());
-        versions.entry(version).or_default().push(candidate.member.host.clone());
-    }
-    versions
+    grouped(candidates.iter().map(|candidate| {
+        let version = candidate.version.map_or_else(|| "unknown".to_owned(), |version| version.to_string());
+        (version, candidate.member.host.clone())
+    }))
 }
