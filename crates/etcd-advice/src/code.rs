@@ -1,13 +1,13 @@
 //! The table of refusals. Results and the manual take their codes from it, and docs/refusal-tests.md names a test for each.
 
 use ansible_protocol::ErrorKind;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::fmt::{self, Display, Formatter};
 
 macro_rules! codes {
     ($($section:literal { $($name:ident: $kind:ident, $situation:literal, $reason:literal;)* })*) => {
         /// Identifies a refusal. Results have its name in snake case, so a released variant keeps its name.
-        #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
+        #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
         #[serde(rename_all = "snake_case")]
         pub enum Code {
             $($(#[doc = $situation] $name,)*)*

@@ -126,14 +126,7 @@ fn cluster(name: String, token: Option<String>, mut members: Vec<Member>) -> Clu
         endpoints: list(|member| &member.client_url),
         names: BTreeMap::from_iter(members.iter().map(|member| (member.peer_url.clone(), member.name.clone()))),
         members,
-        bootstrap_problems: Vec::new(),
-        changes_password: false,
-        has_consumers: false,
-        has_local_certificates: false,
-        consumer_prefixes: Vec::new(),
-        has_users: false,
-        ungrouped: false,
-        rotates: false,
+        ..Cluster::default()
     }
 }
 

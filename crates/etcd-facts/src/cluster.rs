@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 /// A live cluster. IDs are in hexadecimal, as etcdctl prints them.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Live {
     /// The cluster ID.
     pub id: String,
@@ -49,7 +49,7 @@ pub const V2_ADVICE: &str = "move their clients to the v3 API, or save those key
 
 /// A member of a live cluster.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct LiveMember {
     /// The member ID.
     pub id: String,

@@ -1,12 +1,12 @@
 //! The values of `etcd_force`. The variable accepts them, and the manual lists them, from this one table.
 
 use serde::{Deserialize, Serialize};
-use std::fmt::{self, Display, Formatter};
 
 macro_rules! forces {
     ($($name:ident = $word:literal $(or $former:literal)?, $permits:literal, $risks:literal;)*) => {
         /// Overrides one kind of refusal.
-        #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+        #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+        #[display("{}", self.words()[0])]
         #[serde(into = "&str", try_from = "String")]
         pub enum Force {
             $(#[doc = $permits] $name,)*
@@ -109,12 +109,6 @@ impl Force {
     #[must_use]
     pub fn named(word: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|force| force.words().contains(&word))
-    }
-}
-
-impl Display for Force {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        formatter.write_str(self.words()[0])
     }
 }
 

@@ -10,6 +10,7 @@ use ansible_protocol::{Context, Failure, Outcome, grouped, listed};
 use etcd_advice::{Code, Command, Findings, Playbook, Refusal};
 use etcd_facts::{Cluster, Difference, Job, JobRole, Member, Part};
 use serde::Deserialize;
+use serde_json::json;
 use std::collections::BTreeMap;
 
 /// The parameters of `state=jobs`.
@@ -44,7 +45,8 @@ pub(crate) fn plan<A: Copy + Ord>(
                 let Difference::Blocked { cause, code } = difference else { continue };
                 match unwritable(member, facts, *job) {
                     refusals if refusals.is_empty() => {
-                        blocked.entry((named(code.as_deref()), cause)).or_default().push(&member.host);
+                        let code = Code::deserialize(json!(code)).unwrap_or(Code::InvalidVariable);
+                        blocked.entry((code, cause)).or_default().push(&member.host);
                     }
                     refusals => findings.problems.extend(refusals),
                 }
@@ -59,11 +61,6 @@ pub(crate) fn plan<A: Copy + Ord>(
 
 fn unwritable(member: &Member, observed: &Observed, job: Job) -> Vec<Refusal> {
     paths::unwritable(member, observed, &[Part::Job(job), Part::Program])
-}
-
-fn named(code: Option<&str>) -> Code {
-    let mut all = Code::SECTIONS.iter().flat_map(|(_, codes)| *codes);
-    all.find(|known| Some(known.to_string().as_str()) == code).copied().unwrap_or(Code::InvalidVariable)
 }
 
 /// The command of the job's own role that installs it.

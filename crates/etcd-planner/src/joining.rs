@@ -100,28 +100,12 @@ impl Observed {
             id: listed.id.clone(),
             name: listed.name.clone(),
             peer_urls: listed.peer_urls.clone(),
-            client_urls: Vec::new(),
-            is_learner: false,
             started: !listed.name.is_empty(),
-            healthy: false,
-            corrupt: false,
-            error: None,
-            status: None,
+            ..LiveMember::default()
         };
         let members: Vec<LiveMember> = self.listed().iter().map(member).collect();
-        (!members.is_empty()).then(|| Live {
-            id: self.data.cluster_id.clone().unwrap_or_default(),
-            leader: None,
-            auth: None,
-            endpoint: String::new(),
-            members,
-            alarms: Vec::new(),
-            local_member: None,
-            hashes: None,
-            contents: None,
-            usage: None,
-            v2_keys: false,
-        })
+        let id = self.data.cluster_id.clone().unwrap_or_default();
+        (!members.is_empty()).then(|| Live { id, members, ..Live::default() })
     }
 }
 

@@ -32,7 +32,8 @@ enum Reaction {
 }
 
 /// How serious a value is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, derive_more::Display)]
+#[display(rename_all = "snake_case")]
 enum Verdict {
     Ok,
     /// Allowed, but not advisable.
@@ -97,12 +98,7 @@ fn missing(host: &str, observed: &Answers<Preflight>) -> Check {
 
 impl Report {
     fn add(&mut self, host: &str, check: Check) {
-        let verdict = match check.verdict {
-            Verdict::Ok => "ok",
-            Verdict::Warning => "warning",
-            Verdict::Problem => "problem",
-        };
-        self.rows.push(vec![host.into(), check.name.into(), check.value, check.limit, verdict.into()]);
+        self.rows.push(vec![host.into(), check.name.into(), check.value, check.limit, check.verdict.to_string()]);
         match check.verdict {
             Verdict::Ok => {}
             Verdict::Warning => self.advice.push(check.message),
