@@ -107,7 +107,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Remove(request) => removal::run(&request, context, &mut findings)?,
         Params::Restore(restore) => {
-            let plan = restoring::plan(restore, &mut findings);
+            let plan = restoring::plan(&restore, &mut findings);
             findings.report()?;
             plan.outcome(Progress::Inspected, context)
         }

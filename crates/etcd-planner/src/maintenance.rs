@@ -11,7 +11,7 @@ use crate::observed::LiveMember;
 use crate::report::Row;
 use crate::room::{self, Spaces};
 use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
-use crate::steps::{Name, StepList, Task};
+use crate::steps::{Name, StepList, Tag, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{AlarmKind, Client, Cluster, Force, Member};
@@ -28,29 +28,12 @@ pub struct Request {
     /// The hosts of the run.
     hosts: Vec<String>,
     /// The tags of the run.
-    tags: Vec<String>,
+    tags: Vec<Tag>,
 }
 
-/// What a tag asks for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Operation {
-    Defragment,
-    Compact,
-    Disarm,
-    MoveLeader,
-    Stop,
-    Start,
-}
-
-/// In the order of the operations.
-const TAGS: [(&str, Operation); 6] = [
-    ("etcd_compact", Operation::Compact),
-    ("etcd_defrag", Operation::Defragment),
-    ("etcd_disarm", Operation::Disarm),
-    ("etcd_move_leader", Operation::MoveLeader),
-    ("etcd_stop", Operation::Stop),
-    ("etcd_start", Operation::Start),
-];
+/// The tags that ask for an operation, in the order of these.
+const OPERATIONS: [Tag; 6] =
+    [Tag::EtcdCompact, Tag::EtcdDefrag, Tag::EtcdDisarm, Tag::EtcdMoveLeader, Tag::EtcdStop, Tag::EtcdStart];
 
 /// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
@@ -69,15 +52,6 @@ struct Maintenance {
     steps: StepList<Action>,
     /// Clusters that one of their hosts maintains.
     turns: Vec<Turn>,
-}
-
-/// The result of `state=maintain`.
-#[derive(Serialize)]
-struct Planned<'a> {
-    steps: Vec<Task<Action>>,
-    table: Vec<String>,
-    turns: Vec<Turn>,
-    unmanaged: Vec<&'a str>,
 }
 
 /// The work on a cluster, in the words of module `etcd_maintenance`.
@@ -100,10 +74,9 @@ pub(crate) struct Turn {
 
 impl Request {
     /// What the tags ask for: without any, defragmentation.
-    fn operations(&self) -> Vec<Operation> {
-        let named = TAGS.iter().filter(|(tag, _)| self.tags.iter().any(|asked| asked == tag));
-        let named: Vec<Operation> = named.map(|(_, operation)| *operation).collect();
-        if named.is_empty() { vec![Operation::Defragment] } else { named }
+    fn operations(&self) -> Vec<Tag> {
+        let named: Vec<Tag> = OPERATIONS.into_iter().filter(|tag| self.tags.contains(tag)).collect();
+        if named.is_empty() { vec![Tag::EtcdDefrag] } else { named }
     }
 }
 
@@ -113,16 +86,19 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     findings.report()?;
     let mut tasks = steps.tasks(context.check_mode);
     tasks.extend(Task::printing(Name::Summarize, steps.summary(|_| !context.check_mode)));
-    let unmanaged = crate::hosts::unmanaged(&request.observed);
-    let planned = Planned { steps: tasks, table: steps.table(), turns, unmanaged };
-    Ok(Outcome::new(false).with_fields(planned).with_fields(released::flags(&steps, request)))
+    Ok(Outcome::new(false)
+        .with("steps", tasks)
+        .with("table", steps.table())
+        .with("turns", turns)
+        .with("unmanaged", crate::hosts::unmanaged(&request.observed))
+        .with_fields(released::flags(&steps, request)))
 }
 
 /// Plans the maintenance of all clusters.
 fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
     let mut maintenance = Maintenance::default();
     let operations = request.operations();
-    let whole = operations.iter().find(|operation| matches!(operation, Operation::Stop | Operation::Start));
+    let whole = operations.iter().find(|operation| matches!(operation, Tag::EtcdStop | Tag::EtcdStart));
     if whole.is_some() && operations.len() > 1 {
         findings.problems.push(refusal!(StopWithOtherTags, "";
             "etcd_stop and etcd_start cannot be combined with other tags: run one after the other"));
@@ -138,7 +114,7 @@ fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
             findings.problems.extend(crate::hosts::paths::all_unstartable(cluster, &planner.seen));
         }
         match whole {
-            Some(Operation::Start) => planner.start(&mut maintenance, findings),
+            Some(Tag::EtcdStart) => planner.start(&mut maintenance, findings),
             Some(_) => planner.stop(&request.hosts, &mut maintenance, findings),
             None => planner.maintain(&operations, &mut maintenance, findings),
         }
@@ -156,7 +132,7 @@ fn defragmentation(status: &MemberStatus, above: i64) -> Option<Row> {
 
 impl ClusterStatus<'_> {
     /// Plans what one host does to a cluster that serves.
-    fn maintain(&self, operations: &[Operation], maintenance: &mut Maintenance, findings: &mut Findings) {
+    fn maintain(&self, operations: &[Tag], maintenance: &mut Maintenance, findings: &mut Findings) {
         let outage = self.outage();
         let Some(host) = self.host.filter(|_| outage.is_empty()) else {
             // A cluster that is stopped, or does not exist yet, does not keep the others waiting.
@@ -169,7 +145,7 @@ impl ClusterStatus<'_> {
         let mut rows = Vec::new();
         for operation in operations {
             match operation {
-                Operation::Compact => match self.compacted_by() {
+                Tag::EtcdCompact => match self.compacted_by() {
                     Some(problem) => findings.problems.push(problem),
                     None => {
                         turn.compact = true;
@@ -177,7 +153,7 @@ impl ClusterStatus<'_> {
                         rows.push(Row::new(host, format!("compact cluster {name}"), why));
                     }
                 },
-                Operation::Defragment => {
+                Tag::EtcdDefrag => {
                     let member_rows = self.member_rows();
                     if !turn.compact && !member_rows.iter().any(|status| status.fragmented) {
                         continue;
@@ -188,8 +164,8 @@ impl ClusterStatus<'_> {
                         self.cluster.members.first().map_or(WORTH, |member| member.unused.0.min(WORTH)) - 1;
                     self.defragment(&member_rows, &mut turn, &mut rows, findings);
                 }
-                Operation::Disarm => self.disarm(&mut turn, &mut rows, findings),
-                Operation::MoveLeader => match self.next_leader() {
+                Tag::EtcdDisarm => self.disarm(&mut turn, &mut rows, findings),
+                Tag::EtcdMoveLeader => match self.next_leader() {
                     Err(problem) => findings.problems.push(problem),
                     Ok(None) => {}
                     Ok(Some(next)) => {
@@ -201,7 +177,7 @@ impl ClusterStatus<'_> {
                         ));
                     }
                 },
-                Operation::Stop | Operation::Start => {}
+                _ => {}
             }
         }
         if !rows.is_empty() {

@@ -28,13 +28,13 @@ pub enum Params {
     /// Remove members or clusters.
     Remove(removal::Request),
     /// Restore a snapshot, or put the previous data back.
-    Restore(restoring::Input),
+    Restore(restoring::Request),
     /// Check whether all hosts are ready for a restore: first by their predictions, then also by whether they have the snapshot.
     RestoreReady(RestoreReady),
     /// Check a restored cluster.
     Restored(Restored),
     /// Repair clusters.
-    Recover(recovery::Input),
+    Recover(recovery::Request),
     /// Upgrade clusters by one step.
     Upgrade(upgrade::Request),
     /// Report the state of clusters.
@@ -82,9 +82,9 @@ impl Params {
             Self::Start(Start { clusters, .. })
             | Self::Restart(Restart { clusters, .. })
             | Self::Remove(removal::Request { clusters, .. })
-            | Self::Restore(restoring::Input { clusters, .. })
+            | Self::Restore(restoring::Request { clusters, .. })
             | Self::Restored(Restored { clusters, .. })
-            | Self::Recover(recovery::Input { clusters, .. })
+            | Self::Recover(recovery::Request { clusters, .. })
             | Self::Upgrade(upgrade::Request { clusters, .. })
             | Self::Status(status::Input { clusters, .. })
             | Self::Maintain(maintenance::Request { clusters, .. })

@@ -30,19 +30,21 @@ use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
 use crate::restoring::under_way;
 use crate::room::Spaces;
-use crate::steps::StepList;
+use crate::steps::{Delegation, StepList};
 use cluster::ClusterRecovery;
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Force, Hashes, Tried};
-pub(crate) use request::Input;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use tasks::Action;
 pub(crate) use tasks::run;
 
-/// The options of the run, and the results of earlier steps.
-#[derive(Debug, Default)]
-struct Request {
+/// The options of the run, the facts, and the results of earlier steps.
+#[derive(Debug, Deserialize)]
+#[serde(from = "request::Options")]
+pub struct Request {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    observed: Answers,
     /// The host whose data a cluster without quorum continues with. Empty if it is not set.
     from: String,
     /// The snapshot to restore. Empty if it is not set.
@@ -102,13 +104,6 @@ pub(crate) struct Recovery {
     complete: bool,
 }
 
-/// A cluster, and the host that queries or changes it.
-#[derive(Debug, Serialize, Deserialize)]
-struct Delegation {
-    cluster: String,
-    host: String,
-}
-
 /// The owner of data. Unknown if the data cannot be read.
 #[derive(Debug, Serialize)]
 struct DataOwner {
@@ -118,19 +113,14 @@ struct DataOwner {
 }
 
 /// Plans the repair of all clusters in the run.
-fn plan(asked: &Input, findings: &mut Findings) -> Recovery {
-    let Input { clusters, observed, request } = asked;
-    let recovery = diagnose(clusters, request, observed, findings);
+fn plan(request: &Request, findings: &mut Findings) -> Recovery {
+    let recovery = diagnose(request, findings);
     let recovery = if request.passes >= PASSES && !recovery.steps.is_empty() { recovery.given_up() } else { recovery };
     Recovery { passes: request.passes, tried: request.tried.clone(), ..recovery }
 }
 
-fn diagnose(
-    clusters: &BTreeMap<String, Cluster>,
-    request: &Request,
-    observed: &Answers,
-    findings: &mut Findings,
-) -> Recovery {
+fn diagnose(request: &Request, findings: &mut Findings) -> Recovery {
+    let Request { clusters, observed, .. } = request;
     let mut recovery = Recovery {
         complete: clusters.values().flat_map(|cluster| &cluster.hosts).all(|host| observed.found.contains_key(host)),
         logins_tried: request.logins_tried.clone(),
@@ -151,7 +141,7 @@ fn diagnose(
             left_out.join(", ")));
         return recovery;
     }
-    findings.problems.extend(request.ambiguous(clusters));
+    findings.problems.extend(request.ambiguous());
     if !findings.problems.is_empty() {
         return recovery;
     }
@@ -161,7 +151,7 @@ fn diagnose(
     }
     let mut blocked = Vec::new();
     for cluster in clusters.values() {
-        let planner = match ClusterRecovery::new(cluster, request, observed, findings) {
+        let planner = match ClusterRecovery::new(cluster, request, findings) {
             Ok(planner) => planner,
             Err(problem) => {
                 blocked.push((&cluster.name, problem));
@@ -218,8 +208,8 @@ impl Recovery {
 
 impl Request {
     /// Refuses options that conflict, or may apply to only one cluster.
-    fn ambiguous(&self, clusters: &BTreeMap<String, Cluster>) -> Option<Refusal> {
-        let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
+    fn ambiguous(&self) -> Option<Refusal> {
+        let names: Vec<&str> = self.clusters.keys().map(String::as_str).collect();
         let several = names.len() > 1;
         let first = names.first().copied().unwrap_or("etcd");
         if !self.snapshot.is_empty() && !self.from.is_empty() {
@@ -232,7 +222,7 @@ impl Request {
                 "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in {restore}",
                 names.join(" and ")));
         }
-        let members = || clusters.values().flat_map(|cluster| &cluster.members);
+        let members = || self.clusters.values().flat_map(|cluster| &cluster.members);
         let word = FOR_ONE.into_iter().find(|word| members().all(|member| member.is_forced(*word)))?;
         several.then(|| {
             refusal!(InvalidRecovery, names.join(","), recover = Playbook::Recover.run().limit(first).force(word);

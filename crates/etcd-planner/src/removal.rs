@@ -18,7 +18,7 @@ use crate::answers::Answers;
 use crate::hosts::{self, Purpose};
 use crate::leaving::Leaving;
 use crate::observed::{Live, Observed, read};
-use crate::steps::{StepList, Task};
+use crate::steps::{Delegation, StepList, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Code, Command, Findings, Refusal, refusal};
 use etcd_cluster::membership::{Peer, Roster};
@@ -101,7 +101,7 @@ struct Removal {
     /// Members to remove from a remaining cluster, in this order.
     leaving: Vec<Leaving>,
     /// The hosts that take the last snapshots of removed clusters.
-    snapshots: Vec<Snapshot>,
+    snapshots: Vec<Delegation>,
     /// The files with scrape targets to delete.
     targets: Vec<File>,
     /// Warnings about what remains on hosts, and how to remove it later.
@@ -139,13 +139,6 @@ pub(crate) struct HostRemoval {
     cluster_id: Option<String>,
     /// The hosts of the group `infra`, if this host deletes the scrape targets for all.
     monitors: Vec<String>,
-}
-
-/// A cluster, and the host that takes its last snapshot.
-#[derive(Debug, Serialize)]
-pub(crate) struct Snapshot {
-    cluster: String,
-    host: String,
 }
 
 /// A cluster of the run.

@@ -31,13 +31,12 @@ use note::Note;
 pub(crate) use note::{restored_at, under_way};
 pub(crate) use proof::{Moved, prove};
 pub(crate) use ready::{Replies, ready};
-pub(crate) use request::Input;
-use request::Request;
+pub(crate) use request::Request;
 pub(crate) use tasks::{FENCE, NOTE, Progress};
 
 use crate::hosts::{self, Purpose};
 use crate::observed::{Live, Observed, read};
-use etcd_facts::{Cluster, DataState, Fact, Listed, Snapshot};
+use etcd_facts::{Cluster, DataState, Listed, Snapshot};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -109,8 +108,8 @@ struct ClusterRestore<'a> {
 }
 
 /// Plans the restore or the rollback.
-pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
-    let Input { clusters, observed, request } = asked;
+pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Plan {
+    let Request { clusters, observed, .. } = request;
     let names: Vec<&str> = clusters.keys().map(String::as_str).collect();
     let [cluster] = clusters.values().collect::<Vec<_>>()[..] else {
         findings.problems.push(refusal!(InvalidRestore, names.join(","),
@@ -119,8 +118,8 @@ pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
             names.join(" and ")));
         return Plan::default();
     };
-    let seen = read(cluster, &observed, findings);
-    findings.problems.extend(hosts::one_machine(&observed));
+    let seen = read(cluster, observed, findings);
+    findings.problems.extend(hosts::one_machine(observed));
     findings.problems.extend(hosts::problems(cluster, &seen, Purpose::Repair));
     findings.problems.extend(hosts::paths::all_unwritable(cluster, &seen, &[etcd_facts::Part::Restore]));
     if !request.rollback {
@@ -134,7 +133,7 @@ pub(crate) fn plan(asked: Input, findings: &mut Findings) -> Plan {
                 "cannot read the record of a restore on {host} ({problem}): check /var/lib/etcd-restore/restore.json there, and delete it only if no restore was in progress")),
         }
     }
-    let planner = ClusterRestore { cluster, request: &request, seen, notes };
+    let planner = ClusterRestore { cluster, request, seen, notes };
     findings.problems.extend(planner.guarded().into_iter().chain(planner.incomplete()).chain(planner.unfit()));
     if request.rollback { planner.roll_back(findings) } else { planner.restore(findings) }
 }
@@ -144,17 +143,21 @@ impl ClusterRestore<'_> {
         &self.cluster.name
     }
 
-    /// The hosts without data that are configured to create a cluster.
-    fn prepared(&self) -> Vec<String> {
-        let hosts = self.seen.iter().filter(|(_, seen)| {
-            seen.data.state != DataState::Member
-                && seen
-                    .configured
-                    .as_ref()
-                    .and_then(Fact::known)
-                    .is_some_and(|file| file.initial_cluster_state.as_deref() == Some("new"))
-        });
-        hosts.map(|(host, _)| (*host).to_owned()).collect()
+    /// What the plans of a restore and of a rollback have in common.
+    fn common_plan(&self) -> Plan {
+        let is_prepared = |seen: &Observed| {
+            let state = seen.configured.as_ref().and_then(|file| file.known()?.initial_cluster_state.as_deref());
+            seen.data.state != DataState::Member && state == Some("new")
+        };
+        let prepared = self.seen.iter().filter(|(_, seen)| is_prepared(seen));
+        Plan {
+            cluster: self.name().to_owned(),
+            hosts: self.cluster.hosts.clone(),
+            prepared: prepared.map(|(host, _)| (*host).to_owned()).collect(),
+            changes_password: self.cluster.changes_password,
+            otherwise: self.otherwise(),
+            ..Plan::default()
+        }
     }
 
     /// The view of a host that knows the leader.

@@ -50,7 +50,6 @@ use crate::joining::Joining;
 use crate::monitors::Servers;
 use crate::observed::{Live, Observed, members_seen, read};
 use crate::own;
-use crate::releases;
 use crate::restoring::under_way;
 use crate::room;
 use crate::steps::StepList;
@@ -71,10 +70,7 @@ struct ClusterStart<'a> {
     live: Option<Live>,
     /// The member list of the running cluster, or else that in a member's database, preferably of a member that serves.
     listed: Option<Live>,
-    /// Why members outside of the run have no view of the cluster either.
-    reasons: Vec<String>,
-    /// Whether members run releases from archives.
-    archives: bool,
+
     joining: Joining,
     /// The token of the cluster, or the one that it is created with.
     token: String,
@@ -310,9 +306,6 @@ impl<'a> ClusterStart<'a> {
         let live = views.into_iter().find(|live| live.leader.is_some());
         let by_data = || seen.values().filter(|seen| !seen.listed().is_empty()).max_by_key(|seen| seen.serving);
         let listed = live.clone().or_else(|| by_data()?.cluster_by_data());
-        let reasons = others.iter().filter_map(|(host, seen)| Some(format!("{host}: {}", seen.cluster_trouble()?)));
-        let reasons = reasons.collect();
-        let archives = releases::from_archives(seen.values().chain(others.values()));
         let joining = live.as_ref().map(|live| Joining::of(cluster, &seen, live)).unwrap_or_default();
         let forced = |member: &Member| member.is_forced(Force::Bootstrap) && seen.contains_key(member.host.as_str());
         let again = cluster.members.iter().any(forced);
@@ -323,7 +316,7 @@ impl<'a> ClusterStart<'a> {
             if in_use || joined { cluster.name.clone() } else { format!("{}-{unique}", cluster.name) }
         });
         let founding = own::founding_id(cluster, &token);
-        Self { cluster, seen, others, live, listed, reasons, archives, joining, token, founding }
+        Self { cluster, seen, others, live, listed, joining, token, founding }
     }
 
     /// Whether the facts are sufficient: all hosts serve as configured, or all have queried their cluster. After an

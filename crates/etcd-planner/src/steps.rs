@@ -8,7 +8,7 @@ use etcd_advice::Refusal;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The tags that select steps of backups and monitoring.
+/// The tags that select steps of backups, monitoring and maintenance.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 pub(crate) enum Tag {
@@ -19,6 +19,12 @@ pub(crate) enum Tag {
     EtcdDrill,
     EtcdMetrics,
     EtcdMonitorConf,
+    EtcdCompact,
+    EtcdDefrag,
+    EtcdDisarm,
+    EtcdMoveLeader,
+    EtcdStop,
+    EtcdStart,
     #[serde(other)]
     Other,
 }
@@ -57,6 +63,13 @@ pub(crate) enum Name<A> {
     Summarize,
     #[serde(untagged)]
     Action(A),
+}
+
+/// A cluster, and the host that queries or changes it.
+#[derive(Debug, Serialize, Deserialize)]
+pub(crate) struct Delegation {
+    pub(crate) cluster: String,
+    pub(crate) host: String,
 }
 
 /// The steps of a run.

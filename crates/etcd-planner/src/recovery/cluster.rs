@@ -1,7 +1,6 @@
 //! A cluster with the facts of its hosts.
 
 use super::{DataOwner, Request};
-use crate::answers::Answers;
 use crate::live::{Listing, leading, together};
 use crate::observed::{Live, LiveMember, Observed, read};
 use etcd_advice::{Command, Findings, Playbook, Refusal};
@@ -13,7 +12,6 @@ use std::collections::BTreeMap;
 pub(super) struct ClusterRecovery<'a> {
     pub(super) cluster: &'a Cluster,
     pub(super) request: &'a Request,
-    observed: &'a Answers,
     /// The facts of hosts that answered.
     pub(super) seen: BTreeMap<&'a str, Observed>,
     /// The combined view of all hosts that know a leader. `None` if there is none.
@@ -24,17 +22,12 @@ pub(super) struct ClusterRecovery<'a> {
 
 impl<'a> ClusterRecovery<'a> {
     /// Fails if the hosts belong to two clusters.
-    pub(super) fn new(
-        cluster: &'a Cluster,
-        request: &'a Request,
-        observed: &'a Answers,
-        findings: &mut Findings,
-    ) -> Result<Self, Refusal> {
-        let seen = read(cluster, observed, findings);
+    pub(super) fn new(cluster: &'a Cluster, request: &'a Request, findings: &mut Findings) -> Result<Self, Refusal> {
+        let seen = read(cluster, &request.observed, findings);
         let leading = leading(cluster, &seen)?;
-        let view = leading.and_then(|host| observed.found.get(host)?.cluster.as_ref());
+        let view = leading.and_then(|host| request.observed.found.get(host)?.cluster.as_ref());
         let live = leading.and_then(|host| together(&seen, host));
-        Ok(Self { cluster, request, observed, seen, live, view })
+        Ok(Self { cluster, request, seen, live, view })
     }
 
     pub(super) fn seen(&self, member: &Member) -> Option<&Observed> {
@@ -58,7 +51,7 @@ impl<'a> ClusterRecovery<'a> {
 
     /// The error of a host that could not be inspected.
     fn failure(&self, host: &str) -> Option<&'a str> {
-        self.observed.failed.get(host).map(|cause| cause.trim_end_matches('.'))
+        self.request.observed.failed.get(host).map(|cause| cause.trim_end_matches('.'))
     }
 
     /// Why a host has no facts, as the rest of a sentence that starts with the host's name.

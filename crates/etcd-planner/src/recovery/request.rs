@@ -7,25 +7,16 @@ use serde::Deserialize;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// A request with the facts.
-#[derive(Debug, Deserialize)]
-#[serde(from = "Options")]
-pub struct Input {
-    pub(crate) clusters: BTreeMap<String, Cluster>,
-    pub(super) observed: Answers,
-    pub(super) request: Request,
-}
-
-impl Input {
+impl Request {
     /// Whether the run is past its first pass.
     pub(crate) fn has_repaired(&self) -> bool {
-        self.request.passes > 0
+        self.passes > 0
     }
 }
 
 /// The request in the format of the role.
 #[derive(Debug, Deserialize)]
-struct Options {
+pub(super) struct Options {
     clusters: BTreeMap<String, Cluster>,
     observed: Answers,
     hosts: Vec<String>,
@@ -75,7 +66,7 @@ impl Last {
     }
 }
 
-impl From<Options> for Input {
+impl From<Options> for Request {
     fn from(options: Options) -> Self {
         let Options { clusters, observed, hosts, from, snapshot, started, compared, recovery } = options;
         let (logins_tried, done) =
@@ -86,7 +77,6 @@ impl From<Options> for Input {
             .all()
             .map(|of| (of.item.cluster.clone(), Hashes::deserialize(&of.etcd["cluster"]["hashes"]).ok()))
             .collect();
-        let request = Request { from, snapshot, tried, logins_tried, hashes, hosts, passes, done };
-        Self { clusters, observed, request }
+        Self { clusters, observed, from, snapshot, tried, logins_tried, hashes, hosts, passes, done }
     }
 }

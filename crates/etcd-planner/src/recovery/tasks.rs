@@ -1,6 +1,6 @@
 //! The steps of role `etcd_recover`, and the report.
 
-use super::{DataOwner, Input, Recovery, released};
+use super::{DataOwner, Recovery, Request, released};
 use crate::report::Row;
 use crate::steps::Task;
 use ansible_protocol::{Context, Failure, Outcome};
@@ -51,7 +51,7 @@ pub(super) struct Planned<'a> {
 }
 
 /// Plans `state=recover`.
-pub(crate) fn run(asked: &Input, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
+pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
     let mut recovery = super::plan(asked, findings);
     findings.report()?;
     recovery.leaving = crate::leaving::in_turn(recovery.leaving, context);
@@ -61,16 +61,16 @@ pub(crate) fn run(asked: &Input, context: &Context, findings: &mut Findings) -> 
     }
     // A plan that compares data is not carried out.
     let repairs = steps.summary(|_| recovery.compare.is_empty());
-    recovery.done = [asked.request.done.as_slice(), &repairs].concat();
+    recovery.done = [asked.done.as_slice(), &repairs].concat();
     if context.check_mode {
         let joining = steps.iter().filter(|(action, _)| *action == Action::Join);
         let joining: Vec<String> = joining.map(|(_, host)| host.to_owned()).collect();
         steps.retain(|action| action != Action::Join);
         steps.add_all(Action::PredictJoin, &joining);
     } else if !steps.is_empty() && recovery.passes == 0 {
-        steps.add_all(Action::Pause, &asked.request.hosts);
+        steps.add_all(Action::Pause, &asked.hosts);
     }
-    let hosts = &asked.request.hosts;
+    let hosts = &asked.hosts;
     let planned = Planned {
         steps: recovery.tasks(context.check_mode),
         hosts: hosts.iter().map(|host| (host.as_str(), Host { data: recovery.aside.get(host) })).collect(),
@@ -126,7 +126,7 @@ impl Recovery {
     }
 
     /// The report before each pass, and after the last one. Problems that only the user can solve are reported at the end.
-    fn report(&self, asked: &Input) -> Vec<String> {
+    fn report(&self, asked: &Request) -> Vec<String> {
         if !self.compare.is_empty() {
             return Vec::new();
         }

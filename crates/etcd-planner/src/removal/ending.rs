@@ -1,8 +1,9 @@
 //! Plans the removal of a whole cluster. Checks that no member is left behind and no client uses it, and takes a last snapshot.
 
-use super::{ClusterRemoval, Removal, Snapshot, labels};
+use super::{ClusterRemoval, Removal, labels};
 use crate::observed::{in_use, most_common};
 use crate::own;
+use crate::steps::Delegation;
 use etcd_advice::{Code, Command, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::membership::Peer;
 use etcd_facts::{DataState, Force, Member};
@@ -17,10 +18,8 @@ impl ClusterRemoval<'_> {
         let founding = own::founding_id(self.cluster, &token);
         findings.problems.extend(self.foreign_data(self.id().or_else(|| most_common(&self.seen, &founding))));
         match self.saved_from() {
-            Ok(host) => {
-                let cluster = || self.cluster.name.clone();
-                removal.snapshots.extend(host.map(|host| Snapshot { cluster: cluster(), host }));
-            }
+            Ok(Some(host)) => removal.snapshots.push(Delegation { cluster: self.cluster.name.clone(), host }),
+            Ok(None) => {}
             Err(problem) => findings.problems.push(problem),
         }
         removal.hosts.extend(self.going().map(|member| (member.host.clone(), self.host(member, true, true))));

@@ -6,7 +6,6 @@ use etcd_cluster::guard::quorum;
 use etcd_facts::{DataState, Force, Phase};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
 
 impl ClusterRestore<'_> {
     pub(super) fn roll_back(&self, findings: &mut Findings) -> Plan {
@@ -56,20 +55,10 @@ impl ClusterRestore<'_> {
             note.time
         );
         Plan {
-            cluster: self.name().to_owned(),
             rollback: true,
             moves,
-            served: false,
-            sends: false,
-            prepared: self.prepared(),
-            changes_password: self.cluster.changes_password,
-            refused: String::new(),
-            hosts: self.cluster.hosts.clone(),
             notes,
             empty,
-            asides: Vec::new(),
-            source: PathBuf::new(),
-            fetched: PathBuf::new(),
             digest: "none".to_owned(),
             token: note.token.clone(),
             cluster_id: note.cluster_id.clone(),
@@ -77,13 +66,12 @@ impl ClusterRestore<'_> {
             bump: note.bump,
             revision: note.revision,
             time: note.time.clone(),
-            snapshot: None,
             prompt,
-            otherwise: self.otherwise(),
             next: format!(
                 "correct the error, then run the same command again: {rollback}",
                 rollback = Playbook::Restore.run().tag("etcd_rollback")
             ),
+            ..self.common_plan()
         }
     }
 

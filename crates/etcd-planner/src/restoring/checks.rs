@@ -139,7 +139,7 @@ impl ClusterRestore<'_> {
 
     /// What is known of the cluster that the snapshot was taken from.
     pub(super) fn lineage(&self, snapshot: &Snapshot) -> Lineage {
-        self.request.history.then(&Lineage::of_path(&snapshot.path)).then(&Lineage::of(&snapshot.history))
+        Lineage::of(&self.request.history).then(&Lineage::of_path(&snapshot.path)).then(&Lineage::of(&snapshot.history))
     }
 
     /// The cluster IDs that the hosts have, and those that they were restored from.
@@ -170,7 +170,7 @@ impl ClusterRestore<'_> {
             return None;
         }
         let saved = self.lineage(snapshot);
-        if self.request.history.id().is_some() || saved.meets(&self.own_history()) {
+        if Lineage::of(&self.request.history).id().is_some() || saved.meets(&self.own_history()) {
             return None;
         }
         let listed = || live.into_iter().flat_map(|live| &live.members);

@@ -4,6 +4,7 @@ use super::interrupted::Continuation;
 use super::{ClusterRestore, Note, Plan, Snapshot, saved_members};
 use crate::observed::{Observed, members_seen};
 use crate::{moved, own};
+use ansible_protocol::clock;
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{MAX_BUMP, Phase};
 use std::collections::BTreeMap;
@@ -11,15 +12,15 @@ use std::path::PathBuf;
 
 impl ClusterRestore<'_> {
     pub(super) fn restore(&self, findings: &mut Findings) -> Plan {
-        if self.request.means_keys {
+        if self.request.means_keys() {
             findings.problems.push(refusal!(InvalidRestore, self.name(), keys = Command::again().tag("etcd_keys"); "etcd_restore_prefix or etcd_restore_revision is set, but this run would replace all keys: to put only those back, add {keys}"));
         }
         if self.wanted_bump().is_none() {
-            let bump = &self.request.bump;
+            let bump = self.request.bump();
             findings.problems.push(refusal!(InvalidRestore, self.name();
                 "etcd_restore_bump is {bump}: use a whole number from 0 to {MAX_BUMP}"));
         }
-        let Some(snapshot) = &self.request.snapshot else {
+        let Some(snapshot) = &self.request.snapshot() else {
             findings.problems.push(self.no_snapshot());
             return Plan::default();
         };
@@ -46,14 +47,12 @@ impl ClusterRestore<'_> {
             Continuation::New => None,
             Continuation::Continue(note) | Continuation::Replace(note) => Some(note),
         };
+        let now = self.request.time.clone().unwrap_or_else(|| clock::compact(clock::now()));
         let token = match continuation {
             Continuation::Continue(note) => note.token.clone(),
-            Continuation::New | Continuation::Replace(_) => format!(
-                "{}-restored-{}-{}",
-                self.name(),
-                self.request.time,
-                snapshot.sha256.get(..8).unwrap_or(&snapshot.sha256)
-            ),
+            Continuation::New | Continuation::Replace(_) => {
+                format!("{}-restored-{now}-{}", self.name(), snapshot.sha256.get(..8).unwrap_or(&snapshot.sha256))
+            }
         };
         let (bump, revision) = match continuation {
             Continuation::Continue(note) => (note.bump, note.revision),
@@ -65,7 +64,7 @@ impl ClusterRestore<'_> {
         if moves {
             findings.problems.extend(self.used(begun.is_some() || (self.request.recovers && self.live().is_none())));
         }
-        let time = begun.map_or(&self.request.time, |note| &note.time).clone();
+        let time = begun.map_or(now, |note| note.time.clone());
         let fresh = |host: &str| self.note(host, snapshot, &time);
         let note = |host: &str| Note {
             phase: Phase::Restoring,
@@ -83,26 +82,20 @@ impl ClusterRestore<'_> {
         let notes = BTreeMap::from_iter(self.cluster.hosts.iter().map(|host| (host.clone(), note(host))));
         let asides = notes.iter().flat_map(|(host, note)| note.asides.iter().map(move |path| format!("{host}:{path}")));
         Plan {
-            cluster: self.name().to_owned(),
-            rollback: false,
             moves,
             served: self.live().is_some_and(|live| live.id == cluster_id),
-            sends: false,
-            prepared: self.prepared(),
-            changes_password: self.cluster.changes_password,
-            refused: String::new(),
-            hosts: self.cluster.hosts.clone(),
+
             source: self.source(),
             fetched: self.fetched(),
             digest: snapshot.sha256.get(..16).unwrap_or(&snapshot.sha256).to_owned(),
             initial_cluster: self.cluster.initial_cluster.clone(),
             bump,
             revision: Some(revision),
-            empty: Vec::new(),
+
             asides: asides.collect(),
             snapshot: Some(snapshot.clone()),
             prompt: self.prompt(&continuation, snapshot, &time),
-            otherwise: self.otherwise(),
+
             next: format!(
                 "correct the error, then run the same command again, or put the previous data back: {rollback}",
                 rollback = Playbook::Restore.run().tag("etcd_rollback")
@@ -111,20 +104,21 @@ impl ClusterRestore<'_> {
             cluster_id,
             token,
             time,
+            ..self.common_plan()
         }
     }
 
     /// Why there is no snapshot to restore from.
     fn no_snapshot(&self) -> Refusal {
-        match (&self.request.unverified, self.interrupted()) {
+        match (self.request.unverified(), self.interrupted()) {
             (None, _) => refusal!(InvalidRestore, self.name(), restore = Command::again().set("etcd_snapshot", "FILE"),
                 option = Command::again().set("etcd_snapshot", "HOST:/FILE"),
                 rollback = Command::again().tag("etcd_rollback");
                 "etcd_snapshot is not set: use {restore} for a file on this machine, or {option} for one on a host of the inventory; to undo a restore: {rollback}"),
-            (Some(unverified), None) => unverified.clone(),
+            (Some(unverified), None) => unverified,
             (Some(unverified), Some(note)) => {
                 let finish = format!("to finish the interrupted restore of cluster {}:", self.name());
-                unverified.clone().or(&finish, self.same_again(note))
+                unverified.or(&finish, self.same_again(note))
             }
         }
     }
@@ -142,7 +136,7 @@ impl ClusterRestore<'_> {
 
     /// `etcd_restore_bump`, if it is valid.
     fn wanted_bump(&self) -> Option<u64> {
-        self.request.bump.parse().ok().filter(|bump| *bump <= MAX_BUMP)
+        self.request.bump().parse().ok().filter(|bump| *bump <= MAX_BUMP)
     }
 
     /// The directory on the controller for a snapshot that is fetched from a host. The name is the same in the next
@@ -154,7 +148,7 @@ impl ClusterRestore<'_> {
 
     /// The file on the controller that is sent to the hosts.
     fn source(&self) -> PathBuf {
-        let file = &self.request.file;
+        let Some(file) = &self.request.file else { return PathBuf::new() };
         if file.host.is_empty() { file.path.clone() } else { self.fetched().join("snapshot.db") }
     }
 

@@ -2,10 +2,9 @@
 
 use super::Snapshot;
 use crate::answers::Answers;
-use ansible_protocol::{ErrorKind, clock};
+use ansible_protocol::ErrorKind;
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Cluster, Force};
-use etcd_history::Lineage;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -13,31 +12,27 @@ use std::path::PathBuf;
 
 /// A request with the facts.
 #[derive(Debug, Deserialize)]
-#[serde(from = "Options")]
-pub struct Input {
+pub struct Request {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     pub(super) observed: Answers,
-    pub(super) request: Request,
-}
-
-/// The request in the format of the role.
-#[derive(Debug, Deserialize)]
-struct Options {
-    clusters: BTreeMap<String, Cluster>,
-    observed: Answers,
-    hosts: Vec<String>,
-    rollback: bool,
-    recovers: bool,
+    /// The hosts of the run.
+    pub(super) hosts: Vec<String>,
+    /// Whether the previous data is put back.
+    pub(super) rollback: bool,
+    /// Whether a recovery has found that the cluster has no quorum. Then members without a leader count as unused.
+    pub(super) recovers: bool,
     bump: Value,
     snapshot: String,
     verified: Verified,
-    history: Vec<String>,
-    file: Option<Location>,
-    fetch_dir: PathBuf,
+    /// The lineage of the snapshot, if it was chosen by its history.
+    pub(super) history: Vec<String>,
+    pub(super) file: Option<Location>,
+    /// The directory on the controller for fetched snapshots.
+    pub(super) fetch_dir: PathBuf,
     key_prefix: String,
     revision: Option<i64>,
-    /// Defaults to the current time.
-    time: Option<String>,
+    /// The time of the run, in the format that is used in file names. Defaults to the current time.
+    pub(super) time: Option<String>,
 }
 
 /// The result of `etcd_snapshot` for verifying the snapshot.
@@ -67,70 +62,38 @@ struct Kind {
 }
 
 /// The location of the snapshot, as returned by `etcd_inventory`.
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Deserialize)]
 pub(super) struct Location {
     /// The host in the inventory. Empty for the controller.
     pub(super) host: String,
     pub(super) path: PathBuf,
 }
 
-/// The options of the run.
-#[derive(Debug)]
-pub(super) struct Request {
-    /// The hosts of the run.
-    pub(super) hosts: Vec<String>,
-    /// Whether the previous data is put back.
-    pub(super) rollback: bool,
-    /// The time of the run, in the format that is used in file names.
-    pub(super) time: String,
+impl Request {
     /// `etcd_restore_bump`: how far to raise revisions above the highest known one. With 0, they are not raised.
-    pub(super) bump: String,
-    /// Whether a recovery has found that the cluster has no quorum. Then members without a leader count as unused.
-    pub(super) recovers: bool,
-    /// Whether variables of `-t etcd_keys` are set.
-    pub(super) means_keys: bool,
-    pub(super) snapshot: Option<Snapshot>,
-    /// Its lineage, if it was chosen by its history.
-    pub(super) history: Lineage,
-    /// Why the snapshot could not be verified.
-    pub(super) unverified: Option<Refusal>,
-    pub(super) file: Location,
-    /// The directory on the controller for fetched snapshots.
-    pub(super) fetch_dir: PathBuf,
-}
-
-impl From<Options> for Input {
-    fn from(options: Options) -> Self {
-        let Options { clusters, observed, hosts, rollback, recovers, verified, fetch_dir, .. } = options;
-        let file = options.file.unwrap_or_default();
-        let unverified = verified.why_not(&file.host);
-        let request = Request {
-            means_keys: !options.key_prefix.is_empty() || options.revision.is_some(),
-            history: Lineage::of(options.history),
-            hosts,
-            rollback,
-            recovers,
-            fetch_dir,
-            unverified,
-            file,
-            // Messages use the path that the user has given.
-            snapshot: verified.snapshot.map(|snapshot| Snapshot { path: options.snapshot, ..snapshot }),
-            time: options.time.unwrap_or_else(|| clock::compact(clock::now())),
-            bump: options.bump.as_str().map_or_else(|| options.bump.to_string(), |bump| bump.trim().to_owned()),
-        };
-        Self { clusters, observed, request }
+    pub(super) fn bump(&self) -> String {
+        self.bump.as_str().map_or_else(|| self.bump.to_string(), |bump| bump.trim().to_owned())
     }
-}
 
-impl Verified {
+    /// Whether variables of `-t etcd_keys` are set.
+    pub(super) fn means_keys(&self) -> bool {
+        !self.key_prefix.is_empty() || self.revision.is_some()
+    }
+
+    /// The verified snapshot. Messages use the path that the user has given.
+    pub(super) fn snapshot(&self) -> Option<Snapshot> {
+        Some(Snapshot { path: self.snapshot.clone(), ..self.verified.snapshot.clone()? })
+    }
+
     /// The message about an invalid snapshot, with the host and the next step.
-    fn why_not(&self, host: &str) -> Option<Refusal> {
-        if self.snapshot.is_some() || self.skipped || self.msg.is_empty() {
+    pub(super) fn unverified(&self) -> Option<Refusal> {
+        let Verified { snapshot, skipped, msg, error, trouble } = &self.verified;
+        if snapshot.is_some() || *skipped || msg.is_empty() {
             return None;
         }
+        let host = self.file.as_ref().map_or("", |file| &file.host);
         let place = if host.is_empty() { "this machine" } else { host };
-        let msg = &self.msg;
-        Some(match (self.error.as_ref().and_then(|error| error.kind), &self.trouble) {
+        Some(match (error.as_ref().and_then(|error| error.kind), trouble) {
             (_, Some(Flaw::WithoutHash)) => refusal!(InvalidSnapshot, host, force = Force::Unhashed;
                 "on {place}: {msg}: {force}"),
             (Some(ErrorKind::Io), _) => refusal!(InvalidSnapshot, host;

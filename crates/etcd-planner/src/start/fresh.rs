@@ -7,6 +7,7 @@ use crate::own;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard;
 use etcd_facts::{DataState, Force, Member};
+use itertools::Itertools;
 
 impl ClusterStart<'_> {
     /// Checks hosts without data while the cluster runs.
@@ -46,8 +47,9 @@ impl ClusterStart<'_> {
         }
         let names = fresh.iter().map(|member| member.host.as_str()).collect::<Vec<_>>().join(", ");
         if fresh.iter().any(|member| member.joins) {
-            let reasons =
-                if self.reasons.is_empty() { String::new() } else { format!(" ({})", self.reasons.join("; ")) };
+            let reason = |(host, seen): (&&str, &Observed)| Some(format!("{host}: {}", seen.cluster_trouble()?));
+            let reasons = self.others.iter().filter_map(reason).join("; ");
+            let reasons = if reasons.is_empty() { reasons } else { format!(" ({reasons})") };
             return vec![refusal!(NoClusterToJoin, self.cluster.name;
                 "{names}: etcd_init is existing, but no running cluster {} can be reached{reasons}: start its members first, or leave etcd_init at new to create a cluster",
                 self.cluster.name)];

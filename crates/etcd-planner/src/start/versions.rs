@@ -129,7 +129,8 @@ impl ClusterStart<'_> {
     /// Refuses hosts that would join the running cluster with another series of etcd.
     pub(super) fn other_series(&self, live: &Live) -> Vec<Refusal> {
         let joining = self.members_seen().filter(|(member, _)| self.starts_late(member));
-        joining.filter_map(|host| releases::other_series(self.cluster, live, self.archives, host)).collect()
+        let archives = releases::from_archives(self.seen.values().chain(self.others.values()));
+        joining.filter_map(|host| releases::other_series(self.cluster, live, archives, host)).collect()
     }
 
     /// Reports an upgrade that is not finished.
