@@ -88,11 +88,9 @@ fn check(request: &Request, findings: &mut Findings) {
         if new().next().is_none() {
             continue;
         }
+        let cannot = format!("cannot set up backups of cluster {name}, because");
         if let Some(plain) = hosts::plain(cluster, &seen) {
-            findings.problems.push(
-                refusal!(BackupImpossible, name; "cannot set up backups of cluster {name}, because {plain}")
-                    .suggesting(plain.remedies),
-            );
+            findings.problems.push(refusal!(BackupImpossible, name; "{cannot} {plain}").suggesting(plain.remedies));
             continue;
         }
         // The host of a foreign member that is down gets its timers like the others, while one of them serves.
@@ -106,24 +104,23 @@ fn check(request: &Request, findings: &mut Findings) {
         let unreached = new().find_map(|(host, seen)| Some((host, seen.connection_error.as_ref()?)));
         let problem = if let Some((host, error)) = unreached {
             refusal!(BackupImpossible, name, adopt = Playbook::Adopt.run().limit(name);
-                "{host} cannot connect to its member ({}): correct that; for an inventory that describes the members: {adopt}", error.reason)
+                "{cannot} {host} cannot connect to its member ({}): correct that; for an inventory that describes the members: {adopt}", error.reason)
         } else if !foreign.is_empty() {
-            refusal!(BackupImpossible, name; "{}", Refusal::join(&foreign))
+            refusal!(BackupImpossible, name; "{cannot} {}", Refusal::join(&foreign))
                 .suggesting(foreign.into_iter().flat_map(|problem| problem.remedies))
         } else if !request.starts {
             continue;
         } else if !bare.is_empty() {
             let hosts: Vec<&str> = bare.into_keys().collect();
             refusal!(BackupImpossible, name, converge = Playbook::Etcd;
-                "it has no member on {}: run {converge} first", listed(&hosts))
+                "{cannot} it has no member on {}: run {converge} first", listed(&hosts))
         } else if seen.len() == cluster.members.len() && !seen.values().any(|seen| runs(seen) || seen.serving) {
             refusal!(BackupImpossible, name, converge = Playbook::Etcd;
-                "etcd.service runs on none of its hosts: start it with {converge}")
+                "{cannot} etcd.service runs on none of its hosts: start it with {converge}")
         } else {
             continue;
         };
-        let message = format!("cannot set up backups of cluster {name}, because {problem}");
-        findings.problems.push(Refusal { message, ..problem });
+        findings.problems.push(problem);
     }
 }
 

@@ -24,19 +24,24 @@ pub(crate) fn interrupted(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, qu
     let doubtful = with(&|seen| seen.may_be_own_cluster() && !seen.serving);
     let first = doubtful.first()?;
     let others = with(&|seen| seen.data.state == DataState::Member && !seen.data.alone);
-    let refusal = refusal!(ForceNewClusterInterrupted, cluster.name;
+    let cause = format!(
         "force-new-cluster was interrupted or failed on {} of cluster {}: the data in {} may belong to a cluster of its own, and is not started with the other members",
-        names(&doubtful, " and "), cluster.name, first.data_dir);
+        names(&doubtful, " and "),
+        cluster.name,
+        first.data_dir
+    );
     if quorum {
-        return Some(refusal.or("to recreate it from the running members:", Playbook::Recover));
+        return Some(refusal!(ForceNewClusterInterrupted, cluster.name, recover = Playbook::Recover;
+            "{cause}; to recreate it from the running members: {recover}"));
     }
-    let mut refusal = refusal.or("to finish it:", Playbook::Recover.run().set("etcd_recover_from", &first.host));
-    refusal.message.extend(doubtful.iter().skip(1).flat_map(|member| [" or ", &member.host]));
-    if !others.is_empty() {
-        let others = names(&others, " or ");
-        refusal.message = format!(
-            "{refusal}; to continue with the data of another host and keep this one under another name: use {others} instead"
-        );
-    }
-    Some(refusal)
+    let further: String = doubtful.iter().skip(1).flat_map(|member| [" or ", &member.host]).collect();
+    let instead = match names(&others, " or ") {
+        hosts if others.is_empty() => hosts,
+        hosts => format!(
+            "; to continue with the data of another host and keep this one under another name: use {hosts} instead"
+        ),
+    };
+    Some(refusal!(ForceNewClusterInterrupted, cluster.name,
+        finish = Playbook::Recover.run().set("etcd_recover_from", &first.host);
+        "{cause}; to finish it: {finish}{further}{instead}"))
 }

@@ -154,13 +154,16 @@ impl ClusterRecovery<'_> {
         if let Some(first) = self.before_replacing(member, seen) {
             return Need::Left(first);
         }
-        let refusal = refusal!(MemberDoesNotStart, host;
+        let cause = format!(
             "{} on {host} does not start, and its log does not report damaged data: {msg}; correct that",
-            listed.label());
+            listed.label()
+        );
         match self.forced_to_replace(live, member) {
             Ok(true) => Need::Replace(listed, format!("{} on {host} does not start: {msg}", listed.label())),
-            Ok(false) => Need::Left(refusal.or("to replace it anyway:", Force::Replace)),
-            Err(way) => Need::Left(Refusal { message: format!("{refusal}; {way}"), ..refusal }),
+            Ok(false) => {
+                Need::Left(refusal!(MemberDoesNotStart, host; "{cause}").or("to replace it anyway:", Force::Replace))
+            }
+            Err(way) => Need::Left(refusal!(MemberDoesNotStart, host; "{cause}; {way}")),
         }
     }
 

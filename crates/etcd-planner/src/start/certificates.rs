@@ -75,14 +75,11 @@ impl ClusterStart<'_> {
         } else {
             "members that trust different CAs reject each other: "
         };
-        let mut refusal = refusal!(ForeignCa, self.cluster.name, converge = Playbook::Etcd;
-            "the certificates of {} were issued by another CA, {}, than {present} in {dir}: {why}put the CA that issued them back there; or, to change to the new one, append the old one's certificate to ca.crt (ssh {} cat /etc/etcd/ca.crt >> {dir}/ca.crt) and run {converge} twice: after the first run, which restarts members one by one, they trust both; the second one replaces their certificates",
-            listed(&foreign_certificates.hosts()), foreign_certificates.issuers(), first.host);
-        if !forced {
-            let force = Command::from(Force::ForeignCa);
-            refusal.message = format!("{refusal}; if all members are down, {force} changes them at once");
-            refusal.remedies.push(force);
-        }
-        Some(refusal)
+        let force = (!forced).then(|| Command::from(Force::ForeignCa));
+        let at_once = force.as_ref().map(|force| format!("; if all members are down, {force} changes them at once"));
+        let refusal = refusal!(ForeignCa, self.cluster.name, converge = Playbook::Etcd;
+            "the certificates of {} were issued by another CA, {}, than {present} in {dir}: {why}put the CA that issued them back there; or, to change to the new one, append the old one's certificate to ca.crt (ssh {} cat /etc/etcd/ca.crt >> {dir}/ca.crt) and run {converge} twice: after the first run, which restarts members one by one, they trust both; the second one replaces their certificates{}",
+            listed(&foreign_certificates.hosts()), foreign_certificates.issuers(), first.host, at_once.unwrap_or_default());
+        Some(refusal.suggesting(force))
     }
 }
