@@ -280,32 +280,3 @@ pub struct Steps {
     /// Whether the tags are all of the roles. A tag of another playbook may select any step.
     pub known: bool,
 }
-
-impl Steps {
-    /// Those of a run without tags.
-    pub const ALL: Self = Self {
-        install: true,
-        dirs: true,
-        conf: true,
-        env: true,
-        certify: true,
-        auth: true,
-        member: true,
-        creates: true,
-        leave: true,
-        data: true,
-        snapshot: true,
-        deregister: true,
-        stop: true,
-        packages: true,
-        launch: true,
-        starts: true,
-        register: true,
-        jobs: true,
-        consumers: true,
-        known: true,
-        clean: false,
-        partial: false,
-        rotate: false,
-    };
-}

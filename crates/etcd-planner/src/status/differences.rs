@@ -6,21 +6,23 @@ use crate::report::{Finding, Urgency};
 use crate::start::{self, Action, Scope};
 use ansible_protocol::listed;
 use etcd_advice::{Code, Findings, Playbook};
-use etcd_facts::{Member, Steps};
+use etcd_facts::Member;
 use std::collections::BTreeMap;
 
 /// A run without tags, in check mode.
-const WHOLE_RUN: Scope<'static> = Scope {
-    starts: true,
-    steps: Steps::ALL,
-    unique: "",
-    batched: &[],
-    inspected: true,
-    servers: None,
-    in_turns: false,
-    round: 0,
-    check_mode: true,
-};
+fn whole_run() -> Scope<'static> {
+    Scope {
+        starts: true,
+        steps: etcd_desired::select(&["all".to_owned()], &[]),
+        unique: "",
+        batched: &[],
+        inspected: true,
+        servers: None,
+        in_turns: false,
+        round: 0,
+        check_mode: true,
+    }
+}
 
 impl ClusterStatus<'_> {
     /// Those that are not among the `known` findings.
@@ -31,7 +33,7 @@ impl ClusterStatus<'_> {
         let clusters = [(self.cluster.name.clone(), self.cluster.clone())].into();
         let (mut findings, converge) = (Findings::default(), Playbook::Etcd.run().limit(&self.cluster.name));
         let mut steps =
-            start::plan(&clusters, self.observed, &Answers::from(BTreeMap::new()), WHOLE_RUN, &mut findings).steps;
+            start::plan(&clusters, self.observed, &Answers::from(BTreeMap::new()), whole_run(), &mut findings).steps;
         steps.retain(|action| !has_own_finding(action));
         let rows = steps.rows();
         let mut grouped: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
