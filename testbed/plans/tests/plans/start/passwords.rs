@@ -55,3 +55,15 @@ fn changes_of_members_wait_for_a_new_password() {
     }
     refused(run(upgrade), &[Code::LoginRejected], &advice);
 }
+
+#[test]
+fn a_user_without_a_password_is_not_asked_for_the_previous_one() {
+    let mut upgrade = Scene::new(&["3.5.36"; 3], "3.6.17").arguments(&[]);
+    for seen in upgrade["observed"].as_object_mut().unwrap().values_mut() {
+        seen["cluster"] = Value::Null;
+        seen["cluster_error"] = json!({ "kind": "auth", "reason": "no password", "needs_certificate": true });
+    }
+    let failure = run(upgrade).unwrap_err();
+    assert!(!failure.msg.contains("etcd_root_password_previous"), "{failure}");
+    refused::<()>(Err(failure), &[Code::LoginRejected], &["cluster etcd runs, but rejects the login: no password"]);
+}
