@@ -28,11 +28,9 @@ pub(crate) fn forced(variables: &Object) -> Vec<Force> {
 
 /// Values that contradict each other or the role. Hosts with the same problem share a message.
 pub(crate) fn invalid<'a>(hosts: impl IntoIterator<Item = (&'a String, &'a Object)>) -> Vec<Refusal> {
-    let found = grouped(
-        hosts
-            .into_iter()
-            .flat_map(|(host, variables)| contradictions(variables).map(|problem| (problem, host.as_str()))),
-    );
+    let of_host =
+        |(host, variables): (&'a String, _)| contradictions(variables).map(|problem| (problem, host.as_str()));
+    let found = grouped(hosts.into_iter().flat_map(of_host));
     let refusal = |(((name, problem), code), hosts): (_, Vec<&str>)| {
         Refusal::new(code, hosts.join(","), format!("{name} of {}{problem}", listed(&hosts)))
     };

@@ -18,7 +18,6 @@ pub(crate) trait Listing {
     fn healthy(&self) -> usize;
     /// The member with this ID.
     fn by_id(&self, id: Option<&str>) -> Option<&LiveMember>;
-
     /// The member that is at the host's address, or else the one whose data the host has.
     fn of_host(&self, member: &Member, seen: Option<&Observed>) -> Option<&LiveMember>;
     /// Whether an alarm of this type is active, for any member.

@@ -70,7 +70,6 @@ struct ClusterStart<'a> {
     live: Option<Live>,
     /// The member list of the running cluster, or else that in a member's database, preferably of a member that serves.
     listed: Option<Live>,
-
     joining: Joining,
     /// The token of the cluster, or the one that it is created with.
     token: String,

@@ -210,9 +210,8 @@ pub(super) fn is_local(url: &str) -> bool {
 
 /// The URLs of a key in a host's `etcd_config_extra`.
 pub(crate) fn urls(variables: &Object, key: &str) -> Option<Vec<String>> {
-    Some(
-        extra(variables, key)?.split(',').map(str::trim).filter(|url| !url.is_empty()).map(ToOwned::to_owned).collect(),
-    )
+    let list = extra(variables, key)?;
+    Some(list.split(',').map(str::trim).filter(|url| !url.is_empty()).map(ToOwned::to_owned).collect())
 }
 
 /// The URL of the member's metrics: a separate one if other hosts can reach it, otherwise the client URL.

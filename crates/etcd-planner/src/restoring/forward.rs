@@ -84,18 +84,15 @@ impl ClusterRestore<'_> {
         Plan {
             moves,
             served: self.live().is_some_and(|live| live.id == cluster_id),
-
             source: self.source(),
             fetched: self.fetched(),
             digest: snapshot.sha256.get(..16).unwrap_or(&snapshot.sha256).to_owned(),
             initial_cluster: self.cluster.initial_cluster.clone(),
             bump,
             revision: Some(revision),
-
             asides: asides.collect(),
             snapshot: Some(snapshot.clone()),
             prompt: self.prompt(&continuation, snapshot, &time),
-
             next: format!(
                 "correct the error, then run the same command again, or put the previous data back: {rollback}",
                 rollback = Playbook::Restore.run().tag("etcd_rollback")

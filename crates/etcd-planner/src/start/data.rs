@@ -13,7 +13,7 @@ impl ClusterStart<'_> {
         self.seen.iter().filter(move |(_, seen)| unreadable(seen)).map(|(host, seen)| {
             let reason = seen.data.reason.as_deref().unwrap_or_default();
             let member = self.cluster.members.iter().find(|member| member.host == *host);
-let data_dir = member.map_or("", |member| member.data_dir.as_str());
+            let data_dir = member.map_or("", |member| member.data_dir.as_str());
             refusal!(UnreadableData, host;
                 "the data directory {data_dir} of {host} holds no readable etcd data ({reason}), and is left unchanged: repair it, or {}",
                 seen.moving(data_dir))
