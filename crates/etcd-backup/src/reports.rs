@@ -48,8 +48,7 @@ impl Reports {
 
     /// What can still be read from a configuration file that is invalid, damaged or missing.
     pub(crate) fn salvage(path: &Path) -> Self {
-        let options = std::fs::read(path).ok().and_then(|text| serde_json::from_slice(&text).ok());
-        let mut options: Object = options.unwrap_or_default();
+        let mut options: Object = etcd_host::files::recorded(path).unwrap_or_default();
         if path == Path::new(INSTALLED.0) && !options.get("status_dir").is_some_and(Value::is_string) {
             options.insert("status_dir".into(), INSTALLED.1.into());
         }

@@ -7,7 +7,7 @@ use ansible_protocol::Failure;
 use ansible_protocol::clock;
 use etcd_facts::backup::{Backup, Copied, Status};
 use etcd_host::exposition::{exposition, family};
-use etcd_host::files::write_atomic;
+use etcd_host::files::{recorded, write_atomic};
 use jiff::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -37,8 +37,7 @@ pub fn backup_status(config: &Config) -> Option<Status<Backup>> {
 
 /// Reads a status file; none if there is no such file, or it is not valid.
 pub(crate) fn read<T: DeserializeOwned>(files: &Files) -> Option<Status<T>> {
-    let text = std::fs::read(files.status.as_ref()?).ok()?;
-    serde_json::from_slice(&text).ok()
+    recorded(files.status.as_ref()?)
 }
 
 /// The status after a run with this start time and result.

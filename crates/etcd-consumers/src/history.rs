@@ -3,7 +3,7 @@
 use crate::consumer::Consumer;
 use crate::{changed_at, patroni};
 use ansible_protocol::Failure;
-use etcd_host::files::{create_directories, parent, write_atomic};
+use etcd_host::files::{self, create_directories, parent, write_atomic};
 use etcd_http::address::without_scheme;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -18,7 +18,7 @@ pub(crate) fn path(stamp: &Path) -> PathBuf {
 }
 
 fn recorded(stamp: &Path) -> BTreeMap<String, SystemTime> {
-    serde_json::from_slice(&std::fs::read(path(stamp)).unwrap_or_default()).unwrap_or_default()
+    files::recorded(&path(stamp)).unwrap_or_default()
 }
 
 /// When Patroni's file changed from http to https, if it ever did.

@@ -8,6 +8,7 @@
 
 use crate::temporary;
 use nix::fcntl::OFlag;
+use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::fmt::Display;
 use std::fs::{DirBuilder, DirEntry, File, OpenOptions, Permissions};
@@ -161,6 +162,12 @@ pub fn read_parsed<T, E: Display>(path: &Path, parse: impl FnOnce(&str) -> Resul
     let failed = |error: &dyn Display| format!("{}: {error}", path.display());
     let text = existing(std::fs::read_to_string(path)).map_err(|error| failed(&error))?;
     text.map(|text| parse(&text).map_err(|error| failed(&error))).transpose()
+}
+
+/// Reads a JSON file that a run can do without. `None` if it is missing, unreadable or damaged.
+#[must_use]
+pub fn recorded<T: DeserializeOwned>(path: &Path) -> Option<T> {
+    serde_json::from_slice(&std::fs::read(path).ok()?).ok()
 }
 
 /// Opens a file without following a link and without blocking.

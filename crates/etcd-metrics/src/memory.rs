@@ -3,7 +3,7 @@
 use crate::settings::{Extent, Settings};
 use ansible_protocol::Failure;
 use etcd_facts::{Fact, Facts};
-use etcd_host::files::write_atomic;
+use etcd_host::files::{recorded, write_atomic};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,8 +27,7 @@ pub(crate) struct Memory {
 impl Memory {
     /// Without a readable file, everything is found out again.
     pub(crate) fn read(settings: &Settings) -> Self {
-        let text = std::fs::read(settings.status_dir.join(FILE)).unwrap_or_default();
-        serde_json::from_slice(&text).unwrap_or_default()
+        recorded(&settings.status_dir.join(FILE)).unwrap_or_default()
     }
 
     pub(crate) fn write(&self, settings: &Settings) -> Result<(), Failure> {

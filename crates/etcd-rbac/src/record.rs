@@ -6,7 +6,7 @@
 use crate::model::{Desired, LoginMethod};
 use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
-use etcd_host::files::write_atomic;
+use etcd_host::files::{recorded, write_atomic};
 use hmac::{Hmac, KeyInit, Mac};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -49,7 +49,7 @@ pub(crate) async fn auth_revision(client: &MemberClient) -> Result<Option<AuthRe
 /// The state that the last run found, if nothing has changed since.
 pub(crate) fn read(path: &Path, revision: AuthRevision, desired: &Desired) -> Option<Value> {
     // If the file is missing or damaged, the run checks all users and replaces it.
-    let record: Record = serde_json::from_slice(&std::fs::read(path).ok()?).ok()?;
+    let record: Record = recorded(path)?;
     (Some(record.digest) == digest(revision, desired)).then_some(record.auth)
 }
 

@@ -6,6 +6,7 @@ use crate::status::{self, Failed, json, labels, put, seconds};
 use ansible_protocol::{Failure, clock};
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_host::exposition::exposition;
+use etcd_host::files;
 use jiff::Timestamp;
 use std::collections::BTreeMap;
 
@@ -45,8 +46,7 @@ pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failu
     let place = places().find(|place| place.has(&drilled.path)).or_else(|| places().find(|place| place.has(&mounted)));
     let Some(place) = place else { return Ok(()) };
     let path = status.with_file_name(DRILLED_COPIES);
-    let mut times: BTreeMap<String, String> =
-        serde_json::from_slice(&std::fs::read(&path).unwrap_or_default()).unwrap_or_default();
+    let mut times: BTreeMap<String, String> = files::recorded(&path).unwrap_or_default();
     times.insert(place.to_string(), drilled.finished_at.clone());
     put(Some(&path), &json(&times))
 }

@@ -10,14 +10,13 @@ use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::Wanted;
-use etcd_host::files::read_parsed;
+use etcd_host::files::{read_parsed, recorded};
 use etcd_host::process::file_id;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Files, Started};
 use etcd_host::systemd::{self, Unit};
 use etcd_host::{access, fapolicyd, firewall, mark, mounts, programs};
 use etcd_snapshots::member;
-use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -181,17 +180,17 @@ fn runs(pid: u32, binary: &Path) -> bool {
 /// What `etcd-backup` has noted of its last runs. Without any, its configuration tells whether there will be one.
 fn backups(directory: &Path, config: &Path) -> Option<Backups> {
     let last = |status: &Status<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
-    let drill: Option<Status<Value>> = record(&directory.join("drill.json"));
-    let chosen: Option<Drill> = record(&directory.join(CHOSEN_DRILL));
+    let drill: Option<Status<Value>> = recorded(&directory.join("drill.json"));
+    let chosen: Option<Drill> = recorded(&directory.join(CHOSEN_DRILL));
     let drills = Backups {
         drilled_at: drill
             .as_ref()
             .and_then(|drill| last(drill, "finished_at"))
             .max(chosen.map(|drill| drill.finished_at)),
-        drilled_copies: record(&directory.join(DRILLED_COPIES)).unwrap_or_default(),
+        drilled_copies: recorded(&directory.join(DRILLED_COPIES)).unwrap_or_default(),
         ..Backups::default()
     };
-    let Some(backup) = record::<Status<Value>>(&directory.join("status.json")) else {
+    let Some(backup) = recorded::<Status<Value>>(&directory.join("status.json")) else {
         return mark::is_ours(config).then_some(drills);
     };
     Some(Backups {
@@ -201,10 +200,6 @@ fn backups(directory: &Path, config: &Path) -> Option<Backups> {
         drill_error: drill.and_then(|drill| drill.error),
         ..drills
     })
-}
-
-fn record<T: DeserializeOwned>(path: &Path) -> Option<T> {
-    serde_json::from_slice(&std::fs::read(path).ok()?).ok()
 }
 
 /// Reads the record of a restore. An unreadable record is reported, not treated as missing.

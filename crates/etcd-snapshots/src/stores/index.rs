@@ -9,7 +9,7 @@ use ansible_protocol::Failure;
 use etcd_facts::backup::{Index, Indexed};
 use etcd_history::Lineage;
 use etcd_host::datadir::{self, DataDir};
-use etcd_host::files::existing;
+use etcd_host::files::{existing, recorded};
 use etcd_host::programs::quoted;
 use etcd_variables::Place;
 use serde::Deserialize;
@@ -55,7 +55,7 @@ impl Request {
     }
 
     fn last_backup(&self) -> Option<String> {
-        let status: Value = serde_json::from_slice(&std::fs::read(self.status_file.as_ref()?).ok()?).ok()?;
+        let status: Value = recorded(self.status_file.as_ref()?)?;
         status["last"]["path"].as_str().map(str::to_owned)
     }
 
