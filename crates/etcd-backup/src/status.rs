@@ -7,7 +7,7 @@ use ansible_protocol::Failure;
 use ansible_protocol::clock;
 use etcd_facts::backup::{Backup, Copied, Status};
 use etcd_host::exposition::{exposition, family};
-use etcd_host::files::{recorded, write_atomic};
+use etcd_host::files::{recorded, write_public};
 use jiff::Timestamp;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -114,9 +114,7 @@ pub(crate) fn json(record: &impl Serialize) -> String {
 ///
 /// Kind `io`, with the file.
 pub(crate) fn put(path: Option<&Path>, text: &str) -> Result<(), Failure> {
-    let Some(path) = path else { return Ok(()) };
-    let written = write_atomic(path, text.as_bytes(), None, 0o644);
-    written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
+    path.map_or(Ok(()), |path| write_public(path, text))
 }
 
 /// The status in the format of node_exporter's textfile collector.

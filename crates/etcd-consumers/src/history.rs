@@ -49,7 +49,7 @@ pub(crate) fn write(consumer: &Consumer, stamp: &Path, endpoints: &[String]) -> 
         create_directories(parent(&path), 0o777)?;
         write_atomic(&path, &serde_json::to_vec(&times)?, None, 0o644)
     };
-    write().map_err(|error| Failure::io(format!("write {}", path.display()), error))
+    write().map_err(|error| files::unwritten(&path, error))
 }
 
 #[cfg(test)]

@@ -7,6 +7,7 @@
 //! What these functions, [`remove`], [`create_directories`] and [`repair`] have done outlasts a power cut.
 
 use crate::temporary;
+use ansible_protocol::Failure;
 use nix::fcntl::OFlag;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
@@ -31,6 +32,20 @@ pub const END: &str = ".tmp";
 pub fn write_atomic(path: &Path, content: &[u8], owner: Option<(u32, u32)>, mode: u32) -> io::Result<()> {
     stage(path, content, owner, mode)?.replace()?;
     sync_dir(parent(path))
+}
+
+/// Replaces a file that all users may read, such as a status or metrics, with [`write_atomic`].
+///
+/// # Errors
+///
+/// Kind `io`, with the file.
+pub fn write_public(path: &Path, content: impl AsRef<[u8]>) -> Result<(), Failure> {
+    write_atomic(path, content.as_ref(), None, 0o644).map_err(|error| unwritten(path, error))
+}
+
+/// The failure to write this file.
+pub fn unwritten(path: &Path, error: impl Display) -> Failure {
+    Failure::io(format_args!("write {}", path.display()), error)
 }
 
 /// Creates the file atomically.

@@ -10,7 +10,7 @@ mod settings;
 
 use ansible_protocol::{Failure, clock};
 use clap::{Arg, Command, value_parser};
-use etcd_host::files::write_atomic;
+use etcd_host::files::write_public;
 use memory::Memory;
 use settings::{Extent, Settings};
 use std::ffi::OsString;
@@ -54,10 +54,8 @@ fn export(path: &Path) -> Result<(), Failure> {
     let facts = settings.observe(Extent::default())?;
     memory.note_learners(&facts, &settings.learners, clock::now().as_second());
     let write = |memory: &Memory| {
-        let (file, text) = (settings.file(), gauges::text(&settings, &facts, memory));
         memory.write(&settings)?;
-        write_atomic(&file, text.as_bytes(), None, 0o644)
-            .map_err(|error| Failure::io(format!("write {}", file.display()), error))
+        write_public(&settings.file(), gauges::text(&settings, &facts, memory))
     };
     // Before the checks that may take minutes, so that the rest is never late.
     write(&memory)?;

@@ -3,7 +3,7 @@
 use crate::settings::{Extent, Settings};
 use ansible_protocol::Failure;
 use etcd_facts::{Fact, Facts};
-use etcd_host::files::{recorded, write_atomic};
+use etcd_host::files::{recorded, write_public};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -35,7 +35,7 @@ impl Memory {
         if std::fs::read(&path).is_ok_and(|present| present == text) {
             return Ok(());
         }
-        write_atomic(&path, &text, None, 0o644).map_err(|error| Failure::io(format!("write {}", path.display()), error))
+        write_public(&path, text)
     }
 
     /// Notes the learners, except those that are meant to be.

@@ -12,7 +12,7 @@ use etcd_advice::{Findings, Refusal, refusal};
 use etcd_facts::desired::{Certificate, CertificateFiles};
 use etcd_facts::{File, Monitored, Policy};
 use etcd_files::FileSet;
-use etcd_host::files::{existing, parent, remove, sync_dir, write_atomic};
+use etcd_host::files::{existing, parent, remove, sync_dir, unwritten, write_atomic, write_public};
 use etcd_host::mark;
 use jiff::{SignedDuration, Timestamp};
 use nix::sys::signal::{Signal, kill};
@@ -199,7 +199,7 @@ impl<'a> Plan<'a> {
     pub(crate) fn announce(&self, params: &Params) -> Result<(), Failure> {
         let mark = self.mark(params);
         let changes = self.config.is_some() || !self.rules.is_empty() || !self.obsolete.is_empty();
-        if changes { write_atomic(&mark, b"", None, 0o644).map_err(|error| unwritten(&mark, error)) } else { Ok(()) }
+        if changes { write_public(&mark, "") } else { Ok(()) }
     }
 
     /// Writes the files, and lets the server read them.
@@ -227,9 +227,6 @@ impl<'a> Plan<'a> {
         if context.check_mode {
             return Ok(outcome);
         }
-        let write = |path: &Path, text: &str| {
-            write_atomic(path, text.as_bytes(), None, 0o644).map_err(|error| unwritten(path, error))
-        };
         let staged = self
             .server
             .config
@@ -240,7 +237,7 @@ impl<'a> Plan<'a> {
         for (path, _) in self.rules.iter().filter(|(path, _)| mark::foreign(path).is_some()) {
             mark::keep(path).map_err(|error| unwritten(path, error))?;
         }
-        self.rules.iter().try_for_each(|(path, text)| write(path, text))?;
+        self.rules.iter().try_for_each(|(path, text)| write_public(path, text))?;
         if let Some((staged, path)) = staged {
             let renamed = std::fs::rename(staged, &path).and_then(|()| sync_dir(parent(&path)));
             renamed.map_err(|error| unwritten(&path, error))?;
@@ -295,8 +292,4 @@ fn following(mut entry: Entry, config: &Object) -> Option<Entry> {
     }
     entry.value = Some(job);
     Some(entry)
-}
-
-fn unwritten(path: &Path, error: std::io::Error) -> Failure {
-    Failure::io(format!("write {}", path.display()), error)
 }

@@ -16,7 +16,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::load::{self, Size};
 use etcd_facts::Fact;
 use etcd_facts::perf::Perf;
-use etcd_host::files::{create_directories, parent, write_atomic};
+use etcd_host::files::{create_directories, parent, unwritten, write_public};
 use nix::sys::statvfs::statvfs;
 pub use options::TABLE;
 use serde::Deserialize;
@@ -94,7 +94,6 @@ fn free(directory: &Path) -> u64 {
 }
 
 fn keep(path: &Path, metrics: &str) -> Result<(), Failure> {
-    let written =
-        create_directories(parent(path), 0o777).and_then(|()| write_atomic(path, metrics.as_bytes(), None, 0o644));
-    written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
+    create_directories(parent(path), 0o777).map_err(|error| unwritten(path, error))?;
+    write_public(path, metrics)
 }

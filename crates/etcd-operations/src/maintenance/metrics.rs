@@ -3,7 +3,7 @@
 use super::apply::Sizes;
 use ansible_protocol::{Failure, clock};
 use etcd_host::exposition::exposition;
-use etcd_host::files::write_atomic;
+use etcd_host::files::write_public;
 use serde::Deserialize;
 use std::path::PathBuf;
 
@@ -26,9 +26,7 @@ impl Metrics {
     /// Kind `io`, with the file.
     pub(crate) fn write(&self, result: Result<&[Sizes], &Failure>) -> Result<(), Failure> {
         let Some(dir) = self.metrics_dir.as_ref().filter(|dir| !dir.as_os_str().is_empty()) else { return Ok(()) };
-        let file = dir.join(FILE);
-        let written = write_atomic(&file, self.text(result, clock::now().as_second()).as_bytes(), None, 0o644);
-        written.map_err(|error| Failure::io(format_args!("write {}", file.display()), error))
+        write_public(&dir.join(FILE), self.text(result, clock::now().as_second()))
     }
 
     fn text(&self, result: Result<&[Sizes], &Failure>, now: i64) -> String {

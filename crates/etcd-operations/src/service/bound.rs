@@ -3,7 +3,7 @@
 //! Their names wait in a file, because another task or run may start the member. After a boot, systemd decides what runs.
 
 use ansible_protocol::{Failure, listed};
-use etcd_host::files::{existing, read_parsed, remove, write_atomic};
+use etcd_host::files::{existing, read_parsed, remove, unwritten, write_public};
 use etcd_host::programs;
 use etcd_host::systemd::{self, systemctl};
 use itertools::Itertools;
@@ -41,12 +41,10 @@ impl Record {
     /// Without units, there is no file.
     fn write(&self, member: &str) -> Result<(), Failure> {
         let path = Self::path(member);
-        let written = if self.units.is_empty() {
-            existing(remove(&path)).map(drop)
-        } else {
-            write_atomic(&path, serde_json::json!(self).to_string().as_bytes(), None, 0o644)
-        };
-        written.map_err(|error| Failure::io(format_args!("write {}", path.display()), error))
+        if self.units.is_empty() {
+            return existing(remove(&path)).map(drop).map_err(|error| unwritten(&path, error));
+        }
+        write_public(&path, serde_json::json!(self).to_string())
     }
 }
 

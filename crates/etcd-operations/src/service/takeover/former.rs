@@ -35,8 +35,7 @@ pub(super) fn units() -> Vec<PathBuf> {
 pub(super) fn retire() -> Result<bool, Failure> {
     let units = units();
     for path in &units {
-        files::write_atomic(path, STAND_IN.as_bytes(), None, 0o644)
-            .map_err(|error| Failure::io(format_args!("write {}", path.display()), error))?;
+        files::write_public(path, STAND_IN)?;
     }
     if !units.is_empty() {
         systemctl(&["daemon-reload"])?;

@@ -5,7 +5,7 @@ use etcd_advice::{Playbook, refused};
 use etcd_config::catalogue::{Severity, check, normalise, translate};
 use etcd_config::file;
 use etcd_config::version::Version;
-use etcd_host::files::write_atomic;
+use etcd_host::files::{unwritten, write_atomic};
 use etcd_host::systemd::Unit;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -90,7 +90,7 @@ fn write(path: &Path, text: &str) -> Result<(), Failure> {
         let old = std::fs::metadata(path)?;
         write_atomic(path, text.as_bytes(), Some((old.uid(), old.gid())), old.mode() & 0o7777)
     };
-    replace().map_err(|error: std::io::Error| Failure::io(format_args!("write {}", path.display()), error))
+    replace().map_err(|error: std::io::Error| unwritten(path, error))
 }
 
 #[cfg(test)]
