@@ -21,11 +21,11 @@ use compare::differences;
 use etcd_advice::refused;
 use etcd_facts::backup::{Drill, Snapshot};
 use etcd_history::Lineage;
+use etcd_host::files::resolve_user;
 use etcd_snapshots::database::Fingerprint;
 use etcd_snapshots::{Params, Restore, disk};
 pub use known::drill_status;
 pub(crate) use known::not_started;
-use nix::unistd::User;
 use scratch::Scratch;
 use server::Answer;
 use std::path::Path;
@@ -156,14 +156,12 @@ fn seconds(since: Instant) -> f64 {
 /// The user and group that own the data, and that the server runs as.
 fn owner(config: &Config) -> Result<Option<(u32, u32)>, Failure> {
     let Some(name) = &config.user else { return Ok(None) };
-    let found = User::from_name(name).map_err(|error| Failure::io(format_args!("look up the user {name}"), error))?;
-    let user = found.ok_or_else(|| {
+    resolve_user(name).map(Some).ok_or_else(|| {
         let msg = format!(
             "there is no user {name} on this host, and etcd must run as that user: install etcd, or set another user"
         );
         Failure::invalid_option(msg)
-    })?;
-    Ok(Some((user.uid.as_raw(), user.gid.as_raw())))
+    })
 }
 
 fn restore(config: &Config, path: &Path, scratch: &Path, owner: Option<(u32, u32)>) -> Result<(), Failure> {

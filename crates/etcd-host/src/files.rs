@@ -258,24 +258,31 @@ pub fn not_yet(user: &str, group: &str) -> String {
     format!("this host has no {missing} yet, and check mode assumes that an earlier task creates it")
 }
 
+/// The IDs of the user with this name and of its primary group, looked up as in [`resolve_owner`].
+#[must_use]
+pub fn resolve_user(name: &str) -> Option<(u32, u32)> {
+    let [user, group, ..] = look_up("passwd", name)?[..] else { return None };
+    Some((user, group))
+}
+
 fn resolve(kind: &str, database: &str, name: &str) -> Result<u32, String> {
-    if let Ok(id) = name.parse() {
-        return Ok(id);
-    }
-    let local = std::fs::read_to_string(format!("/etc/{database}")).ok();
-    let id = local.and_then(|text| find_id(&text, name)).or_else(|| {
-        let found = crate::programs::command("getent").args(["--", database, name]).output().ok()?;
-        find_id(&String::from_utf8_lossy(&found.stdout), name)
-    });
+    let id = name.parse().ok().or_else(|| look_up(database, name)?.first().copied());
     id.ok_or_else(|| format!("this host has no {kind} {name}; create it, or install the package that does"))
 }
 
-/// The third field of the line that starts with the name, in the format of `passwd` and `group`.
-fn find_id(text: &str, name: &str) -> Option<u32> {
-    text.lines().find_map(|line| {
-        let mut fields = line.split(':');
-        (fields.next() == Some(name)).then(|| fields.nth(1)?.parse().ok())?
+fn look_up(database: &str, name: &str) -> Option<Vec<u32>> {
+    let local = std::fs::read_to_string(format!("/etc/{database}")).ok();
+    local.and_then(|text| find_ids(&text, name)).or_else(|| {
+        let found = crate::programs::command("getent").args(["--", database, name]).output().ok()?;
+        find_ids(&String::from_utf8_lossy(&found.stdout), name)
     })
+}
+
+/// The numbers from the third field on, of the line that starts with the name, in the format of `passwd` and `group`.
+fn find_ids(text: &str, name: &str) -> Option<Vec<u32>> {
+    let lines = text.lines().filter(|line| line.split(':').next() == Some(name));
+    let mut ids = lines.map(|line| line.split(':').skip(2).map_while(|id| id.parse().ok()).collect::<Vec<u32>>());
+    ids.find(|ids| !ids.is_empty())
 }
 
 #[cfg(test)]
@@ -356,7 +363,9 @@ mod tests {
     #[test]
     fn resolves_names_and_numbers_and_reports_missing_ones() {
         assert_eq!(resolve_owner("root", "0"), Ok((0, 0)));
-        assert_eq!(find_id("daemon:x:1:\netcd:x:997:a,b\n", "etcd"), Some(997));
+        assert_eq!(find_ids("daemon:x:1:\netcd:x:997:a,b\n", "etcd"), Some(vec![997]));
+        assert_eq!(find_ids("etcd:x:997:996::/var/lib/etcd:/bin/false\n", "etcd"), Some(vec![997, 996]));
+        assert_eq!((resolve_user("root"), resolve_user("no-such-user")), (Some((0, 0)), None));
         let missing = resolve_owner("root", "no-such-group").unwrap_err();
         assert!(missing.starts_with("this host has no group no-such-group"), "{missing}");
     }

@@ -9,7 +9,6 @@ use crate::facts::settings;
 use crate::systemd::Unit;
 use ansible_protocol::{Default, Fragment, Kind, Opt};
 use etcd_config::file;
-use nix::unistd::User;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, UNIX_EPOCH};
@@ -126,8 +125,8 @@ fn runs_as_another(unit: &Unit) -> bool {
     if unit.main_pid == 0 || unit.user.is_empty() || !unit.is_active() {
         return false;
     }
-    let Ok(Some(user)) = User::from_name(&unit.user) else { return false };
-    std::fs::metadata(format!("/proc/{}", unit.main_pid)).is_ok_and(|process| process.uid() != user.uid.as_raw())
+    let Some((user, _)) = crate::files::resolve_user(&unit.user) else { return false };
+    std::fs::metadata(format!("/proc/{}", unit.main_pid)).is_ok_and(|process| process.uid() != user)
 }
 
 fn started_with(files: &Files, path: &Path) -> Option<String> {
@@ -159,6 +158,7 @@ fn changed_since(path: &Path, unit: &Unit) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use nix::unistd::User;
 
     fn files(directory: &Path) -> (Files, Unit) {
         let file = |name: &str| directory.join(name);
