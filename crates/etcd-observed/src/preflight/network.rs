@@ -2,9 +2,9 @@
 
 use etcd_cluster::membership::address;
 use etcd_facts::Connection;
-use nix::ifaddrs::getifaddrs;
+use etcd_host::facts::addresses;
 use std::io::{ErrorKind, Read, Write};
-use std::net::{IpAddr, SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
+use std::net::{SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// The first word that this module sends on a connection. The second one is its clock. etcd sends nothing by itself.
@@ -78,16 +78,8 @@ fn ahead(mut stream: TcpStream) -> Option<i64> {
 /// The MTU of the interface that has the address of the first URL.
 pub(crate) fn mtu(urls: &[String]) -> Result<u64, String> {
     let own = urls.iter().find_map(|url| socket(url)).ok_or("the member has no IP address")?.ip();
-    let interfaces = getifaddrs().map_err(|error| error.to_string())?;
-    let has = |address: Option<nix::sys::socket::SockaddrStorage>| {
-        let address = address?;
-        let v4 = address.as_sockaddr_in().map(|address| IpAddr::V4(address.ip()));
-        v4.or_else(|| address.as_sockaddr_in6().map(|address| IpAddr::V6(address.ip())))
-    };
-    let named = interfaces.into_iter().find(|interface| has(interface.address) == Some(own));
-    let name = named.ok_or_else(|| format!("no interface has the address {own}"))?.interface_name;
-    // A further address may have a label, as in eth0:1.
-    let name = name.split(':').next().unwrap_or_default();
+    let named = addresses::with_interfaces().into_iter().find(|(address, _)| *address == own);
+    let (_, name) = named.ok_or_else(|| format!("no interface has the address {own}"))?;
     let mtu =
         std::fs::read_to_string(format!("/sys/class/net/{name}/mtu")).map_err(|error| format!("{name}: {error}"))?;
     mtu.trim().parse().map_err(|_| format!("{name} has the MTU {mtu:?}"))
