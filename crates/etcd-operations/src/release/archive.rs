@@ -10,8 +10,8 @@ use etcd_host::files::sync_dir;
 use etcd_host::programs;
 use etcd_host::release::{MODE, PROGRAMS};
 use etcd_host::space::FileSystem;
+use etcd_snapshots::stores::Digest;
 use flate2::read::GzDecoder;
-use sha2::{Digest, Sha256};
 use std::ffi::OsStr;
 use std::fs::{File, OpenOptions, Permissions};
 use std::io::{self, Read, Seek};
@@ -47,25 +47,13 @@ pub(crate) fn open(path: &Path, sha256: Option<&str>) -> Result<File, Failure> {
     let failed = |error: io::Error| Failure::io(format_args!("read the archive {}", path.display()), error);
     let mut file = File::open(path).map_err(failed)?;
     let Some(wanted) = sha256 else { return Ok(file) };
-    let found = digest(&mut file).map_err(failed)?;
+    let found = Digest::of(&file).map_err(failed)?.sha256;
+    file.rewind().map_err(failed)?;
     if found.eq_ignore_ascii_case(wanted.trim()) {
         return Ok(file);
     }
     let path = path.display();
     Err(refusal(format!("the archive {path} has the SHA-256 {found}, not {wanted}: fetch it again")))
-}
-
-fn digest(file: &mut File) -> io::Result<String> {
-    let mut hash = Sha256::new();
-    let mut buffer = vec![0; 1 << 16];
-    loop {
-        match file.read(&mut buffer)? {
-            0 => break,
-            count => hash.update(&buffer[..count]),
-        }
-    }
-    file.rewind()?;
-    Ok(base16ct::lower::encode_string(&hash.finalize()))
 }
 
 /// Unpacks the executables into a new directory, and verifies that they run on this host.

@@ -19,6 +19,19 @@ pub struct Digest {
     pub sha256: String,
 }
 
+impl Digest {
+    /// That of an open file, from its position to its end.
+    ///
+    /// # Errors
+    ///
+    /// Fails if it cannot be read.
+    pub fn of(file: &File) -> io::Result<Self> {
+        let mut input = BufReader::with_capacity(BUFFER, Hashing::new(file));
+        io::copy(&mut input, &mut io::sink())?;
+        Ok(input.into_inner().digest())
+    }
+}
+
 /// Hashes all that passes through it.
 struct Hashing<T> {
     inner: T,
@@ -64,9 +77,7 @@ impl<T: Write> Write for Hashing<T> {
 ///
 /// Those of reading it.
 pub fn digest(path: &Path) -> io::Result<Digest> {
-    let mut input = BufReader::with_capacity(BUFFER, Hashing::new(File::open(path)?));
-    io::copy(&mut input, &mut io::sink())?;
-    Ok(input.into_inner().digest())
+    Digest::of(&File::open(path)?)
 }
 
 /// Tells where the copies of a destination are, and in which form. An address does not: it lacks the store and the recipients.
