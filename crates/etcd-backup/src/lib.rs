@@ -96,15 +96,8 @@ fn execute(path: &Path, what: What) -> Result<String, Failed> {
 
 /// Runs the program with its command-line arguments.
 pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
-    let (path, what) = match command::parse(words) {
-        Ok(parsed) => parsed,
-        Err(error) => {
-            // Errors of a closed terminal are ignored.
-            let _ = error.print();
-            return ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2));
-        }
-    };
-    // So are those of a closed journal.
+    let (path, what) = command::parse(words).unwrap_or_else(|error| error.exit());
+    // Errors of a closed terminal or journal are ignored.
     match execute(&path, what) {
         Ok(text) => {
             let _ = writeln!(std::io::stdout(), "{text}");

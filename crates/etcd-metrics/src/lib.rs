@@ -29,17 +29,11 @@ pub fn main(words: impl Iterator<Item = OsString>) -> ExitCode {
         .version(env!("CARGO_PKG_VERSION"))
         .about("Writes the status of this host's member for node_exporter's textfile collector")
         .arg(config.help("The configuration, a JSON object"));
-    // Errors of a closed terminal or journal are ignored.
-    let matches = match command.try_get_matches_from(std::iter::once(NAME.into()).chain(words)) {
-        Ok(matches) => matches,
-        Err(error) => {
-            let _ = error.print();
-            return ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2));
-        }
-    };
+    let matches = command.get_matches_from(std::iter::once(NAME.into()).chain(words));
     match export(&matches.get_one::<PathBuf>("config").cloned().unwrap_or_default()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(failure) => {
+            // Errors of a closed journal are ignored.
             let _ = writeln!(std::io::stderr(), "{NAME}: {failure}");
             ExitCode::FAILURE
         }
