@@ -1,6 +1,6 @@
 //! `/etc/etcd/metrics.json`. Runs of role `etcd` keep those keys up to date that follow from the inventory.
 
-use ansible_protocol::{Context, Failure, Object};
+use ansible_protocol::{Failure, Object};
 use etcd_facts::{Facts, Job};
 use etcd_host::files::{existing, read_parsed};
 use etcd_observed::info;
@@ -82,7 +82,6 @@ impl Settings {
             "timeout": if extent.hashes { 180 } else { 20 },
         });
         let options: Object = serde_json::from_value(options).unwrap_or_default();
-        let mut found = info::run(info::TABLE.parameters(options).0?, &Context::default())?;
-        serde_json::from_value(found.values["etcd"].take()).map_err(|error| Failure::io("read the facts", error))
+        info::observe(&mut info::TABLE.parameters(options).0?)
     }
 }

@@ -26,7 +26,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, hex, turn};
-use etcd_facts::{AuthState, Hashes, Live, Place, Trouble};
+use etcd_facts::{AuthState, Facts, Hashes, Live, Place, Trouble};
 use etcd_host::datadir::{self, DataDir};
 use host::Host;
 use itertools::Itertools;
@@ -82,6 +82,23 @@ pub struct Params {
 ///
 /// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let mut facts = observe(&mut params)?;
+    let warnings = previews::add(&mut facts, &mut params, context.check_mode);
+    let mut outcome = Outcome { warnings, ..Outcome::new(false) };
+    if params.metrics {
+        let connection = params.own_connection(&facts.client_urls);
+        let (metrics, hash) = block_on(async { Ok(own_report(&connection, facts.serving).await) })?;
+        outcome = outcome.with("metrics", metrics).with("hash", hash);
+    }
+    Ok(outcome.with("etcd", facts))
+}
+
+/// The facts of the host and its cluster, without what other modules would change.
+///
+/// # Errors
+///
+/// Fails if the parameters contradict each other. A member or cluster that is down is a fact.
+pub fn observe(params: &mut Params) -> Result<Facts, Failure> {
     if params.usage && !params.cluster {
         return Err(Failure::invalid_option("usage needs cluster: true, for the cluster has to be asked"));
     }
@@ -96,34 +113,26 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
             Ok(())
         })?;
     }
-    let mut host = host::observe(&params);
+    let mut host = host::observe(params);
     let said = block_on(async {
         foreign::ask(&mut host.facts, &host.unit.name).await;
         if params.cluster || params.cluster_without_data && host.data == DataDir::Absent {
-            return Ok(ask_with_any_password(&mut params, &mut host).await);
+            return Ok(ask_with_any_password(params, &mut host).await);
         }
-        let (running, learner) = serving(&params, &host).await.ok().unzip();
+        let (running, learner) = serving(params, &host).await.ok().unzip();
         Ok(Said { running, learner: learner.unwrap_or(false), ..Said::default() })
     })?;
-    let mut facts = host.facts(&params, said);
+    let mut facts = host.facts(params, said);
     if !facts.serving && facts.host.unmanaged().is_some() {
         facts.connection_error = block_on(connect(&params.own_connection(&facts.client_urls))).err().map(trouble);
     }
-    let serving = facts.serving;
     let password = params.connection.login_password.as_ref();
     let differs = params.password_file.as_ref().is_some_and(|file| logins::has_another(file, password));
-    if (params.logins || differs) && serving && !facts.learner {
+    if (params.logins || differs) && facts.serving && !facts.learner {
         let own = params.own_connection(&facts.client_urls);
         facts.logins = Some(block_on(logins::logins(&own, &params.connection)).into());
     }
-    let warnings = previews::add(&mut facts, &mut params, context.check_mode);
-    let mut outcome = Outcome { warnings, ..Outcome::new(false) };
-    if params.metrics {
-        let connection = params.own_connection(&facts.client_urls);
-        let (metrics, hash) = block_on(async { Ok(own_report(&connection, serving).await) })?;
-        outcome = outcome.with("metrics", metrics).with("hash", hash);
-    }
-    Ok(outcome.with("etcd", facts))
+    Ok(facts)
 }
 
 async fn connect(connection: &Connection) -> Result<MemberClient, Failure> {
