@@ -35,7 +35,7 @@ pub static CONNECTION: Fragment = Fragment {
 };
 
 /// The connection parameters. They are deserialized together with a module's own parameters.
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, Default, Deserialize)]
 pub struct Connection {
     /// Client URLs, tried in this order.
     pub endpoints: Vec<String>,
@@ -53,6 +53,15 @@ pub struct Connection {
     pub timeout: u64,
     /// The timeout for connecting to one endpoint, in seconds.
     pub dial_timeout: u64,
+}
+
+impl Connection {
+    /// The same login and timeouts for a scratch server, whose self-signed certificate is also that of its clients.
+    #[must_use]
+    pub fn for_scratch_server(&self, url: &str, certificate: PathBuf, key: PathBuf) -> Self {
+        let (ca_cert, client_cert) = (Some(certificate.clone()), Some(certificate));
+        Self { endpoints: vec![url.to_owned()], ca_cert, client_cert, client_key: Some(key), ..self.clone() }
+    }
 }
 
 /// The credentials of an etcd user.

@@ -44,18 +44,12 @@ pub(super) fn serve(
     revision: i64,
 ) -> Result<Answer, Failure> {
     throwaway::write(scratch, MEMBER, owner).map_err(|error| Failure::io("create a temporary certificate", error))?;
-    let file = |name: &str| Some(scratch.join(name));
     let mut attempt = 0;
     loop {
         attempt += 1;
         let mut server = Server::start(config, scratch, owner)?;
-        let connection = Connection {
-            endpoints: vec![server.url.clone()],
-            ca_cert: file(CERTIFICATE),
-            client_cert: file(CERTIFICATE),
-            client_key: file(KEY),
-            ..config.connection()?
-        };
+        let connection =
+            config.connection()?.for_scratch_server(&server.url, scratch.join(CERTIFICATE), scratch.join(KEY));
         match block_on(Box::pin(answer(&connection, &mut server, revision)))? {
             Some(answer) => return Ok(answer),
             None if attempt < ATTEMPTS && server.was_too_late() => {}

@@ -31,16 +31,9 @@ fn url(process: &EtcdProcess) -> Option<String> {
 }
 
 async fn count(url: String) -> Result<u64, Failure> {
-    let connection = Connection {
-        endpoints: vec![url.clone()],
-        ca_cert: None,
-        client_cert: None,
-        client_key: None,
-        login_user: None,
-        login_password: None,
-        timeout: PATIENCE.as_secs(),
-        dial_timeout: PATIENCE.as_secs(),
-    };
+    let timeout = PATIENCE.as_secs();
+    let connection =
+        Connection { endpoints: vec![url.clone()], timeout, dial_timeout: timeout, ..Connection::default() };
     let client = Session::new(&connection)?.connect(&url).await?;
     // A serializable read is sufficient, and works without a leader.
     let count = async |mut etcd: Client| {

@@ -84,14 +84,7 @@ impl Transient {
 
     /// A connection with this process as its only endpoint.
     pub(crate) fn connection(&self, params: &Params) -> Connection {
-        let file = |name: &str| Some(self.directory.join(name));
-        Connection {
-            endpoints: vec![self.url.clone()],
-            ca_cert: file(CERTIFICATE),
-            client_cert: file(CERTIFICATE),
-            client_key: file(KEY),
-            ..params.connection.clone()
-        }
+        params.connection.for_scratch_server(&self.url, self.directory.join(CERTIFICATE), self.directory.join(KEY))
     }
 }
 
