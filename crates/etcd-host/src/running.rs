@@ -28,8 +28,8 @@ pub static MEMBER: Fragment = Fragment {
     ],
 };
 
-/// The files that a member is started with.
-#[derive(Clone, Debug)]
+/// The files that a member is started with, from the options in [`MEMBER`].
+#[derive(Clone, Debug, serde::Deserialize)]
 pub struct Files {
     /// The configuration file.
     pub config_file: PathBuf,

@@ -28,6 +28,7 @@ use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, hex, turn};
 use etcd_facts::{AuthState, Facts, Hashes, Live, Place, Trouble};
 use etcd_host::datadir::{self, DataDir};
+use etcd_host::running::Files;
 use host::Host;
 use itertools::Itertools;
 pub use options::TABLE;
@@ -49,10 +50,9 @@ pub struct Params {
     binary: String,
     data_dir: PathBuf,
     wal_dir: Option<PathBuf>,
-    config_file: PathBuf,
-    ca_file: PathBuf,
+    #[serde(flatten)]
+    files: Files,
     cert_file: PathBuf,
-    runtime_dir: PathBuf,
     probe: Vec<String>,
     cluster: bool,
     cluster_without_data: bool,

@@ -77,11 +77,11 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let starts = params.state == State::Started && !context.check_mode;
     if let Some(members) = params.initial_cluster.as_deref().filter(|_| starts) {
         let keys = [("initial-cluster".into(), members.into())];
-        etcd_files::set_keys(&params.config_file, keys.into_iter().collect(), &params.binary)?;
+        etcd_files::set_keys(&params.files.config_file, keys.into_iter().collect(), &params.binary)?;
     }
     let mut outcome = converge(&params, unit, context)?;
     if let Some(keys) = params.serving_config.filter(|keys| starts && params.wait && !keys.is_empty()) {
-        let written = etcd_files::set_keys(&params.config_file, keys, &params.binary);
+        let written = etcd_files::set_keys(&params.files.config_file, keys, &params.binary);
         outcome.add(written.map_err(|failure| failure.with("changed", outcome.changed))?);
     }
     Ok(outcome)

@@ -13,7 +13,7 @@ use etcd_host::facts::Wanted;
 use etcd_host::files::{read_parsed, recorded};
 use etcd_host::process::file_id;
 use etcd_host::release::{self, Releases};
-use etcd_host::running::{self, Files, Started};
+use etcd_host::running::{self, Started};
 use etcd_host::systemd::{self, Unit};
 use etcd_host::{access, fapolicyd, firewall, mark, mounts, programs};
 use etcd_snapshots::member;
@@ -42,13 +42,8 @@ pub(crate) struct Host {
 pub(crate) fn observe(params: &Params) -> Host {
     let binary = programs::etcd(&params.binary);
     let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
-    let files = Files {
-        config_file: params.config_file.clone(),
-        ca_file: params.ca_file.clone(),
-        runtime_dir: params.runtime_dir.clone(),
-    };
-    let pending = running::pending(&files, &unit);
-    let certificate = etcd_pki::ca::installed(&params.cert_file, &params.ca_file);
+    let pending = running::pending(&params.files, &unit);
+    let certificate = etcd_pki::ca::installed(&params.cert_file, &params.files.ca_file);
     let restore = noted(&params.restore_file);
     let log = params.log.then(|| member::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
     let left_wal = datadir::left_log(&params.data_dir, params.wal_dir.as_deref());
@@ -58,8 +53,8 @@ pub(crate) fn observe(params: &Params) -> Host {
     let wanted = Wanted {
         data_dir: &params.data_dir,
         wal_dir: params.wal_dir.as_deref(),
-        config_file: &params.config_file,
-        runtime_dir: &params.runtime_dir,
+        config_file: &params.files.config_file,
+        runtime_dir: &params.files.runtime_dir,
     };
     // It takes long, and the timer for metrics asks each minute.
     let firewall = if params.probe.is_empty() { None } else { firewall::observe() };
@@ -72,7 +67,7 @@ pub(crate) fn observe(params: &Params) -> Host {
     };
     let (data, own) = (params.data(), Own::observe(params));
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
-    let client_urls = Started::read(&files).client_urls;
+    let client_urls = Started::read(&params.files).client_urls;
     Host {
         binary,
         unit,
@@ -137,7 +132,7 @@ impl Host {
             schedules: params.cluster.then(etcd_scheduled::Installed::read).unwrap_or_default().0,
             job_differences: Vec::new(),
             clock: clock::now().as_second(),
-            backups: backups(&params.backup_status_dir, &params.config_file.with_file_name("backup.json")),
+            backups: backups(&params.backup_status_dir, &params.files.config_file.with_file_name("backup.json")),
         }
     }
 

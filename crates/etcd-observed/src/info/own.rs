@@ -18,7 +18,7 @@ pub(crate) struct Own {
 
 impl Own {
     pub(crate) fn observe(params: &Params) -> Self {
-        let file = &params.config_file;
+        let file = &params.files.config_file;
         let config = read_parsed(file, file::parse);
         Self { note: own::read(&own::path(file)), config }
     }

@@ -45,9 +45,8 @@ pub struct Params {
     pub(super) wait: bool,
     pub(super) data_dir: PathBuf,
     pub(super) wal_dir: Option<PathBuf>,
-    pub(super) config_file: PathBuf,
-    pub(super) ca_file: PathBuf,
-    pub(super) runtime_dir: PathBuf,
+    #[serde(flatten)]
+    pub(super) files: Files,
     pub(super) force: bool,
     pub(super) kill: bool,
     pub(super) initial_cluster: Option<String>,
@@ -64,17 +63,9 @@ pub struct Params {
 }
 
 impl Params {
-    pub(super) fn files(&self) -> Files {
-        Files {
-            config_file: self.config_file.clone(),
-            ca_file: self.ca_file.clone(),
-            runtime_dir: self.runtime_dir.clone(),
-        }
-    }
-
     /// The configuration of the running process.
     pub(super) fn started(&self) -> Started {
-        Started::read(&self.files())
+        Started::read(&self.files)
     }
 
     /// The client URLs of the host's own member: the configured one, and those that it was started with.

@@ -51,7 +51,7 @@ impl Plan {
 /// Plans the steps. It compares the configuration files with those that the process was started with, and if they
 /// differ, checks whether the member has a leader.
 pub(super) async fn plan(params: &Params, unit: Unit, context: &Context) -> Result<Plan, Failure> {
-    let mut pending = running::pending(&params.files(), &unit);
+    let mut pending = running::pending(&params.files, &unit);
     if context.check_mode && unit.is_running() {
         let more: Vec<String> = params.predicted.iter().flat_map(|written| written.pending(&unit)).collect();
         pending.extend(more.into_iter().filter(|key| !pending.contains(key)).collect::<Vec<_>>());

@@ -8,16 +8,16 @@ use etcd_host::{datadir, own};
 /// Whether the record of a running member is missing or outdated. Other members get their record once they serve.
 pub(crate) fn is_due(params: &Params, unit: &Unit) -> bool {
     let (data_dir, wal_dir) = (&params.data_dir, params.wal_dir.as_deref());
-    let recorded = || own::read(&own::path(&params.config_file)).ok().flatten();
+    let recorded = || own::read(&own::path(&params.files.config_file)).ok().flatten();
     let due = || own::of(&datadir::observe(data_dir, wal_dir), data_dir, wal_dir);
-    unit.is_active() && params.config_file.is_file() && due().is_some_and(|due| recorded().as_ref() != Some(&due))
+    unit.is_active() && params.files.config_file.is_file() && due().is_some_and(|due| recorded().as_ref() != Some(&due))
 }
 
 /// Writes the record of a member that serves. Returns a warning if that fails.
 pub(crate) fn write(params: &Params) -> Option<String> {
-    let written = own::write(&params.config_file, &params.data_dir, params.wal_dir.as_deref());
+    let written = own::write(&params.files.config_file, &params.data_dir, params.wal_dir.as_deref());
     let error = written.err()?;
-    let path = own::path(&params.config_file);
+    let path = own::path(&params.files.config_file);
     Some(format!(
         "cannot write {} ({error}): without it, etcd could start at boot while its disk is missing; correct that, then run {} again",
         path.display(),

@@ -107,7 +107,7 @@ async fn without_answers(
              {renew}",
             params.name,
             params.host,
-            params.ca_file.display(),
+            params.files.ca_file.display(),
             failure.msg,
             renew = Playbook::Etcd.run().tag("etcd_cert")
         ),
@@ -145,9 +145,11 @@ fn role_in(view: &ClusterView, id: Option<u64>) -> QuorumRole {
 /// An endpoint that answers with the CA that this member was started with, if `ca.crt` was replaced since. Only called
 /// if none answers with the new one.
 async fn endpoint_with_previous_ca(params: &Params) -> Result<Option<String>, Failure> {
-    let Some(replaced) = params.ca_file.file_name().map(|name| params.runtime_dir.join(name)) else { return Ok(None) };
+    let Some(replaced) = params.files.ca_file.file_name().map(|name| params.files.runtime_dir.join(name)) else {
+        return Ok(None);
+    };
     let read = |path: &Path| std::fs::read(path).ok();
-    if read(&replaced).is_none_or(|started| read(&params.ca_file) == Some(started)) {
+    if read(&replaced).is_none_or(|started| read(&params.files.ca_file) == Some(started)) {
         return Ok(None);
     }
     let session = Session::new(&Connection { ca_cert: Some(replaced), ..params.connection.clone() })?;

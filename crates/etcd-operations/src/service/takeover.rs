@@ -17,6 +17,7 @@ use etcd_cluster::block_on;
 use etcd_facts::Place;
 use etcd_host::facts::{self, Wanted};
 use etcd_host::programs;
+use etcd_host::running::Files;
 use etcd_host::systemd::{self, systemctl};
 use etcd_host::unit_file::{self, USER};
 use saved::Saved;
@@ -54,7 +55,7 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
 
 /// The unit that runs etcd with the member's data.
 fn running_unit(params: &Params) -> Result<Option<String>, Failure> {
-    let Params { data_dir, wal_dir, config_file, runtime_dir, .. } = params;
+    let Params { data_dir, wal_dir, files: Files { config_file, runtime_dir, .. }, .. } = params;
     let wanted = Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
     let host = facts::observe(&wanted, &systemd::show(&params.name)?);
     let process = host.processes.known().into_iter().flatten().find(|process| process.place == Place::Here);

@@ -33,16 +33,16 @@ impl Transient {
         purpose: &str,
         change: impl FnOnce(&mut Object, u16),
     ) -> Result<Self, Failure> {
-        let directory = params.runtime_dir.with_extension(purpose);
+        let directory = params.files.runtime_dir.with_extension(purpose);
         let io = |what: String| move |error: std::io::Error| Failure::io(&what, error);
         // The directory of an interrupted run.
         if directory.exists() {
             std::fs::remove_dir_all(&directory).map_err(io(format!("remove {}", directory.display())))?;
         }
-        let text = std::fs::read_to_string(&params.config_file)
-            .map_err(io(format!("read {}", params.config_file.display())))?;
+        let text = std::fs::read_to_string(&params.files.config_file)
+            .map_err(io(format!("read {}", params.files.config_file.display())))?;
         let mut config = file::parse(&text)
-            .map_err(|error| refused!(MemberNotSetUp; "{}: {error}", params.config_file.display()))?;
+            .map_err(|error| refused!(MemberNotSetUp; "{}: {error}", params.files.config_file.display()))?;
         let [client, other] = beside::free_ports().map_err(io("find a free port".into()))?;
         let url = listen_locally(&mut config, client);
         let (certificate, key) = (directory.join(CERTIFICATE), directory.join(KEY));

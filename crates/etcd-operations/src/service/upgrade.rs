@@ -342,7 +342,7 @@ impl<'a, C: Control> Upgrade<'a, C> {
 
     /// Switches to a release and its configuration. In between, a reboot starts a release that knows the configuration.
     fn switch(&self, to: Version) -> Result<(), Failure> {
-        let config = Configuration::of(&self.params.config_file, to)?;
+        let config = Configuration::of(&self.params.files.config_file, to)?;
         let first = self.releases.current().is_some_and(|current| config.suits(current));
         if first {
             config.write()?;
@@ -381,7 +381,7 @@ impl Params {
 
     /// A session that also finds the member's listeners for HTTP, on which it reports its versions.
     fn member_session(&self) -> Result<Session, Failure> {
-        Ok(self.session()?.with_config(&self.config_file, &self.runtime_dir))
+        Ok(self.session()?.with_config(&self.files.config_file, &self.files.runtime_dir))
     }
 
     fn releases(&self) -> Releases {

@@ -69,15 +69,15 @@ impl Saved {
     pub(super) fn create(params: &Params, unit: &Unit) -> Result<(), Failure> {
         let create = || {
             let drop_ins = unit_file::own_drop_ins(unit);
-            let mut paths = vec![params.config_file.clone(), "/etc/profile.d/etcdctl.sh".into()];
-            paths.extend(BESIDE.map(|name| params.config_file.with_file_name(name)));
+            let mut paths = vec![params.files.config_file.clone(), "/etc/profile.d/etcdctl.sh".into()];
+            paths.extend(BESIDE.map(|name| params.files.config_file.with_file_name(name)));
             let settings = Job::ALL.into_iter().filter(|job| job.is_base()).map(Job::settings_file);
             paths.extend(settings.filter(|path| mark::is_ours(path)));
             paths.extend(drop_ins.iter().cloned());
             paths.push(Path::new(UNITS).join(&unit.name));
             let files = paths
                 .into_iter()
-                .map(|path| Ok((path.clone(), save(&path, path == params.config_file)?)))
+                .map(|path| Ok((path.clone(), save(&path, path == params.files.config_file)?)))
                 .collect::<io::Result<_>>()?;
             let saved = Self {
                 unit: unit.name.clone(),
@@ -88,7 +88,7 @@ impl Saved {
             files::write_atomic(&inside("unfinished.json"), &serde_json::to_vec_pretty(&saved)?, None, 0o600)?;
             saved.write_independent()?;
             drop_ins.iter().try_for_each(|path| files::remove(path))?;
-            open_directory(files::parent(&params.config_file))
+            open_directory(files::parent(&params.files.config_file))
         };
         create().map_err(failed)
     }
@@ -159,8 +159,11 @@ fn save(path: &Path, is_read: bool) -> io::Result<Option<u32>> {
 fn independent(params: &Params, unit: &Unit, drop_ins: &[PathBuf]) -> io::Result<String> {
     let parts = std::iter::once(Path::new(&unit.fragment_path)).chain(drop_ins.iter().map(PathBuf::as_path));
     let text = parts.map(fs::read_to_string).collect::<io::Result<Vec<_>>>()?.join("\n");
-    let text =
-        redirected(&text, &params.config_file.to_string_lossy(), &copy_of(&params.config_file).to_string_lossy());
+    let text = redirected(
+        &text,
+        &params.files.config_file.to_string_lossy(),
+        &copy_of(&params.files.config_file).to_string_lossy(),
+    );
     let owner = fs::metadata(params.data_dir.join("member"))?;
     let paths = directories(params).into_iter().map(|path| unit_file::word(&path.to_string_lossy())).join(" ");
     Ok(format!(
