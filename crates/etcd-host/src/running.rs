@@ -39,6 +39,14 @@ pub struct Files {
     pub runtime_dir: PathBuf,
 }
 
+impl Files {
+    /// The path of the unit's copy of this file.
+    #[must_use]
+    pub fn copy_of(&self, path: &Path) -> Option<PathBuf> {
+        Some(self.runtime_dir.join(path.file_name()?))
+    }
+}
+
 /// The settings of the running process, which may differ from its configuration file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Started {
@@ -130,7 +138,7 @@ fn runs_as_another(unit: &Unit) -> bool {
 }
 
 fn started_with(files: &Files, path: &Path) -> Option<String> {
-    std::fs::read_to_string(files.runtime_dir.join(path.file_name()?)).ok()
+    std::fs::read_to_string(files.copy_of(path)?).ok()
 }
 
 fn config_keys(path: &Path, started: &str) -> Vec<String> {

@@ -145,7 +145,7 @@ fn role_in(view: &ClusterView, id: Option<u64>) -> QuorumRole {
 /// An endpoint that answers with the CA that this member was started with, if `ca.crt` was replaced since. Only called
 /// if none answers with the new one.
 async fn endpoint_with_previous_ca(params: &Params) -> Result<Option<String>, Failure> {
-    let Some(replaced) = params.files.ca_file.file_name().map(|name| params.files.runtime_dir.join(name)) else {
+    let Some(replaced) = params.files.copy_of(&params.files.ca_file) else {
         return Ok(None);
     };
     let read = |path: &Path| std::fs::read(path).ok();

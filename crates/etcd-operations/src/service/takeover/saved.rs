@@ -159,11 +159,8 @@ fn save(path: &Path, is_read: bool) -> io::Result<Option<u32>> {
 fn independent(params: &Params, unit: &Unit, drop_ins: &[PathBuf]) -> io::Result<String> {
     let parts = std::iter::once(Path::new(&unit.fragment_path)).chain(drop_ins.iter().map(PathBuf::as_path));
     let text = parts.map(fs::read_to_string).collect::<io::Result<Vec<_>>>()?.join("\n");
-    let text = redirected(
-        &text,
-        &params.files.config_file.to_string_lossy(),
-        &copy_of(&params.files.config_file).to_string_lossy(),
-    );
+    let config_file = &params.files.config_file;
+    let text = redirected(&text, &config_file.to_string_lossy(), &copy_of(config_file).to_string_lossy());
     let owner = fs::metadata(params.data_dir.join("member"))?;
     let paths = directories(params).into_iter().map(|path| unit_file::word(&path.to_string_lossy())).join(" ");
     Ok(format!(

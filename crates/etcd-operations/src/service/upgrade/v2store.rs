@@ -32,8 +32,7 @@ pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> 
 /// Refuses a member that still serves the v2 API. What its clients write stops members with etcd 3.6 for good.
 pub(super) fn refuse_server(params: &Params, to: Version) -> Result<(), Failure> {
     // The copy is what the process was started with.
-    let copy =
-        params.files.config_file.file_name().and_then(|name| space::configured(&params.files.runtime_dir.join(name)));
+    let copy = params.files.copy_of(&params.files.config_file).and_then(|copy| space::configured(&copy));
     if !copy.or_else(|| space::configured(&params.files.config_file)).is_some_and(|settings| settings.enables_v2) {
         return Ok(());
     }
