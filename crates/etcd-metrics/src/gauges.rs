@@ -11,7 +11,8 @@ use std::path::Path;
 
 /// The file's content.
 pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> String {
-    let mut file = File { labels: [("cluster", &settings.cluster), ("member", &settings.member)], text: String::new() };
+    let mut file =
+        File { labels: [("cluster", &settings.cluster), ("member", &settings.own.member)], text: String::new() };
     file.one("last_run_timestamp_seconds", "When the host was inspected.", facts.clock);
     file.flag("serving", "Whether its member serves.", facts.serving);
     file.flag("cluster_readable", "Whether it could query its cluster.", facts.cluster.is_some());
@@ -80,18 +81,18 @@ impl File<'_> {
         if let Some(agree) = memory.hashes_agree {
             self.flag("hashes_agree", "Whether all members had the same hash of their keys.", agree);
         }
-        if settings.authentication {
+        if settings.own.authentication {
             let is_safe = live.auth != Some(AuthState::Off) && !memory.has_empty_password;
             self.flag("logins_safe", "Whether authentication is enabled, and no password is empty.", is_safe);
         }
     }
 
     fn certificates(&mut self, settings: &Settings) {
-        if !settings.endpoints.first().is_some_and(|own| own.starts_with("https:")) {
+        if !settings.own.endpoints.first().is_some_and(|own| own.starts_with("https:")) {
             return;
         }
         let files = [
-            ("server", settings.certificate(), settings.ca_cert.as_path()),
+            ("server", settings.certificate(), settings.own.files.ca_cert.as_ref()),
             ("peer", Path::new("/etc/etcd/peer.crt"), Path::new("/etc/etcd/peer-ca.crt")),
         ];
         let found =

@@ -46,7 +46,7 @@ fn export(path: &Path) -> Result<(), Failure> {
         Settings::read(path)?.ok_or_else(|| Failure::io(format!("read {}", path.display()), "it does not exist"))?;
     let mut memory = Memory::read(&settings);
     let facts = settings.observe(Extent::default())?;
-    memory.note_learners(&facts, &settings.learners, clock::now().as_second());
+    memory.note_learners(&facts, &settings.own.learners, clock::now().as_second());
     let write = |memory: &Memory| {
         memory.write(&settings)?;
         write_public(&settings.file(), gauges::text(&settings, &facts, memory))

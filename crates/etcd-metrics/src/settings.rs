@@ -1,7 +1,7 @@
 //! `/etc/etcd/metrics.json`. Runs of role `etcd` keep those keys up to date that follow from the inventory.
 
 use ansible_protocol::{Failure, Object};
-use etcd_facts::{Facts, Job};
+use etcd_facts::{Facts, Job, JobMember};
 use etcd_host::files::{existing, read_parsed};
 use etcd_observed::info;
 use serde::Deserialize;
@@ -12,23 +12,9 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Deserialize)]
 pub(crate) struct Settings {
     pub cluster: String,
-    pub member: String,
-    /// The client URLs, the member's own first.
-    pub endpoints: Vec<String>,
-    pub ca_cert: PathBuf,
-    pub client_cert: PathBuf,
-    pub client_key: PathBuf,
-    /// The member's certificate, if that is not `client_cert`.
-    pub cert_file: Option<PathBuf>,
+    #[serde(flatten)]
+    pub own: JobMember,
     pub password_file: PathBuf,
-    /// Whether the inventory asks for authentication.
-    pub authentication: bool,
-    /// The executable.
-    pub etcd: String,
-    pub data_dir: PathBuf,
-    pub wal_dir: Option<PathBuf>,
-    /// The members that are meant to stay learners.
-    pub learners: Vec<String>,
     /// The seconds between the checks that cost more; 0 for none.
     pub hash_interval: i64,
     pub status_dir: PathBuf,
@@ -53,7 +39,7 @@ impl Settings {
 
     /// The member's certificate.
     pub(crate) fn certificate(&self) -> &Path {
-        self.cert_file.as_ref().unwrap_or(&self.client_cert)
+        Path::new(self.own.cert_file.as_ref().unwrap_or(&self.own.files.client_cert))
     }
 
     /// The file with the metrics.
@@ -66,16 +52,16 @@ impl Settings {
         let password = existing(std::fs::read_to_string(&self.password_file))
             .map_err(|error| Failure::io(format!("read {}", self.password_file.display()), error))?;
         let options = json!({
-            "endpoints": self.endpoints,
-            "ca_cert": self.ca_cert,
-            "client_cert": self.client_cert,
-            "client_key": self.client_key,
+            "endpoints": self.own.endpoints,
+            "ca_cert": self.own.files.ca_cert,
+            "client_cert": self.own.files.client_cert,
+            "client_key": self.own.files.client_key,
             "cert_file": self.certificate(),
             "login_user": password.as_ref().map(|_| "root"),
             "login_password": password.as_ref().map(|password| password.trim_end_matches('\n')),
-            "binary": self.etcd,
-            "data_dir": self.data_dir,
-            "wal_dir": self.wal_dir,
+            "binary": self.own.etcd,
+            "data_dir": self.own.data_dir,
+            "wal_dir": self.own.wal_dir,
             "timers": true,
             "hash": extent.hashes,
             "logins": extent.logins,
