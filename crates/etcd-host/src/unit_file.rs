@@ -7,6 +7,14 @@ use std::path::{Path, PathBuf};
 pub const NAME: &str = "etcd.service";
 /// The path of the file that the collection writes.
 pub const PATH: &str = etcd_facts::UNIT_FILE;
+/// The directories of units and drop-ins, below the root. A file in one hides those with its name in the later ones.
+pub(crate) const DIRECTORIES: [&str; 5] = [
+    "etc/systemd/system",
+    "run/systemd/system",
+    "usr/local/lib/systemd/system",
+    "usr/lib/systemd/system",
+    "lib/systemd/system",
+];
 /// The user of the unit, and its group.
 pub const USER: &str = "etcd";
 /// The start of its first line.

@@ -1,14 +1,11 @@
 //! Finds drop-ins of a unit, and their directives that change the command, the user or the environment. Only the
 //! effective value of a directive counts, after all drop-ins.
 
+use crate::unit_file::DIRECTORIES;
 use etcd_facts::{DropIn, Fact};
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
-
-/// The directories in which systemd looks for units and drop-ins. Of files with the same name, the first one counts.
-const DIRECTORIES: &[&str] =
-    &["/etc/systemd/system", "/run/systemd/system", "/usr/local/lib/systemd/system", "/usr/lib/systemd/system"];
 
 /// Directives in `[Service]` of which the last value counts, with the values that have the effect of the unit's own.
 const SINGLE: &[(&str, &[&str])] = &[
@@ -55,7 +52,7 @@ pub(super) fn observe(unit: &str, loaded: &[PathBuf]) -> io::Result<Vec<DropIn>>
     // A drop-in of the unit hides one of the same name for all services.
     for below in [format!("{unit}.d"), "service.d".to_owned()] {
         for above in DIRECTORIES {
-            let directory = Path::new(above).join(&below);
+            let directory = Path::new("/").join(above).join(&below);
             let entries = match std::fs::read_dir(&directory) {
                 Err(error) if crate::files::is_missing(&error) => continue,
                 entries => entries

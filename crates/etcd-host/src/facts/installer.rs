@@ -1,6 +1,7 @@
 //! Finds what another installer would start a member with: a manifest, or a unit. These are there while the member is down too.
 
-use crate::{files, unit_file};
+use crate::files;
+use crate::unit_file::{self, DIRECTORIES};
 use etcd_facts::Installer;
 use itertools::Itertools;
 use std::collections::BTreeMap;
@@ -10,14 +11,6 @@ use std::path::{Path, PathBuf};
 /// Where the kubelets of kubeadm and RKE2 find their static pods.
 const MANIFESTS: [&str; 2] = ["etc/kubernetes/manifests", "var/lib/rancher/rke2/agent/pod-manifests"];
 const K3S_DATA: &str = "var/lib/rancher/k3s/server/db/etcd";
-/// The directories of units. A file in one hides those with its name in the later ones.
-const UNITS: [&str; 5] = [
-    "etc/systemd/system",
-    "run/systemd/system",
-    "usr/local/lib/systemd/system",
-    "usr/lib/systemd/system",
-    "lib/systemd/system",
-];
 /// Larger files are no scripts or settings.
 const LARGEST: u64 = 256 << 10;
 
@@ -29,7 +22,7 @@ pub fn kubernetes() -> Option<Installer> {
 
 /// The trace of another installer, unless the host has the collection's unit. A unit counts only if it names this data directory.
 pub(super) fn observe(root: &Path, data_dir: &Path) -> Option<Installer> {
-    let own = UNITS.iter().map(|directory| root.join(directory).join(unit_file::NAME)).find(|path| path.exists());
+    let own = DIRECTORIES.iter().map(|directory| root.join(directory).join(unit_file::NAME)).find(|path| path.exists());
     if own.is_some_and(|path| Service::read(root, &path).is_ours()) {
         return None;
     }
@@ -56,7 +49,7 @@ fn of_units(root: &Path, data_dir: &Path) -> Option<Installer> {
         return None;
     }
     let mut units: BTreeMap<OsString, PathBuf> = BTreeMap::new();
-    for path in UNITS.iter().flat_map(|directory| entries(&root.join(directory))) {
+    for path in DIRECTORIES.iter().flat_map(|directory| entries(&root.join(directory))) {
         if let Some(name) = path.file_name().filter(|_| path.extension().is_some_and(|end| end == "service")) {
             units.entry(name.to_owned()).or_insert(path);
         }
@@ -73,7 +66,7 @@ struct Service(String);
 impl Service {
     fn read(root: &Path, path: &Path) -> Self {
         let drop_ins = format!("{}.d", path.file_name().unwrap_or_default().to_string_lossy());
-        let drop_ins = UNITS.iter().rev().flat_map(|directory| entries(&root.join(directory).join(&drop_ins)));
+        let drop_ins = DIRECTORIES.iter().rev().flat_map(|directory| entries(&root.join(directory).join(&drop_ins)));
         let parts = std::iter::once(path.to_owned()).chain(drop_ins).map(|part| text(&part)).join("\n");
         Self(parts.replace("\\\n", " "))
     }
