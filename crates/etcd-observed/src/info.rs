@@ -254,7 +254,7 @@ async fn serving(params: &Params, host: &Host) -> Result<(String, bool), Failure
 async fn observe_cluster(params: &Params, host: &Host) -> Result<(Session, ClusterView), Failure> {
     let session = Session::new(&params.connection)?.beside(&host.client_urls);
     let patience = if host.unit.is_running() { Instant::now() + ELECTION } else { Instant::now() };
-    let mut poll = tokio::time::interval(Duration::from_millis(200));
+    let mut poll = etcd_cluster::polling(Duration::from_millis(200));
     loop {
         poll.tick().await;
         let view = ClusterView::observe(&session).await;
@@ -308,7 +308,7 @@ async fn hashes(session: &Session, view: &ClusterView) -> Result<Hashes, Failure
             clients.push((hex(member.id), session.connect(url).await?));
         }
     }
-    let mut poll = tokio::time::interval(Duration::from_millis(500));
+    let mut poll = etcd_cluster::polling(Duration::from_millis(500));
     loop {
         poll.tick().await;
         match hashes_once(&clients).await {

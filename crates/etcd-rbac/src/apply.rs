@@ -184,7 +184,7 @@ async fn log_in_again(client: &mut MemberClient, name: &str, password: &SecretSt
 
 /// Enables authentication. Retries only if there was no leader or no answer, and authentication is still disabled.
 pub async fn enable(client: &MemberClient, deadline: Instant) -> Result<(), Failure> {
-    let mut poll = tokio::time::interval(Duration::from_millis(500));
+    let mut poll = etcd_cluster::polling(Duration::from_millis(500));
     loop {
         poll.tick().await;
         let enabled = client.call("enable authentication", async |mut etcd| etcd.auth_enable().await).await;

@@ -27,7 +27,7 @@ pub(crate) async fn find(session: &Session) -> Result<MemberClient, Failure> {
     let session = session.with_login(None);
     // Leaves time for a last complete attempt, which reports the cause.
     let patience = (Instant::now() + ELECTION).min(session.deadline() - session.dial_timeout());
-    let mut poll = tokio::time::interval(Duration::from_millis(200));
+    let mut poll = etcd_cluster::polling(Duration::from_millis(200));
     loop {
         poll.tick().await;
         match first_that_serves(&session).await {

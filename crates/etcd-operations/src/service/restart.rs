@@ -126,7 +126,7 @@ pub(crate) async fn restart(unit: &Unit, session: &Session, guarded: &Guarded) -
 /// are on the disk.
 pub(crate) async fn wait_for_exit(unit: &Unit) -> Result<(), Failure> {
     let until = Instant::now() + EXIT_TIMEOUT;
-    let mut poll = tokio::time::interval(POLL);
+    let mut poll = etcd_cluster::polling(POLL);
     while unit.main_pid != 0 && systemd::show(&unit.name)?.main_pid == unit.main_pid {
         if Instant::now() >= until {
             let pid = Pid::from_raw(i32::try_from(unit.main_pid).unwrap_or(i32::MAX));

@@ -196,7 +196,7 @@ pub(crate) async fn start(params: &Params, name: &str, unit: &Unit) -> Result<()
 /// Waits until systemd has started a new process, or the time is over.
 async fn until_started(name: &str, replaced: &str) -> Result<(), Failure> {
     let until = Instant::now() + START_TIMEOUT;
-    let mut poll = tokio::time::interval(POLL);
+    let mut poll = etcd_cluster::polling(POLL);
     while systemd::show(name)?.invocation_id == replaced && Instant::now() < until {
         poll.tick().await;
     }

@@ -201,7 +201,7 @@ pub async fn run(params: &Params, control: &impl Control, context: &Context) -> 
 
 /// Waits for another run on this host, which continues if its controller was killed. `None` if there are no releases yet.
 async fn lock(params: &Params, session: &Session) -> Result<Option<Flock<File>>, Failure> {
-    let mut poll = tokio::time::interval(POLL);
+    let mut poll = etcd_cluster::polling(POLL);
     loop {
         poll.tick().await;
         match params.releases().lock() {
