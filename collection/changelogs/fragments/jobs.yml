@@ -6,9 +6,15 @@ minor_changes:
     ``etcd_jobs`` does it. A variable that is not set keeps its installed value.
   - etcd_status role - reports what a run of role ``etcd`` would change or refuse, also in jobs, users and on monitoring hosts.
   - etcd_conf - the new option ``certificate`` requests a certificate in the same call.
-  - etcd_service - the new option ``serving_config`` sets keys of the configuration once the member serves.
+  - etcd_service - the new options ``initial_cluster`` and ``serving_config`` set keys of the configuration before the first start of a
+    member, and once it serves.
+  - etcd_auth - with the new option ``if_enabled``, it changes nothing while authentication is disabled.
 bugfixes:
   - etcd role - the summary has restarts, jobs, monitoring hosts, and all rounds of a move to TLS or a rotation of the CA.
   - etcd role - another name of a host no longer renames its member unasked. The run is refused, and names the ``etcd_name`` to set.
   - etcd, etcd_remove roles - the scrape target of a member that was lost, or removed with ``etcd_rm_members``, is deleted.
   - etcd_adopt role - after a takeover, drills run as the user ``etcd``.
+  - etcd role - the run that replaces other certificates for peers with issued ones also restricts the peer port to members.
+  - etcd_status role - with ``etcd_root_password_previous``, it reports a due change of the password instead of a rejected login.
+  - etcd_backup role - drills work if only a directory service such as LDAP knows the user ``etcd``.
+  - Drop-ins of the unit are also found in ``/lib/systemd/system`` where that is no link to ``/usr/lib/systemd/system``.

@@ -320,6 +320,11 @@ options:
         should have none. O(users) and O(roles) stay as they are.
     type: bool
     default: false
+  if_enabled:
+    description:
+      - Change nothing while authentication is disabled.
+    type: bool
+    default: false
   numbered_users:
     description:
       - >
@@ -672,6 +677,10 @@ def main():
                 "type": "bool",
                 "default": False,
                 "no_log": True,
+            },
+            "if_enabled": {
+                "type": "bool",
+                "default": False,
             },
             "numbered_users": {
                 "type": "bool",

@@ -355,6 +355,12 @@ etcd:
       type: list
       returned: success
       elements: str
+    changes_peer_certificate:
+      description: >
+        Whether the changes in C(configuration_changes) give a member that serves another certificate for
+        its peers.
+      type: bool
+      returned: success
     authentication_effects:
       description: >
         Whether the changes in C(authentication_changes) enable authentication (C(enables)), and create a

@@ -305,7 +305,9 @@ options:
     default: ""
   file:
     description:
-      - Where the snapshot is, as M(quorum.etcd.etcd_inventory) returned it. With O(state=restore).
+      - >
+        Where the snapshot is, as M(quorum.etcd.etcd_inventory) returned it. With O(state=restore) and
+        O(state=keys).
     type: dict
   verified:
     description:
@@ -669,6 +671,16 @@ restore:
     copies. Pass all of it to the next call.
   type: dict
   returned: O(state=restore) or O(state=restore_ready)
+serving_config:
+  description: >
+    The keys of the configuration with which a host that was prepared for a restore creates no other
+    cluster.
+  type: dict
+  returned: O(state=restore) or O(state=restore_ready)
+same_history:
+  description: That option of M(quorum.etcd.etcd_keys).
+  type: bool
+  returned: O(state=keys)
 failing:
   description: The messages for a run that fails while it is C(replacing) data, or C(starting) members.
   type: dict

@@ -119,6 +119,12 @@ options:
     type: list
     elements: dict
     default: []
+  initial_cluster:
+    description:
+      - >
+        With O(state=started), for the first start of a member that joins: the C(initial_cluster) that
+        M(quorum.etcd.etcd_member) has returned. It is set in O(config_file) first.
+    type: str
   serving_config:
     description:
       - >
@@ -305,6 +311,9 @@ def main():
                 "type": "list",
                 "elements": "dict",
                 "default": [],
+            },
+            "initial_cluster": {
+                "type": "str",
             },
             "serving_config": {
                 "type": "dict",
