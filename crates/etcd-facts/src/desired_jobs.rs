@@ -115,5 +115,7 @@ pub enum Difference {
         cause: String,
         /// The code of the host's refusal. `None` for other failures.
         code: Option<String>,
+        /// The missing file, if the values of another member would do.
+        lost: Option<PathBuf>,
     },
 }

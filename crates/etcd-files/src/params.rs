@@ -258,11 +258,7 @@ impl Reader<'_> {
         });
         update::keys(String::from_utf8_lossy(&present).into_owned(), values).map(String::into_bytes).unwrap_or_else(
             |error| {
-                let next = format!(
-                    "run the playbook that wrote it, {backup} or {maintain}",
-                    backup = Playbook::Backup,
-                    maintain = Playbook::Maintain
-                );
+                let next = format!("{} repairs it, or says what it needs", Playbook::Etcd.run().tag("etcd_jobs"));
                 self.findings
                     .warnings
                     .push(format!("{path} is not updated, because it is no JSON object ({error}): {next}"));

@@ -22,9 +22,13 @@ impl Installed {
         Self(ours.filter_map(|path| Some((path.clone(), std::fs::read_to_string(path).ok()?))).collect())
     }
 
-    /// These files, and the inherited ones that the host lacks.
+    /// These files, and the inherited ones that the host lacks or cannot read.
     pub(crate) fn or_inherited(&self, inherited: &Self) -> Self {
-        Self(inherited.0.clone().into_iter().chain(self.0.clone()).collect())
+        let damaged =
+            Vec::from_iter(Job::ALL.into_iter().filter(|job| self.settings(*job).is_none()).map(Job::settings_file));
+        let mut files = self.0.clone();
+        files.retain(|path, _| !(damaged.contains(path) && inherited.0.contains_key(path)));
+        Self(inherited.0.clone().into_iter().chain(files).collect())
     }
 
     /// Whether the job has a timer, or had one.
@@ -84,5 +88,7 @@ mod tests {
         let known = own.or_inherited(&inherited);
         assert_eq!(known.settings(Job::Backup).unwrap()["keep"], 7);
         assert_eq!(known.schedule(Job::Backup), Some("daily"));
+        let damaged = Installed([(Job::Backup.settings_file(), r#"{"keep""#.into())].into());
+        assert_eq!(damaged.or_inherited(&inherited).settings(Job::Backup).unwrap()["keep"], 100);
     }
 }

@@ -8,6 +8,7 @@ use etcd_facts::{DesiredJob, Difference, File, Job, JobRun, Jobs, PASSWORD_FILE,
 use etcd_files::{FileSet, Prepared};
 use etcd_host::{mark, systemd};
 use serde_json::json;
+use std::path::PathBuf;
 
 /// What the comparison needs besides the desired jobs.
 #[derive(Default)]
@@ -18,7 +19,7 @@ pub struct Host<'a> {
     pub root_password: Option<&'a str>,
     /// `etcd_backup_credentials` as JSON, unless it is empty.
     pub credentials: Option<&'a str>,
-    /// For a host that joins, the jobs of a member of its cluster.
+    /// The files of other members, for a host that joins or has lost some.
     pub inherited: Installed,
 }
 
@@ -37,14 +38,25 @@ pub(crate) struct Plan {
 pub fn differences(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Difference)> {
     let mut found = Vec::new();
     for (job, plan) in compare(jobs, host) {
-        let differences = plan.map_or_else(|failure| vec![blocked(failure)], |plan| plan.differences);
+        let differences = plan.map_or_else(|failure| vec![blocked(failure, jobs, job)], |plan| plan.differences);
         found.extend(differences.into_iter().map(|difference| (job, difference)));
     }
     found
 }
 
-fn blocked(failure: Failure) -> Difference {
-    Difference::Blocked { cause: failure.cause.unwrap_or(failure.msg), code: failure.code }
+fn blocked(failure: Failure, jobs: &Jobs, job: Job) -> Difference {
+    let valid = jobs.desired.iter().find(|desired| desired.job == job && desired.invalid.is_none());
+    // A mask stays.
+    let lost = valid.and_then(|desired| lost(desired, &Installed::read())).filter(|file| !file.is_symlink());
+    Difference::Blocked { cause: failure.cause.unwrap_or(failure.msg), code: failure.code, lost }
+}
+
+/// The file without which the values of a job that the inventory does not name are unknown.
+fn lost(desired: &DesiredJob, known: &Installed) -> Option<PathBuf> {
+    let job = desired.job;
+    let settings = known.settings(job).is_none().then(|| job.settings_file());
+    let timer = (job.spec().schedule.is_some() && known.schedule(job).is_none()).then(|| job.timer_file());
+    settings.or(timer).filter(|_| desired.presence == Presence::AsInstalled)
 }
 
 /// The plans of the jobs that the host has, or gets. Removals come first, and in reverse, because a timer needs its service.
@@ -122,14 +134,10 @@ impl Installation<'_> {
 
     /// Why the values of a job that the inventory does not name are unknown.
     fn lost(&self) -> Option<String> {
-        let job = self.desired.job;
-        let settings = self.known.settings(job).is_none().then(|| job.settings_file());
-        let timer = (job.spec().schedule.is_some() && self.known.schedule(job).is_none()).then(|| job.timer_file());
-        let file = settings.or(timer).filter(|_| self.desired.presence == Presence::AsInstalled)?;
         Some(format!(
             "{} is missing, masked or damaged, and the inventory does not name the job: set {}; false removes the job",
-            file.display(),
-            job.spec().named_by[0]
+            lost(self.desired, self.known)?.display(),
+            self.desired.job.spec().named_by[0]
         ))
     }
 
@@ -202,7 +210,7 @@ impl Plan {
     }
 
     /// The file with its metrics.
-    pub(crate) fn metrics(&self) -> Option<std::path::PathBuf> {
+    pub(crate) fn metrics(&self) -> Option<PathBuf> {
         Some(path(&self.settings.as_ref()?.keys, "metrics_dir")?.join(self.job.spec().metrics))
     }
 }

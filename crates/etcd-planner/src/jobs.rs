@@ -42,7 +42,7 @@ pub(crate) fn plan<A: Copy + Ord>(
         for (member, facts) in members_seen(cluster, &observed) {
             steps.add(apply, &member.host).rows(changes(&member.host, facts));
             for (job, difference) in &facts.job_differences {
-                let Difference::Blocked { cause, code } = difference else { continue };
+                let Difference::Blocked { cause, code, .. } = difference else { continue };
                 match unwritable(member, facts, *job) {
                     refusals if refusals.is_empty() => {
                         let code = Code::deserialize(json!(code)).unwrap_or(Code::InvalidVariable);

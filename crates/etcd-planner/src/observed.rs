@@ -1,15 +1,18 @@
 //! The facts of the hosts and their clusters.
 
 use crate::answers::Answers;
-use ansible_protocol::ErrorKind;
+use ansible_protocol::{ErrorKind, Object};
 use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
-use etcd_facts::{Cluster, EtcdProcess, Fact, Facts, Force, Listed, Member, Mismatch, Place, Settings};
+use etcd_facts::{
+    Cluster, Difference, EtcdProcess, Fact, Facts, Force, Job, Listed, Member, Mismatch, Place, Settings,
+};
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
 use itertools::Itertools;
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use std::path::PathBuf;
 
 /// The facts that `etcd_info` returned for a host.
 #[derive(Clone, Debug, Deserialize, derive_more::Deref)]
@@ -94,6 +97,13 @@ impl Observed {
         format!("move it if its data is not needed: mv {data_dir} {data_dir}.old")
     }
 
+    /// The files of its jobs, without damaged settings.
+    pub(crate) fn intact_job_files(&self) -> impl Iterator<Item = (&PathBuf, &String)> {
+        self.schedules.iter().filter(|(file, text)| {
+            !Job::ALL.iter().any(|job| job.settings_file() == **file) || serde_json::from_str::<Object>(text).is_ok()
+        })
+    }
+
     /// Whether the host has queried its cluster.
     pub(crate) fn looked(&self) -> bool {
         self.cluster.is_some() || self.cluster_error.is_some()
@@ -160,7 +170,19 @@ pub(crate) fn read<'a>(
     findings.problems.extend(hosts().filter_map(|host| {
         Some(refusal!(UnexpectedFacts, host; "{host} returned unexpected facts: {}", observed.unexpected.get(host)?))
     }));
-    hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone().with_present_scheme()))).collect()
+    let mut all: BTreeMap<&str, Observed> =
+        hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone().with_present_scheme()))).collect();
+    // What another member has, a run puts back.
+    let intact: Vec<PathBuf> =
+        all.values().flat_map(Observed::intact_job_files).map(|(file, _)| file.clone()).collect();
+    for (_, difference) in all.values_mut().flat_map(|seen| &mut seen.0.job_differences) {
+        if let Difference::Blocked { lost: Some(file), .. } = difference
+            && intact.contains(file)
+        {
+            *difference = Difference::Outdated(vec![file.display().to_string()]);
+        }
+    }
+    all
 }
 
 /// The members whose hosts have facts, in the order of the inventory.

@@ -129,7 +129,10 @@ impl Host {
             answering: said.answering,
             space: etcd_host::space::observe(&params.data_dir, params.wal_dir.as_deref()),
             timers: params.timers.then(etcd_scheduled::timers),
-            schedules: params.cluster.then(etcd_scheduled::Installed::read).unwrap_or_default().0,
+            schedules: (params.cluster || params.jobs.is_some())
+                .then(etcd_scheduled::Installed::read)
+                .unwrap_or_default()
+                .0,
             job_differences: Vec::new(),
             clock: clock::now().as_second(),
             backups: backups(&params.backup_status_dir, &params.files.config_file.with_file_name("backup.json")),

@@ -5,7 +5,7 @@ use crate::jobs;
 use crate::observed::Observed;
 use crate::report::Row;
 use crate::steps::StepList;
-use etcd_facts::{DataState, Job, Member};
+use etcd_facts::{DataState, Difference, Job, Member};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -31,6 +31,15 @@ impl ClusterStart<'_> {
         let members =
             self.seen.iter().chain(&self.others).filter(|(host, _)| !self.joining.entries.contains_key(**host));
         members.rev().map(|(_, observed)| &observed.schedules).max_by_key(|files| files.len())
+    }
+
+    /// For a member whose jobs a run installs or repairs, their files on the other members, in case that it lacks some.
+    pub(super) fn replacements(&self, observed: &Observed) -> BTreeMap<PathBuf, String> {
+        let due = observed.job_differences.iter();
+        let due = due.filter(|(_, found)| matches!(found, Difference::Missing | Difference::Outdated(_)));
+        let files: Vec<PathBuf> = due.flat_map(|(job, _)| [job.settings_file(), job.timer_file()]).collect();
+        let intact = self.seen.values().chain(self.others.values()).flat_map(Observed::intact_job_files);
+        intact.filter(|(file, _)| files.contains(file)).map(|(file, text)| (file.clone(), text.clone())).collect()
     }
 
     /// The changes of jobs on a host that joins.

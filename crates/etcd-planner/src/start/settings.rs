@@ -42,6 +42,8 @@ pub(crate) struct Settings {
     pub(super) joins: Option<Entry>,
     /// If it gets jobs then, the option `inherited` of `etcd_jobs`.
     inherited: Option<BTreeMap<PathBuf, String>>,
+    /// That option for the step `apply_jobs`.
+    replacements: BTreeMap<PathBuf, String>,
     /// The client URLs of its cluster that go away.
     ending_urls: Vec<String>,
     #[serde(flatten)]
@@ -102,6 +104,7 @@ impl ClusterStart<'_> {
             forces_restart: scope.check_mode && !self.seen.values().all(|seen| seen.serving),
             joins: self.joining.entries.get(&member.host).cloned(),
             inherited: self.inherited(member).filter(|_| !self.joining_jobs(member, seen).is_empty()).cloned(),
+            replacements: self.replacements(seen),
             ending_urls: self.ending_urls(),
             writes: Writes::default(),
             released: self.released(member, seen, scope),

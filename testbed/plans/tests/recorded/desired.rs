@@ -140,3 +140,19 @@ fn without_monitoring_hosts_the_controller_gets_their_files() {
     assert!(monitors(true)[0]["dir"].as_str().unwrap().ends_with("files/monitoring"));
     assert_eq!(monitors(false), json!([]));
 }
+
+#[test]
+fn a_lost_file_of_a_job_comes_back_from_another_member() {
+    let file = "/etc/etcd/backup.json";
+    let lost = with_difference(json!({ "blocked": { "cause": "it is damaged", "lost": file } }));
+    let with = |text: &'static str| {
+        lost.edit(|host, facts| facts["schedules"] = json!({ file: if host == SECOND { text } else { "{" } }))
+    };
+    let plan = with(r#"{"keep": 100}"#).converge().accepted();
+    assert_eq!(steps::of(&plan["steps"], FIRST), ["apply_jobs"]);
+    assert_eq!(plan["hosts"][FIRST]["replacements"], json!({ file: r#"{"keep": 100}"# }));
+    assert_eq!(plan["hosts"][SECOND]["replacements"], json!({}));
+    let plan = with("{").converge().accepted();
+    assert_eq!(plan["steps"], json!([]));
+    says(&plan["warnings"], &["cannot be installed or updated: it is damaged"]);
+}
