@@ -2,6 +2,7 @@
 
 use crate::{Job, Unit};
 use serde::{Deserialize, Serialize};
+use std::path::PathBuf;
 
 /// A job that is scheduled on a host.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
@@ -14,6 +15,9 @@ pub struct Timer {
     pub service: Unit,
     /// The files that the service needs, and that do not exist.
     pub missing: Vec<String>,
+    /// The drop-ins of its timer that have a schedule.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub overrides: Vec<PathBuf>,
 }
 
 /// Why a job does not run at its next time, or after the next boot.

@@ -73,7 +73,13 @@ fn is_masked(job: Job) -> bool {
 fn timer(job: Job, show: impl Fn(&str) -> Unit) -> Timer {
     let missing = [PROGRAM.into(), job.settings_file()].into_iter().filter(|path| !path.exists());
     let missing = missing.map(|path| path.display().to_string()).collect();
-    Timer { job, timer: show(&job.timer()), service: show(&job.service()), missing }
+    let timer = show(&job.timer());
+    let overrides = timer.drop_in_paths.iter().filter(|path| has_schedule(path)).cloned().collect();
+    Timer { job, timer, service: show(&job.service()), missing, overrides }
+}
+
+fn has_schedule(drop_in: &Path) -> bool {
+    std::fs::read_to_string(drop_in).is_ok_and(|text| text.lines().any(|line| line.trim().starts_with("OnCalendar")))
 }
 
 #[cfg(test)]

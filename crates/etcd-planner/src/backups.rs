@@ -55,6 +55,7 @@ pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findin
         check(&request, findings);
     }
     findings.report()?;
+    findings.warnings.extend(request.clusters.values().filter(|_| takes).filter_map(jobs::without_backups));
     let is_named = !request.snapshot.is_empty();
     for member in request.clusters.values().flat_map(|cluster| &cluster.members) {
         let takes = takes && !member.jobs_off.contains(&Job::Backup);

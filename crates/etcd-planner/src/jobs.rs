@@ -64,7 +64,7 @@ fn unwritable(member: &Member, observed: &Observed, job: Job) -> Vec<Refusal> {
 }
 
 /// The command of the job's own role that installs it.
-pub(crate) fn installing(cluster: &Cluster, job: Job) -> Command {
+fn installing(cluster: &Cluster, job: Job) -> Command {
     let (playbook, tag) = match job.spec().role {
         JobRole::Backup => (Playbook::Backup, "etcd_backup_conf"),
         JobRole::Maintain => (Playbook::Maintain, "etcd_maintain_conf"),
@@ -73,16 +73,32 @@ pub(crate) fn installing(cluster: &Cluster, job: Job) -> Command {
     playbook.run().limit(&cluster.name).tag(tag)
 }
 
-/// The command that repairs it. Unlike its own role, role `etcd` keeps the values that the inventory lacks.
+/// The command that repairs it. Its own role would apply defaults, and remove it if the inventory does not name it.
 pub(crate) fn repairing(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, job: Job) -> Command {
-    let is_outdated =
-        observed.values().flat_map(|facts| &facts.job_differences).any(|(of, found)| *of == job && !remains(found));
-    let is_managed = !observed.values().any(|facts| facts.host.has_other_installer());
-    if is_outdated && is_managed {
-        Playbook::Etcd.run().limit(&cluster.name).tag("etcd_jobs")
-    } else {
+    let converge = Playbook::Etcd.run().limit(&cluster.name);
+    if observed.values().any(|facts| facts.host.has_other_installer()) {
         installing(cluster, job)
+    } else if observed.values().any(|facts| facts.configuration_changes.as_ref().is_some_and(|all| !all.is_empty())) {
+        // Jobs need the member's files too, such as the password.
+        converge
+    } else {
+        converge.tag("etcd_jobs")
     }
+}
+
+/// The advice for a job in which the members differ, and of which the inventory says nothing.
+pub(crate) fn naming(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, job: Job) -> String {
+    format!("set {} in the inventory, and run {}", job.spec().named_by[0], repairing(cluster, observed, job))
+}
+
+/// The message about a cluster whose backups the inventory turns off.
+pub(crate) fn without_backups(cluster: &Cluster) -> Option<String> {
+    cluster.members.iter().all(|member| member.jobs_off.contains(&Job::Backup)).then(|| {
+        format!(
+            "cluster {} has no scheduled backups or drills, because etcd_backup_schedule is false: to have them, give it a schedule",
+            cluster.name
+        )
+    })
 }
 
 /// What a run does about the differences of a host.

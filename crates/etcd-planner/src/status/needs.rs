@@ -4,6 +4,7 @@ use super::{CLOCKS, ClusterStatus, FULL, OLD, SOON, has_process, runs};
 use crate::authorities::ForeignCertificates;
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
+use crate::jobs;
 use crate::live::{Listing, is_at};
 use crate::moved::Moved;
 use crate::observed::{LiveMember, Observed};
@@ -15,7 +16,7 @@ use ansible_protocol::clock;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
-use etcd_facts::{AlarmKind, DataState, Force, InstallMethod, Member, Trust};
+use etcd_facts::{AlarmKind, DataState, Force, InstallMethod, Job, Member, Trust};
 use std::collections::{BTreeMap, BTreeSet};
 
 impl ClusterStatus<'_> {
@@ -51,21 +52,7 @@ impl ClusterStatus<'_> {
         add(Urgency::Warning, self.clocks());
         add(Urgency::Warning, crate::v2::finding(self.cluster, &self.seen).into_iter().collect());
         add(Urgency::Warning, self.backups());
-        if self.live.is_some()
-            && self
-                .seen
-                .values()
-                .all(|seen| seen.backups.is_none() && !crate::jobs::differs(seen, etcd_facts::Job::Backup))
-        {
-            let name = &self.cluster.name;
-            add(
-                Urgency::Note,
-                vec![format!(
-                    "cluster {name} has no backups: set them up with {backup}",
-                    backup = Playbook::Backup.run().limit(name)
-                )],
-            );
-        }
+        add(Urgency::Note, self.without_backups().into_iter().collect());
         add(Urgency::Note, self.pending());
         // With the alarm, defragmentation alone does not help.
         if !self.live.as_ref().is_some_and(|live| live.has_alarm(AlarmKind::NoSpace)) {
@@ -280,11 +267,21 @@ impl ClusterStatus<'_> {
         apart.filter(|(_, seconds)| seconds.abs() > CLOCKS).map(message).collect()
     }
 
+    fn without_backups(&self) -> Option<String> {
+        let name = &self.cluster.name;
+        let has_none = self.seen.values().all(|seen| seen.backups.is_none() && !jobs::differs(seen, Job::Backup));
+        (self.live.is_some() && has_none).then(|| {
+            jobs::without_backups(self.cluster).unwrap_or_else(|| {
+                format!("cluster {name} has no backups: set them up with {}", Playbook::Backup.run().limit(name))
+            })
+        })
+    }
+
     /// Backups that fail, or are old.
     fn backups(&self) -> Vec<String> {
         let name = &self.cluster.name;
         let known = || self.seen.iter().filter_map(|(host, seen)| Some((*host, seen, seen.backups.as_ref()?)));
-        let mut messages = Vec::from_iter(hosts::not_saved(self.cluster, self.seen.iter()));
+        let mut messages = Vec::from_iter(hosts::not_saved(self.cluster, &self.seen));
         for (host, _, backups) in known() {
             for (what, unit, error) in
                 [("backup", "etcd-backup", &backups.error), ("restore drill", "etcd-drill", &backups.drill_error)]

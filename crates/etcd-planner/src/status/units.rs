@@ -5,6 +5,7 @@ use crate::jobs;
 use crate::observed::Observed;
 use etcd_advice::Playbook;
 use etcd_facts::{DataState, Difference, Job, Obstacle, Timer};
+use itertools::Itertools;
 
 impl ClusterStatus<'_> {
     /// The messages about the units of all hosts.
@@ -20,10 +21,13 @@ impl ClusterStatus<'_> {
                 ));
             }
             let timers = || seen.timers.iter().flatten();
-            messages.extend(timers().filter_map(|timer| self.idle(host, timer)));
+            let repairable = timers().filter(|timer| timer.timer.load_state == "masked" || !is_lost(seen, timer.job));
+            messages.extend(repairable.filter_map(|timer| self.idle(host, timer)));
+            messages.extend(timers().filter_map(|timer| overridden(host, timer)));
             messages.extend(timers().filter_map(|timer| failed(host, seen, timer)));
         }
         messages.extend(Job::ALL.into_iter().filter(|job| *job != Job::Backup).filter_map(|job| self.unscheduled(job)));
+        messages.extend(self.out_of_step());
         messages.extend(jobs::findings(self.cluster, &self.seen, is_news));
         messages
     }
@@ -51,6 +55,16 @@ impl ClusterStatus<'_> {
         Some(format!("the scheduled {} on {host} will not run, because {cause}: {next}", job.spec().noun))
     }
 
+    /// Members whose backups start at different times, so that none takes over for another.
+    fn out_of_step(&self) -> Option<String> {
+        let timers = self.seen.values().filter(|seen| !jobs::differs(seen, Job::Backup));
+        let is_same = timers.filter_map(|seen| seen.schedules.get(&Job::Backup.timer_file())).all_equal();
+        (!is_same).then(|| {
+            let next = jobs::naming(self.cluster, &self.seen, Job::Backup);
+            format!("the members of cluster {} have different schedules for backups: {next}", self.cluster.name)
+        })
+    }
+
     /// Hosts without a job that the other hosts of the cluster have.
     fn unscheduled(&self, job: Job) -> Option<String> {
         let has = |seen: &Observed| Some(seen.timers.as_ref()?.iter().any(|timer| timer.job == job));
@@ -64,10 +78,29 @@ impl ClusterStatus<'_> {
                 job.spec().noun,
                 without.join(", "),
                 self.cluster.name,
-                jobs::installing(self.cluster, job)
+                jobs::naming(self.cluster, &self.seen, job)
             )
         })
     }
+}
+
+/// Whether the job lacks a file that no run can put back. Its difference has the advice.
+fn is_lost(observed: &Observed, job: Job) -> bool {
+    observed.job_differences.iter().any(|(other, difference)| {
+        [job, job.spec().base].contains(other) && matches!(difference, Difference::Blocked { lost: Some(_), .. })
+    })
+}
+
+/// Drop-ins are not ours, so no run removes them.
+fn overridden(host: &str, Timer { job, overrides, .. }: &Timer) -> Option<String> {
+    (!overrides.is_empty()).then(|| {
+        format!(
+            "a drop-in changes when the scheduled {} on {host} runs, whatever the inventory says: take OnCalendar out of {} there, and \
+             run systemctl daemon-reload",
+            job.spec().noun,
+            overrides.iter().map(|path| path.display()).join(" and ")
+        )
+    })
 }
 
 /// A timer that does not run has a finding with the cause.

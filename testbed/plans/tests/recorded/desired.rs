@@ -156,3 +156,36 @@ fn a_lost_file_of_a_job_comes_back_from_another_member() {
     assert_eq!(plan["steps"], json!([]));
     says(&plan["warnings"], &["cannot be installed or updated: it is damaged"]);
 }
+
+#[test]
+fn no_advice_for_a_timer_applies_defaults() {
+    let run = Run::on("healthy").edit(|host, facts| {
+        let mut timer = facts["unit"].clone();
+        timer["name"] = json!("etcd-defrag.timer");
+        let mut scheduled = json!({ "job": "defrag", "timer": timer, "service": facts["unit"], "missing": [] });
+        scheduled["timer"]["active_state"] = json!(if host == FIRST { "inactive" } else { "active" });
+        scheduled["overrides"] = json!(Vec::from_iter((host == SECOND).then_some("/etc/systemd/own.conf")));
+        facts["timers"] = json!(Vec::from_iter([FIRST, SECOND].contains(&host).then_some(scheduled)));
+        facts["schedules"] =
+            json!({ "/etc/systemd/system/etcd-backup.timer": format!("OnCalendar={}", host == FIRST) });
+    });
+    let report = &run.status().accepted()["report"];
+    says(
+        report,
+        &[
+            "etcd-defrag.timer is inactive: ./etcd.yml -l etcd -t etcd_jobs",
+            "take OnCalendar out of /etc/systemd/own.conf",
+            "set etcd_defrag_schedule in the inventory, and run ./etcd.yml -l etcd -t etcd_jobs",
+            "different schedules for backups: set etcd_backup_schedule",
+        ],
+    );
+    assert!(!report.to_string().contains("etcd-maintain.yml"), "{report:#}");
+}
+
+#[test]
+fn backups_that_are_turned_off_name_their_variable() {
+    let run = Run::on("healthy").set(json!({ "etcd_backup_schedule": false }));
+    says(&run.status().accepted()["report"], &["because etcd_backup_schedule is false"]);
+    let plan = run.tags(&["all"]).plan("etcd_backup", json!({ "state": "backup" })).accepted();
+    says(&plan["warnings"], &["because etcd_backup_schedule is false"]);
+}
