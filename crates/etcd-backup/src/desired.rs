@@ -45,16 +45,25 @@ impl DesiredCopies {
         Ok(Self { copy_to, credentials: credentials.unwrap_or_default(), timeout })
     }
 
-    /// Checks the destinations before they replace those in the file `config`. Returns warnings about dropped ones.
+    /// Checks the destinations before they replace those in the file `config`. Returns warnings about dropped ones, and about new
+    /// directories that take no copy.
     ///
     /// # Errors
     ///
     /// Refuses a destination that is `dir`, and those of [`Self::check_against`].
     pub fn check(&self, dir: Option<&Path>, config: &Path) -> Result<Vec<String>, Failure> {
         dir.iter().try_for_each(|dir| self.check_apart_from(dir))?;
-        let Ok(installed) = Config::read(config) else { return Ok(Vec::new()) };
+        let Ok(installed) = Config::read(config) else { return Ok(self.unusable_directories(&[])) };
         self.check_against(&installed)?;
-        Ok(self.dropped_from(&installed))
+        Ok([self.dropped_from(&installed), self.unusable_directories(&installed.copy_to)].concat())
+    }
+
+    /// The first backup may be days away. The mounts of installed ones are left alone, because one may hang.
+    fn unusable_directories(&self, installed: &[Destination]) -> Vec<String> {
+        let new = self.copy_to.iter().filter(|new| installed.iter().all(|old| old.place != new.place));
+        let directories = new.filter(|new| matches!(new.place, Place::Directory { .. }));
+        let failures = directories.filter_map(|new| probe(new, &[], self.timeout).err());
+        failures.map(|failure| format!("backups will fail until etcd_backup_copy_to works: {failure}")).collect()
     }
 
     /// Refuses a destination that is this directory of the member's own snapshots.
