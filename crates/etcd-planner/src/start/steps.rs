@@ -106,7 +106,9 @@ impl ClusterStart<'_> {
         } else if member.renews_ca {
             steps.add(Action::RenewCa, host).changes("renew its CA", "it has expired, or expires soon");
         }
-        let why = if seen.certificate.is_none() {
+        let why = if self.cleans() {
+            "etcd_clean is true"
+        } else if seen.certificate.is_none() {
             "it has none"
         } else {
             "it expires soon, or has other names or another CA"
