@@ -75,6 +75,7 @@ steps:
       printf '%s\n' '- hosts: etcd' '  gather_facts: false' '  roles: [quorum.etcd.etcd_backup]' >{{ bed_dir }}/own.yml
       printf '  vars: {etcd_backup_keep: "%s{ 40 + etcd_seq }%s"}\n' '{' '}' >>{{ bed_dir }}/own.yml
     playbook: "{{ bed_dir }}/own.yml"
+    omits: [DEPRECATION]
     proves: for n in 1 2 3; do on etcd-$n grep -q "keep.. 4$n" /etc/etcd/backup.json; done
 
   - name: A job that cannot be installed is a warning

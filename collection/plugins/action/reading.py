@@ -40,7 +40,7 @@ class ActionModule(Native):
                 if value not in (None, "", {}):
                     module_args[option] = value
         for option, name in read.pop("as_json", {}).items():
-            if value := self._render(task_vars, name):
+            if value := self._render(self._templar, task_vars.get(name)):
                 module_args[option] = json.dumps(value)
         if read.pop("selected", False):
             run = set(task_vars["ansible_run_tags"])
@@ -108,13 +108,13 @@ class ActionModule(Native):
             return {}
         manager = self._task.get_variable_manager()
         variables = manager.get_vars(play=self._task.get_play(), host=manager._inventory.get_host(host), task=self._task)
-        with self._templar.set_temporary_context(available_variables=variables):
-            return {name: self._render(variables, name) for name in names if name in variables}
+        templar = self._templar.copy_with_new_env(available_variables=variables)
+        return {name: self._render(templar, variables[name]) for name in names if name in variables}
 
-    def _render(self, variables: Mapping[str, object], name: str) -> object:
-        """The variable's value, or why there is none."""
+    def _render(self, templar: template.Templar, value: object) -> object:
+        """The rendered value, or why there is none."""
         try:
-            return self._plain(self._templar.template(variables.get(name)))
+            return self._plain(templar.template(value))
         except Exception as error:  # pylint: disable=broad-exception-caught  # A template may raise any.
             return {"unreadable": self._reason(error)}
 
