@@ -65,6 +65,30 @@ steps:
     recap: 0
     says: ["keeps values that the inventory lacks (etcd_backup_keep: 30)", etcd-backup.yml -l etcd -t etcd_backup_conf]
 
+  - name: A member that has lost its settings gets that value from the others
+    prepare: on etcd-2 rm /etc/etcd/backup.json
+    says: ["done - update etcd-backup.timer ({{ addresses[1] }})"]
+    proves: "on etcd-2 grep -q '\"keep\": 30' /etc/etcd/backup.json"
+
+  - name: So does one that has lost the timer of a job that the inventory does not name
+    prepare: |
+      rm {{ bed_dir }}/group_vars/etcd/etcd_defrag_schedule.yml
+      on etcd-3 rm {{ units }}/etcd-defrag.timer
+    args: [-t, etcd_jobs]
+    proves: on etcd-3 grep -q OnCalendar=2198 {{ units }}/etcd-defrag.timer
+
+  - name: The status names a drop-in with another schedule
+    prepare: |
+      on etcd-1 sh -c 'mkdir $0 && printf "[Timer]\nOnCalendar=\nOnCalendar=2150-01-01\n" >$0/own.conf' {{ units }}/etcd-backup.timer.d
+      on etcd-1 systemctl daemon-reload
+    playbook: etcd-status.yml
+    says: ["take OnCalendar out of {{ units }}/etcd-backup.timer.d/own.conf"]
+    restore: on etcd-1 sh -c 'rm -r $0 && systemctl daemon-reload' {{ units }}/etcd-backup.timer.d
+
+  - name: A new directory that takes no copy is a warning
+    args: [--check, -e, etcd_backup_copy_to=/mnt/mistyped]
+    says: ["backups will fail until etcd_backup_copy_to works: cannot copy to /mnt/mistyped"]
+
   - name: The advised command applies the default
     playbook: etcd-backup.yml
     args: [-l, etcd, -t, etcd_backup_conf]
