@@ -5,12 +5,14 @@ minor_changes:
     variable ``etcd_monitoring``. ``false`` as a schedule removes a job. The new tag ``etcd_jobs`` selects this step, and the new module
     ``etcd_jobs`` does it. A variable that is not set keeps its installed value.
   - etcd_status role - reports what a run of role ``etcd`` would change or refuse, also in jobs, users and on monitoring hosts.
+  - etcd_status role - names drop-ins that change the schedule of a job, and members with different schedules for backups.
   - etcd_conf - the new option ``certificate`` requests a certificate in the same call.
   - etcd_service - the new options ``initial_cluster`` and ``serving_config`` set keys of the configuration before the first start of a
     member, and once it serves.
   - etcd_auth - with the new option ``if_enabled``, it changes nothing while authentication is disabled.
 bugfixes:
   - etcd role - the summary has restarts, jobs, monitoring hosts, and all rounds of a move to TLS or a rotation of the CA.
+  - etcd_status role - its advice for a timer that does not run no longer applies defaults, which could end copies or remove the job.
   - etcd role - another name of a host no longer renames its member unasked. The run is refused, and names the ``etcd_name`` to set.
   - etcd, etcd_remove roles - the scrape target of a member that was lost, or removed with ``etcd_rm_members``, is deleted.
   - etcd_adopt role - after a takeover, drills run as the user ``etcd``.

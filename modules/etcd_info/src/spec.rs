@@ -76,7 +76,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("space", "dict", "The free bytes on the file system of O(data_dir) in C(data), and on that of O(wal_dir) in C(wal) if it is another one; null if they are not reported."),
         Ret::new("timers", "list", "With O(timers): for each scheduled C(job), the units C(timer) and C(service), and the files that it needs and that are C(missing); null otherwise."),
         Ret::new("job_differences", "list", "With O(jobs): pairs of a job and how it differs from the desired one."),
-        Ret::new("schedules", "dict", "With O(cluster): the content of the settings and units of scheduled jobs, by path."),
+        Ret::new("schedules", "dict", "With O(cluster) or O(jobs): the content of the settings and units of scheduled jobs, by path."),
         Ret::new("clock", "int", "The time on the host, in seconds since 1970."),
         Ret::new("backups", "dict", "The last backups of the cluster that the host knows of: C(taken_at), C(error), C(drilled_at) and C(drill_error). Null if none was ever tried there."),
     ]),

@@ -25,7 +25,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new(
             "inherited",
             Kind::Dict,
-            &["For a host that joins: C(etcd.schedules) of M(quorum.etcd.etcd_info) on another member."],
+            &["For a host that joins, or has lost files of its jobs: C(etcd.schedules) of M(quorum.etcd.etcd_info) on another member."],
         )
         .default(Default::EmptyDict),
         etcd_scheduled::CREDENTIALS,
