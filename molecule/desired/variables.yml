@@ -42,10 +42,23 @@ walked:
 #
 # and `set`, `prepare` and `proves` as in shared/case.yml, with the functions of desired_members/helpers.yml.
 walked_members:
+  # It acts at an installation. So the second host gets a cluster of its own, which the next entry removes.
+  etcd_packages:
+    value: [etcd-server]
+    set: {etcd_tls: false, etcd_authentication: false}
+    prepare: members 2
+    finding: does not exist yet
+    row: install etcd
+    proves: |
+      test "$(on etcd-2 apt-mark showmanual 'etcd-*')" = etcd-server
+      # Later checks need etcdctl.
+      on etcd-2 apt-get --yes install etcd-client
   etcd_install_method:
     value: archive
-    set: {etcd_archive: "{{ mine }}/etcd.tar.gz", etcd_tls: false, etcd_authentication: false}
+    set: {etcd_archive: "{{ mine }}/etcd.tar.gz"}
     prepare: |
+      {{ shared }}/play {{ bed }} etcd-rm.yml --skip-tags etcd_pause
+      members 1
       tar --create --transform 's,^3.5,etcd-v3.5-linux,' --directory ${QUORUM_ETCD_CACHE:-/var/cache/quorum.etcd}/etcd --dereference 3.5 |
         gzip --fast >{{ mine }}/etcd.tar.gz
     finding: does not exist yet
@@ -207,25 +220,17 @@ walked_members:
     proves: for file in .crt .key -ca.crt; do grep /srv/monitor$file {{ bed_dir }}/files/monitoring/prometheus.yml; done
   etcd_monitor_key_file: {with: etcd_monitor_cert_file}
   etcd_monitor_ca_file: {with: etcd_monitor_cert_file}
-  # It acts at the next installation. Before that host joins, the first member returns to the certificates that runs issue.
-  etcd_packages:
-    value: [etcd-server]
-    set: {etcd_install_method: package, etcd_archive: null, etcd_version: "3.5", etcd_monitoring: false, etcd_init: existing}
+  # Before hosts join, the first member returns to the certificates that runs issue. One run has to restrict its peer port too.
+  etcd_learner:
+    value: false
+    host: 3
+    set: {etcd_version: "3.5", etcd_monitoring: false, etcd_init: existing}
     prepare: |
       rm -f {{ bed_dir }}/group_vars/etcd/etcd_{*_file,cert_*,pki_dir}.yml
       {{ shared }}/play {{ bed }} etcd.yml
       on etcd-1 grep quorum-peer-etcd /run/etcd/etcd.conf
       members 1 2
-    finding: not a member
-    row: install etcd
-    proves: |
-      test "$(on etcd-2 apt-mark showmanual 'etcd-*')" = etcd-server
-      # Later checks need etcdctl.
-      on etcd-2 apt-get --yes install etcd-client
-  etcd_learner:
-    value: false
-    host: 3
-    prepare: |
+      {{ shared }}/play {{ bed }} etcd.yml
       members 1 2 3
       printf 'etcd_learner: true\n' >{{ bed_dir }}/host_vars/{{ addresses[2] }}/joining.yml
       {{ shared }}/play {{ bed }} etcd.yml
