@@ -418,7 +418,7 @@ etcd:
       returned: success
       elements: str
     schedules:
-      description: "With O(cluster): the content of the settings and units of scheduled jobs, by path."
+      description: "With O(cluster) or O(jobs): the content of the settings and units of scheduled jobs, by path."
       type: dict
       returned: success
     clock:

@@ -33,7 +33,9 @@ options:
     type: dict
   inherited:
     description:
-      - "For a host that joins: C(etcd.schedules) of M(quorum.etcd.etcd_info) on another member."
+      - >
+        For a host that joins, or has lost files of its jobs: C(etcd.schedules) of M(quorum.etcd.etcd_info)
+        on another member.
     type: dict
     default: {}
   credentials:
