@@ -58,7 +58,7 @@ fn a_cluster_that_has_lost_its_last_spare_voter_is_critical(voters: usize, lost:
     assert_eq!((page.contains("<h2 class=\"bad\">"), page.contains("<h2 class=\"good\">")), (critical, lost == 0));
 }
 
-#[test_case("/timer/active_state", "inactive", "etcd-defrag.timer is inactive: ./etcd-maintain.yml -l etcd")]
+#[test_case("/timer/active_state", "inactive", "etcd-defrag.timer is inactive: ./etcd.yml -l etcd -t etcd_jobs")]
 #[test_case("/timer/unit_file_state", "disabled", "etcd-defrag.timer does not start at boot")]
 #[test_case("/timer/sub_state", "elapsed", "etcd-defrag.timer has no next time")]
 #[test_case("/service/load_state", "masked", "systemctl unmask etcd-defrag.service")]
