@@ -13,7 +13,7 @@ use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
 use ansible_protocol::clock;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_advice::{Code, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
 use etcd_facts::{AlarmKind, DataState, Force, InstallMethod, Job, Member, Trust};
@@ -41,7 +41,11 @@ impl ClusterStatus<'_> {
         add(Urgency::Warning, self.units());
         add(Urgency::Warning, self.expiring());
         if !self.is_hidden() {
-            add(Urgency::Warning, self.cluster.members.iter().filter_map(|member| self.absent(member)).collect());
+            // With another directory in the inventory, a member would seem to have lost its data.
+            let relocated = Vec::from_iter(of_hosts.iter().filter(|problem| problem.code == Code::DirectoryChanged));
+            let members =
+                self.cluster.members.iter().filter(|member| relocated.iter().all(|one| one.subject != member.host));
+            add(Urgency::Warning, members.filter_map(|member| self.absent(member)).collect());
         }
         add(Urgency::Warning, self.unknown_members().map(|listed| self.unknown(listed).message).collect());
         // An expired CA issues nothing, and its renewal replaces all certificates. A move to TLS issues them too.
