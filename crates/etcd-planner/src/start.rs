@@ -325,7 +325,7 @@ impl<'a> ClusterStart<'a> {
         let settled = |member: &Member, seen: &Observed| {
             seen.is_settled(member) && (all_in_run || !member.joins) && hosts::replaced(member, seen).is_empty()
         };
-        self.members_seen().all(|(member, seen)| settled(member, seen))
+        self.members_seen().all(|(member, seen)| settled(member, seen) && !self.may_have_moved(member, seen))
             && !self.needs_other_certificates(scope)
             && !self.enables_authentication(scope)
             && !self.may_migrate()

@@ -69,7 +69,7 @@ impl ClusterStart<'_> {
         };
         let moved = self.with_data().filter_map(|(member, seen)| {
             let known = live.by_id(seen.data.member_id.as_deref()).filter(|known| !known.peer_urls.is_empty())?;
-            if is_at(known, &member.peer_url) {
+            if is_at(known, &member.peer_url) || !starts && self.may_have_moved(member, seen) {
                 return None;
             }
             Some(refusal!(AddressChanged, member.host;
@@ -78,6 +78,14 @@ impl ClusterStart<'_> {
                 known.id, member.peer_url))
         });
         moved.collect()
+    }
+
+    /// Whether a member serves at the inventory's peer URL, and only a database has another one. etcd before 3.5.20 does not write
+    /// a changed one there, so only the cluster can tell.
+    pub(super) fn may_have_moved(&self, member: &Member, seen: &Observed) -> bool {
+        let listed = self.listed.as_ref().and_then(|list| list.by_id(seen.data.member_id.as_deref()));
+        let differs = listed.is_some_and(|known| !is_at(known, &member.peer_url));
+        differs && self.live.is_none() && seen.serving && seen.is_at(&member.peer_url)
     }
 
     /// Whether the run moves the only member: it is down, or an interrupted run has started it at the new address.

@@ -45,3 +45,14 @@ fn several_members_get_their_addresses_before_a_restore() {
         &["192.0.2.11 is configured for https://192.0.2.11:2380", "-t etcd_config"],
     );
 }
+
+#[test]
+fn a_database_with_the_former_peer_url_does_not_hold_up_a_member_that_has_moved() {
+    let run = Run::on("healthy").edit(|_, facts| {
+        let listed = facts["host"]["members"].to_string();
+        assert!(listed.contains(".13:2380"), "{listed}");
+        facts["host"]["members"] = serde_json::from_str(&listed.replace(".13:2380", ".13:2480")).unwrap();
+    });
+    assert_eq!(run.converge().accepted()["steps"], json!([]));
+    run.tags(&["etcd_conf"]).converge().accepted();
+}
