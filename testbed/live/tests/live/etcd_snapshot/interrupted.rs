@@ -120,7 +120,7 @@ fn process(options: &str) {
     let done = run(&serde_json::from_str(options).unwrap()).unwrap();
     println!("by {}", done["restored"]["tool"]);
     let status = fs::read_to_string("/proc/self/status").unwrap();
-    println!("{}", status.lines().find(|line| line.starts_with("VmHWM:")).unwrap());
+    println!("{status}");
 }
 
 /// A process that calls the module.
@@ -181,13 +181,16 @@ fn an_interrupted_run_leaves_only_complete_snapshots() {
     assert_eq!(names(dir.path()).len(), 2);
 }
 
-/// The peak memory of the process, in megabytes.
+/// The peak memory of the process in megabytes, without the pages of the executable, which has all other tests too.
 fn memory(options: &Value) -> u64 {
     let output = spawn(options).wait_with_output().unwrap();
     assert!(output.status.success());
     let text = String::from_utf8(output.stdout).unwrap();
-    let line = text.lines().find_map(|line| line.split_once("VmHWM:")).unwrap().1;
-    line.trim().trim_end_matches(" kB").parse::<u64>().unwrap() / 1024
+    let kilobytes = |name| {
+        let value = text.lines().find_map(|line| line.strip_prefix(name)).unwrap();
+        value.trim().trim_end_matches(" kB").parse::<u64>().unwrap()
+    };
+    (kilobytes("VmHWM:") - kilobytes("RssFile:")) / 1024
 }
 
 #[test]
@@ -198,5 +201,5 @@ fn memory_does_not_grow_with_the_database() {
     let saving = memory(&json!({ "endpoints": cluster.endpoints(), "path": path }));
     assert!(fs::metadata(&path).unwrap().len() > 200 << 20);
     let verifying = memory(&json!({ "state": "verified", "path": path }));
-    assert!(saving <= 32 && verifying <= 32, "saving {saving} MB, verifying {verifying} MB");
+    assert!(saving <= 20 && verifying <= 20, "saving {saving} MB, verifying {verifying} MB");
 }
