@@ -241,12 +241,10 @@ fn elsewhere(key: &Key, version: Version, effect: &str) -> String {
     }
     let removed = key.removed_in(version).map(|removed| format!("{}.{}", removed.major, removed.minor));
     let removed = format!("was removed in etcd {}", removed.unwrap_or_default());
-    match successor(key) {
-        Some(new) => format!("{removed}: use {new}"),
-        None => match key.now {
-            Now::Gone(advice) => format!("{removed}: {advice}"),
-            _ => removed,
-        },
+    match (successor(key), key.now) {
+        (Some(new), _) => format!("{removed}: use {new}"),
+        (None, Now::Gone(advice)) => format!("{removed}: {advice}"),
+        (None, _) => removed,
     }
 }
 

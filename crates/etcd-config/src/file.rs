@@ -65,14 +65,10 @@ fn compare(path: &str, before: &Object, after: &Object, changed: &mut Vec<String
             None => Some(Object::new()),
             Some(value) => value.as_object().cloned(),
         };
-        match (before.get(name), after.get(name)) {
-            (left, right) if left == right => {}
-            (left, right) => match (section(before), section(after)) {
-                (Some(one), Some(other)) if left.or(right).is_some_and(Value::is_object) => {
-                    compare(&format!("{full}."), &one, &other, changed);
-                }
-                _ => changed.push(full),
-            },
+        match (section(before), section(after)) {
+            _ if before.get(name) == after.get(name) => {}
+            (Some(one), Some(other)) => compare(&format!("{full}."), &one, &other, changed),
+            _ => changed.push(full),
         }
     }
 }

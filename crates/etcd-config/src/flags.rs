@@ -3,6 +3,7 @@
 use crate::catalogue::{self, Kind, SECURITY, Severity, find, normalise};
 use crate::version::{KNOWN, Version};
 use ansible_protocol::Object;
+use itertools::Itertools;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
@@ -137,9 +138,7 @@ pub fn effective(config: &Object) -> Object {
         config.entry(key).or_insert_with(|| value.clone());
     }
     for key in ["listen-client-urls", "listen-peer-urls", "advertise-client-urls"] {
-        let mut urls: Vec<&str> = config[key].as_str().unwrap_or_default().split(',').collect();
-        urls.sort_unstable();
-        config[key] = urls.join(",").into();
+        config[key] = config[key].as_str().unwrap_or_default().split(',').sorted().join(",").into();
     }
     for name in SECTIONS {
         let Some(section) = config.get_mut(name).and_then(Value::as_object_mut) else { continue };

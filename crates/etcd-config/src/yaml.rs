@@ -115,9 +115,7 @@ impl<'text> Reader<'text> {
                 return Err(twice);
             }
         }
-        for (key, value) in merged {
-            own.entry(key).or_insert(value);
-        }
+        self.merge(Value::Object(merged), &mut own)?;
         Ok(Value::Object(own))
     }
 

@@ -60,10 +60,8 @@ fn normalise_section(keys: &[Key], config: &Object) -> Object {
         .filter_map(|key| given(key.name).map(|value| (key, value)))
         .map(|(key, value)| (key.name.to_owned(), coerce(key.kind, value).unwrap_or_else(|_| value.clone())))
         .collect();
-    let mut rest: Vec<_> =
-        config.iter().filter(|(name, value)| !value.is_null() && !normal.contains_key(*name)).collect();
-    rest.sort_by_key(|(name, _)| *name);
-    normal.extend(rest.into_iter().map(|(name, value)| (name.clone(), value.clone())));
+    let rest = config.iter().filter(|(name, value)| !value.is_null() && !normal.contains_key(*name));
+    normal.extend(rest.sorted_by_key(|(name, _)| *name).map(|(name, value)| (name.clone(), value.clone())));
     normal
 }
 
