@@ -4,6 +4,7 @@ use ansible_protocol::Object;
 use etcd_cluster::membership::address::{join, parts};
 use etcd_config::flags::{self, SECTIONS};
 use etcd_facts::{Instance, Opening};
+use itertools::Itertools;
 use serde_json::{Value, json};
 use std::net::IpAddr;
 
@@ -100,15 +101,13 @@ fn addresses(instance: &Instance, variables: &mut Value, extra: &mut Object) -> 
     variables["etcd_peer_port"] = json!(peer.port);
     variables["etcd_tls"] = json!(client.tls);
     variables["etcd_plain_clients"] = json!(plain.then_some(true));
-    let mut usual = vec![client.at(&client.host), client.at("127.0.0.1")];
-    usual.sort();
-    usual.dedup();
+    let usual = [client.at(&client.host), client.at("127.0.0.1")].iter().sorted().dedup().join(",");
     if for_clients == client.at("0.0.0.0") && for_peers == peer.at("0.0.0.0") {
         variables["etcd_listen_address"] = json!("0.0.0.0");
         extra.retain(|key, _| key != "listen-client-urls" && key != "listen-peer-urls");
     } else {
         let is_address = |place: &Place| place.host.parse::<IpAddr>().is_ok();
-        extra.retain(|key, _| !(key == "listen-client-urls" && is_address(&client) && for_clients == usual.join(",")));
+        extra.retain(|key, _| !(key == "listen-client-urls" && is_address(&client) && for_clients == usual));
         extra.retain(|key, _| !(key == "listen-peer-urls" && is_address(&peer) && for_peers == peer.at(&peer.host)));
     }
     let kept = [client.at(&client.host), join("http", &client.host, client.port)];

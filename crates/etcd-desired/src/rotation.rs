@@ -4,16 +4,15 @@ use crate::identity::Inventory;
 use ansible_protocol::listed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{CertMethod, Cluster, Force};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Why members or applications would be left with the old CA.
 pub(crate) fn refusals(inventory: &Inventory, clusters: &BTreeMap<String, Cluster>) -> Vec<Refusal> {
     let mut refusals = Vec::new();
     let all =
         inventory.groups.get("etcd").into_iter().flatten().chain(clusters.values().flat_map(|cluster| &cluster.hosts));
-    let mut left_out: Vec<&str> = all.filter(|host| !inventory.play_hosts.contains(host)).map(String::as_str).collect();
-    left_out.sort_unstable();
-    left_out.dedup();
+    let left_out = all.filter(|host| !inventory.play_hosts.contains(host)).map(String::as_str);
+    let left_out = Vec::from_iter(BTreeSet::from_iter(left_out));
     if !left_out.is_empty() {
         refusals.push(refusal!(RotationUnsafe, left_out.join(","), rotate = Playbook::Etcd.run().tag("etcd_ca_rotate"); "the run leaves out {}, which may have certificates of the same CA: run it for all hosts: {rotate}", listed(&left_out)));
     }

@@ -31,7 +31,7 @@ use etcd_facts::{File, Monitored, Policy};
 use plan::Plan;
 use serde::Deserialize;
 use server::Server;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -121,11 +121,9 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         report = verify(&plans, &params, &mut outcome)?;
         report.push(files::report(&params));
     }
-    let mut changes: Vec<String> = outcome.diff.iter().map(|diff| diff.after_header.clone()).collect();
+    let mut changes: BTreeSet<String> = outcome.diff.iter().map(|diff| diff.after_header.clone()).collect();
     changes.extend(certificates.iter().filter_map(|due| Some(due.files.as_ref()?.cert_file.display().to_string())));
     changes.extend((outcome.changed && changes.is_empty()).then(|| "what its servers have loaded".to_owned()));
-    changes.sort();
-    changes.dedup();
     Ok(outcome
         .with("changes", changes)
         .with("scrapes", servers.iter().any(|server| server.config.is_some()))

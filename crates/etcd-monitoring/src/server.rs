@@ -2,6 +2,7 @@
 
 use crate::ROOT;
 use etcd_host::daemons::{self, Daemon};
+use itertools::Itertools;
 use std::path::{Path, PathBuf};
 
 const PROGRAMS: [&str; 7] =
@@ -32,14 +33,7 @@ pub(crate) struct Rules {
 
 /// The servers that can be configured, and what each of the others lacks.
 pub(crate) fn discover() -> (Vec<Server>, Vec<String>) {
-    let (mut servers, mut missing) = (Vec::new(), Vec::new());
-    for daemon in daemons::named(&PROGRAMS) {
-        match Server::of(daemon) {
-            Ok(server) => servers.push(server),
-            Err(lack) => missing.push(lack),
-        }
-    }
-    (servers, missing)
+    daemons::named(&PROGRAMS).into_iter().map(Server::of).partition_result()
 }
 
 impl Server {

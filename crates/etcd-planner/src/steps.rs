@@ -3,7 +3,7 @@
 //! Each role has its own enum of actions, `A`, in the order in which a run takes them.
 
 use crate::report::{self, Row};
-use ansible_protocol::{Context, Outcome};
+use ansible_protocol::{Context, Outcome, grouped};
 use etcd_advice::Refusal;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -177,12 +177,8 @@ impl<A: Copy + Ord> StepList<A> {
 
     /// The tasks of the role. Except in check mode, long steps are announced.
     pub(crate) fn tasks(&self, check_mode: bool) -> Vec<Task<A>> {
-        let mut grouped: BTreeMap<A, Vec<&Step<A>>> = BTreeMap::new();
-        for step in &self.0 {
-            grouped.entry(step.action).or_default().push(step);
-        }
         let mut tasks = Vec::new();
-        for (action, steps) in grouped {
+        for (action, steps) in grouped(self.0.iter().map(|step| (step.action, step))) {
             let sizes = steps.iter().filter_map(|step| step.size.clone()).collect();
             tasks.extend(Task::printing(Name::Show, sizes).filter(|_| !check_mode));
             let mut task = Task::of_run(action);

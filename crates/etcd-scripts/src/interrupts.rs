@@ -23,8 +23,7 @@ pub(crate) struct Interrupts {
 impl Interrupts {
     pub(crate) fn watch() -> Result<Self, Errno> {
         let before = SigSet::thread_get_mask()?;
-        let mut signals = SigSet::empty();
-        signals.add(Signal::SIGINT);
+        let signals = SigSet::from(Signal::SIGINT);
         signals.thread_block()?;
         let arrived = SignalFd::with_flags(&signals, SfdFlags::SFD_NONBLOCK | SfdFlags::SFD_CLOEXEC)?;
         Ok(Self { before, arrived })
@@ -60,9 +59,7 @@ impl Interrupts {
             environment(command).iter().map(|entry| text(entry)).collect::<Result<_, _>>()?;
         let mut attributes = PosixSpawnAttr::init()?;
         // Rust ignores SIGPIPE, but other programs expect it.
-        let mut defaults = SigSet::empty();
-        defaults.add(Signal::SIGPIPE);
-        attributes.set_sigdefault(&defaults)?;
+        attributes.set_sigdefault(&SigSet::from(Signal::SIGPIPE))?;
         attributes.set_sigmask(&self.before)?;
         attributes.set_flags(PosixSpawnFlags::POSIX_SPAWN_SETSIGMASK | PosixSpawnFlags::POSIX_SPAWN_SETSIGDEF)?;
         let child = posix_spawn(program, &PosixSpawnFileActions::init()?, &attributes, &words, &environment)?;

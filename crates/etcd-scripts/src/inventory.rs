@@ -184,26 +184,21 @@ fn member(cluster: &str, host: &str, variables: &Object) -> Member {
 
 fn addresses(host: &str, variables: &Object) -> Vec<IpAddr> {
     let texts = ["ansible_host", "etcd_address"].iter().filter_map(|name| text(variables, name));
-    let mut addresses: Vec<IpAddr> =
-        std::iter::once(host.to_owned()).chain(texts).filter_map(|text| address::parse(&text)).collect();
-    addresses.sort();
-    addresses.dedup();
-    addresses
+    std::iter::once(host.to_owned()).chain(texts).filter_map(|text| address::parse(&text)).sorted().dedup().collect()
 }
 
 /// The hosts of a group and its children, in the inventory's order.
 fn hosts_of(groups: &Object, group: &str) -> Vec<String> {
     let mut hosts = Vec::new();
-    let mut known = BTreeSet::new();
     let mut visited = BTreeSet::new();
     let mut pending = vec![group];
     while let Some(name) = pending.pop() {
         let (true, Some(group)) = (visited.insert(name), groups.get(name)) else { continue };
-        hosts.extend(texts(group, "hosts").filter(|host| known.insert(*host)).map(ToOwned::to_owned));
+        hosts.extend(texts(group, "hosts"));
         let children: Vec<&str> = texts(group, "children").collect();
         pending.extend(children.into_iter().rev());
     }
-    hosts
+    hosts.into_iter().unique().map(ToOwned::to_owned).collect()
 }
 
 fn texts<'a>(value: &'a Value, name: &str) -> impl Iterator<Item = &'a str> {

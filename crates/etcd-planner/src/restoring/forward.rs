@@ -7,6 +7,7 @@ use crate::{moved, own};
 use ansible_protocol::clock;
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::{MAX_BUMP, Phase};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
@@ -188,9 +189,7 @@ impl ClusterRestore<'_> {
         };
         let members = saved_members(snapshot);
         let of = if members.is_empty() { members } else { format!(", of a cluster with the members {members}") };
-        let mut dirs: Vec<&str> = self.cluster.members.iter().map(|member| member.data_dir.as_str()).collect();
-        dirs.sort();
-        dirs.dedup();
+        let mut dirs = self.cluster.members.iter().map(|member| &member.data_dir).sorted().dedup();
         format!(
             "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}). All its members stop; their current data is kept as {}.MEMBER_ID.{time}, or inside that directory if it holds other files or cannot be renamed. \
  If the run is interrupted, etcd stays down on all hosts until you run the same command again, or {rollback}, which puts the previous data back",
