@@ -115,10 +115,8 @@ pub(crate) fn hosts<'a>(
 ) -> BTreeMap<&'a str, Host<'a>> {
     let members = clusters.values().flat_map(|cluster| cluster.members.iter().map(move |member| (cluster, member)));
     BTreeMap::from_iter(members.map(|(cluster, member)| {
-        let named = params.hosts.get(&member.host).and_then(|variables| text(variables, "etcd_archive"));
-        let archive = named.map(|named| Archive::of(&named, releases));
         let desired = desired::of(params, cluster, member, steps, findings);
-        (member.host.as_str(), Host { archive, ..host(params, cluster, member, desired, steps) })
+        (member.host.as_str(), host(params, cluster, member, desired, releases, steps))
     }))
 }
 
@@ -127,6 +125,7 @@ fn host<'a>(
     cluster: &'a Cluster,
     member: &'a Member,
     desired: Desired,
+    releases: &Path,
     steps: Steps,
 ) -> Host<'a> {
     let own_first = || {
@@ -154,7 +153,7 @@ fn host<'a>(
         endpoints: cluster.endpoints_of(member),
         probe: own_first().flat_map(|member| [member.client_url.as_str(), member.peer_url.as_str()]).collect(),
         ca_vaulted: member.ca_vaulted,
-        archive: None,
+        archive: text(variables, "etcd_archive").map(|named| Archive::of(&named, releases)),
         parsed: params.corrections.get(&member.host).cloned().unwrap_or_default(),
         quota: member.quota,
         config_extra: value_or_default(variables, "etcd_config_extra"),
