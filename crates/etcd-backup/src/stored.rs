@@ -7,9 +7,8 @@ use ansible_protocol::clock;
 use etcd_advice::refused;
 use etcd_facts::backup::{self, Listing, Other};
 use etcd_history::{Histories, Lineage, Saved};
-use etcd_host::datadir::{self, DataDir};
-use etcd_host::facts::settings;
 use etcd_host::files::existing;
+use etcd_host::{datadir, space};
 use etcd_snapshots::database::{self, Snapshot};
 use etcd_snapshots::{disk, origin};
 use jiff::Timestamp;
@@ -56,9 +55,8 @@ fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
 /// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
 /// backup has another one.
 fn held(config: &Config) -> Option<Lineage> {
-    let text = std::fs::read_to_string(config.member_file.as_ref()?).ok()?;
-    let member = settings::of_file(&text).ok().filter(|member| member.name == config.member)?;
-    let DataDir::Member(identity) = datadir::observe(&member.data_dir, member.wal_dir.as_deref()) else { return None };
+    let member = space::configured(config.member_file.as_ref()?).filter(|member| member.name == config.member)?;
+    let identity = datadir::observe(&member.data_dir, member.wal_dir.as_deref()).identity()?;
     Some(origin::of_cluster(identity.cluster_id))
 }
 

@@ -57,6 +57,14 @@ pub enum DataDir {
     },
 }
 
+impl DataDir {
+    /// The owner of the data, if it is known.
+    #[must_use]
+    pub fn identity(&self) -> Option<Identity> {
+        if let Self::Member(identity) = self { Some(*identity) } else { None }
+    }
+}
+
 /// The directory of the log: the configured one, or else etcd's default.
 #[must_use]
 pub fn wal(data_dir: &Path, wal_dir: Option<&Path>) -> PathBuf {

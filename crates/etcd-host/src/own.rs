@@ -48,7 +48,7 @@ pub fn read(path: &Path) -> Result<Option<MemberRecord>, String> {
 /// Creates the record for the observed data. `None` if there is no data of a member.
 #[must_use]
 pub fn of(data: &DataDir, data_dir: &Path, wal_dir: Option<&Path>) -> Option<MemberRecord> {
-    let DataDir::Member(identity) = data else { return None };
+    let identity = data.identity()?;
     let (data_dir, wal_dir) = places(data_dir, wal_dir);
     let mount = |directory: &Path| mounts::holding(directory).unwrap_or_else(|_| "/".into());
     Some(MemberRecord {

@@ -112,10 +112,7 @@ fn unused(params: &Params, seen: &Seen) -> Result<Guard, Failure> {
 }
 
 fn outcome(state: Become, seen: &Seen, plan: &Plan) -> Outcome {
-    let identity = match &seen.identity {
-        DataDir::Member(identity) => Some(identity),
-        DataDir::Absent | DataDir::Unreadable { .. } => None,
-    };
+    let identity = seen.identity.identity();
     // Results keep the names that they were released with.
     let (state, after) = match (plan.has_data, state) {
         (_, Become::Restored) => ("back", "the data that was renamed before\n"),

@@ -2,7 +2,7 @@
 
 use crate::database::{self, Damage, SavedMember};
 use etcd_facts::{Fact, Listed, Log};
-use etcd_host::datadir::{self, DataDir};
+use etcd_host::datadir;
 use etcd_host::files;
 use std::fs::File;
 use std::path::Path;
@@ -33,7 +33,7 @@ impl From<&SavedMember> for Listed {
 /// The member list in the member's database.
 #[must_use]
 pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed>>> {
-    let DataDir::Member(identity) = datadir::observe(data_dir, wal_dir) else { return None };
+    let identity = datadir::observe(data_dir, wal_dir).identity()?;
     let db = data_dir.join("member/snap/db");
     let file = files::existing(File::open(&db)).transpose()?;
     match file.map_err(Damage::from).and_then(|file| database::read_members(&file)) {

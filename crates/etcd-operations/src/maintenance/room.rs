@@ -6,7 +6,7 @@ use etcd_advice::refused;
 use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_facts::{Settings, Space};
-use etcd_host::datadir::{self, DataDir};
+use etcd_host::datadir;
 use etcd_host::space;
 
 /// What is known of the members' disks.
@@ -26,10 +26,8 @@ impl<'a> Disks<'a> {
     /// Kind `conflict` if only that one is to be defragmented, and there is none.
     pub(crate) fn of(wanted: &'a Wanted, view: &ClusterView) -> Result<Self, Failure> {
         let local = space::configured(&wanted.config_file).and_then(|settings| {
-            match datadir::observe(&settings.data_dir, settings.wal_dir.as_deref()) {
-                DataDir::Member(identity) => Some((identity.member_id, settings)),
-                DataDir::Absent | DataDir::Unreadable { .. } => None,
-            }
+            let identity = datadir::observe(&settings.data_dir, settings.wal_dir.as_deref()).identity()?;
+            Some((identity.member_id, settings))
         });
         if wanted.only_local && local.as_ref().is_none_or(|(id, _)| view.member(*id).is_none()) {
             return Err(refused!(MemberNotSetUp;

@@ -3,7 +3,7 @@
 use super::predicted;
 use ansible_protocol::{Failure, Object};
 use etcd_cluster::connection::{Connection, Session};
-use etcd_host::datadir::{self, DataDir};
+use etcd_host::datadir;
 use etcd_host::running::{Files, Started};
 use serde::Deserialize;
 use std::path::PathBuf;
@@ -82,10 +82,7 @@ impl Params {
 
 /// The ID of the member whose data the host has.
 pub(super) fn own_id(params: &Params) -> Option<u64> {
-    match datadir::observe(&params.data_dir, params.wal_dir.as_deref()) {
-        DataDir::Member(identity) => Some(identity.member_id),
-        DataDir::Absent | DataDir::Unreadable { .. } => None,
-    }
+    datadir::observe(&params.data_dir, params.wal_dir.as_deref()).identity().map(|identity| identity.member_id)
 }
 
 #[cfg(test)]

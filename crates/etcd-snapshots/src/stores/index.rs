@@ -8,7 +8,7 @@ use crate::origin;
 use ansible_protocol::Failure;
 use etcd_facts::backup::{Index, Indexed};
 use etcd_history::Lineage;
-use etcd_host::datadir::{self, DataDir};
+use etcd_host::datadir;
 use etcd_host::files::{existing, recorded};
 use etcd_host::programs::quoted;
 use etcd_variables::Place;
@@ -48,10 +48,8 @@ impl Request {
     }
 
     fn cluster_id(&self) -> Option<String> {
-        match datadir::observe(self.data_dir.as_ref()?, self.wal_dir.as_deref()) {
-            DataDir::Member(identity) => Some(format!("{:016x}", identity.cluster_id)),
-            DataDir::Absent | DataDir::Unreadable { .. } => None,
-        }
+        let identity = datadir::observe(self.data_dir.as_ref()?, self.wal_dir.as_deref()).identity()?;
+        Some(format!("{:016x}", identity.cluster_id))
     }
 
     fn last_backup(&self) -> Option<String> {
