@@ -3,7 +3,7 @@
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_config::{catalogue, file};
 use etcd_facts::Lookup;
-use etcd_host::{facts, programs};
+use etcd_host::{facts, files, programs};
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, ToSocketAddrs};
@@ -29,8 +29,7 @@ pub fn run(params: Params, _: &Context) -> Result<Outcome, Failure> {
         let threads: Vec<_> = params.names.iter().map(|name| scope.spawn(|| (name.clone(), resolve(name)))).collect();
         threads.into_iter().filter_map(|thread| thread.join().ok()).collect()
     });
-    let config =
-        std::fs::read_to_string(&params.config_file).ok().and_then(|text| file::parse(&text).ok()).unwrap_or_default();
+    let config = files::read_parsed(&params.config_file, file::parse).ok().flatten().unwrap_or_default();
     let members = config.get("initial-cluster").and_then(|members| members.as_str()).map(catalogue::pairs);
     Ok(Outcome::new(false)
         .with("etcd", Lookup { addresses, names, members: BTreeMap::from_iter(members.unwrap_or_default()) }))

@@ -12,6 +12,7 @@ use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::Playbook;
 use etcd_config::{file, peers};
 use etcd_facts::Force;
+use etcd_host::files::read_parsed;
 use jiff::Timestamp;
 use std::path::Path;
 
@@ -132,10 +133,7 @@ fn refuse_cut_off(new: &Provided, observed: &Observed, host: &Files, runtime_dir
 
 /// Refuses a certificate for peers without the name that the running members require of each other.
 fn refuse_nameless(new: &Provided, host: &Files, runtime_dir: &Path) -> Result<(), String> {
-    let config = std::fs::read_to_string(runtime_dir.join("etcd.conf"))
-        .ok()
-        .and_then(|text| file::parse(&text).ok())
-        .unwrap_or_default();
+    let config = read_parsed(&runtime_dir.join("etcd.conf"), file::parse).ok().flatten().unwrap_or_default();
     let in_use = config.get(peers::SECTION).and_then(|section| section["cert-file"].as_str());
     let is_for_peers =
         host.certificate.ends_with("peer.crt") || in_use.is_some_and(|path| host.certificate == Path::new(path));

@@ -1,5 +1,6 @@
 //! PEM files.
 
+use itertools::Itertools;
 use x509_parser::pem::Pem;
 
 /// Whether the string contains an encrypted private key.
@@ -26,14 +27,8 @@ pub(crate) fn encode(der: &[u8]) -> String {
 
 /// The PEM blocks whose label is accepted, in order. Other blocks, and text between blocks, are skipped.
 pub(crate) fn blocks(text: &str, accepted: impl Fn(&str) -> bool) -> Result<Vec<Pem>, String> {
-    let mut found = Vec::new();
-    for block in Pem::iter_from_buffer(text.as_bytes()) {
-        let block = block.map_err(|error| format!("malformed PEM block ({error})"))?;
-        if accepted(&block.label) {
-            found.push(block);
-        }
-    }
-    Ok(found)
+    let found = Pem::iter_from_buffer(text.as_bytes()).filter_ok(|block| accepted(&block.label));
+    found.try_collect().map_err(|error| format!("malformed PEM block ({error})"))
 }
 
 /// Only the certificate blocks, without comments and private keys.

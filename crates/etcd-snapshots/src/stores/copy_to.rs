@@ -2,18 +2,14 @@
 
 use ansible_protocol::Failure;
 use etcd_variables::Destination;
+use itertools::Itertools;
 use serde_json::Value;
 
 /// The valid destinations, and the problems of the other items. Those begin with the name of the `option`.
 #[must_use]
 pub fn read_destinations(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
-    let (mut destinations, mut problems) = (Vec::new(), Vec::new());
-    for item in items {
-        match Destination::read(item) {
-            Ok(destination) => destinations.push(destination),
-            Err(problem) => problems.push(format!("{option} {problem}")),
-        }
-    }
+    let read = |item| Destination::read(item).map_err(|problem| format!("{option} {problem}"));
+    let (destinations, problems) = items.iter().map(read).partition_result();
     (Destination::together(destinations), problems)
 }
 
