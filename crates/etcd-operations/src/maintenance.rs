@@ -78,7 +78,7 @@ fn maintain(params: &Params, context: &Context) -> Result<apply::Done, Failure> 
 
 fn outcome(done: apply::Done) -> Outcome {
     let disarmed = done.disarmed.iter().map(|(id, alarm)| json!({ "alarm": alarm, "member_id": hex(*id) }));
-    let outcome = Outcome::new(!done.is_empty())
+    let outcome = Outcome::new(!done.actions().is_empty())
         .with("actions", done.actions())
         .with("members", done.sizes)
         .with("revision", done.compacted)

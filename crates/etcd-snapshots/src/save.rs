@@ -185,7 +185,7 @@ async fn fetch(
     if contents.revision < source.revision {
         return Err(refused!(MemberNotReady;
             "the snapshot of {} has revision {}, but the member was already at {}: save from another member",
-            source.label(), contents.revision, source.revision));
+            source.member.label(), contents.revision, source.revision));
     }
     Ok((part, streamed, contents))
 }
@@ -215,7 +215,7 @@ fn damaged(source: &Source, target: &Target, damage: Damage) -> Failure {
     match damage {
         Damage::Io(error) => target.failure("read the snapshot", &error),
         Damage::Structure(what) => {
-            let member = source.label();
+            let member = source.member.label();
             refused!(InvalidSnapshot;
                 "the database of {member} is damaged: {what}; nothing was saved; take the snapshot from another \
                  member (from: follower), and replace {member}")

@@ -52,10 +52,6 @@ impl Source {
         })
     }
 
-    pub(crate) fn label(&self) -> String {
-        self.member.label()
-    }
-
     /// Warnings if the data of this member may differ from that of others, or is not all in a snapshot.
     pub(crate) fn doubts(&self) -> Vec<String> {
         let version: Option<Version> = self.version.parse().ok();
@@ -63,17 +59,17 @@ impl Source {
             format!(
                 "{} runs {version}, in which members that are killed under load can end up with different data: compare \
                  them with etcdctl endpoint hashkv --cluster, and install 3.5.3 or later",
-                self.label()
+                self.member.label()
             )
         });
         let corruption = self.corruption.as_ref().map(|alarm| {
             format!(
                 "{alarm}: the data of {} may be wrong; check it with {recover}, then take another snapshot",
-                self.label(),
+                self.member.label(),
                 recover = Playbook::Recover
             )
         });
-        let v2 = self.has_v2_keys.then(|| format!("{} has {V2_KEYS}: {V2_ADVICE}", self.label()));
+        let v2 = self.has_v2_keys.then(|| format!("{} has {V2_KEYS}: {V2_ADVICE}", self.member.label()));
         version.into_iter().chain(corruption).chain(v2).collect()
     }
 }

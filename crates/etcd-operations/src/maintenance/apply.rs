@@ -44,10 +44,6 @@ pub(crate) struct Done {
 }
 
 impl Done {
-    pub(crate) fn is_empty(&self) -> bool {
-        self.actions().is_empty()
-    }
-
     pub(crate) fn actions(&self) -> Vec<&'static str> {
         let all = [
             (self.compacted.is_some(), "compacted"),
@@ -301,7 +297,7 @@ impl<'a> Work<'a> {
 
     /// Adds the completed operations to the failure.
     fn with_completed(&self, failure: Failure) -> Failure {
-        failure.with("changed", !self.done.is_empty()).with("actions", self.done.actions())
+        failure.with("changed", !self.done.actions().is_empty()).with("actions", self.done.actions())
     }
 }
 
