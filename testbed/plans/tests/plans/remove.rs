@@ -1,156 +1,16 @@
 //! `state=remove`, through the module's public interface: inventories and facts in, plans or refusals out.
 
-use crate::{run, run_in};
-use ansible_protocol::{Context, ErrorKind, Failure, Module, Outcome, read_arguments};
+/// Any request in any cluster.
+mod properties;
+/// A cluster, and its facts.
+mod scene;
+
+use crate::run;
+use ansible_protocol::{ErrorKind, Module, read_arguments};
 use etcd_advice::Code;
 use etcd_plans::{has_step, hosts_of};
-use proptest::prelude::*;
-use serde_json::{Map, Value, json};
-
-fn host(index: usize) -> String {
-    format!("10.0.0.{}", index + 1)
-}
-
-/// A cluster of hosts, and their properties.
-#[derive(Clone, Debug)]
-struct Scene {
-    members: Vec<Member>,
-    /// The hosts of the run.
-    play: Vec<usize>,
-    variables: Value,
-    named: Vec<String>,
-    usage: Value,
-    steps: (bool, bool),
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
-struct Member {
-    /// Serves; has started; votes; answers over SSH; is in the cluster's list; is in the inventory.
-    serves: bool,
-    started: bool,
-    votes: bool,
-    reachable: bool,
-    listed: bool,
-    known: bool,
-    /// It serves, but rejects queries.
-    mute: bool,
-}
-
-const MEMBER: Member =
-    Member { serves: true, started: true, votes: true, reachable: true, listed: true, known: true, mute: false };
-
-impl Scene {
-    fn new(count: usize, play: &[usize]) -> Self {
-        Self {
-            members: vec![MEMBER; count],
-            play: play.to_vec(),
-            variables: json!({}),
-            named: vec![],
-            usage: json!({ "leases": { "count": 0 }, "clients": [], "complete": true }),
-            steps: (true, true),
-        }
-    }
-
-    fn with(mut self, index: usize, change: impl Fn(&mut Member)) -> Self {
-        change(&mut self.members[index]);
-        self
-    }
-
-    fn set(mut self, name: &str, value: Value) -> Self {
-        self.variables[name] = value;
-        self
-    }
-
-    fn has_quorum(&self) -> bool {
-        let voters = || self.members.iter().filter(|member| member.listed && member.votes);
-        voters().filter(|member| member.serves).count() > voters().count() / 2
-    }
-
-    fn view(&self) -> Value {
-        let seat = |(index, member): (usize, &Member)| {
-            json!({ "id": format!("{:x}", index + 1), "name": if member.started { format!("etcd-{}", index + 1) } else { String::new() },
-                    "peer_urls": [format!("https://{}:2380", host(index))],
-                    "client_urls": if member.started { vec![format!("https://{}:2379", host(index))] } else { vec![] },
-                    "is_learner": !member.votes, "started": member.started, "healthy": member.serves })
-        };
-        let leader = self.members.iter().position(|member| member.listed && member.votes && member.serves);
-        let leader = leader.filter(|_| self.has_quorum()).map(|index| format!("{:x}", index + 1));
-        let members: Vec<Value> =
-            self.members.iter().enumerate().filter(|(_, member)| member.listed).map(seat).collect();
-        json!({ "id": "c1", "leader": leader, "members": members, "usage": self.usage })
-    }
-
-    fn observed(&self, index: usize) -> Value {
-        let member = &self.members[index];
-        let data = if member.started {
-            json!({ "state": "member", "member_id": format!("{:x}", index + 1), "cluster_id": "c1", "had_leader": true })
-        } else {
-            json!({ "state": "absent" })
-        };
-        let answers = member.serves && !member.mute;
-        let cluster = if answers { self.view() } else { Value::Null };
-        json!({ "version": "3.6.14", "data": data, "serving": answers, "cluster": cluster,
-                "unit": { "active_state": if member.serves { "active" } else { "inactive" } },
-                "cluster_error": if answers { Value::Null } else { json!({ "reason": "x" }) } })
-    }
-
-    fn plan(&self) -> Result<Outcome, Failure> {
-        run(self.arguments()?)
-    }
-
-    /// The plan in check mode.
-    fn predicted(&self) -> Value {
-        let context = Context { check_mode: true, ..Context::default() };
-        run_in(self.arguments().unwrap(), &context).unwrap().values.into()
-    }
-
-    /// The arguments of the module.
-    fn arguments(&self) -> Result<Value, Failure> {
-        let known: Vec<usize> = (0..self.members.len()).filter(|index| self.members[*index].known).collect();
-        let names: Vec<String> = known.iter().map(|index| host(*index)).collect();
-        let variables: Map<String, Value> = known
-            .iter()
-            .map(|index| {
-                let mut of = self.variables.clone();
-                of["etcd_seq"] = json!(index + 1);
-                (host(*index), of)
-            })
-            .collect();
-        let play: Vec<String> = self.play.iter().map(|index| host(*index)).collect();
-        let first =
-            run(json!({ "groups": { "etcd": names }, "hosts": variables, "play_hosts": play, "removes": true }))?;
-        let facts = |wanted: bool| -> Map<String, Value> {
-            let hosts = known.iter().filter(|index| self.play.contains(index) == wanted);
-            hosts
-                .filter(|index| self.members[**index].reachable)
-                .map(|index| (host(*index), self.observed(*index)))
-                .collect()
-        };
-        let mut steps = first.values["steps"].clone();
-        (steps["leave"], steps["data"], steps["snapshot"]) =
-            (json!(self.steps.0), json!(self.steps.1), json!(self.steps.1));
-        let named = if self.named.is_empty() { Value::Null } else { json!(self.named) };
-        Ok(
-            json!({ "state": "remove", "clusters": first.values["clusters"], "observed": facts(true), "outside": facts(false),
-                    "hosts": play, "members": named, "steps": steps, "monitors": ["10.0.9.1"], "targets": first.values["targets"] }),
-        )
-    }
-
-    fn removal(&self) -> Value {
-        self.plan().unwrap().values.into()
-    }
-
-    #[track_caller]
-    fn refused(&self, codes: &[Code], parts: &[&str]) {
-        crate::refused(self.plan(), codes, parts);
-    }
-}
-
-fn leaving(removal: &Value) -> Vec<(String, String)> {
-    let text = |value: &Value| value.as_str().unwrap().to_owned();
-    let list = removal["leaving"].as_array().unwrap();
-    list.iter().map(|leaving| (text(&leaving["id"]), text(&leaving["delegate"]))).collect()
-}
+use scene::{MEMBER, Member, Scene, host, leaving};
+use serde_json::{Value, json};
 
 fn pairs(list: &[(&str, &str)]) -> Vec<(String, String)> {
     list.iter().map(|(id, speaker)| ((*id).to_owned(), (*speaker).to_owned())).collect()
@@ -481,50 +341,6 @@ fn members_missing_in_the_inventory_are_removed_by_name() {
         &[Code::InvalidMembers],
         &["10.0.0.3 is host 10.0.0.3 of the inventory: remove it with ./etcd-rm.yml -l 10.0.0.3"],
     );
-}
-
-fn member() -> impl Strategy<Value = Member> {
-    (any::<[bool; 3]>(), 0..4u8).prop_map(|([votes, reachable, listed], state)| Member {
-        serves: state > 1 && listed,
-        started: state > 0,
-        votes,
-        reachable,
-        listed,
-        known: true,
-        mute: false,
-    })
-}
-
-proptest! {
-    /// Whatever the request is: members that leave are in the member list, a quorum of the remaining ones serves at each step, and only the
-    /// data of members that leave is deleted. A whole cluster is removed only if all members that serve are reachable.
-    #[test]
-    fn accepted_removals_keep_the_quorum(members in proptest::collection::vec(member(), 1..9), picks in proptest::collection::vec(any::<bool>(), 9), forced: bool) {
-        let mut scene = Scene::new(members.len(), &[]);
-        scene.members = members;
-        scene.play = (0..scene.members.len()).filter(|index| picks[*index]).collect();
-        prop_assume!(!scene.play.is_empty());
-        if forced {
-            scene = scene.set("etcd_force", json!("remove"));
-        }
-        let Ok(outcome) = scene.plan() else { return Ok(()) };
-        let removal = &outcome.values.into();
-        let mut left = scene.clone();
-        for (id, speaker) in leaving(removal) {
-            let index = id.parse::<usize>().unwrap() - 1;
-            prop_assert!(left.members[index].listed && scene.play.contains(&index));
-            left.members[index].listed = false;
-            prop_assert!(left.has_quorum(), "after {} of {:?}", id, scene);
-            prop_assert!(!scene.play.iter().any(|index| host(*index) == speaker));
-        }
-        let ends = scene.play.len() == scene.members.len();
-        for index in &scene.play {
-            let member = &left.members[*index];
-            prop_assert_eq!(&removal["hosts"][host(*index)]["gone"], &json!(true));
-            let harmless = if ends { member.reachable || !member.serves } else { !member.listed };
-            prop_assert!(harmless);
-        }
-    }
 }
 
 #[test]
