@@ -75,11 +75,13 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         return change_release(&params, context);
     }
     let starts = params.state == State::Started && !context.check_mode;
+    let mut listed = Outcome::new(false);
     if let Some(members) = params.initial_cluster.as_deref().filter(|_| starts) {
         let keys = [("initial-cluster".into(), members.into())];
-        etcd_files::set_keys(&params.files.config_file, keys.into_iter().collect(), &params.binary)?;
+        listed = etcd_files::set_keys(&params.files.config_file, keys.into_iter().collect(), &params.binary)?;
     }
     let mut outcome = converge(&params, unit, context)?;
+    outcome.add(listed);
     if let Some(keys) = params.serving_config.filter(|keys| starts && params.wait && !keys.is_empty()) {
         let written = etcd_files::set_keys(&params.files.config_file, keys, &params.binary);
         outcome.add(written.map_err(|failure| failure.with("changed", outcome.changed))?);
