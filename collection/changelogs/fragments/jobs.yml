@@ -12,7 +12,9 @@ minor_changes:
   - etcd_auth - with the new option ``if_enabled``, it changes nothing while authentication is disabled.
 bugfixes:
   - etcd role - the summary has restarts, jobs, monitoring hosts, and all rounds of a move to TLS or a rotation of the CA.
-  - etcd_status role - its advice for a timer that does not run no longer applies defaults, which could end copies or remove the job.
+  - >-
+    etcd_status role - its advice for a timer that does not run no longer applies defaults, which could end copies or remove the job. Only
+    a lost file on a member of another installer still needs the job's own playbook.
   - etcd role - with etcd before 3.5.20, runs are no longer refused after a member has moved to another address or peer port.
   - etcd role - another name of a host no longer renames its member unasked. The run is refused, and names the ``etcd_name`` to set.
   - etcd, etcd_remove roles - the scrape target of a member that was lost, or removed with ``etcd_rm_members``, is deleted.

@@ -170,6 +170,9 @@ pub struct Member {
     /// `advertise-client-urls`: one URL, or one with https and one with http.
     #[serde(default)]
     pub advertise_client_urls: Vec<String>,
+    /// The jobs that the inventory asks for.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub jobs_on: Vec<Job>,
     /// The jobs that the inventory turns off.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub jobs_off: Vec<Job>,

@@ -1,6 +1,7 @@
 //! The table of jobs. All code that installs, compares, reports or removes a job reads it.
 
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 /// A service of the collection that a timer starts on each member.
@@ -176,6 +177,12 @@ impl Job {
     /// The jobs that read its settings, itself first.
     pub fn readers(self) -> impl Iterator<Item = Self> {
         Self::ALL.into_iter().filter(move |job| job.spec().base == self)
+    }
+
+    /// Whether a host with these files has its timer, or had it.
+    #[must_use]
+    pub fn is_among(self, files: &BTreeMap<PathBuf, String>) -> bool {
+        files.contains_key(&self.timer_file()) || self.is_base() && files.contains_key(&self.settings_file())
     }
 
     /// All variables that shape it.

@@ -33,7 +33,7 @@ impl Installed {
 
     /// Whether the job has a timer, or had one.
     pub(crate) fn has(&self, job: Job) -> bool {
-        self.0.contains_key(&job.timer_file()) || job.is_base() && self.0.contains_key(&job.settings_file())
+        job.is_among(&self.0)
     }
 
     /// The settings of a job. `None` if they are missing or damaged.

@@ -189,7 +189,8 @@ impl Plan {
 
     /// Writes or removes its files, and starts or stops its timer.
     pub(crate) fn apply(self, context: &Context) -> Result<Outcome, Failure> {
-        let files = if self.settings.is_none() && !context.check_mode {
+        let removes = self.settings.is_none() && !context.check_mode;
+        let files = if removes {
             // Until it ends, a service may write results that the comparison has not seen.
             self.stop()?;
             Self::removal(self.job, &Installed::read())?.files
@@ -197,6 +198,10 @@ impl Plan {
             self.files
         };
         let mut outcome = files.apply(context)?;
+        if removes && outcome.changed {
+            // A timer whose file was deleted by hand has failed, and systemd would go on listing it.
+            systemd::systemctl(&["reset-failed", &format!("etcd-{}.*", self.job.spec().name)])?;
+        }
         outcome.warnings.extend(self.warnings);
         Ok(outcome)
     }

@@ -25,7 +25,7 @@ use crate::jobs;
 use crate::observed::{Observed, members_seen};
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, Host, Job, Machine, Member, Part};
+use etcd_facts::{Cluster, Host, Machine, Member, Part};
 use std::collections::BTreeMap;
 
 /// The unit of a member.
@@ -133,25 +133,9 @@ pub(crate) fn warnings(
     seen: &BTreeMap<&str, Observed>,
     others: &BTreeMap<&str, Observed>,
 ) -> Vec<String> {
-    let unsaved = not_saved(cluster, &seen.clone().into_iter().chain(others.clone()).collect());
+    let unscheduled = jobs::unscheduled(cluster, &seen.clone().into_iter().chain(others.clone()).collect());
     let exposed = seen.iter().filter_map(|(host, seen)| paths::exposed(host, seen));
-    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(exposed).chain(unsaved).collect()
-}
-
-/// Hosts without scheduled backups in a cluster that has them elsewhere, such as the host of a new member.
-pub(crate) fn not_saved(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<String> {
-    let (without, with): (Vec<_>, Vec<_>) =
-        seen.iter().filter(|(_, seen)| !jobs::differs(seen, Job::Backup)).partition(|(_, seen)| seen.backups.is_none());
-    let without: Vec<&str> = without.into_iter().map(|(host, _)| *host).collect();
-    let name = &cluster.name;
-    let has = if without.len() == 1 { "has" } else { "have" };
-    (!without.is_empty() && !with.is_empty()).then(|| {
-        format!(
-            "{} {has} no scheduled backups, unlike the other hosts of cluster {name}: {}",
-            listed(&without),
-            jobs::naming(cluster, seen, Job::Backup)
-        )
-    })
+    checks(cluster, seen).filter_map(|check| check.drop_ins()).chain(exposed).chain(unscheduled).collect()
 }
 
 /// Warnings about drop-ins that remain after a removal.

@@ -8,7 +8,7 @@ use crate::start::Action;
 use crate::steps::StepList;
 use ansible_protocol::{Context, Failure, Outcome, grouped, listed};
 use etcd_advice::{Code, Command, Findings, Playbook, Refusal};
-use etcd_facts::{Cluster, Difference, Job, JobRole, Member, Part};
+use etcd_facts::{Cluster, DataState, Difference, Job, JobRole, Member, Part};
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -91,6 +91,26 @@ pub(crate) fn naming(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, job
     format!("set {} in the inventory, and run {}", job.spec().named_by[0], repairing(cluster, observed, job))
 }
 
+/// The messages about members without a job that others have, and of which the inventory says nothing.
+pub(crate) fn unscheduled(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<String> {
+    let mut messages = Vec::new();
+    for job in Job::ALL {
+        let members =
+            observed.iter().filter(|(_, facts)| facts.data.state == DataState::Member && !differs(facts, job));
+        let (with, without): (Vec<_>, Vec<_>) = members.partition(|(_, facts)| facts.has_job(job));
+        if !with.is_empty() && !without.is_empty() {
+            messages.push(format!(
+                "no {} is scheduled on {}, unlike on the other hosts of cluster {}: {}",
+                job.spec().noun,
+                listed(&Vec::from_iter(without.into_iter().map(|(host, _)| *host))),
+                cluster.name,
+                naming(cluster, observed, job)
+            ));
+        }
+    }
+    messages
+}
+
 /// The message about a cluster whose backups the inventory turns off.
 pub(crate) fn without_backups(cluster: &Cluster) -> Option<String> {
     cluster.members.iter().all(|member| member.jobs_off.contains(&Job::Backup)).then(|| {
@@ -121,9 +141,13 @@ pub(crate) fn differs(observed: &Observed, job: Job) -> bool {
     observed.job_differences.iter().any(|(other, _)| *other == job)
 }
 
-/// Whether a run leaves this difference.
-pub(crate) fn remains(difference: &Difference) -> bool {
-    matches!(difference, Difference::Unlisted(_) | Difference::Blocked { .. })
+/// Whether the plan warns of a difference that the run leaves. If the host has other changes, their step reports a blocked job.
+pub(crate) fn remains(observed: &Observed, _: Job, difference: &Difference) -> bool {
+    match difference {
+        Difference::Unlisted(_) => true,
+        Difference::Blocked { .. } => changes("", observed).is_empty(),
+        Difference::Missing | Difference::Outdated(_) | Difference::Obsolete => false,
+    }
 }
 
 /// A message for each difference that `counts` selects, with all hosts that have it.

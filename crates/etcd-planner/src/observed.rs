@@ -97,8 +97,13 @@ impl Observed {
         format!("move it if its data is not needed: mv {data_dir} {data_dir}.old")
     }
 
+    /// Whether the job is installed, even if a file is lost or masked.
+    pub(crate) fn has_job(&self, job: Job) -> bool {
+        job.is_among(&self.schedules) || self.timers.iter().flatten().any(|timer| timer.job == job)
+    }
+
     /// The files of its jobs, without damaged settings.
-    pub(crate) fn intact_job_files(&self) -> impl Iterator<Item = (&PathBuf, &String)> {
+    fn intact_job_files(&self) -> impl Iterator<Item = (&PathBuf, &String)> {
         self.schedules.iter().filter(|(file, text)| {
             !Job::ALL.iter().any(|job| job.settings_file() == **file) || serde_json::from_str::<Object>(text).is_ok()
         })
@@ -173,16 +178,22 @@ pub(crate) fn read<'a>(
     let mut all: BTreeMap<&str, Observed> =
         hosts().filter_map(|host| Some((host, observed.found.get(host)?.clone().with_present_scheme()))).collect();
     // What another member has, a run puts back.
-    let intact: Vec<PathBuf> =
-        all.values().flat_map(Observed::intact_job_files).map(|(file, _)| file.clone()).collect();
+    let sources: BTreeMap<PathBuf, &str> =
+        job_files(&all).into_iter().map(|(file, (host, _))| (file.clone(), host)).collect();
     for (_, difference) in all.values_mut().flat_map(|seen| &mut seen.0.job_differences) {
         if let Difference::Blocked { lost: Some(file), .. } = difference
-            && intact.contains(file)
+            && let Some(source) = sources.get(file)
         {
-            *difference = Difference::Outdated(vec![file.display().to_string()]);
+            *difference = Difference::Outdated(vec![format!("{} (the values of {source})", file.display())]);
         }
     }
     all
+}
+
+/// Each file of a job with the first host on which it is intact, and its content there.
+pub(crate) fn job_files<'a, 'b>(all: &'a BTreeMap<&'b str, Observed>) -> BTreeMap<&'a PathBuf, (&'b str, &'a String)> {
+    let hosts = all.iter().rev();
+    hosts.flat_map(|(host, facts)| facts.intact_job_files().map(|(file, text)| (file, (*host, text)))).collect()
 }
 
 /// The members whose hosts have facts, in the order of the inventory.

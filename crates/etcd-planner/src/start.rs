@@ -189,6 +189,7 @@ pub(crate) fn plan(
         if starts && planner.cleans() {
             findings.problems.extend(planner.partly_cleaned());
             findings.problems.extend(planner.not_recreated(scope));
+            findings.warnings.extend(planner.lost_jobs());
             plan.cleans = true;
             plan.inspect_clusters = true;
         } else if starts && !planner.is_known(scope) {
@@ -217,9 +218,7 @@ pub(crate) fn plan(
             findings.warnings.extend(planner.version_warnings());
             findings.warnings.extend(planner.not_in_the_inventory());
             findings.warnings.extend(planner.unrestricted(scope));
-            findings
-                .warnings
-                .extend(crate::jobs::findings(cluster, &planner.seen, |_, _, found| crate::jobs::remains(found)));
+            findings.warnings.extend(crate::jobs::findings(cluster, &planner.seen, crate::jobs::remains));
             // Hosts that join get the cluster's scheduled backups.
             let mut members = planner.seen.clone();
             members.retain(|host, _| !planner.joining.entries.contains_key(*host));

@@ -74,8 +74,9 @@ fn presence(job: Job, given: &Object, run: JobRun) -> Presence {
     }
 }
 
-pub(super) fn turned_off(given: &Object) -> Vec<Job> {
-    Job::ALL.into_iter().filter(|job| presence(*job, given, JobRun::Cluster) == Presence::Absent).collect()
+/// The jobs that the inventory turns on, or off.
+pub(super) fn turned(to: Presence, given: &Object) -> Vec<Job> {
+    Job::ALL.into_iter().filter(|job| presence(*job, given, JobRun::Cluster) == to).collect()
 }
 
 fn is_empty(value: &Value) -> bool {

@@ -9,7 +9,7 @@ use ansible_protocol::Object;
 use etcd_advice::{Code, Findings, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::catalogue;
-use etcd_facts::{Force, Member, Trust};
+use etcd_facts::{Force, Member, Presence, Trust};
 use etcd_pki::ca::Authority;
 use etcd_variables::{flag, text, text_or_default};
 use std::net::IpAddr;
@@ -147,7 +147,8 @@ pub(super) fn read(
         unconfined: flag(variables, "etcd_sandbox") == Some(false),
         cert_names: names.allowed(authority),
         peer_name: peer_name.filter(|_| !authority::has_own_peers(variables) && !security.peer_files),
-        jobs_off: jobs::turned_off(params.in_tasks.get(host).unwrap_or(&empty)),
+        jobs_on: jobs::turned(Presence::Present, params.in_tasks.get(host).unwrap_or(&empty)),
+        jobs_off: jobs::turned(Presence::Absent, params.in_tasks.get(host).unwrap_or(&empty)),
         security,
         seq,
     })

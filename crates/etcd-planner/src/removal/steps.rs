@@ -6,6 +6,8 @@ use crate::report::Row;
 use crate::room;
 use crate::steps::StepList;
 use etcd_advice::Playbook;
+use etcd_facts::Job;
+use itertools::Itertools;
 use serde::Serialize;
 
 const SHRINKS: &str = "its cluster goes on without it";
@@ -59,7 +61,13 @@ impl ClusterRemoval<'_> {
         if let Some(roster) = self.roster.as_ref().filter(|_| !leaving.is_empty()) {
             let stays = roster.peers.iter().filter(|peer| leaving.iter().all(|leaving| leaving.label != peer.label));
             results.push(format!("cluster {name} has the members {}", super::labels(stays)));
-            let converge = Playbook::Etcd.run().limit(name).tag("etcd_conf");
+            let mut converge = Playbook::Etcd.run().limit(name).tag("etcd_conf");
+            // Without monitoring hosts, the targets are on the controller.
+            if self.request.monitors.is_empty()
+                && self.cluster.members.iter().any(|one| one.jobs_on.contains(&Job::Metrics))
+            {
+                converge = converge.tag("etcd_register");
+            }
             // A host that is not cleaned up yet has to stay in the inventory for that.
             if self.request.members.is_some() {
                 results.push(format!("to take the removed members out of the files of the others, run {converge}"));
@@ -86,7 +94,9 @@ impl ClusterRemoval<'_> {
             add(Action::DeleteData, "delete the data", going.member_id.is_some());
         }
         if self.request.deletes() {
-            add(Action::Clean, "delete the configuration", seen.configured().is_some());
+            let timers = Job::ALL.into_iter().filter(|job| seen.has_job(*job)).map(Job::timer);
+            let what = std::iter::once("delete the configuration".to_owned()).chain(timers).join(", ");
+            add(Action::Clean, &what, seen.configured().is_some());
         }
         if member.removes_packages && (all || tags.packages) {
             add(Action::RemovePackages, "remove the packages", seen.version.is_some());

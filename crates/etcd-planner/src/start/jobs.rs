@@ -2,11 +2,12 @@
 
 use super::{Action, ClusterStart, Scope};
 use crate::jobs;
-use crate::observed::Observed;
+use crate::observed::{Observed, job_files};
 use crate::report::Row;
 use crate::steps::StepList;
 use etcd_facts::{DataState, Difference, Job, Member};
-use std::collections::BTreeMap;
+use itertools::Itertools;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 impl ClusterStart<'_> {
@@ -19,10 +20,32 @@ impl ClusterStart<'_> {
         steps: &mut StepList<Action>,
     ) {
         let is_member = observed.data.state == DataState::Member || steps.has(Action::Start, &member.host);
-        let changes = jobs::changes(&member.host, observed);
+        let changes = if self.cleans() { recreated(member) } else { jobs::changes(&member.host, observed) };
         if scope.steps.jobs && is_member && !self.joining.entries.contains_key(&member.host) && !changes.is_empty() {
             steps.add(Action::ApplyJobs, &member.host).rows(changes);
         }
+    }
+
+    /// The warning about the jobs and values that go with a cluster that `etcd_clean` replaces.
+    pub(super) fn lost_jobs(&self) -> Option<String> {
+        let mut lost = BTreeSet::new();
+        for (member, observed) in self.members_seen() {
+            let unnamed =
+                Job::ALL.into_iter().filter(|job| !member.jobs_on.contains(job) && !member.jobs_off.contains(job));
+            lost.extend(unnamed.filter(|job| observed.has_job(*job)).map(Job::timer));
+            for (_, difference) in &observed.job_differences {
+                if let Difference::Unlisted(values) = difference {
+                    lost.extend(values.iter().cloned());
+                }
+            }
+        }
+        (!lost.is_empty()).then(|| {
+            format!(
+                "etcd_clean gives the new cluster {} only the jobs and values of the inventory, which lacks: {}",
+                self.cluster.name,
+                lost.iter().join("; ")
+            )
+        })
     }
 
     /// For a host that joins, the files of the member with the most jobs. They have what the inventory does not say.
@@ -33,13 +56,13 @@ impl ClusterStart<'_> {
         members.rev().map(|(_, observed)| &observed.schedules).max_by_key(|files| files.len())
     }
 
-    /// For a member whose jobs a run installs or repairs, their files on the other members, in case that it lacks some.
+    /// For a member whose jobs a run installs or repairs, their files on the other members of the run, in case that it lacks some.
     pub(super) fn replacements(&self, observed: &Observed) -> BTreeMap<PathBuf, String> {
         let due = observed.job_differences.iter();
         let due = due.filter(|(_, found)| matches!(found, Difference::Missing | Difference::Outdated(_)));
         let files: Vec<PathBuf> = due.flat_map(|(job, _)| [job.settings_file(), job.timer_file()]).collect();
-        let intact = self.seen.values().chain(self.others.values()).flat_map(Observed::intact_job_files);
-        intact.filter(|(file, _)| files.contains(file)).map(|(file, text)| (file.clone(), text.clone())).collect()
+        let intact = job_files(&self.seen).into_iter().filter(|(file, _)| files.contains(file));
+        intact.map(|(file, (_, text))| (file.clone(), text.clone())).collect()
     }
 
     /// The changes of jobs on a host that joins.
@@ -59,4 +82,10 @@ impl ClusterStart<'_> {
             files.is_some_and(|files| files.contains_key(&job.timer_file())) && !member.jobs_off.contains(job)
         })
     }
+}
+
+/// What a member gets after `etcd_clean` has removed its jobs.
+fn recreated(member: &Member) -> Vec<Row> {
+    let row = |job: &Job| Row::new(&member.host, format!("install {}", job.timer()), "etcd_clean is true");
+    member.jobs_on.iter().map(row).collect()
 }

@@ -38,6 +38,8 @@ pub(crate) struct Settings {
     /// Whether it is started, or restarted, without a check of the other members.
     forces_start: bool,
     forces_restart: bool,
+    /// The same with `etcd_force`, which applies until a member has failed in this run. Then the next one restarts only if that is safe.
+    forces_restart_until_failure: bool,
     /// How it joins the running cluster.
     pub(super) joins: Option<Entry>,
     /// If it gets jobs then, the option `inherited` of `etcd_jobs`.
@@ -86,6 +88,8 @@ impl ClusterStart<'_> {
         let has_place = self.has_place(member, seen);
         let directories = std::iter::once(&member.data_dir).chain(&member.wal_dir).filter(|_| !has_place).cloned();
         let installed = seen.version.clone().filter(|_| !(self.installs(member, seen) && scope.steps.install));
+        // Check mode has not started the members that would serve by then.
+        let predicts_start = scope.check_mode && !self.seen.values().all(|seen| seen.serving);
         Settings {
             initial_cluster_state: if self.is_new(member, seen, scope) { "new" } else { "existing" },
             initial_cluster: self.initial_cluster(member),
@@ -100,8 +104,8 @@ impl ClusterStart<'_> {
             starts_early: self.early_start(member, seen, scope).is_some(),
             // The only member may still run at an address that its host has lost.
             forces_start: self.moves(member) || member.is_forced(Force::Restart),
-            // Check mode has not started the members that would serve by then.
-            forces_restart: scope.check_mode && !self.seen.values().all(|seen| seen.serving),
+            forces_restart: predicts_start,
+            forces_restart_until_failure: predicts_start || member.is_forced(Force::Restart),
             joins: self.joining.entries.get(&member.host).cloned(),
             inherited: self.inherited(member).filter(|_| !self.joining_jobs(member, seen).is_empty()).cloned(),
             replacements: self.replacements(seen),

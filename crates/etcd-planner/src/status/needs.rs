@@ -285,7 +285,7 @@ impl ClusterStatus<'_> {
     fn backups(&self) -> Vec<String> {
         let name = &self.cluster.name;
         let known = || self.seen.iter().filter_map(|(host, seen)| Some((*host, seen, seen.backups.as_ref()?)));
-        let mut messages = Vec::from_iter(hosts::not_saved(self.cluster, &self.seen));
+        let mut messages = Vec::new();
         for (host, _, backups) in known() {
             for (what, unit, error) in
                 [("backup", "etcd-backup", &backups.error), ("restore drill", "etcd-drill", &backups.drill_error)]

@@ -26,7 +26,7 @@ impl ClusterStatus<'_> {
             messages.extend(timers().filter_map(|timer| overridden(host, timer)));
             messages.extend(timers().filter_map(|timer| failed(host, seen, timer)));
         }
-        messages.extend(Job::ALL.into_iter().filter(|job| *job != Job::Backup).filter_map(|job| self.unscheduled(job)));
+        messages.extend(jobs::unscheduled(self.cluster, &self.seen));
         messages.extend(self.out_of_step());
         messages.extend(jobs::findings(self.cluster, &self.seen, is_news));
         messages
@@ -36,7 +36,12 @@ impl ClusterStatus<'_> {
     fn idle(&self, host: &str, scheduled: &Timer) -> Option<String> {
         let Timer { job, timer, .. } = scheduled;
         let mut next = jobs::repairing(self.cluster, &self.seen, *job).to_string();
-        let cause = match scheduled.obstacle()? {
+        let obstacle = scheduled.obstacle()?;
+        if matches!(obstacle, Obstacle::Inactive | Obstacle::Disabled) && self.seen[host].host.has_other_installer() {
+            // Only the job's own role works there, and it would apply defaults.
+            next = format!("systemctl enable --now {} there", timer.name);
+        }
+        let cause = match obstacle {
             Obstacle::Unknown(error) => format!("systemd cannot be queried ({error})"),
             Obstacle::NotLoaded(unit) => {
                 if unit.load_state == "masked" {
@@ -62,24 +67,6 @@ impl ClusterStatus<'_> {
         (!is_same).then(|| {
             let next = jobs::naming(self.cluster, &self.seen, Job::Backup);
             format!("the members of cluster {} have different schedules for backups: {next}", self.cluster.name)
-        })
-    }
-
-    /// Hosts without a job that the other hosts of the cluster have.
-    fn unscheduled(&self, job: Job) -> Option<String> {
-        let has = |seen: &Observed| Some(seen.timers.as_ref()?.iter().any(|timer| timer.job == job));
-        let members =
-            || self.seen.iter().filter(|(_, seen)| seen.data.state == DataState::Member && !jobs::differs(seen, job));
-        let without = members().filter(|(_, seen)| has(seen) == Some(false));
-        let without: Vec<&str> = without.map(|(host, _)| *host).collect();
-        (!without.is_empty() && members().any(|(_, seen)| has(seen) == Some(true))).then(|| {
-            format!(
-                "no {} is scheduled on {}, unlike on the other hosts of cluster {}: {}",
-                job.spec().noun,
-                without.join(", "),
-                self.cluster.name,
-                jobs::naming(self.cluster, &self.seen, job)
-            )
         })
     }
 }

@@ -170,8 +170,6 @@ fn failed_and_old_backups_are_named() {
     assert_eq!(backups("2026-01-02T02:04:05Z", None), [""; 0]);
     let failed = backups("2026-01-02T02:04:05Z", Some("no room"));
     assert!(matches!(&failed[..], [one] if one.contains("on 10.0.0.1 failed (no room)")), "{failed:?}");
-    let missing = with_fact(0, "backups", Value::Null);
-    assert!(matches!(&missing[..], [one] if one.contains("10.0.0.1 has no scheduled backups")), "{missing:?}");
     let old = backups("2025-12-30T02:04:05Z", None);
     assert!(matches!(&old[..], [one] if one.contains("is 3 days old")), "{old:?}");
 }

@@ -142,6 +142,17 @@ fn jobs_do_not_depend_on_whether_a_foreign_member_runs() {
 }
 
 #[test]
+fn a_stopped_timer_of_a_foreign_member_is_started_without_applying_defaults() {
+    let run = described(&instances(|_| ())).edit(|_, facts| {
+        let mut timer = facts["unit"].clone();
+        (timer["name"], timer["active_state"]) = (json!("etcd-drill.timer"), json!("inactive"));
+        facts["timers"] = json!([{ "job": "drill", "timer": timer, "service": facts["unit"], "missing": [] }]);
+    });
+    let report = run.status().accepted()["report"].to_string();
+    assert!(report.contains("is inactive: systemctl enable --now etcd-drill.timer there"), "{report}");
+}
+
+#[test]
 fn k3s_is_named() {
     let observed = json!({ FIRST: { "etcd": [], "installer": { "kind": "k3s", "path": "/var/lib/rancher" } } });
     let message = describe(&foreign(), &observed).refused(&[Code::NothingToAdopt], &["a part of k3s"]);

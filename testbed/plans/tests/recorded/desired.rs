@@ -152,6 +152,7 @@ fn a_lost_file_of_a_job_comes_back_from_another_member() {
     assert_eq!(steps::of(&plan["steps"], FIRST), ["apply_jobs"]);
     assert_eq!(plan["hosts"][FIRST]["replacements"], json!({ file: r#"{"keep": 100}"# }));
     assert_eq!(plan["hosts"][SECOND]["replacements"], json!({}));
+    says(&plan["table"], &["/etc/etcd/backup.json (the values of 192.0.2.12)"]);
     let plan = with("{").converge().accepted();
     assert_eq!(plan["steps"], json!([]));
     says(&plan["warnings"], &["cannot be installed or updated: it is damaged"]);
@@ -188,4 +189,57 @@ fn backups_that_are_turned_off_name_their_variable() {
     says(&run.status().accepted()["report"], &["because etcd_backup_schedule is false"]);
     let plan = run.tags(&["all"]).plan("etcd_backup", json!({ "state": "backup" })).accepted();
     says(&plan["warnings"], &["because etcd_backup_schedule is false"]);
+}
+
+/// The hosts have the timer of this job, and the inventory does not name it.
+fn with_timer(name: &str, hosts: &[&str]) -> Run {
+    Run::on("healthy").edit(|host, facts| {
+        if hosts.contains(&host) {
+            facts["schedules"] = json!({ format!("/etc/systemd/system/etcd-{name}.timer"): "OnCalendar=daily" });
+        }
+    })
+}
+
+#[test_case("backup", "no backup is scheduled on 192.0.2.13", "set etcd_backup_schedule")]
+#[test_case("defrag", "no defragmentation is scheduled on 192.0.2.13", "set etcd_defrag_schedule")]
+fn a_member_without_a_job_of_the_others_is_a_warning_and_a_finding(name: &str, what: &str, next: &str) {
+    let run = with_timer(name, &[FIRST, SECOND]);
+    says(&run.converge().accepted()["warnings"], &[what, next]);
+    says(&run.status().accepted()["report"], &[what, next]);
+}
+
+#[test]
+fn a_step_that_runs_reports_a_blocked_job_itself() {
+    let run = Run::on("healthy").edit(|_, facts| {
+        facts["job_differences"] =
+            json!([["backup", { "blocked": { "cause": "it is masked" } }], ["defrag", "missing"]]);
+    });
+    let outcome = run.converge().unwrap();
+    assert_eq!(steps::of(&outcome.values["steps"], FIRST), ["apply_jobs"]);
+    assert_eq!(outcome.warnings, [""; 0]);
+}
+
+#[test]
+fn etcd_clean_installs_the_jobs_of_the_inventory_and_names_the_others() {
+    let variables = json!({ "etcd_clean": true, "etcd_backup_schedule": "daily" });
+    let run = with_timer("defrag", &[FIRST]).set(variables).edit(|_, facts| {
+        facts["job_differences"] = json!([["backup", { "unlisted": ["etcd_backup_keep: 100"] }]]);
+    });
+    let plan = run.plan("etcd", json!({ "state": "start", "starts": true, "inspected": true })).accepted();
+    says(&plan["table"], &["install etcd-backup.timer"]);
+    says(&plan["warnings"], &["which lacks: etcd-defrag.timer; etcd_backup_keep: 100"]);
+}
+
+#[test]
+fn a_removal_names_the_jobs_and_the_run_that_updates_targets_on_the_controller() {
+    let run = with_timer("metrics", &[FIRST]).limit(&[FIRST]);
+    says(&run.remove().accepted()["summary"], &["done - delete the configuration, etcd-metrics.timer (192.0.2.11)"]);
+    let watched = run.set(json!({ "etcd_monitoring": true })).remove().accepted();
+    says(&watched["summary"], &["./etcd.yml -l etcd -t etcd_conf,etcd_register"]);
+}
+
+#[test]
+fn a_forced_restart_is_not_forced_after_a_failure() {
+    let host = &Run::on("healthy").force("restart").converge().accepted()["hosts"][FIRST];
+    assert_eq!([&host["forces_restart_until_failure"], &host["forces_restart"]], [true, false]);
 }
