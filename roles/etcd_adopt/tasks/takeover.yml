@@ -45,4 +45,5 @@
       ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
       vars:
         _etcd_steps: "{{ _etcd_adopt_plan.steps }}"
+        _etcd_saves_before: takeover
       tags: [always]

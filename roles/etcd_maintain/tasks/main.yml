@@ -50,4 +50,5 @@
       ansible.builtin.import_tasks: ../../etcd_common/tasks/steps.yml
       vars:
         _etcd_steps: "{{ _etcd_maintain_plan.steps | default([]) }}"
+        _etcd_saves_before: stop
       tags: *maintains
