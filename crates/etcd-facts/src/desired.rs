@@ -149,7 +149,12 @@ impl Target {
     /// Its file, in the format of `file_sd_configs`.
     #[must_use]
     pub fn file(&self) -> File {
-        let labels = self.labels.iter().map(|(name, value)| format!("        {name}: {value}")).join("\n");
-        File::text(&self.path, format!("-   labels:\n{labels}\n    targets:\n    - {}\n", self.address))
+        let labels = self.labels.iter().map(|(name, value)| format!("        {name}: {}", scalar(value))).join("\n");
+        File::text(&self.path, format!("-   labels:\n{labels}\n    targets:\n    - {}\n", scalar(&self.address)))
     }
+}
+
+/// Quotes the IPv6 addresses that YAML would read as a list or a mapping. Other values stay as all releases have written them.
+fn scalar(value: &str) -> String {
+    if value.starts_with('[') || value.ends_with(':') { format!("'{value}'") } else { value.to_owned() }
 }

@@ -15,6 +15,15 @@ fn scrape_targets_follow_separate_listeners(extra: Value, port: u16) {
     assert!(target.contains(&format!("- {FIRST}:{port}\n")), "{target}");
 }
 
+#[test_case("fd00::1")]
+#[test_case("fd00::"; "that ends with a colon")]
+fn the_scrape_target_of_an_ipv6_member_is_yaml(address: &str) {
+    let inventory = Run::on("fresh").set_on(FIRST, json!({ "etcd_address": address })).inventory().unwrap();
+    let content = inventory.values["targets"][0]["content"].as_str().unwrap();
+    let target = &etcd_config::file::parse(&format!("list:\n{content}")).unwrap()["list"][0];
+    assert_eq!(json!([target["targets"], target["labels"]["ip"]]), json!([[format!("[{address}]:2379")], address]));
+}
+
 #[test]
 fn a_number_that_is_none() {
     Run::on("fresh").set_on(SECOND, json!({ "etcd_seq": "two" })).converge().refused(
