@@ -77,12 +77,21 @@ steps:
     args: [-t, etcd_jobs]
     proves: on etcd-3 grep -q OnCalendar=2198 {{ units }}/etcd-defrag.timer
 
+  # Otherwise, systemd would count from that run, and start the job for a time of the new schedule that has passed since.
+  - name: A timer with another schedule forgets its last run
+    prepare: |
+      on etcd-1 sh -c 'printf "[Timer]\nOnActiveSec=1ms\nRandomizedDelaySec=0\nAccuracySec=1ms\n" >>$0' {{ units }}/etcd-defrag.timer
+      on etcd-1 sh -c 'systemctl daemon-reload && systemctl restart etcd-defrag.timer'
+      on etcd-1 timeout 60 sh -c 'until systemctl show -p LastTriggerUSec etcd-defrag.timer | grep -q 20; do sleep 0.2; done'
+    args: [-t, etcd_jobs]
+    proves: on etcd-1 sh -c 'systemctl show -p LastTriggerUSec etcd-defrag.timer | grep -qx LastTriggerUSec='
+
   - name: The status names a drop-in with another schedule
     prepare: |
       on etcd-1 sh -c 'mkdir $0 && printf "[Timer]\nOnCalendar=\nOnCalendar=2150-01-01\n" >$0/own.conf' {{ units }}/etcd-backup.timer.d
       on etcd-1 systemctl daemon-reload
     playbook: etcd-status.yml
-    says: ["take OnCalendar out of {{ units }}/etcd-backup.timer.d/own.conf"]
+    says: ["take the times out of {{ units }}/etcd-backup.timer.d/own.conf"]
     restore: on etcd-1 sh -c 'rm -r $0 && systemctl daemon-reload' {{ units }}/etcd-backup.timer.d
 
   - name: A new directory that takes no copy is a warning

@@ -15,6 +15,8 @@ bugfixes:
   - >-
     etcd_status role - its advice for a timer that does not run no longer applies defaults, which could end copies or remove the job. Only
     a lost file on a member of another installer still needs the job's own playbook.
+  - A changed schedule no longer starts a drill or a defragmentation at once, and a timer that is only enabled until the next boot is enabled.
+  - etcd role - the scrape target of a member with an IPv6 address is valid YAML.
   - etcd role - with etcd before 3.5.20, runs are no longer refused after a member has moved to another address or peer port.
   - etcd role - another name of a host no longer renames its member unasked. The run is refused, and names the ``etcd_name`` to set.
   - etcd, etcd_remove roles - the scrape target of a member that was lost, or removed with ``etcd_rm_members``, is deleted.

@@ -13,6 +13,9 @@ use std::path::Path;
 pub(crate) struct Plan {
     /// The timers to disable before the files change.
     disable: Vec<String>,
+    /// The timers that systemd has to forget before they start. It would count from their last run, and start a drill or a
+    /// defragmentation at once on all members, outside of its window.
+    unload: Vec<String>,
     /// What follows the changes of files: the systemctl command, and its unit, if any.
     actions: Vec<(&'static str, Option<String>)>,
 }
@@ -80,11 +83,13 @@ pub(crate) fn plan(
     }
     for unit in units.iter().filter(|unit| !is_absent(unit)) {
         let active = shown[unit].is_active();
-        if !shown[unit].is_enabled() {
+        // `enabled-runtime` ends with the next boot.
+        if !shown[unit].is_enabled() || shown[unit].unit_file_state == "enabled-runtime" {
             plan.actions.push(("enable", Some(unit.clone())));
         }
         if !active || changed.iter().any(|path| path.ends_with(unit)) {
             plan.actions.push((if active { "restart" } else { "start" }, Some(unit.clone())));
+            plan.unload.extend((active || shown[unit].is_enabled()).then(|| unit.clone()));
         }
     }
     Ok(plan)
@@ -111,6 +116,10 @@ impl Plan {
     ///
     /// Kind `io`, with the message of systemctl.
     pub(crate) fn after(&self, systemctl: Systemctl) -> Result<(), Failure> {
+        // The stop comes first, because the others reload the files.
+        for (word, timer) in ["stop", "disable", "enable"].into_iter().cartesian_product(&self.unload) {
+            systemctl(&[word, timer])?;
+        }
         self.commands().try_for_each(|words| systemctl(&words).map(drop))
     }
 
@@ -176,6 +185,12 @@ mod tests {
     #[test_case(&[], |_| Ok(shown(true, false, false)), &["start etcd-backup.timer"]; "stopped manually")]
     fn timers_are_enabled_and_started(files: &[&str], show: fn(&str) -> Result<Unit, Failure>, wanted: &[&str]) {
         assert_eq!(planned(false, files, show), wanted);
+    }
+
+    #[test]
+    fn a_timer_that_is_enabled_until_the_next_boot_is_enabled_for_good() {
+        let show = |_: &str| Ok(Unit { unit_file_state: "enabled-runtime".into(), ..shown(true, true, false) });
+        assert_eq!(planned(false, &[], show), ["enable etcd-backup.timer"]);
     }
 
     /// The previous run was interrupted after it had written the files.

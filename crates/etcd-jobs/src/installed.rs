@@ -74,17 +74,26 @@ fn timer(job: Job, show: impl Fn(&str) -> Unit) -> Timer {
     let missing = [PROGRAM.into(), job.settings_file()].into_iter().filter(|path| !path.exists());
     let missing = missing.map(|path| path.display().to_string()).collect();
     let timer = show(&job.timer());
-    let overrides = timer.drop_in_paths.iter().filter(|path| has_schedule(path)).cloned().collect();
+    let mut overrides = timer.drop_in_paths.clone();
+    overrides.retain(|path| std::fs::read_to_string(path).is_ok_and(|text| has_schedule(&text)));
     Timer { job, timer, service: show(&job.service()), missing, overrides }
 }
 
-fn has_schedule(drop_in: &Path) -> bool {
-    std::fs::read_to_string(drop_in).is_ok_and(|text| text.lines().any(|line| line.trim().starts_with("OnCalendar")))
+/// Each key for a time adds one or, if it is empty, deletes those of all keys.
+fn has_schedule(drop_in: &str) -> bool {
+    let mut keys = drop_in.lines().filter_map(|line| Some(line.split_once('=')?.0.trim()));
+    keys.any(|key| key == "OnCalendar" || key.starts_with("On") && key.ends_with("Sec"))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn any_time_in_a_drop_in_changes_the_schedule() {
+        assert!(has_schedule("[Timer]\nOnCalendar = daily") && has_schedule("[Timer]\nOnUnitActiveSec=\n"));
+        assert!(!has_schedule("[Unit]\nOnFailure=mail.service\n[Timer]\nAccuracySec=1s\n# OnCalendar=daily"));
+    }
 
     #[test]
     fn the_settings_of_a_joining_host_win_over_inherited_ones() {

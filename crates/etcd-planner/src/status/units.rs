@@ -82,7 +82,7 @@ fn is_lost(observed: &Observed, job: Job) -> bool {
 fn overridden(host: &str, Timer { job, overrides, .. }: &Timer) -> Option<String> {
     (!overrides.is_empty()).then(|| {
         format!(
-            "a drop-in changes when the scheduled {} on {host} runs, whatever the inventory says: take OnCalendar out of {} there, and \
+            "a drop-in changes when the scheduled {} on {host} runs, whatever the inventory says: take the times out of {} there, and \
              run systemctl daemon-reload",
             job.spec().noun,
             overrides.iter().map(|path| path.display()).join(" and ")

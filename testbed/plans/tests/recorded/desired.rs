@@ -175,7 +175,7 @@ fn no_advice_for_a_timer_applies_defaults() {
         report,
         &[
             "etcd-defrag.timer is inactive: ./etcd.yml -l etcd -t etcd_jobs",
-            "take OnCalendar out of /etc/systemd/own.conf",
+            "take the times out of /etc/systemd/own.conf",
             "set etcd_defrag_schedule in the inventory, and run ./etcd.yml -l etcd -t etcd_jobs",
             "different schedules for backups: set etcd_backup_schedule",
         ],
