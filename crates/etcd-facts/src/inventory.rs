@@ -226,7 +226,7 @@ impl Trust {
 }
 
 /// The steps of the roles that the run's tags select.
-#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Steps {
     /// Install etcd.
     pub install: bool,

@@ -99,6 +99,15 @@ fn canonical(host: &str) -> String {
     }
 }
 
+/// Whether it is valid only on one link.
+#[must_use]
+pub fn is_link_local(address: &IpAddr) -> bool {
+    match address {
+        IpAddr::V4(address) => address.is_link_local(),
+        IpAddr::V6(address) => address.is_unicast_link_local(),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -8,7 +8,7 @@ use crate::start::Action;
 use crate::steps::StepList;
 use ansible_protocol::{Context, Failure, Outcome, grouped, listed};
 use etcd_advice::{Code, Command, Findings, Playbook, Refusal};
-use etcd_facts::{Cluster, DataState, Difference, Job, JobRole, Member, Part};
+use etcd_facts::{Cluster, DataState, Difference, Job, JobRole, Part};
 use serde::Deserialize;
 use serde_json::json;
 use std::collections::BTreeMap;
@@ -43,7 +43,7 @@ pub(crate) fn plan<A: Copy + Ord>(
             steps.add(apply, &member.host).rows(changes(&member.host, facts));
             for (job, difference) in &facts.job_differences {
                 let Difference::Blocked { cause, code, .. } = difference else { continue };
-                match unwritable(member, facts, *job) {
+                match paths::unwritable(member, facts, &[Part::Job(*job), Part::Program]) {
                     refusals if refusals.is_empty() => {
                         let code = Code::deserialize(json!(code)).unwrap_or(Code::InvalidVariable);
                         blocked.entry((code, cause)).or_default().push(&member.host);
@@ -57,10 +57,6 @@ pub(crate) fn plan<A: Copy + Ord>(
         }
     }
     steps
-}
-
-fn unwritable(member: &Member, observed: &Observed, job: Job) -> Vec<Refusal> {
-    paths::unwritable(member, observed, &[Part::Job(job), Part::Program])
 }
 
 /// The command of the job's own role that installs it.
@@ -99,12 +95,10 @@ pub(crate) fn unscheduled(cluster: &Cluster, observed: &BTreeMap<&str, Observed>
             observed.iter().filter(|(_, facts)| facts.data.state == DataState::Member && !differs(facts, job));
         let (with, without): (Vec<_>, Vec<_>) = members.partition(|(_, facts)| facts.has_job(job));
         if !with.is_empty() && !without.is_empty() {
+            let hosts = listed(&Vec::from_iter(without.into_iter().map(|(host, _)| *host)));
+            let (what, name, next) = (job.spec().noun, &cluster.name, naming(cluster, observed, job));
             messages.push(format!(
-                "no {} is scheduled on {}, unlike on the other hosts of cluster {}: {}",
-                job.spec().noun,
-                listed(&Vec::from_iter(without.into_iter().map(|(host, _)| *host))),
-                cluster.name,
-                naming(cluster, observed, job)
+                "no {what} is scheduled on {hosts}, unlike on the other hosts of cluster {name}: {next}"
             ));
         }
     }
@@ -143,11 +137,8 @@ pub(crate) fn differs(observed: &Observed, job: Job) -> bool {
 
 /// Whether the plan warns of a difference that the run leaves. If the host has other changes, their step reports a blocked job.
 pub(crate) fn remains(observed: &Observed, _: Job, difference: &Difference) -> bool {
-    match difference {
-        Difference::Unlisted(_) => true,
-        Difference::Blocked { .. } => changes("", observed).is_empty(),
-        Difference::Missing | Difference::Outdated(_) | Difference::Obsolete => false,
-    }
+    let is_blocked = matches!(difference, Difference::Blocked { .. });
+    matches!(difference, Difference::Unlisted(_)) || is_blocked && changes("", observed).is_empty()
 }
 
 /// A message for each difference that `counts` selects, with all hosts that have it.

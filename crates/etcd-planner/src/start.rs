@@ -117,7 +117,7 @@ pub(crate) struct Round {
 }
 
 /// The scope of the run.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Scope<'a> {
     pub(crate) starts: bool,
     /// The steps that its tags select.

@@ -165,12 +165,9 @@ impl<A: Copy + Ord> StepList<A> {
 
     /// A line for each kind of change by the hosts that `counts` selects, in the order of the run.
     pub(crate) fn summary(&self, counts: impl Fn(&String) -> bool) -> Vec<String> {
-        let mut kinds: BTreeMap<(A, &str), Vec<&str>> = BTreeMap::new();
-        for step in self.0.iter().filter(|step| counts(&step.host)) {
-            for change in &step.changes {
-                kinds.entry((step.action, &change.step)).or_default().push(&change.host);
-            }
-        }
+        let steps = self.0.iter().filter(|step| counts(&step.host));
+        let kinds =
+            grouped(steps.flat_map(|step| step.changes.iter().map(|row| ((step.action, &row.step), &*row.host))));
         let line = |((_, what), hosts): (_, Vec<&str>)| format!("done - {what} ({})", ansible_protocol::listed(&hosts));
         kinds.into_iter().map(line).collect()
     }

@@ -50,27 +50,20 @@ pub(super) fn differing_settings(params: &Inventory, name: &str, hosts: &[String
         let values = BTreeSet::from_iter(hosts.iter().filter_map(|host| params.hosts.get(host)).map(of));
         (values.len() > 1).then(|| values.iter().map(|value| value.as_deref().unwrap_or(unset)).join(" and "))
     };
+    let mut same = |what: &str, values: Option<String>, rule: &str| {
+        let refusal = |values| refusal!(SettingsDiffer, name; "{what} is {values} in cluster {name}: {rule}");
+        problems.extend(values.map(refusal));
+    };
+    let rule = "all members need the same";
     for variable in ["etcd_election_timeout", "etcd_heartbeat_interval"] {
-        if let Some(values) = differ("", &|variables| Some(text_or_default(variables, variable))) {
-            problems.push(refusal!(SettingsDiffer, name;
-                "{variable} is {values} in cluster {name}: all members need the same"));
-        }
+        same(variable, differ("", &|variables| Some(text_or_default(variables, variable))), rule);
     }
-    if let Some(values) = differ("unset", &|variables| flag(variables, "etcd_clean").map(|clean| clean.to_string())) {
-        problems.push(refusal!(SettingsDiffer, name;
-            "etcd_clean is {values} in cluster {name}: a cluster is replaced as a whole, or not at all"));
-    }
+    let cleans = differ("unset", &|variables| flag(variables, "etcd_clean").map(|clean| clean.to_string()));
+    same("etcd_clean", cleans, "a cluster is replaced as a whole, or not at all");
     for (variable, default) in [("etcd_tls", true), ("etcd_plain_clients", false), ("etcd_authentication", true)] {
-        if let Some(values) = differ("", &|variables| Some(flag(variables, variable).unwrap_or(default).to_string())) {
-            problems.push(
-                refusal!(SettingsDiffer, name; "{variable} is {values} in cluster {name}: all members need the same"),
-            );
-        }
+        same(variable, differ("", &|variables| Some(flag(variables, variable).unwrap_or(default).to_string())), rule);
     }
-    if let Some(values) = differ("the default", &token) {
-        problems.push(refusal!(SettingsDiffer, name;
-            "initial-cluster-token is {values} in cluster {name}: all members need the same"));
-    }
+    same("initial-cluster-token", differ("the default", &token), rule);
     problems
 }
 

@@ -3,7 +3,7 @@
 //! The controller's answer is not used: it may be in another network, or know the name only from its SSH configuration.
 
 use ansible_protocol::listed;
-use etcd_cluster::membership::address;
+use etcd_cluster::membership::address::{self, is_link_local};
 use etcd_facts::Lookup;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -112,10 +112,6 @@ impl Resolved {
 
 /// Those at which other hosts can reach a member.
 fn usable<'a>(addresses: impl IntoIterator<Item = &'a IpAddr>) -> BTreeSet<IpAddr> {
-    let is_link_local = |address: &IpAddr| match address {
-        IpAddr::V4(address) => address.is_link_local(),
-        IpAddr::V6(address) => address.is_unicast_link_local(),
-    };
     let reaches = |address: &&IpAddr| !(address.is_loopback() || address.is_unspecified() || is_link_local(address));
     addresses.into_iter().filter(reaches).copied().collect()
 }

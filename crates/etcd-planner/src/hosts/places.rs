@@ -2,7 +2,7 @@
 
 use super::HostCheck;
 use etcd_advice::{Refusal, refusal};
-use etcd_cluster::membership::address;
+use etcd_cluster::membership::address::{self, is_link_local};
 use etcd_facts::{DataState, Fact};
 use itertools::Itertools;
 use std::net::IpAddr;
@@ -49,12 +49,5 @@ impl HostCheck<'_> {
                 "wal-dir of {} is {wal_dir}, which is itself a mount point, and etcd cannot create its log there: set wal-dir in etcd_config_extra to a subdirectory, such as {}",
                 self.member.host, inside.display())
         })
-    }
-}
-
-fn is_link_local(address: &IpAddr) -> bool {
-    match address {
-        IpAddr::V4(address) => address.is_link_local(),
-        IpAddr::V6(address) => address.is_unicast_link_local(),
     }
 }

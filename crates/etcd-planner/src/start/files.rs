@@ -70,14 +70,8 @@ fn restrict(mut files: Configuration, settings: &Settings) -> Configuration {
 }
 
 fn keys(desired: &Desired, names: &[&str]) -> Object {
-    desired
-        .configuration
-        .config
-        .clone()
-        .into_iter()
-        .flatten()
-        .filter(|(key, _)| names.contains(&key.as_str()))
-        .collect()
+    let all = desired.configuration.config.clone().unwrap_or_default();
+    all.into_iter().filter(|(key, _)| names.contains(&key.as_str())).collect()
 }
 
 /// For a member outside of the run, only what lists the members. Its other values are kept.

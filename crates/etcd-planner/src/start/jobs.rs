@@ -30,22 +30,17 @@ impl ClusterStart<'_> {
     pub(super) fn lost_jobs(&self) -> Option<String> {
         let mut lost = BTreeSet::new();
         for (member, observed) in self.members_seen() {
-            let unnamed =
-                Job::ALL.into_iter().filter(|job| !member.jobs_on.contains(job) && !member.jobs_off.contains(job));
-            lost.extend(unnamed.filter(|job| observed.has_job(*job)).map(Job::timer));
+            let is_named = |job: &Job| member.jobs_on.contains(job) || member.jobs_off.contains(job);
+            lost.extend(Job::ALL.into_iter().filter(|job| observed.has_job(*job) && !is_named(job)).map(Job::timer));
             for (_, difference) in &observed.job_differences {
                 if let Difference::Unlisted(values) = difference {
                     lost.extend(values.iter().cloned());
                 }
             }
         }
-        (!lost.is_empty()).then(|| {
-            format!(
-                "etcd_clean gives the new cluster {} only the jobs and values of the inventory, which lacks: {}",
-                self.cluster.name,
-                lost.iter().join("; ")
-            )
-        })
+        let (name, lost) = (&self.cluster.name, lost.iter().join("; "));
+        (!lost.is_empty())
+            .then(|| format!("etcd_clean gives cluster {name} only the jobs of the inventory, which lacks: {lost}"))
     }
 
     /// For a host that joins, the files of the member with the most jobs. They have what the inventory does not say.

@@ -258,16 +258,14 @@ impl ClusterStart<'_> {
 
     /// Applications and monitoring hosts, whose files only their own steps compare.
     fn serve_clients(&self, member: &Member, scope: Scope<'_>, steps: &mut StepList) {
-        if self.cluster.has_consumers && scope.starts && !self.ending_urls().is_empty() {
-            steps.add(Action::KeepConsumers, &member.host);
-        }
-        if self.cluster.has_consumers
-            && scope.steps.consumers
-            && self.enables_authentication(scope)
-            && !scope.check_mode
-        {
-            steps.add(Action::PrepareConsumers, &member.host);
-        }
+        let refreshes = self.cluster.has_consumers && scope.steps.consumers;
+        let due = [
+            (Action::KeepConsumers, self.cluster.has_consumers && scope.starts && !self.ending_urls().is_empty()),
+            (Action::PrepareConsumers, refreshes && self.enables_authentication(scope) && !scope.check_mode),
+            (Action::Register, scope.steps.register),
+            (Action::RefreshConsumers, refreshes),
+        ];
+        steps.add_due(due, &member.host);
         if let Some(rotation) =
             member.authority.as_ref().map(|authority| authority.rotation).filter(|_| scope.steps.rotate)
         {
@@ -278,12 +276,6 @@ impl ClusterStart<'_> {
                 Some(Rotation::Replaced) => "finish the rotation of the CA",
             };
             steps.add(Action::RotateCa, &member.host).changes(what, "the run has the tag etcd_ca_rotate");
-        }
-        if scope.steps.register {
-            steps.add(Action::Register, &member.host);
-        }
-        if self.cluster.has_consumers && scope.steps.consumers {
-            steps.add(Action::RefreshConsumers, &member.host);
         }
     }
 

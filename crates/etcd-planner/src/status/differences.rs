@@ -4,24 +4,15 @@ use super::ClusterStatus;
 use crate::answers::Answers;
 use crate::report::{Finding, Urgency};
 use crate::start::{self, Action, Scope};
-use ansible_protocol::listed;
+use ansible_protocol::{grouped, listed};
 use etcd_advice::{Code, Findings, Playbook};
 use etcd_facts::Member;
 use std::collections::BTreeMap;
 
 /// A run without tags, in check mode.
 fn whole_run() -> Scope<'static> {
-    Scope {
-        starts: true,
-        steps: etcd_desired::select(&["all".to_owned()], &[]),
-        unique: "",
-        batched: &[],
-        inspected: true,
-        servers: None,
-        in_turns: false,
-        round: 0,
-        check_mode: true,
-    }
+    let steps = etcd_desired::select(&["all".to_owned()], &[]);
+    Scope { starts: true, steps, inspected: true, check_mode: true, ..Scope::default() }
 }
 
 impl ClusterStatus<'_> {
@@ -36,14 +27,11 @@ impl ClusterStatus<'_> {
             start::plan(&clusters, self.observed, &Answers::from(BTreeMap::new()), whole_run(), &mut findings).steps;
         steps.retain(|action| !has_own_finding(action));
         let rows = steps.rows();
-        let mut grouped: BTreeMap<(&str, &str), Vec<&str>> = BTreeMap::new();
-        for row in rows.iter().filter(|row| self.is_ours_and_serves(&row.host)) {
-            grouped.entry((&row.step, &row.why)).or_default().push(&row.host);
-        }
+        let due = rows.iter().filter(|row| self.is_ours_and_serves(&row.host));
         let mut messages = Vec::new();
-        for ((step, why), hosts) in grouped {
-            messages
-                .push(format!("the inventory is not applied on {} ({why}): {converge} would {step}", listed(&hosts)));
+        for ((step, why), hosts) in grouped(due.map(|row| ((&row.step, &row.why), row.host.as_str()))) {
+            let hosts = listed(&hosts);
+            messages.push(format!("the inventory is not applied on {hosts} ({why}): {converge} would {step}"));
         }
         // Otherwise, the findings about the members have the cause.
         if self.cluster.members.iter().all(|member| self.is_ours_and_serves(&member.host) || self.is_to_join(member)) {

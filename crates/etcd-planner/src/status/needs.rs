@@ -12,11 +12,12 @@ use crate::perf;
 use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
-use ansible_protocol::clock;
+use ansible_protocol::{clock, grouped};
 use etcd_advice::{Code, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
 use etcd_facts::{AlarmKind, DataState, Force, InstallMethod, Job, Member, Trust};
+use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl ClusterStatus<'_> {
@@ -286,14 +287,11 @@ impl ClusterStatus<'_> {
         let name = &self.cluster.name;
         let known = || self.seen.iter().filter_map(|(host, seen)| Some((*host, seen, seen.backups.as_ref()?)));
         let mut messages = Vec::new();
-        for (host, _, backups) in known() {
-            for (what, unit, error) in
-                [("backup", "etcd-backup", &backups.error), ("restore drill", "etcd-drill", &backups.drill_error)]
-            {
-                messages.extend(error.as_ref().map(|error| {
-                    format!("the last {what} on {host} failed ({error}): more is in its journal: journalctl -u {unit}; systemctl start {unit} there repeats it")
-                }));
-            }
+        for ((host, _, backups), job) in known().cartesian_product(Job::ALL) {
+            let (what, unit) = (job.spec().noun, format!("etcd-{}", job.spec().name));
+            messages.extend(backups.error_of(job).map(|error| {
+                format!("the last {what} on {host} failed ({error}): more is in its journal: journalctl -u {unit}; systemctl start {unit} there repeats it")
+            }));
         }
         let mut arrived: BTreeMap<&str, Option<i64>> = BTreeMap::new();
         for (_, seen, backups) in known() {
@@ -460,10 +458,8 @@ impl ClusterStatus<'_> {
 
     /// What a restart would change.
     fn pending(&self) -> Vec<String> {
-        let mut older: BTreeMap<String, Vec<&str>> = BTreeMap::new();
-        for (host, seen) in self.managed().filter(|(_, seen)| seen.serving && !seen.pending.is_empty()) {
-            older.entry(seen.pending.join(", ")).or_default().push(host);
-        }
+        let behind = self.managed().filter(|(_, seen)| seen.serving && !seen.pending.is_empty());
+        let older = grouped(behind.map(|(host, seen)| (seen.pending.join(", "), *host)));
         let restart = |(what, hosts): (String, Vec<&str>)| {
             format!(
                 "{} started before the changes of {what}: {converge} restarts them one by one",
