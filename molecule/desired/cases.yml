@@ -92,7 +92,12 @@ steps:
       on etcd-1 systemctl daemon-reload
     playbook: etcd-status.yml
     says: ["take the times out of {{ units }}/etcd-backup.timer.d/own.conf"]
-    restore: on etcd-1 sh -c 'rm -r $0 && systemctl daemon-reload' {{ units }}/etcd-backup.timer.d
+    unaudited: the drop-in stays for the next step
+
+  - name: Its advice brings the schedule back
+    prepare: on etcd-1 sh -c 'systemctl stop etcd-backup.timer && rm -r $0' {{ units }}/etcd-backup.timer.d
+    args: [-l, etcd, -t, etcd_jobs]
+    proves: on etcd-1 sh -c 'systemctl is-active etcd-backup.timer && systemctl show -p TimersCalendar etcd-backup.timer | grep -v 2150'
 
   - name: A new directory that takes no copy is a warning
     args: [--check, -e, etcd_backup_copy_to=/mnt/mistyped]
@@ -118,8 +123,12 @@ steps:
 
   - name: False removes the jobs, and keeps the snapshots
     set: {etcd_backup_schedule: false, etcd_backup_copy_to: [], etcd_defrag_schedule: false}
+    prepare: |
+      on etcd-1 sh -c 'rm $0 && systemctl daemon-reload' {{ units }}/etcd-drill.timer
+      on etcd-2 rm {{ units }}/etcd-defrag.timer
     predicted: true
     proves: |
+      test -z "$(all systemctl list-units --all --no-legend 'etcd-*.timer')"
       test -z "$(all find {{ units }} /etc/etcd /var/lib/prometheus -name 'etcd[-_]*' -o -name 'backup*' -o -name 'defrag*')"
       test -n "$(all find '/srv/own snapshots' -name '*.db')"
 

@@ -17,6 +17,8 @@ bugfixes:
     a lost file on a member of another installer still needs the job's own playbook.
   - A changed schedule no longer starts a drill or a defragmentation at once, and a timer that is only enabled until the next boot is enabled.
   - etcd role - the scrape target of a member with an IPv6 address is valid YAML.
+  - etcd_monitor - your own job ``etcd`` is also recognized with a relative pattern, and no longer if it reads only JSON files.
+  - The removal of a job whose timer file was deleted by hand leaves no link and no failed unit.
   - etcd role - with etcd before 3.5.20, runs are no longer refused after a member has moved to another address or peer port.
   - etcd role - another name of a host no longer renames its member unasked. The run is refused, and names the ``etcd_name`` to set.
   - etcd, etcd_remove roles - the scrape target of a member that was lost, or removed with ``etcd_rm_members``, is deleted.

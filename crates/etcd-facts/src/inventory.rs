@@ -55,6 +55,12 @@ impl Cluster {
         self.members.iter().any(|member| member.is_forced(force))
     }
 
+    /// Whether the inventory turns a job off on all its hosts.
+    #[must_use]
+    pub fn turns_off(&self, job: Job) -> bool {
+        self.members.iter().all(|member| member.jobs_off.contains(&job))
+    }
+
     /// Whether the inventory asks for authentication.
     #[must_use]
     pub fn authenticates(&self) -> bool {

@@ -3,10 +3,11 @@
 use crate::params::WantedFile;
 use crate::steps::Step;
 use ansible_protocol::Failure;
+use etcd_host::files;
 use etcd_host::systemd::{self, UNITS, Unit};
 use itertools::Itertools;
 use std::collections::BTreeMap;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The actions on units.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -74,7 +75,7 @@ pub(crate) fn plan(
     changed.extend(unchanged.into_iter().filter(|(name, _)| shown[*name].need_daemon_reload).map(|(_, path)| path));
     let is_absent = |unit: &&String| files.iter().any(|file| file.present.is_none() && file.path.ends_with(unit));
     for unit in units.iter().filter(is_absent) {
-        if shown[unit].is_enabled() || shown[unit].is_active() {
+        if shown[unit].is_enabled() || shown[unit].is_active() || dangling_link(unit).is_some() {
             plan.disable.push(unit.clone());
         }
     }
@@ -95,6 +96,11 @@ pub(crate) fn plan(
     Ok(plan)
 }
 
+/// What enables a timer whose file was deleted by hand. `systemctl disable` needs that file.
+fn dangling_link(timer: &str) -> Option<PathBuf> {
+    Some(Path::new(UNITS).join("timers.target.wants").join(timer)).filter(|link| link.is_symlink() && !link.exists())
+}
+
 impl Plan {
     /// Runs the actions that precede the changes of files.
     ///
@@ -103,7 +109,13 @@ impl Plan {
     /// Kind `io`, with the message of systemctl.
     pub(crate) fn before(&self, systemctl: Systemctl) -> Result<(), Failure> {
         for timer in &self.disable {
-            systemctl(&["disable", "--now", timer])?;
+            if let Some(link) = dangling_link(timer) {
+                files::remove(&link).map_err(|error| Failure::io(format_args!("remove {}", link.display()), error))?;
+                // Unlike a name, a pattern is no error if systemd has no such unit.
+                systemctl(&["stop", &format!("{timer}*")])?;
+            } else {
+                systemctl(&["disable", "--now", timer])?;
+            }
             // Otherwise systemd would still list the service as failed.
             systemctl(&["reset-failed", &timer.replace(".timer", ".*")])?;
         }

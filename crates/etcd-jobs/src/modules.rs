@@ -135,13 +135,6 @@ pub fn run_metrics(params: MetricsParams, context: &Context) -> Result<Outcome, 
     ]);
     let desired = vec![DesiredJob { job: Job::Metrics, presence: Presence::Present, variables, invalid: None }];
     let jobs = Box::new(Jobs { cluster, member, desired, run: JobRun::OwnRole, foreign_files, node_exporter });
-    run(
-        Params::Present {
-            jobs,
-            inherited: Installed::default(),
-            credentials: None,
-            root_password: Some(root_password),
-        },
-        context,
-    )
+    let (inherited, root_password) = (Installed::default(), Some(root_password));
+    run(Params::Present { jobs, inherited, credentials: None, root_password }, context)
 }

@@ -108,11 +108,8 @@ impl Installation<'_> {
         if !self.own.has(job) {
             differences.push(Difference::Missing);
         } else if !changes.is_empty() {
-            differences.push(Difference::Outdated(if settings.changed.is_empty() {
-                changes
-            } else {
-                settings.changed.clone()
-            }));
+            let causes = if settings.changed.is_empty() { changes } else { settings.changed.clone() };
+            differences.push(Difference::Outdated(causes));
         }
         if is_named && !settings.unlisted.is_empty() {
             differences.push(Difference::Unlisted(settings.unlisted.clone()));
@@ -189,8 +186,7 @@ impl Plan {
 
     /// Writes or removes its files, and starts or stops its timer.
     pub(crate) fn apply(self, context: &Context) -> Result<Outcome, Failure> {
-        let removes = self.settings.is_none() && !context.check_mode;
-        let files = if removes {
+        let files = if self.settings.is_none() && !context.check_mode {
             // Until it ends, a service may write results that the comparison has not seen.
             self.stop()?;
             Self::removal(self.job, &Installed::read())?.files
@@ -198,10 +194,6 @@ impl Plan {
             self.files
         };
         let mut outcome = files.apply(context)?;
-        if removes && outcome.changed {
-            // A timer whose file was deleted by hand has failed, and systemd would go on listing it.
-            systemd::systemctl(&["reset-failed", &format!("etcd-{}.*", self.job.spec().name)])?;
-        }
         outcome.warnings.extend(self.warnings);
         Ok(outcome)
     }

@@ -64,14 +64,33 @@ impl Jobs<'_> {
     }
 }
 
-/// Whether the user has a job `etcd` that reads the target files. Ours would deliver the same series again.
-pub(crate) fn has_own(config: &Object, targets_dir: &Path) -> bool {
+/// Whether the user has a job `etcd` that reads the target files. Ours would deliver the same series again. Patterns are relative to
+/// the `path` of the configuration.
+pub(crate) fn has_own(config: &Object, path: &Path, targets_dir: &Path) -> bool {
     let jobs = items(config, LIST).iter().filter(|job| job["job_name"] == MEMBERS);
-    let mut files = jobs.flat_map(|job| list(&job["file_sd_configs"])).flat_map(|source| list(&source["files"]));
-    files.any(|file| file.as_str().is_some_and(|file| Path::new(file).parent() == Some(targets_dir)))
+    let files = jobs.flat_map(|job| list(&job["file_sd_configs"])).flat_map(|source| list(&source["files"]));
+    let mut patterns = files.filter_map(Value::as_str).filter(|file| file.ends_with("yml") || file.ends_with('*'));
+    patterns.any(|pattern| path.with_file_name(pattern).parent() == Some(targets_dir))
 }
 
 /// Whether an earlier run has added a job.
 pub(crate) fn has_ours(config: &Object) -> bool {
     items(config, LIST).iter().any(|job| job["job_name"].as_str().is_some_and(|name| name.starts_with(PREFIX)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("/etc/prometheus/targets/etcd/*.yml", true; "absolute")]
+    #[test_case("targets/etcd/*.yml", true; "relative")]
+    #[test_case("./targets/etcd/*", true; "all files")]
+    #[test_case("targets/etcd/*.json", false; "other files")]
+    #[test_case("/targets/etcd/*.yml", false; "another directory")]
+    fn a_job_of_the_user_counts_if_it_reads_the_targets(pattern: &str, expected: bool) {
+        let config = json!({ LIST: [{ "job_name": "etcd", "file_sd_configs": [{ "files": [pattern] }] }] });
+        let (path, targets) = (Path::new("/etc/prometheus/prometheus.yml"), Path::new("/etc/prometheus/targets/etcd"));
+        assert_eq!(has_own(config.as_object().unwrap(), path, targets), expected);
+    }
 }

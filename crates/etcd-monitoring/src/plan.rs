@@ -95,7 +95,7 @@ impl<'a> Plan<'a> {
             before.ok_or_else(|| refused("does not exist: start the server with the full path of its file".into()))?;
         let config = entries::read(&before).map_err(|problem| refused(format!("{problem}: correct it")))?;
         let mut after = before.clone();
-        for entry in self.entries(params, &config)? {
+        for entry in self.entries(params, &config, path)? {
             after = entry.set(&after).map_err(refused)?;
             let [old, new] = [entry.present(&config), entry.value.as_ref()].map(|value| entry.block(value));
             self.diff.extend((old != new).then(|| Diff::of(path.display().to_string(), old, new)));
@@ -110,12 +110,12 @@ impl<'a> Plan<'a> {
         Ok(())
     }
 
-    fn entries(&mut self, params: &Params, config: &Object) -> Result<Vec<Entry>, Refusal> {
+    fn entries(&mut self, params: &Params, config: &Object, path: &Path) -> Result<Vec<Entry>, Refusal> {
         // The directory on the controller can be copied anywhere, because paths are relative to the configuration file.
         let shown =
             |path: &Path| params.dir.as_ref().and_then(|dir| path.strip_prefix(dir).ok()).unwrap_or(path).to_owned();
         let targets_dir = shown(&params.targets_dir());
-        let has_own = jobs::has_own(config, &targets_dir);
+        let has_own = jobs::has_own(config, path, &params.targets_dir());
         let mut entries = Vec::new();
         for (name, cluster) in &params.clusters {
             let jobs = Jobs { name, cluster, targets_dir: &targets_dir };

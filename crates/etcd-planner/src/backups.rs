@@ -74,11 +74,7 @@ pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findin
 
 /// Checks the hosts that have no backups yet. On the others, a failed backup is reported by its timer too.
 fn check(request: &Request, findings: &mut Findings) {
-    for cluster in request
-        .clusters
-        .values()
-        .filter(|cluster| cluster.members.iter().any(|member| !member.jobs_off.contains(&Job::Backup)))
-    {
+    for cluster in request.clusters.values().filter(|cluster| !cluster.turns_off(Job::Backup)) {
         let name = &cluster.name;
         let seen = read(cluster, &request.observed, findings);
         let is_guest = seen.values().any(|seen| seen.unmanaged().is_some());

@@ -90,7 +90,7 @@ pub(crate) fn naming(cluster: &Cluster, observed: &BTreeMap<&str, Observed>, job
 /// The messages about members without a job that others have, and of which the inventory says nothing.
 pub(crate) fn unscheduled(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<String> {
     let mut messages = Vec::new();
-    for job in Job::ALL {
+    for job in Job::ALL.into_iter().filter(|job| !cluster.turns_off(*job)) {
         let members =
             observed.iter().filter(|(_, facts)| facts.data.state == DataState::Member && !differs(facts, job));
         let (with, without): (Vec<_>, Vec<_>) = members.partition(|(_, facts)| facts.has_job(job));
@@ -107,7 +107,7 @@ pub(crate) fn unscheduled(cluster: &Cluster, observed: &BTreeMap<&str, Observed>
 
 /// The message about a cluster whose backups the inventory turns off.
 pub(crate) fn without_backups(cluster: &Cluster) -> Option<String> {
-    cluster.members.iter().all(|member| member.jobs_off.contains(&Job::Backup)).then(|| {
+    cluster.turns_off(Job::Backup).then(|| {
         format!(
             "cluster {} has no scheduled backups or drills, because etcd_backup_schedule is false: to have them, give it a schedule",
             cluster.name
@@ -158,16 +158,13 @@ pub(crate) fn findings(
 }
 
 fn finding(cluster: &Cluster, run: &Command, job: Job, difference: &Difference, hosts: &[&str]) -> String {
-    let own = installing(cluster, job);
     let rest = match difference {
         Difference::Missing => format!("is not installed, although the inventory asks for it: {run}"),
         Difference::Outdated(changes) => format!("differs from the inventory in {}: {run}", changes.join(", ")),
         Difference::Obsolete => format!("is installed, although the inventory turns it off: {run}"),
         Difference::Unlisted(values) => {
-            format!(
-                "keeps values that the inventory lacks ({}): add them to it, or apply the defaults: {own}",
-                values.join("; ")
-            )
+            let (values, own) = (values.join("; "), installing(cluster, job));
+            format!("keeps values that the inventory lacks ({values}): add them to it, or apply the defaults: {own}")
         }
         Difference::Blocked { cause, .. } => format!("cannot be installed or updated: {cause}"),
     };

@@ -84,7 +84,8 @@ impl Request {
 pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings) -> Result<Outcome, Failure> {
     let Maintenance { steps, turns } = plan(request, findings);
     findings.report()?;
-    let mut tasks = steps.tasks(context.check_mode);
+    let mut tasks = Vec::from_iter(Task::printing(Name::Show, steps.table()));
+    tasks.extend(steps.tasks(context.check_mode));
     tasks.extend(Task::printing(Name::Summarize, steps.summary(|_| !context.check_mode)));
     Ok(Outcome::new(false)
         .with("steps", tasks)

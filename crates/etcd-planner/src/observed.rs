@@ -102,13 +102,6 @@ impl Observed {
         job.is_among(&self.schedules) || self.timers.iter().flatten().any(|timer| timer.job == job)
     }
 
-    /// The files of its jobs, without damaged settings.
-    fn intact_job_files(&self) -> impl Iterator<Item = (&PathBuf, &String)> {
-        self.schedules.iter().filter(|(file, text)| {
-            !Job::ALL.iter().any(|job| job.settings_file() == **file) || serde_json::from_str::<Object>(text).is_ok()
-        })
-    }
-
     /// Whether the host has queried its cluster.
     pub(crate) fn looked(&self) -> bool {
         self.cluster.is_some() || self.cluster_error.is_some()
@@ -192,8 +185,10 @@ pub(crate) fn read<'a>(
 
 /// Each file of a job with the first host on which it is intact, and its content there.
 pub(crate) fn job_files<'a, 'b>(all: &'a BTreeMap<&'b str, Observed>) -> BTreeMap<&'a PathBuf, (&'b str, &'a String)> {
-    let hosts = all.iter().rev();
-    hosts.flat_map(|(host, facts)| facts.intact_job_files().map(|(file, text)| (file, (*host, text)))).collect()
+    let files =
+        all.iter().rev().flat_map(|(host, facts)| facts.schedules.iter().map(|(file, text)| (file, (*host, text))));
+    let is_settings = |file: &PathBuf| Job::ALL.iter().any(|job| job.settings_file() == *file);
+    files.filter(|(file, (_, text))| !is_settings(file) || serde_json::from_str::<Object>(text).is_ok()).collect()
 }
 
 /// The members whose hosts have facts, in the order of the inventory.

@@ -7,8 +7,8 @@ _etcd_plan: "{{ undef(hint=_etcd_not_inspected) }}"
 _etcd_this: "{{ _etcd_plan.hosts[inventory_hostname] }}"
 # Whether to query the cluster when hosts are inspected, which takes a login.
 _etcd_asks: false
-# Whether role etcd_recover runs this one.
-_etcd_recovers: false
+# Whether the run ends with a summary. Role etcd_recover has a report of its own.
+_etcd_summarizes: true
 
 # The host that queries the cluster for a joining host: the joining host itself, which in check mode has no certificate yet.
 _etcd_join_delegate: "{{ _etcd_plan.delegates[_etcd_parsed_cluster] if ansible_check_mode else inventory_hostname }}"

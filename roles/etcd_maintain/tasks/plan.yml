@@ -22,9 +22,3 @@
   run_once: true
   any_errors_fatal: true
   register: _etcd_maintain_plan
-
-- name: Show the plan
-  ansible.builtin.debug:
-    msg: "{{ _etcd_maintain_plan.table }}"
-  when: _etcd_maintain_plan.table | length > 0
-  run_once: true

@@ -17,5 +17,5 @@
   vars:
     # Only this host's variables say that it joins, not those of the play.
     _etcd_play: []
-    _etcd_recovers: true
+    _etcd_summarizes: false
   when: inventory_hostname in _etcd_step.hosts

@@ -107,7 +107,7 @@ impl Recovery {
     }
 
     pub(super) fn join(&mut self, host: &str) {
-        self.add(Action::Join, host, "join as a new member");
+        self.add(Action::Join, host, "join as a new member, with its files and jobs");
     }
 
     /// The repairs, and what follows them: another pass, or the end of the run.

@@ -40,14 +40,11 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     if plan.steps.iter().any(|(action, _)| matches!(action, Action::Configure | Action::WriteDirectories)) {
         plan.steps.merge(Action::Configure, files::is_write);
     }
-    if start.recovers {
-        // A recovery ends with a report of its own.
-        plan.closing.clear();
-    }
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
     if plan.next_round.is_some() {
         tasks.push(Task::of_run(Action::NextRound));
-    } else {
+    } else if !start.recovers {
+        // A recovery has a report of its own.
         tasks.extend(Task::printing(Name::Summarize, [&plan.summary[..], &plan.closing].concat()));
     }
     let others = start.desired.iter().filter(|(host, _)| plan.steps.has(Action::UpdateOthers, host));

@@ -461,11 +461,8 @@ impl ClusterStatus<'_> {
         let behind = self.managed().filter(|(_, seen)| seen.serving && !seen.pending.is_empty());
         let older = grouped(behind.map(|(host, seen)| (seen.pending.join(", "), *host)));
         let restart = |(what, hosts): (String, Vec<&str>)| {
-            format!(
-                "{} started before the changes of {what}: {converge} restarts them one by one",
-                hosts.join(", "),
-                converge = Playbook::Etcd
-            )
+            let (hosts, converge) = (hosts.join(", "), Playbook::Etcd);
+            format!("{hosts} started before the changes of {what}: {converge} restarts them one by one")
         };
         older.into_iter().map(restart).collect()
     }

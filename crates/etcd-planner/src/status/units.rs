@@ -20,10 +20,10 @@ impl ClusterStatus<'_> {
                     converge = Playbook::Etcd.run().limit(host)
                 ));
             }
-            let timers = || seen.timers.iter().flatten();
+            let timers = || seen.timers.iter().flatten().filter(|timer| !self.cluster.turns_off(timer.job));
             let repairable = timers().filter(|timer| timer.timer.load_state == "masked" || !is_lost(seen, timer.job));
             messages.extend(repairable.filter_map(|timer| self.idle(host, timer)));
-            messages.extend(timers().filter_map(|timer| overridden(host, timer)));
+            messages.extend(timers().filter_map(|timer| self.overridden(host, timer)));
             messages.extend(timers().filter_map(|timer| failed(host, seen, timer)));
         }
         messages.extend(jobs::unscheduled(self.cluster, &self.seen));
@@ -60,6 +60,19 @@ impl ClusterStatus<'_> {
         Some(format!("the scheduled {} on {host} will not run, because {cause}: {next}", job.spec().noun))
     }
 
+    /// Drop-ins are not ours, so no run removes them. A timer that gets other times while it runs may start its job at once.
+    fn overridden(&self, host: &str, Timer { job, overrides, timer, .. }: &Timer) -> Option<String> {
+        let (what, files) = (job.spec().noun, overrides.iter().map(|path| path.display()).join(" and "));
+        (!files.is_empty()).then(|| {
+            format!(
+                "a drop-in changes when the scheduled {what} on {host} runs, whatever the inventory says: systemctl stop {} there, \
+                 take the times out of {files}, and run {}",
+                timer.name,
+                jobs::repairing(self.cluster, &self.seen, *job)
+            )
+        })
+    }
+
     /// Members whose backups start at different times, so that none takes over for another.
     fn out_of_step(&self) -> Option<String> {
         let timers = self.seen.values().filter(|seen| !jobs::differs(seen, Job::Backup));
@@ -75,18 +88,6 @@ impl ClusterStatus<'_> {
 fn is_lost(observed: &Observed, job: Job) -> bool {
     observed.job_differences.iter().any(|(other, difference)| {
         [job, job.spec().base].contains(other) && matches!(difference, Difference::Blocked { lost: Some(_), .. })
-    })
-}
-
-/// Drop-ins are not ours, so no run removes them.
-fn overridden(host: &str, Timer { job, overrides, .. }: &Timer) -> Option<String> {
-    (!overrides.is_empty()).then(|| {
-        format!(
-            "a drop-in changes when the scheduled {} on {host} runs, whatever the inventory says: take the times out of {} there, and \
-             run systemctl daemon-reload",
-            job.spec().noun,
-            overrides.iter().map(|path| path.display()).join(" and ")
-        )
     })
 }
 

@@ -243,3 +243,15 @@ fn a_forced_restart_is_not_forced_after_a_failure() {
     let host = &Run::on("healthy").force("restart").converge().accepted()["hosts"][FIRST];
     assert_eq!([&host["forces_restart_until_failure"], &host["forces_restart"]], [true, false]);
 }
+
+#[test]
+fn no_advice_brings_back_a_job_that_is_turned_off() {
+    let run = with_timer("defrag", &[FIRST]).set(json!({ "etcd_defrag_schedule": false })).edit(|host, facts| {
+        let mut timer = facts["unit"].clone();
+        timer["load_state"] = json!("masked");
+        let scheduled = json!({ "job": "defrag", "timer": timer, "service": facts["unit"], "missing": [] });
+        facts["timers"] = json!(Vec::from_iter((host == FIRST).then_some(scheduled)));
+    });
+    let report = run.status().accepted()["report"].to_string();
+    assert!(!report.contains("defragmentation"), "{report}");
+}

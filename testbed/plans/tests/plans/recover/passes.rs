@@ -37,7 +37,8 @@ fn a_member_that_could_not_be_started_is_not_forgotten() {
     assert_eq!((&third["recovery"]["passes"], &third["recovery"]["tried"]), (&json!(2), &json!({})));
     let report = third["recovery"]["done"].to_string();
     assert!(
-        report.contains("try to start etcd (10.0.0.2)") && report.contains("join as a new member (10.0.0.2)"),
+        report.contains("try to start etcd (10.0.0.2)")
+            && report.contains("join as a new member, with its files and jobs (10.0.0.2)"),
         "{report}"
     );
     // Its old failure is still registered while no pass starts members.
