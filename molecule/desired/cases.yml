@@ -103,6 +103,29 @@ steps:
     args: [--check, -e, etcd_backup_copy_to=/mnt/mistyped]
     says: ["backups will fail until etcd_backup_copy_to works: cannot copy to /mnt/mistyped"]
 
+  - name: So is a new bucket that cannot be listed
+    args:
+      - --check
+      - -e
+      - >-
+        {"etcd_backup_copy_to": [{"path": "s3://mistyped/etcd", "endpoint": "http://127.0.0.1:9"}],
+        "etcd_backup_credentials": [{"access_key_id": "own", "secret_access_key": "Own.Secret"}]}
+    says: ["backups will fail until etcd_backup_copy_to works", "s3://mistyped"]
+
+  - name: The summary leaves out a job that a host could not apply
+    prepare: |
+      on etcd-1 sh -c 'mkdir $0 && printf "[Unit]\nRequires=missing.service\n" >$0/own.conf' {{ units }}/etcd-drill.timer.d
+      on etcd-1 sh -c 'systemctl stop etcd-drill.timer etcd-backup.timer && systemctl daemon-reload'
+    args: [-t, etcd_jobs]
+    says: [restore drill of etcd-1 is not as the inventory has it, done - update etcd-backup.timer]
+    omits: [done - update etcd-drill.timer]
+    restore: on etcd-1 sh -c 'rm -r $0 && systemctl daemon-reload && systemctl start etcd-drill.timer' {{ units }}/etcd-drill.timer.d
+
+  - name: Check mode predicts the jobs of a replaced cluster
+    args: [--check, -e, etcd_clean=true, -e, etcd_force=in_use]
+    says: [install etcd-backup.timer, "which lacks: etcd-defrag.timer"]
+    omits: [is not removed]
+
   - name: The advised command applies the default
     playbook: etcd-backup.yml
     args: [-l, etcd, -t, etcd_backup_conf]

@@ -6,6 +6,7 @@ minor_changes:
     ``etcd_jobs`` does it. A variable that is not set keeps its installed value.
   - etcd_status role - reports what a run of role ``etcd`` would change or refuse, also in jobs, users and on monitoring hosts.
   - etcd_status role - names drop-ins that change the schedule of a job, and members with different schedules for backups.
+  - etcd_status role - names a monitoring host on which no server runs.
   - etcd_conf - the new option ``certificate`` requests a certificate in the same call.
   - etcd_service - the new options ``initial_cluster`` and ``serving_config`` set keys of the configuration before the first start of a
     member, and once it serves.

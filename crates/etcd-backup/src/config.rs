@@ -36,7 +36,7 @@ const OPTIONS: &[Opt] = &[
     // s3://BUCKET/PREFIX. See `Destination`.
     Opt::new("copy_to", Kind::List(&Kind::Raw), &[]),
     // The keys for object stores, as a list in JSON that only root reads.
-    Opt::new("credentials_file", Kind::Path, &[]).default(Default::Str("/etc/etcd/backup-credentials.json")),
+    Opt::new("credentials_file", Kind::Path, &[]).default(Default::Str(etcd_facts::BACKUP_CREDENTIALS)),
     // The directories for the status of backups and drills, as JSON and as metrics.
     Opt::new("status_dir", Kind::Path, &[]),
     Opt::new("metrics_dir", Kind::Path, &[]),

@@ -46,23 +46,24 @@ impl DesiredCopies {
     }
 
     /// Checks the destinations before they replace those in the file `config`. Returns warnings about dropped ones, and about new
-    /// directories that take no copy.
+    /// directories that take no copy. With `tries_buckets`, also about new buckets that cannot be listed.
     ///
     /// # Errors
     ///
     /// Refuses a destination that is `dir`, and those of [`Self::check_against`].
-    pub fn check(&self, dir: Option<&Path>, config: &Path) -> Result<Vec<String>, Failure> {
+    pub fn check(&self, dir: Option<&Path>, config: &Path, tries_buckets: bool) -> Result<Vec<String>, Failure> {
         dir.iter().try_for_each(|dir| self.check_apart_from(dir))?;
-        let Ok(installed) = Config::read(config) else { return Ok(self.unusable_directories(&[])) };
+        let Ok(installed) = Config::read(config) else { return Ok(self.unusable(&[], tries_buckets)) };
         self.check_against(&installed)?;
-        Ok([self.dropped_from(&installed), self.unusable_directories(&installed.copy_to)].concat())
+        Ok([self.dropped_from(&installed), self.unusable(&installed.copy_to, tries_buckets)].concat())
     }
 
     /// The first backup may be days away. The mounts of installed ones are left alone, because one may hang.
-    fn unusable_directories(&self, installed: &[Destination]) -> Vec<String> {
+    fn unusable(&self, installed: &[Destination], tries_buckets: bool) -> Vec<String> {
         let new = self.copy_to.iter().filter(|new| installed.iter().all(|old| old.place != new.place));
-        let directories = new.filter(|new| matches!(new.place, Place::Directory { .. }));
-        let failures = directories.filter_map(|new| probe(new, &[], self.timeout).err());
+        let tried =
+            new.filter(|new| matches!(new.place, Place::Directory { .. }) || tries_buckets && bucket(new).is_some());
+        let failures = tried.filter_map(|new| probe(new, &self.credentials, self.timeout).err());
         failures.map(|failure| format!("backups will fail until etcd_backup_copy_to works: {failure}")).collect()
     }
 

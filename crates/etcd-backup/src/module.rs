@@ -70,7 +70,7 @@ fn run_with(
             Ok(Outcome { warnings, ..predicted(message)? })
         }
         State::Checked => {
-            let warnings = params.desired()?.check(params.dir.as_deref(), &params.config)?;
+            let warnings = params.desired()?.check(params.dir.as_deref(), &params.config, false)?;
             Ok(Outcome { warnings, ..Outcome::new(false) })
         }
         State::Drilled if check_mode => predicted("the newest snapshot would be restored on a scratch server"),

@@ -7,6 +7,8 @@ use std::path::PathBuf;
 
 /// The collection's executable on a host, which units start.
 pub const PROGRAM: &str = "/usr/local/bin/quorum-etcd";
+/// The keys for object stores.
+pub const BACKUP_CREDENTIALS: &str = "/etc/etcd/backup-credentials.json";
 /// The password of root, with which jobs and etcdctl log in.
 pub const PASSWORD_FILE: &str = "/etc/etcd/etcd.pass";
 
@@ -90,6 +92,12 @@ impl File {
     #[must_use]
     pub fn program() -> Self {
         Self { path: PROGRAM.into(), executable: true, ..Self::default() }.mode("0755")
+    }
+
+    /// The absence of the keys for object stores.
+    #[must_use]
+    pub fn no_backup_credentials() -> Self {
+        Self { sensitive: true, ..Self::absent(BACKUP_CREDENTIALS) }
     }
 
     /// The same file with these permissions, in octal.

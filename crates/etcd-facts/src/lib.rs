@@ -64,7 +64,7 @@ pub use cluster::{
 };
 pub use desired_jobs::{DesiredJob, Difference, JobMember, JobRun, Jobs, Presence};
 pub use fact::Fact;
-pub use file::{Directory, File, PASSWORD_FILE, PROGRAM, Policy, State, UNIT_FILE};
+pub use file::{BACKUP_CREDENTIALS, Directory, File, PASSWORD_FILE, PROGRAM, Policy, State, UNIT_FILE};
 pub use force::Force;
 pub use hardening::{Firewall, FirewallKind, FirewallRule, Untrusted, Zone};
 pub use host::{Configured, DropIn, EtcdProcess, Holds, Host, Listed, Machine, Owners, Place, Settings};

@@ -97,7 +97,7 @@ static KNOWN: LazyLock<Vec<Known>> = LazyLock::new(|| {
         file("etc/etcd/etcd.pass", Part::Password, Mark::None, &[CONFIG, UNIT, PROGRAM]),
         commented("etc/profile.d/etcdctl.sh", Part::Environment),
         file(PROGRAM, Part::Program, Mark::Program, &[]),
-        file("etc/etcd/backup-credentials.json", Part::Job(Job::Backup), Mark::Array, &[BACKUP]),
+        file(etcd_facts::BACKUP_CREDENTIALS, Part::Job(Job::Backup), Mark::Array, &[BACKUP]),
         commented("etc/systemd/system/etcd.service.d/restore.conf", Part::Restore),
         certificate("etc/etcd/ca.crt"),
         certificate("etc/etcd/server.crt"),

@@ -3,21 +3,16 @@
 use crate::settings::{Settings, path};
 use ansible_protocol::Failure;
 use etcd_backup_program::DesiredCopies;
-use etcd_facts::{File, Job, JobRun};
+use etcd_facts::{BACKUP_CREDENTIALS, File, Job, JobRun};
 use serde_json::Value;
 use std::time::Duration;
 
-const CREDENTIALS: &str = "/etc/etcd/backup-credentials.json";
 /// For how many seconds a store that does not answer may delay the status, or a run that is about the members.
 const PATIENCE: u64 = 20;
 
-pub(crate) fn no_credentials() -> File {
-    File { sensitive: true, ..File::absent(CREDENTIALS) }
-}
-
 /// The file with the keys, from `etcd_backup_credentials` as JSON. `None` if it stays as it is.
 pub(crate) fn credentials(given: Option<&str>, run: JobRun) -> Result<Option<File>, Failure> {
-    let Some(given) = given else { return Ok((run == JobRun::OwnRole).then(no_credentials)) };
+    let Some(given) = given else { return Ok((run == JobRun::OwnRole).then(File::no_backup_credentials)) };
     let keys: Value = serde_json::from_str(given).unwrap_or_default();
     if let Some(reason) = keys["unreadable"].as_str() {
         return Err(Failure::invalid_option(format!(
@@ -26,11 +21,11 @@ pub(crate) fn credentials(given: Option<&str>, run: JobRun) -> Result<Option<Fil
     }
     let same =
         installed_credentials().filter(|text| serde_json::from_str(text).is_ok_and(|present: Value| present == keys));
-    Ok(Some(File::secret(CREDENTIALS, same.unwrap_or_else(|| format!("{}\n", given.trim_end())))))
+    Ok(Some(File::secret(BACKUP_CREDENTIALS, same.unwrap_or_else(|| format!("{}\n", given.trim_end())))))
 }
 
 fn installed_credentials() -> Option<String> {
-    std::fs::read_to_string(CREDENTIALS).ok()
+    std::fs::read_to_string(BACKUP_CREDENTIALS).ok()
 }
 
 /// Refuses destinations that could only fail. Returns warnings.
@@ -42,5 +37,6 @@ pub(crate) fn check(settings: &Settings, credentials: Option<&str>, run: JobRun)
     let copy_to = keys["copy_to"].as_array().map(Vec::as_slice).unwrap_or_default();
     let desired =
         DesiredCopies::read(copy_to, credentials.or(kept.as_deref()).unwrap_or("[]"), Duration::from_secs(timeout))?;
-    desired.check(path(keys, "dir").as_deref(), &Job::Backup.settings_file())
+    // The job's own role tries them with its first backup.
+    desired.check(path(keys, "dir").as_deref(), &Job::Backup.settings_file(), run != JobRun::OwnRole)
 }

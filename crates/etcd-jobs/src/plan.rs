@@ -178,7 +178,7 @@ impl Installation<'_> {
 impl Plan {
     pub(crate) fn removal(job: Job, installed: &Installed) -> Result<Self, Failure> {
         let mut set = files::absent(job, installed);
-        set.files.splice(..0, (job == Job::Backup).then(backup::no_credentials));
+        set.files.splice(..0, (job == Job::Backup).then(File::no_backup_credentials));
         let files = set.prepare()?;
         let differences = Vec::from_iter((!files.changes().is_empty()).then_some(Difference::Obsolete));
         Ok(Self { job, settings: None, files, differences, warnings: Vec::new() })

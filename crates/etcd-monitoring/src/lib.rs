@@ -89,7 +89,7 @@ impl Params {
 /// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     params.dir.take_if(|dir| dir.as_os_str().is_empty());
-    let (servers, missing) = match &params.dir {
+    let (servers, mut missing) = match &params.dir {
         Some(dir) => (vec![Server::on_controller(dir)], Vec::new()),
         None if params.create || params.watches() || params.root().exists() => server::discover(),
         None => Default::default(),
@@ -103,10 +103,12 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     findings.report()?;
     let mut outcome = Outcome { warnings: findings.warnings, ..Outcome::new(false) };
     if !params.create && params.watches() && servers.is_empty() {
-        let next =
-            if missing.is_empty() { "install Prometheus or VictoriaMetrics".to_owned() } else { missing.join("; ") };
-        outcome
-            .warn(format!("etcd_monitoring is true, but a host of the group infra has no server to configure: {next}"));
+        missing
+            .extend(missing.is_empty().then(|| "start Prometheus or VictoriaMetrics there, or install one".to_owned()));
+        outcome.warn(format!(
+            "etcd_monitoring is true, but a host of infra runs no server to configure: {}",
+            missing.join("; ")
+        ));
     }
     outcome.add(files::write(&params, context)?);
     plans.iter().filter(|_| !context.check_mode).try_for_each(|plan| plan.announce(&params))?;

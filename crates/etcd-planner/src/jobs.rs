@@ -164,7 +164,10 @@ fn finding(cluster: &Cluster, run: &Command, job: Job, difference: &Difference, 
         Difference::Obsolete => format!("is installed, although the inventory turns it off: {run}"),
         Difference::Unlisted(values) => {
             let (values, own) = (values.join("; "), installing(cluster, job));
-            format!("keeps values that the inventory lacks ({values}): add them to it, or apply the defaults: {own}")
+            let also = if job == Job::Backup { ", without drills unless it names them" } else { "" };
+            format!(
+                "keeps values that the inventory lacks ({values}): add them to it, or apply the defaults{also}: {own}"
+            )
         }
         Difference::Blocked { cause, .. } => format!("cannot be installed or updated: {cause}"),
     };

@@ -166,7 +166,7 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
         summary.push("no member was left to remove".to_owned());
     }
     let (steps, table) = (removal.steps.tasks_with_table(context.check_mode), removal.steps.table());
-    let planned = Planned { steps, table, summary, cleanup: cleanup::options(), removal };
+    let planned = Planned { steps, table, summary, cleanup: cleanup::options(context.check_mode), removal };
     Ok(Outcome::new(false).with_fields(released::result(&planned, request)))
 }
 

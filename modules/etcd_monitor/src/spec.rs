@@ -60,7 +60,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("changes", "list", "The files that change."),
         Ret::new("scrapes", "bool", "Whether a server on the host scrapes targets."),
         Ret::new("evaluates", "bool", "Whether one evaluates rules."),
-        Ret::new("missing", "list", "For each server that cannot be configured, the flag that it lacks."),
+        Ret::new("missing", "list", "The flag that each server lacks that cannot be configured, or that none runs."),
         Ret::new(
             "certificates",
             "list",

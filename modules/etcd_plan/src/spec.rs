@@ -163,6 +163,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("unproved", "list", "With RV(drills), a message for each destination that has no copy."),
         Ret::new("tokens", "dict", "With O(state=takeover), the C(initial-cluster-token) for each host that is taken over."),
         Ret::new("steps", "list", "What the role does, in this order: the C(name) of each step, its C(hosts), the C(lines) that it prints, and the C(refusals) with which it fails each host. Empty if there is nothing to do.").when("the O(state) plans changes"),
+        Ret::new("summary_of_jobs", "dict", "For each job, the lines about it at the end of the run.").when("O(state=start)"),
         Ret::new("summary", "list", "The lines at the end of the run. Empty in check mode, and without changes.").when("O(state=start), O(state=remove) or O(state=restart)"),
         Ret::new("closing", "list", "The lines after those, which say how to use the clusters.").when("O(state=start)"),
         Ret::new("configurations", "dict", "Options of M(quorum.etcd.etcd_conf) for each host of RV(other_members), or that is taken over.").when("O(desired) is set"),

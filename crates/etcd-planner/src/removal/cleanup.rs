@@ -5,7 +5,7 @@ use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, St
 use etcd_host::unit_file;
 use itertools::Itertools;
 use serde::Serialize;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 const FILES: &[&str] = &[
     PASSWORD_FILE,
@@ -35,10 +35,13 @@ pub(super) struct Cleanup {
     directories: Vec<Directory>,
 }
 
-pub(super) fn options() -> Cleanup {
+/// In check mode, the files of jobs are still there, and would seem to keep their directories.
+pub(super) fn options(check_mode: bool) -> Cleanup {
     let records = Job::ALL.into_iter().flat_map(|job| job.spec().records);
+    let of_jobs = records.clone().map(PathBuf::from).chain(Job::ALL.map(Job::settings_file)).unique().map(File::absent);
+    let of_jobs = of_jobs.chain([File::no_backup_credentials()]).filter(|_| check_mode);
     let paths = std::iter::once(Path::new("/etc/etcd")).chain(records.filter_map(|file| Path::new(file).parent()));
     let directories =
         paths.unique().map(|path| Directory { state: State::Absent, ..Directory::new(path, "root", "0755") }).collect();
-    Cleanup { config_state: State::Absent, files: FILES.iter().map(File::absent).collect(), directories }
+    Cleanup { config_state: State::Absent, files: FILES.iter().map(File::absent).chain(of_jobs).collect(), directories }
 }

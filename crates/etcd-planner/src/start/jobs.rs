@@ -5,6 +5,7 @@ use crate::jobs;
 use crate::observed::{Observed, job_files};
 use crate::report::Row;
 use crate::steps::StepList;
+use etcd_advice::Playbook;
 use etcd_facts::{DataState, Difference, Job, Member};
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
@@ -20,7 +21,8 @@ impl ClusterStart<'_> {
         steps: &mut StepList<Action>,
     ) {
         let is_member = observed.data.state == DataState::Member || steps.has(Action::Start, &member.host);
-        let changes = if self.cleans() { recreated(member) } else { jobs::changes(&member.host, observed) };
+        // The hosts have compared their jobs with those that `etcd_clean` removes.
+        let changes = if self.cleans() { Vec::new() } else { jobs::changes(&member.host, observed) };
         if scope.steps.jobs && is_member && !self.joining.entries.contains_key(&member.host) && !changes.is_empty() {
             steps.add(Action::ApplyJobs, &member.host).rows(changes);
         }
@@ -41,6 +43,16 @@ impl ClusterStart<'_> {
         let (name, lost) = (&self.cluster.name, lost.iter().join("; "));
         (!lost.is_empty())
             .then(|| format!("etcd_clean gives cluster {name} only the jobs of the inventory, which lacks: {lost}"))
+    }
+
+    /// The line of the summary for a cluster that gets its backups. Their timer may wait for a day.
+    pub(super) fn first_backup(&self, steps: &StepList<Action>) -> Option<String> {
+        let gets = |(host, observed): (&&str, &Observed)| {
+            steps.has(Action::ApplyJobs, host) && observed.job_differences.contains(&(Job::Backup, Difference::Missing))
+        };
+        let now = Playbook::Backup.run().limit(&self.cluster.name).tag("etcd_backup_run");
+        (self.outside().next().is_none() && self.seen.iter().all(gets))
+            .then(|| format!("etcd-backup.timer takes the first backup at its time; to take it now: {now}"))
     }
 
     /// For a host that joins, the files of the member with the most jobs. They have what the inventory does not say.
@@ -80,7 +92,7 @@ impl ClusterStart<'_> {
 }
 
 /// What a member gets after `etcd_clean` has removed its jobs.
-fn recreated(member: &Member) -> Vec<Row> {
+pub(super) fn recreated(member: &Member) -> Vec<Row> {
     let row = |job: &Job| Row::new(&member.host, format!("install {}", job.timer()), "etcd_clean is true");
     member.jobs_on.iter().map(row).collect()
 }

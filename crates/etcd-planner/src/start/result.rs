@@ -6,6 +6,7 @@ use crate::params::Start;
 use crate::steps::{Name, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::Findings;
+use etcd_facts::Job;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
 
@@ -40,12 +41,15 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     if plan.steps.iter().any(|(action, _)| matches!(action, Action::Configure | Action::WriteDirectories)) {
         plan.steps.merge(Action::Configure, files::is_write);
     }
+    let lines = [&plan.summary[..], &plan.closing].concat();
+    // These are not true if a host cannot apply the job.
+    let of_jobs = Job::ALL.map(|job| (job, Vec::from_iter(lines.iter().filter(|line| line.contains(&job.timer())))));
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
     if plan.next_round.is_some() {
         tasks.push(Task::of_run(Action::NextRound));
     } else if !start.recovers {
         // A recovery has a report of its own.
-        tasks.extend(Task::printing(Name::Summarize, [&plan.summary[..], &plan.closing].concat()));
+        tasks.extend(Task::printing(Name::Summarize, lines.clone()));
     }
     let others = start.desired.iter().filter(|(host, _)| plan.steps.has(Action::UpdateOthers, host));
     Ok(Outcome::new(false)
@@ -53,6 +57,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         .with("steps", tasks)
         .with("table", plan.steps.table())
         .with("summary", &plan.summary)
+        .with("summary_of_jobs", BTreeMap::from(of_jobs))
         .with("closing", &plan.closing)
         .with("hosts", &plan.hosts)
         .with("next_round", &plan.next_round)

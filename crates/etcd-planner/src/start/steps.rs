@@ -204,7 +204,9 @@ impl ClusterStart<'_> {
         let bootstraps = self.bootstraps(member, seen);
         let start = steps.add(Action::Start, host);
         if self.cleans() {
-            start.changes(format!("create cluster {name} again"), "etcd_clean is true");
+            start
+                .changes(format!("create cluster {name} again"), "etcd_clean is true")
+                .rows(super::jobs::recreated(member));
         } else if bootstraps {
             start.changes(format!("create cluster {name}"), "no host has data of this cluster");
         } else if !seen.serving && !self.joining.entries.contains_key(host) {
@@ -292,6 +294,7 @@ impl ClusterStart<'_> {
         {
             lines.push("done - restart the members without http; clients that still use it fail".to_owned());
         }
+        lines.extend(self.first_backup(steps));
         // After a run that only writes files, the cluster may not exist, or listen elsewhere.
         if lines.is_empty() && !has_changed && !restarts || !scope.steps.launch {
             return lines;

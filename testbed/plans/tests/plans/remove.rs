@@ -353,6 +353,13 @@ fn a_refusal_has_the_right_kind() {
 }
 
 #[test]
+fn check_mode_knows_that_the_files_of_jobs_are_gone() {
+    let keys = json!({ "path": "/etc/etcd/backup-credentials.json", "state": "absent", "sensitive": true });
+    let files = Scene::new(3, &[0]).predicted()["cleanup"]["files"].take();
+    assert!(files.as_array().unwrap().contains(&keys) && files.to_string().contains("/etc/etcd/defrag.json"));
+}
+
+#[test]
 fn the_cleanup_has_options_of_etcd_conf() {
     let cleanup = Scene::new(3, &[0]).removal()["cleanup"].take();
     assert!(

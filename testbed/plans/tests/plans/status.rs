@@ -70,9 +70,14 @@ fn timers_that_stop_or_fail_are_named(pointer: &str, value: &str, part: &str) {
     };
     let mut timer = json!({ "job": "defrag", "timer": unit("etcd-defrag.timer", "active"),
                             "service": unit("etcd-defrag.service", "inactive"), "missing": [] });
-    assert_eq!(with_fact(1, "timers", json!([timer])), [""; 0]);
+    let mut arguments = healthy().arguments(&[]);
+    for index in 0..3 {
+        arguments["observed"][healthy().host(index)]["timers"] = json!([timer]);
+    }
+    assert_eq!(messages(arguments.clone()), [""; 0]);
     *timer.pointer_mut(pointer).unwrap() = value.into();
-    let found = with_fact(1, "timers", json!([timer]));
+    arguments["observed"][healthy().host(1)]["timers"] = json!([timer]);
+    let found = messages(arguments);
     assert!(matches!(&found[..], [one] if one.contains(part)), "{found:?}");
 }
 
@@ -112,6 +117,10 @@ fn a_database_with_much_unused_space_is_named() {
 fn with_fact(host: usize, name: &str, value: Value) -> Vec<String> {
     let mut arguments = healthy().arguments(&[]);
     arguments["observed"][healthy().host(host)][name] = value;
+    messages(arguments)
+}
+
+fn messages(arguments: Value) -> Vec<String> {
     let plan: Value = crate::run(arguments).unwrap().values.into();
     findings(&plan).iter().map(|(urgency, message)| format!("{urgency}: {message}")).collect()
 }

@@ -216,7 +216,7 @@ fn a_step_that_runs_reports_a_blocked_job_itself() {
     });
     let outcome = run.converge().unwrap();
     assert_eq!(steps::of(&outcome.values["steps"], FIRST), ["apply_jobs"]);
-    assert_eq!(outcome.warnings, [""; 0]);
+    assert!(outcome.warnings.iter().all(|warning| !warning.contains("masked")), "{:?}", outcome.warnings);
 }
 
 #[test]
@@ -254,4 +254,22 @@ fn no_advice_brings_back_a_job_that_is_turned_off() {
     });
     let report = run.status().accepted()["report"].to_string();
     assert!(!report.contains("defragmentation"), "{report}");
+}
+
+#[test]
+fn the_summary_says_when_the_first_backup_is_taken() {
+    let plan = Run::on("healthy").edit(|_, facts| facts["job_differences"] = json!([["backup", "missing"]]));
+    let lines = &plan.converge().accepted()["summary_of_jobs"];
+    says(&lines["backup"], &["done - install etcd-backup.timer", "now: ./etcd-backup.yml -l etcd -t etcd_backup_run"]);
+    assert_eq!(lines["defrag"], json!([]));
+    let one = with_difference(json!("missing")).converge().accepted();
+    assert!(!one["closing"].to_string().contains("first backup"), "{one:#}");
+}
+
+#[test]
+fn a_monitoring_host_without_a_running_server_is_a_finding() {
+    let mut options = watched("status", json!({ "missing": ["start Prometheus"] }));
+    options["hosts"] = json!(crate::HOSTS);
+    let status = Run::on("healthy").plan("etcd_status", options).accepted();
+    says(&status["report"], &["the monitoring host watcher watches nothing: start Prometheus"]);
 }

@@ -134,9 +134,10 @@ fn a_removal_reports_the_remaining_members_and_only_real_changes() {
 #[test]
 fn a_cluster_is_saved_before_it_is_stopped() {
     let steps = &Run::on("healthy").maintain("etcd_stop").accepted()["steps"];
-    let saves = steps[1]["hosts"][0].as_str().unwrap();
+    says(&steps[0]["lines"], &["HOST", "stop"]);
+    let saves = steps[2]["hosts"][0].as_str().unwrap();
     assert_eq!(in_role("etcd_maintain", steps, saves), ["snapshot", "stop"]);
-    assert_eq!(steps[2]["hosts"], json!([FIRST, SECOND, THIRD]));
+    assert_eq!(steps[3]["hosts"], json!([FIRST, SECOND, THIRD]));
     let steps = &Run::on("member_down").maintain("etcd_start").accepted()["steps"];
     assert_eq!([FIRST, THIRD].map(|host| in_role("etcd_maintain", steps, host)), [vec![], vec!["start"]]);
 }
