@@ -108,7 +108,7 @@ evaluates:
   type: bool
   returned: success
 missing:
-  description: For each server that cannot be configured, the flag that it lacks.
+  description: The flag that each server lacks that cannot be configured, or that none runs.
   type: list
   returned: success
   elements: str

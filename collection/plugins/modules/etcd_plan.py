@@ -539,6 +539,10 @@ steps:
   type: list
   returned: the O(state) plans changes
   elements: str
+summary_of_jobs:
+  description: For each job, the lines about it at the end of the run.
+  type: dict
+  returned: O(state=start)
 summary:
   description: The lines at the end of the run. Empty in check mode, and without changes.
   type: list
