@@ -75,3 +75,16 @@ cases:
     port: 2479
     args: []
     restore: "{{ still_leads }}"
+
+  - name: A third member joins
+    members: [1, 2, 4]
+    port: 2479
+    args: [-l, "{{ addresses[3] }}", -e, etcd_init=existing]
+
+  - name: Members restart once Patroni knows two of them
+    members: [1, 2, 4]
+    port: 2479
+    heartbeat: 120
+    args: [-v]
+    says: [s until Patroni knows a remaining member, done - restart in wave 3]
+    restore: "{{ still_leads }}"

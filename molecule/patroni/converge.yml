@@ -16,6 +16,7 @@
             hosts: { {%- for member in item.members %} '{{ addresses[member - 1] }}': {etcd_seq: {{ member }}}, {% endfor -%} }
             vars:
               etcd_port: {{ item.port | default(2379) }}
+              etcd_heartbeat_interval: {{ item.heartbeat | default(100) }}
               etcd_consumers:
                 - name: pg-main
                   hosts: pg_main
@@ -27,6 +28,10 @@
   tasks:
     - name: Add the host of PostgreSQL
       ansible.builtin.command: "{{ testbed }} add {{ bed }} --flavour debian-12 --etcd clients"
+      changed_when: true
+
+    - name: Add a host for a third member
+      ansible.builtin.command: "{{ testbed }} add {{ bed }} --etcd 3.6"
       changed_when: true
 
     - name: Run

@@ -20,6 +20,9 @@ bugfixes:
   - etcd role - the scrape target of a member with an IPv6 address is valid YAML.
   - etcd_monitor - your own job ``etcd`` is also recognized with a relative pattern, and no longer if it reads only JSON files.
   - The removal of a job whose timer file was deleted by hand leaves no link and no failed unit.
+  - >-
+    etcd, etcd_upgrade roles - restarts wait until Patroni knows two members. Within minutes after a change of the port or of the members,
+    they could make it demote PostgreSQL. ``etcd_consumer`` has the new option ``restarts`` for that.
   - etcd role - with etcd before 3.5.20, runs are no longer refused after a member has moved to another address or peer port.
   - etcd role - another name of a host no longer renames its member unasked. The run is refused, and names the ``etcd_name`` to set.
   - etcd, etcd_remove roles - the scrape target of a member that was lost, or removed with ``etcd_rm_members``, is deleted.

@@ -225,6 +225,13 @@ options:
         running Patroni has learned one of them, and fails if a running application would be left without any.
     type: list
     elements: str
+  restarts:
+    description:
+      - >
+        Whether members are about to restart one by one. The task then writes nothing: it waits until a
+        running Patroni has learned two endpoints of its file.
+    type: bool
+    default: false
   certificate:
     description:
       - >
@@ -440,6 +447,10 @@ def main():
             "remaining": {
                 "type": "list",
                 "elements": "str",
+            },
+            "restarts": {
+                "type": "bool",
+                "default": False,
             },
             "certificate": {
                 "type": "dict",

@@ -5,6 +5,7 @@ use crate::{changed_at, patroni};
 use ansible_protocol::Failure;
 use etcd_host::files::{self, create_directories, parent, write_atomic};
 use etcd_http::address::without_scheme;
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
@@ -24,6 +25,12 @@ fn recorded(stamp: &Path) -> BTreeMap<String, SystemTime> {
 /// When Patroni's file changed from http to https, if it ever did.
 pub(crate) fn secured_at(stamp: &Path) -> Option<SystemTime> {
     recorded(stamp).get(TLS).copied()
+}
+
+/// The endpoint that came into the consumer's file after the first one, or with it.
+pub(crate) fn second_oldest(stamp: &Path) -> Option<String> {
+    let endpoints = recorded(stamp).into_iter().filter(|(name, _)| name != TLS);
+    endpoints.sorted_by_key(|(_, since)| *since).nth(1).map(|(endpoint, _)| endpoint)
 }
 
 /// The time of each of these endpoints: as recorded, or else that of the consumer's file if that has it, or else now.
@@ -72,5 +79,8 @@ mod tests {
         let since = read(&consumer, &stamp, &endpoints);
         assert!(since[&endpoints[0]] > old);
         assert_eq!(since[&endpoints[1]], old);
+        assert_eq!(second_oldest(&stamp).as_ref(), Some(&endpoints[0]));
+        write(&consumer, &stamp, &endpoints[..1]).unwrap();
+        assert_eq!(second_oldest(&stamp), None);
     }
 }

@@ -56,6 +56,8 @@ pub struct Params {
     login: bool,
     /// The client URLs that remain when others go away.
     remaining: Option<Vec<String>>,
+    /// Whether members are about to restart one by one.
+    restarts: bool,
     /// Options of `etcd_cert`, to find out whether a certificate is needed.
     certificate: Option<Object>,
     /// When the cluster was restored. Empty if it was not.
@@ -80,10 +82,10 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         return Err(Failure::invalid_option(msg));
     }
     params.consumer.user.take_if(|_| !params.login);
-    match (&params.remaining, params.consumer.state) {
-        (Some(remaining), _) => params.wait(remaining, context),
-        (None, State::Absent) => params.remove(context),
-        (None, State::Present) => params.refresh(context),
+    match params.consumer.state {
+        _ if params.remaining.is_some() || params.restarts => params.wait(context),
+        State::Absent => params.remove(context),
+        State::Present => params.refresh(context),
     }
 }
 
@@ -101,11 +103,13 @@ impl Params {
         }
     }
 
-    /// Waits until the application knows one of these endpoints.
-    fn wait(&self, remaining: &[String], context: &Context) -> Result<Outcome, Failure> {
-        let time = match self.consumer.state {
-            State::Present => Application::observe(&self.consumer, &self.state_dir)?.time_to_learn(remaining)?,
-            State::Absent => Duration::ZERO,
+    /// Waits until the application knows an endpoint that goes on serving.
+    fn wait(&self, context: &Context) -> Result<Outcome, Failure> {
+        let application = || Application::observe(&self.consumer, &self.state_dir);
+        let time = match (self.consumer.state, &self.remaining) {
+            (State::Present, Some(remaining)) => application()?.time_to_learn(remaining)?,
+            (State::Present, None) => application()?.time_to_learn_second(),
+            (State::Absent, _) => Duration::ZERO,
         };
         if !context.check_mode {
             std::thread::sleep(time);

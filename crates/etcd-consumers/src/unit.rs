@@ -137,6 +137,12 @@ impl<'a> Application<'a> {
         Ok(known.duration_since(SystemTime::now()).unwrap_or_default())
     }
 
+    /// How long to wait until it knows a second endpoint of its file, for the time in which the first one restarts.
+    pub(crate) fn time_to_learn_second(&self) -> Duration {
+        // If no wait helps, the restarts are no worse than without one.
+        history::second_oldest(&self.stamp).and_then(|url| self.time_to_learn(&[url]).ok()).unwrap_or_default()
+    }
+
     /// The release of Patroni, as its REST API says.
     pub(crate) fn release(&self) -> Option<Value> {
         self.unit.as_ref().filter(|unit| unit.is_active() && self.consumer.is_patroni())?;

@@ -97,7 +97,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             let waves = waves::order(&restart.clusters, &restart.restarts);
             findings.warnings.extend(waves::interruptions(&restart.clusters, &waves));
             let count = waves.values().max().map_or(0, |last| last + 1);
-            let steps = waves::steps(&restart.restarts, &waves);
+            let steps = waves::steps(&restart.clusters, &restart.restarts, &waves);
             Outcome::new(false)
                 .with("steps", steps.tasks_with_table(context.check_mode))
                 .with("table", steps.table())

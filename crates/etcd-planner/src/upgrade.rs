@@ -81,6 +81,8 @@ enum Action {
     SaveDatabase,
     CheckData,
     StartAll,
+    /// Wait until Patroni knows a second member.
+    AwaitConsumers,
     /// At most one member of each cluster is in a wave.
     Upgrade {
         wave: usize,

@@ -2,7 +2,7 @@
 
 use crate::start::Action;
 use crate::steps::StepList;
-use etcd_facts::{Cluster, Restart};
+use etcd_facts::{Cluster, Force, Restart};
 use std::collections::BTreeMap;
 
 /// The wave of each host that restarts, counted from 0.
@@ -41,9 +41,20 @@ pub(crate) fn interruptions(clusters: &BTreeMap<String, Cluster>, waves: &BTreeM
     clusters.values().filter(is_interrupted).map(warning).collect()
 }
 
+/// Whether restarts wait for Patroni. After members have changed, it may know only one of them.
+pub(crate) fn awaits_consumers(cluster: &Cluster) -> bool {
+    cluster.has_consumers && cluster.members.len() > 2 && !cluster.is_forced(Force::InUse)
+}
+
 /// The restarts as steps.
-pub(crate) fn steps(restarts: &BTreeMap<String, Restart>, waves: &BTreeMap<String, usize>) -> StepList<Action> {
+pub(crate) fn steps(
+    clusters: &BTreeMap<String, Cluster>,
+    restarts: &BTreeMap<String, Restart>,
+    waves: &BTreeMap<String, usize>,
+) -> StepList<Action> {
     let mut steps = StepList::default();
+    let awaiting = clusters.values().filter(|cluster| awaits_consumers(cluster)).flat_map(|cluster| &cluster.hosts);
+    steps.add_all(Action::AwaitConsumers, awaiting.filter(|host| waves.contains_key(*host)));
     for (host, &wave) in waves {
         let reasons = restarts.get(host).map(|restart| restart.restart_needed.join(", ")).unwrap_or_default();
         let why = format!("started before the changes of {reasons}");

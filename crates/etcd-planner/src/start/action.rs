@@ -56,6 +56,8 @@ pub(crate) enum Action {
     Start,
     /// Plan the restarts of members that run with older files, and carry them out.
     PlanRestarts,
+    /// Wait until Patroni knows a second member.
+    AwaitConsumers,
     /// At most one member of each cluster is in a wave.
     Restart {
         wave: usize,

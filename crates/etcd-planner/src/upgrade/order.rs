@@ -5,6 +5,7 @@ use super::{Action, Candidate, ClusterPlan, ClusterUpgrade, HostPlan, Upgrade};
 use crate::observed::Live;
 use crate::report::Row;
 use crate::room;
+use crate::waves::awaits_consumers;
 use ansible_protocol::grouped;
 use etcd_advice::Findings;
 use etcd_config::upgrade::{Gate, Step};
@@ -109,6 +110,7 @@ impl ClusterUpgrade<'_> {
                     upgrade.steps.add(Action::CheckData, host);
                 }
             }
+            upgrade.steps.add_due([(Action::AwaitConsumers, !outage && awaits_consumers(self.cluster))], host);
             let action = if outage { Action::StartAll } else { Action::Upgrade { wave: first + wave } };
             let step = upgrade.steps.add(action, host);
             step.rows([plan.row(host, *turn, action, route.verb())]);

@@ -195,3 +195,19 @@ fn applications_are_inspected_before_they_are_updated() {
     assert_eq!(steps(leaving), "inspect plan_again");
     assert_eq!(steps(moving(&[FIRST], &json!({}))), "wait");
 }
+
+#[test]
+fn restarts_wait_until_applications_know_two_members() {
+    let consumers = json!([{ "name": "app", "endpoints": { "path": "/etc/app/etcd.env" } }]);
+    let steps = |run: &Run| {
+        let restarts = json!({ FIRST: { "restart_needed": ["etcd.conf"], "is_leader": false } });
+        let clusters = &run.inventory().unwrap().values["clusters"];
+        call::<EtcdPlan>(json!({ "state": "restart", "clusters": clusters, "restarts": restarts })).accepted()["steps"]
+            .take()
+    };
+    let (plain, used) = (Run::on("healthy"), Run::on("healthy").set(json!({ "etcd_consumers": consumers })));
+    assert_eq!(in_role("etcd", &steps(&used), FIRST), ["await_consumers", "restart"]);
+    for run in [plain, used.force("in_use")] {
+        assert_eq!(in_role("etcd", &steps(&run), FIRST), ["restart"]);
+    }
+}

@@ -43,6 +43,14 @@ fn a_missing_etcdutl_comes_from_an_archive_of_the_present_series() {
 }
 
 #[test]
+fn an_upgrade_waits_until_applications_know_two_members() {
+    let consumers = json!([{ "name": "app", "endpoints": { "path": "/etc/app/etcd.env" } }]);
+    let plan = to("3.5").set(json!({ "etcd_consumers": consumers })).upgrade().accepted();
+    let steps = crate::steps::in_role("etcd_upgrade", &plan["steps"], FIRST);
+    assert!(steps.ends_with(&["await_consumers", "upgrade"]), "{steps:?}");
+}
+
+#[test]
 fn several_steps_need_etcd_upgrade_path() {
     let run = to("3.6");
     run.upgrade().refused(
