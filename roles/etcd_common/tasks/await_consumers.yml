@@ -11,4 +11,5 @@
   # An application's host does not hold up the members.
   ignore_unreachable: true
   ignore_errors: true
+  any_errors_fatal: false
   register: _etcd_awaited  # noqa: var-naming[no-role-prefix]
