@@ -147,8 +147,8 @@ steps:
   - name: False removes the jobs, and keeps the snapshots
     set: {etcd_backup_schedule: false, etcd_backup_copy_to: [], etcd_defrag_schedule: false}
     prepare: |
-      on etcd-1 sh -c 'rm $0 && systemctl daemon-reload' {{ units }}/etcd-drill.timer
-      on etcd-2 rm {{ units }}/etcd-defrag.timer
+      on etcd-1 sh -c 'rm -f $0 && systemctl daemon-reload' {{ units }}/etcd-drill.timer
+      on etcd-2 rm -f {{ units }}/etcd-defrag.timer
     predicted: true
     proves: |
       test -z "$(all systemctl list-units --all --no-legend 'etcd-*.timer')"
