@@ -21,8 +21,8 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
     };
     if let Some(mut options) = params.configuration.take() {
         // Otherwise, the executable would be asked again.
-        if let Some(version) = &facts.version {
-            options.entry("version").or_insert_with(|| version.clone().into());
+        if options.get("version").is_none_or(Value::is_null) {
+            options.insert("version".into(), facts.version.clone().into());
         }
         if let Some(password) = &params.connection.login_password {
             options.entry("root_password").or_insert_with(|| password.expose_secret().into());
