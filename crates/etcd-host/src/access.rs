@@ -8,6 +8,7 @@ use crate::{files, mark};
 use etcd_advice::{Refusal, refusal};
 use etcd_config::version::Version;
 use etcd_facts::{Obstruction, Part, Paths};
+use std::cell::LazyCell;
 use std::collections::BTreeSet;
 use std::fs::Metadata;
 use std::os::unix::fs::MetadataExt;
@@ -29,9 +30,10 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>, etcd: Option<&Path>) -> 
     let own: Vec<PathBuf> = [data_dir].into_iter().chain(apart).filter_map(|path| path.canonicalize().ok()).collect();
     let check = releases.bin_dir.join("quorum-etcd");
     let needed = [data_dir, &check].into_iter().chain(apart).chain(etcd);
-    let user = User::etcd().in_unit();
-    let needed = needed.flat_map(|path| closed(path, &user)).filter(|closed| !own.contains(&closed.path));
-    let unpacked = closed(&releases.directory.join(CURRENT), &user);
+    // It takes two programs to find its groups, and most hosts have no directory to try.
+    let user = LazyCell::new(|| User::etcd().in_unit());
+    let needed = needed.flat_map(|path| closed(path, &own, || &user));
+    let unpacked = closed(&releases.directory.join(CURRENT), &[], || &user);
     Paths {
         foreign: mark::all_foreign(),
         closed: of(Part::Unit, needed).chain(of(Part::Release, unpacked)).collect(),
@@ -55,9 +57,10 @@ fn obstruction((path, metadata): (PathBuf, Metadata), to: &Path) -> Obstruction 
 }
 
 /// The directories on the way that the user cannot enter. If that cannot be tried, a directory counts as open.
-fn closed(to: &Path, user: &User) -> Vec<Obstruction> {
+fn closed<'a>(to: &Path, except: &[PathBuf], user: impl Fn() -> &'a User) -> Vec<Obstruction> {
     let doubtful = way(to).filter(|(_, metadata)| metadata.is_dir() && metadata.mode() & 0o111 != 0o111);
-    doubtful.filter(|(path, _)| user.can_enter(path) == Some(false)).map(|found| obstruction(found, to)).collect()
+    let closed = doubtful.filter(|(path, _)| !except.contains(path) && user().can_enter(path) == Some(false));
+    closed.map(|found| obstruction(found, to)).collect()
 }
 
 /// What another user than root and the current one can change of a program, and of the directories on the way.

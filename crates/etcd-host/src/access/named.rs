@@ -50,7 +50,7 @@ pub fn denied(config: &Object, user: &User) -> Vec<Denied> {
 /// The file keeps its owner, because the unit of another installer may still run as that one.
 fn remedy(path: &Path, writes: bool, user: &User) -> String {
     let file = quoted(&path.to_string_lossy());
-    let directories = words(&Vec::from_iter(&closed(path, user))).join(" ");
+    let directories = words(&Vec::from_iter(&closed(path, &[], || user))).join(" ");
     let commands = [
         (group_id(USER).is_none(), format!("groupadd --system {USER}")),
         (!directories.is_empty(), format!("chmod a+x {directories}")),
