@@ -83,11 +83,7 @@ impl ClusterUpgrade<'_> {
             return self.route_back(oldest, newest, target, &releases);
         }
         // A member that is down first gets the version of the others. It could not start with one in between.
-        let serving = candidates
-            .iter()
-            .filter(|candidate| candidate.listed.healthy)
-            .filter_map(|candidate| candidate.version)
-            .min();
+        let serving = serving_versions(candidates).min();
         let serving = serving.filter(|serving| serving.series() > oldest.series());
         let from = serving.unwrap_or(oldest);
         let steps = path(from, target, &releases).map_err(|error| self.no_path(from, target, &error))?;
@@ -132,11 +128,7 @@ impl ClusterUpgrade<'_> {
 
     /// The message about members that cannot run in one cluster. At most one of the versions runs.
     fn apart(&self, candidates: &[Candidate<'_>]) -> Refusal {
-        let running = candidates
-            .iter()
-            .filter(|candidate| candidate.listed.healthy)
-            .filter_map(|candidate| candidate.version)
-            .max();
+        let running = serving_versions(candidates).max();
         let distant = |version: Version| running.is_none_or(|running| version.minor.abs_diff(running.minor) > 1);
         let distant = candidates.iter().filter(|candidate| candidate.version.is_some_and(distant));
         let hosts = distant
@@ -332,4 +324,8 @@ impl ClusterUpgrade<'_> {
         }
         remarks
     }
+}
+
+fn serving_versions(candidates: &[Candidate<'_>]) -> impl Iterator<Item = Version> {
+    candidates.iter().filter(|candidate| candidate.listed.healthy).filter_map(|candidate| candidate.version)
 }

@@ -136,43 +136,27 @@ pub fn compaction(walk: &mut Walk<'_>, meta: &Bucket) -> Result<Compaction, Dama
 
 /// Reads the index of the last applied log entry.
 pub(super) fn applied(bolt: &Bolt<'_>) -> Result<Option<u64>, Damage> {
-    let mut walk = Walk::new(bolt);
-    let buckets = walk.buckets()?;
-    let Some(meta) = buckets.iter().find(|bucket| bucket.name == b"meta") else { return Ok(None) };
-    let mut found = None;
-    walk.entries(meta, &mut |key, value| {
-        if key == b"consistent_index" {
-            found = value.first_chunk().map(|bytes| u64::from_be_bytes(*bytes));
-        }
-        Ok(())
-    })?;
-    Ok(found)
+    let read = |key: &[u8], value: &[u8]| value.first_chunk().filter(|_| key == b"consistent_index").copied();
+    Ok(records(bolt, b"meta", read)?.pop().map(u64::from_be_bytes))
 }
 
 /// Reads the member list, as of the last applied log entry.
 pub(super) fn members(bolt: &Bolt<'_>) -> Result<Vec<SavedMember>, Damage> {
-    let mut walk = Walk::new(bolt);
-    let buckets = walk.buckets()?;
-    let mut members = Vec::new();
-    if let Some(bucket) = buckets.iter().find(|bucket| bucket.name == b"members") {
-        walk.entries(bucket, &mut |id, value| {
-            members.extend(SavedMember::read(id, value));
-            Ok(())
-        })?;
-    }
-    Ok(members)
+    records(bolt, b"members", SavedMember::read)
 }
 
 /// Reads the cluster version, as of the last applied log entry.
 pub(super) fn cluster_version(bolt: &Bolt<'_>) -> Result<Option<String>, Damage> {
-    let mut walk = Walk::new(bolt);
-    let buckets = walk.buckets()?;
-    let mut found = None;
-    if let Some(bucket) = buckets.iter().find(|bucket| bucket.name == b"cluster") {
+    let read = |key: &[u8], value: &[u8]| (key == b"clusterVersion").then(|| String::from_utf8_lossy(value).into());
+    Ok(records(bolt, b"cluster", read)?.pop())
+}
+
+/// The records of a bucket that `read` accepts. A missing bucket has none.
+fn records<T>(bolt: &Bolt<'_>, bucket: &[u8], read: fn(&[u8], &[u8]) -> Option<T>) -> Result<Vec<T>, Damage> {
+    let (mut walk, mut found) = (Walk::new(bolt), Vec::new());
+    if let Some(bucket) = walk.buckets()?.iter().find(|present| present.name == bucket) {
         walk.entries(bucket, &mut |key, value| {
-            if key == b"clusterVersion" {
-                found = Some(String::from_utf8_lossy(value).into_owned());
-            }
+            found.extend(read(key, value));
             Ok(())
         })?;
     }
