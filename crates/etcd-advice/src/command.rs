@@ -185,8 +185,9 @@ fn assignment(name: &str, value: &Value) -> String {
 }
 
 /// The word for a shell. It expands braces only around a comma or two dots, so `{version}` needs no quotes.
-fn quoted(word: &str) -> String {
-    let is_plain = |character: char| character.is_alphanumeric() || "_-+=.,:/@%".contains(character);
+#[must_use]
+pub fn quoted(word: &str) -> String {
+    let is_plain = |character: char| character.is_ascii_alphanumeric() || "_-+=.,:/@%".contains(character);
     if !word.is_empty() && word.replace("{version}", "").chars().all(is_plain) {
         return word.to_owned();
     }

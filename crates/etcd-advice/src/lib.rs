@@ -14,7 +14,7 @@ mod refusal;
 mod setting;
 
 pub use code::Code;
-pub use command::{Command, Playbook};
+pub use command::{Command, Playbook, quoted};
 pub use invocation::Invocation;
 pub use progress::Progress;
 pub use refusal::{Findings, Refusal};

@@ -12,6 +12,7 @@ use crate::membership::Peer;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::{Member, MemberListResponse, ResponseHeader};
+pub use etcd_facts::Status;
 use etcd_facts::{AlarmKind, Live, LiveMember, Trouble};
 use std::collections::BTreeMap;
 
@@ -31,46 +32,6 @@ impl Health {
     #[must_use]
     pub fn is_healthy(&self) -> bool {
         *self == Self::Healthy
-    }
-}
-
-/// The status that a member reports.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Status {
-    /// The URL at which it has answered.
-    pub endpoint: String,
-    /// The etcd version, such as `3.6.14`.
-    pub version: String,
-    /// The size of the database file in bytes.
-    pub db_size: i64,
-    /// The part of the database that is in use, in bytes.
-    pub db_size_in_use: i64,
-    /// The ID of the leader that the member follows; 0 if there is none.
-    pub leader: u64,
-    /// The raft term.
-    pub raft_term: u64,
-    /// The index of the last raft log entry.
-    pub raft_index: u64,
-    /// The index of the last applied raft log entry.
-    pub raft_applied_index: u64,
-    /// etcd's error messages, including the alarms of the whole cluster.
-    pub errors: Vec<String>,
-    /// The older version that the cluster is prepared for, such as `3.5.0`.
-    pub downgrade_to: Option<String>,
-}
-
-impl From<Status> for etcd_facts::Status {
-    fn from(status: Status) -> Self {
-        Self {
-            version: status.version,
-            db_size: status.db_size,
-            db_size_in_use: status.db_size_in_use,
-            raft_term: status.raft_term,
-            raft_index: status.raft_index,
-            raft_applied_index: status.raft_applied_index,
-            errors: status.errors,
-            downgrade_to: status.downgrade_to,
-        }
     }
 }
 
@@ -151,7 +112,7 @@ impl MemberView {
                 }
                 Health::Healthy | Health::Unstarted => None,
             },
-            status: self.status.clone().map(Into::into),
+            status: self.status.clone(),
         }
     }
 }

@@ -5,10 +5,10 @@ use crate::secrets::Secrets;
 use ansible_protocol::listed;
 use etcd_advice::{Findings, Refusal, refusal};
 use etcd_consumers::{Consumer, State};
+use etcd_facts::consumers::{Consumers, Place};
 use etcd_facts::desired::Certificate;
 use etcd_facts::{Cluster, Member};
 use itertools::Itertools;
-use serde::Serialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -17,32 +17,6 @@ const COMMON_NAMES: &str = "client-transport-security: {client-cert-auth: true}"
 
 /// The variable.
 pub(crate) const VARIABLE: &str = "etcd_consumers";
-
-/// The consumers of a cluster.
-#[derive(Debug, Serialize)]
-pub(crate) struct Consumers {
-    /// The client URLs that they get.
-    endpoints: Vec<String>,
-    /// Each consumer on each of its hosts.
-    hosts: Vec<Place>,
-    /// The consumers without hosts, whose files are on the controller.
-    controller: Vec<Place>,
-    /// For each of these the options of `etcd_cert`. None if it needs no certificate.
-    certificates: Vec<Option<Certificate>>,
-}
-
-/// A consumer on one host.
-#[derive(Debug, Serialize)]
-struct Place {
-    /// Its place in the variable, which has its password.
-    index: usize,
-    name: String,
-    host: String,
-    /// Its place in the list of certificates.
-    number: usize,
-    /// Whether it has one.
-    certified: bool,
-}
 
 /// A consumer of any cluster, with its hosts.
 struct Known<'a> {

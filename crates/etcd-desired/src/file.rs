@@ -1,11 +1,12 @@
 //! The location of a snapshot, from the user's `HOST:/FILE`, path on this machine, address in a bucket, or time.
 
 use etcd_advice::{Command, Refusal, refusal};
+use etcd_facts::Location;
 use etcd_facts::backup::Form;
 use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 use std::path::PathBuf;
 
 /// The first part of the name of temporary copies that a restore sends to each host.
@@ -22,17 +23,6 @@ pub(crate) struct Named {
     /// The words of `-e` that belong to no variable. Ansible splits `-e etcd_snapshot="DATE TIME"` at the space.
     #[serde(default)]
     stray: String,
-}
-
-/// The location of a snapshot.
-#[derive(Debug, PartialEq, Eq, Serialize)]
-pub(crate) struct Location {
-    /// The host of the inventory; empty for this machine.
-    pub(crate) host: String,
-    /// The path or the address; or the time, which is empty for the newest one.
-    pub(crate) path: PathBuf,
-    #[serde(skip_serializing_if = "Form::is_plain")]
-    pub(crate) form: Form,
 }
 
 /// A time in UTC unless it has an offset. A date stands for its end.

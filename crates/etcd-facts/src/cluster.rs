@@ -98,6 +98,12 @@ pub struct Trouble {
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Status {
+    /// The URL at which it has answered. Results do not have it.
+    #[serde(skip)]
+    pub endpoint: String,
+    /// The ID of the leader that the member follows; 0 if there is none. Results have only [`Live::leader`].
+    #[serde(skip)]
+    pub leader: u64,
     /// The etcd version, such as `3.6.14`.
     pub version: String,
     /// The size of the database file in bytes.

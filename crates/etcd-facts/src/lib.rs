@@ -7,6 +7,8 @@
 pub mod backup;
 /// A live cluster as reported by its members.
 mod cluster;
+/// The applications that use a cluster.
+pub mod consumers;
 /// What belongs on a host.
 pub mod desired;
 /// The jobs that belong on a host.
@@ -49,7 +51,7 @@ mod preflight;
 mod security;
 /// The results of `etcd_service`.
 mod service;
-/// The results of `etcd_snapshot`.
+/// The location of a snapshot, and the results of `etcd_snapshot`.
 mod snapshot;
 /// The free space of a member.
 mod space;
@@ -84,7 +86,7 @@ pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
 pub use service::{Restart, Tried, stops_member};
-pub use snapshot::{MAX_BUMP, Phase, Restored, Snapshot};
+pub use snapshot::{Location, MAX_BUMP, Phase, Restored, Snapshot};
 pub use space::Space;
 pub use timer::{Obstacle, Timer};
 pub use unit::Unit;

@@ -1,11 +1,24 @@
-//! The results of `etcd_snapshot` that `etcd_plan` reads.
+//! What `etcd_plan` reads about a snapshot: its location, and the results of `etcd_snapshot`.
 
 use crate::Listed;
+use crate::backup::Form;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
 /// The maximum by which a restore may raise revisions: more than any cluster has written, and far below the limit of 64 bits.
 pub const MAX_BUMP: u64 = 1 << 60;
+
+/// The location of the snapshot that the user has named.
+#[derive(Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Location {
+    /// The host of the inventory; empty for the controller.
+    pub host: String,
+    /// The path or the address; or the time, which is empty for the newest one.
+    pub path: PathBuf,
+    /// How the user has named it.
+    #[serde(default, skip_serializing_if = "Form::is_plain")]
+    pub form: Form,
+}
 
 /// A verified snapshot.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]

@@ -4,6 +4,7 @@
 
 use crate::release::Releases;
 use crate::unit_file;
+pub use etcd_advice::quoted;
 use etcd_config::version::Version;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -83,16 +84,6 @@ pub fn used(binary: &str, bin_dir: &Path) -> PathBuf {
 pub fn etcd_version(binary: &Path) -> Option<Version> {
     let output = Command::new(binary).arg("--version").env_clear().output().ok()?;
     Version::from_output(&String::from_utf8_lossy(&output.stdout))
-}
-
-/// Quotes a word for a shell, if necessary.
-#[must_use]
-pub fn quoted(word: &str) -> String {
-    let plain = |letter: char| letter.is_ascii_alphanumeric() || "_@%+=:,./-".contains(letter);
-    if !word.is_empty() && word.chars().all(plain) {
-        return word.to_owned();
-    }
-    format!("'{}'", word.replace('\'', r"'\''"))
 }
 
 #[cfg(test)]

@@ -13,6 +13,7 @@ use crate::steps::StepList;
 use ansible_protocol::{Context, Failure, Outcome};
 use ending::{Ending, Leaving, Moving};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_facts::consumers::{Consumers, Place};
 use etcd_facts::{AuthState, Cluster};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -23,7 +24,7 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct Request {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The applications of each cluster that has any, as `etcd_inventory` returned them.
-    applications: BTreeMap<String, Applications>,
+    applications: BTreeMap<String, Consumers>,
     /// The results of `etcd_info` on any members.
     observed: Answers,
     /// Whether the applications are inspected, and the results.
@@ -40,17 +41,6 @@ pub struct Request {
     moving: BTreeMap<String, Moving>,
     /// Empty unless members are about to leave.
     leaving: Vec<Leaving>,
-}
-
-#[derive(Debug, Deserialize)]
-struct Applications {
-    /// The client URLs of the members that stay.
-    endpoints: Vec<String>,
-    /// The applications on their hosts, and those whose files are on the controller.
-    #[serde(default)]
-    hosts: Vec<Place>,
-    #[serde(default)]
-    controller: Vec<Place>,
 }
 
 /// The results for applications, by a host of their cluster.
@@ -76,20 +66,6 @@ pub(crate) struct Inspected {
 pub(crate) struct Program {
     pub(crate) name: String,
     pub(crate) version: String,
-}
-
-/// An application on a host.
-#[derive(Debug, Default, Deserialize, Serialize)]
-#[serde(default)]
-pub(crate) struct Place {
-    pub(crate) name: String,
-    pub(crate) host: String,
-    /// Its positions in `etcd_consumers`, and in the list of certificates.
-    index: usize,
-    number: usize,
-    /// Whether it has a certificate.
-    #[serde(skip_serializing)]
-    certified: bool,
 }
 
 /// The plan for the applications of a cluster.

@@ -3,7 +3,7 @@
 use ansible_protocol::{Failure, Outcome};
 use etcd_advice::{Command, Findings, Refusal, refusal};
 use etcd_facts::backup::Form;
-use etcd_facts::{Cluster, Force};
+use etcd_facts::{Cluster, Force, Location};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -16,14 +16,7 @@ pub struct Request {
     revision: Option<i64>,
     /// Whether keys may be overwritten or deleted.
     replaces: bool,
-    file: Option<Located>,
-}
-
-/// Where `etcd_inventory` has located the snapshot.
-#[derive(Debug, Deserialize)]
-struct Located {
-    #[serde(default)]
-    form: Form,
+    file: Option<Location>,
 }
 
 pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {

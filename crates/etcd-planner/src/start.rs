@@ -52,7 +52,7 @@ use crate::observed::{Live, Observed, members_seen, read};
 use crate::own;
 use crate::restoring::under_way;
 use crate::room;
-use crate::steps::StepList;
+use crate::steps::{Delegation, StepList};
 pub(crate) use action::Action;
 use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_facts::{Cluster, DataState, Force, Member, Rotation, Steps};
@@ -94,7 +94,7 @@ pub(crate) struct Plan {
     /// Hosts outside of the run that query their clusters, because joining hosts cannot.
     pub(crate) ask: Vec<String>,
     /// Members outside of the run, whose configuration files must list the new members.
-    pub(crate) other_members: Vec<OtherMember>,
+    pub(crate) other_members: Vec<Delegation>,
     /// The rules for firewalls.
     pub(crate) firewalls: Vec<firewall::Change>,
     /// For each cluster, the host that queries it.
@@ -135,13 +135,6 @@ pub(crate) struct Scope<'a> {
     /// How many rounds the run has had.
     pub(crate) round: usize,
     pub(crate) check_mode: bool,
-}
-
-/// A member outside of the run.
-#[derive(Debug, Serialize)]
-pub(crate) struct OtherMember {
-    host: String,
-    cluster: String,
 }
 
 /// Plans all clusters. They only have to be queried if the run starts members, and not all members serve as configured.
@@ -229,7 +222,7 @@ pub(crate) fn plan(
         }
         let other_members = planner.joining.other_members.iter();
         plan.other_members
-            .extend(other_members.map(|host| OtherMember { host: host.clone(), cluster: cluster.name.clone() }));
+            .extend(other_members.map(|host| Delegation { host: host.clone(), cluster: cluster.name.clone() }));
         plan.delegates.extend(planner.delegate(starts).map(|host| (cluster.name.clone(), host.to_owned())));
         plan.serving_hosts.extend(planner.serving_host().map(|host| (cluster.name.clone(), host.to_owned())));
         planners.push(planner);

@@ -3,9 +3,10 @@
 use etcd_cluster::membership::address;
 use etcd_facts::Connection;
 use etcd_host::facts::addresses;
+use jiff::Timestamp;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, Instant};
 
 /// The first word that this module sends on a connection. The second one is its clock. etcd sends nothing by itself.
 const GREETING: &str = "quorum-etcd ";
@@ -21,7 +22,7 @@ pub(crate) fn listen(urls: &[String]) {
         std::thread::spawn(move || {
             for mut stream in listener.incoming().flatten() {
                 // The other host may be satisfied with the connection.
-                let _ = write!(stream, "{GREETING}{}", now());
+                let _ = write!(stream, "{GREETING}{}", Timestamp::now().as_millisecond());
             }
         });
     }
@@ -72,7 +73,7 @@ fn ahead(mut stream: TcpStream) -> Option<i64> {
         length += read;
     }
     let clock = std::str::from_utf8(&greeting[..length]).ok()?.strip_prefix(GREETING)?;
-    Some(clock.parse::<i64>().ok()? - now())
+    Some(clock.parse::<i64>().ok()? - Timestamp::now().as_millisecond())
 }
 
 /// The MTU of the interface that has the address of the first URL.
@@ -88,12 +89,6 @@ pub(crate) fn mtu(urls: &[String]) -> Result<u64, String> {
 fn socket(url: &str) -> Option<SocketAddr> {
     let (_, host, port) = address::parse(url).ok()?;
     (host, port).to_socket_addrs().ok()?.next()
-}
-
-/// Milliseconds since 1970.
-fn now() -> i64 {
-    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
-    i64::try_from(since.as_millis()).unwrap_or(i64::MAX)
 }
 
 #[cfg(test)]

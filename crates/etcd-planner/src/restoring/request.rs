@@ -4,7 +4,7 @@ use super::Snapshot;
 use crate::answers::Answers;
 use ansible_protocol::ErrorKind;
 use etcd_advice::{Refusal, refusal};
-use etcd_facts::{Cluster, Force};
+use etcd_facts::{Cluster, Force, Location};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -59,14 +59,6 @@ enum Flaw {
 #[derive(Debug, Deserialize)]
 struct Kind {
     kind: Option<ErrorKind>,
-}
-
-/// The location of the snapshot, as returned by `etcd_inventory`.
-#[derive(Debug, Deserialize)]
-pub(super) struct Location {
-    /// The host in the inventory. Empty for the controller.
-    pub(super) host: String,
-    pub(super) path: PathBuf,
 }
 
 impl Request {
