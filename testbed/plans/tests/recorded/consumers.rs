@@ -36,7 +36,8 @@ fn applications_get_the_members_that_the_cluster_has() {
 
 #[test]
 fn an_application_keeps_its_old_user_while_one_of_its_hosts_may_need_it() {
-    let on = |name: &str, host: &str| json!({ "name": name, "host": host, "index": 0, "number": 0 });
+    let on =
+        |name: &str, host: &str| json!({ "name": name, "host": host, "index": 0, "number": 0, "certified": false });
     let results = json!([
         { "item": on("away", "a"), "unreachable": true },
         { "item": on("away", "b"), "actions": ["write its file"] },
@@ -52,7 +53,7 @@ fn an_application_keeps_its_old_user_while_one_of_its_hosts_may_need_it() {
 
 /// The application on this host.
 fn app(host: &str) -> Value {
-    json!({ "name": "app", "host": host, "index": 0, "number": 0 })
+    json!({ "name": "app", "host": host, "index": 0, "number": 0, "certified": false })
 }
 
 /// What the first host has registered for the application on this host.
