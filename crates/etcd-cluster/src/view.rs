@@ -141,12 +141,23 @@ impl ClusterView {
     ///
     /// Fails if no endpoint returns a member list. The message contains the cause for each endpoint.
     pub async fn observe(session: &Session) -> Result<Self, Failure> {
+        Self::observe_others(session, None).await
+    }
+
+    /// The same without querying one member, which would not answer before the timeout. It counts as unstarted.
+    ///
+    /// # Errors
+    ///
+    /// Those of [`Self::observe`].
+    pub async fn observe_others(session: &Session, silent: Option<u64>) -> Result<Self, Failure> {
         let (client, list) = list_from_any(session).await?;
         let auth = client.with_deadline(session.soon()).auth_state().await.ok();
         let mut tasks = tokio::task::JoinSet::new();
         for member in list.members() {
             let (session, member) = (session.clone(), MemberView::listed(member));
-            tasks.spawn(async move { observe_member(&session, member).await });
+            tasks.spawn(async move {
+                if silent == Some(member.id) { member } else { observe_member(&session, member).await }
+            });
         }
         let mut members = tasks.join_all().await;
         unadvertised::find(session, &mut members).await;

@@ -130,8 +130,9 @@ async fn follows(params: &Params, session: &Session) -> Option<bool> {
 
 /// Whether the other members keep writing while this one, which does not serve, restarts.
 pub async fn is_dispensable(params: &Params, session: &Session) -> bool {
-    let others = ClusterView::observe(&session.avoiding(&params.own_urls())).await;
-    others.is_ok_and(|view| view.leader.is_some() && role_in(&view, own_id(params)) == QuorumRole::Dispensable)
+    let id = own_id(params);
+    let others = ClusterView::observe_others(&session.avoiding(&params.own_urls()), id).await;
+    others.is_ok_and(|view| view.leader.is_some() && role_in(&view, id) == QuorumRole::Dispensable)
 }
 
 /// Whether members with a leader need this one, which does not serve. Pure.
