@@ -35,6 +35,16 @@ fn all_members_serve() {
 }
 
 #[test]
+fn a_silent_member_is_not_queried() {
+    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let (session, silent) = (session(&cluster), observe(&cluster).members[2].id);
+    let view = run(async { ClusterView::observe_others(&session, Some(silent)).await }).unwrap();
+    let health: Vec<&Health> = view.members.iter().map(|member| &member.health).collect();
+    assert_eq!(health, [&Health::Healthy, &Health::Healthy, &Health::Unstarted]);
+    assert!(view.leader.is_some() && view.members[2].status.is_none(), "{view:?}");
+}
+
+#[test]
 fn one_member_is_down_even_the_first_one() {
     let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
     cluster.member(0).kill();
