@@ -17,7 +17,7 @@ mod values;
 
 pub use keys::{GATES, KEYS, SECURITY};
 pub use translate::translate;
-pub use values::{coerce, normalise, pairs};
+pub use values::{coerce, normalise, pairs, text};
 
 use crate::peers;
 use crate::version::{KNOWN, Version};

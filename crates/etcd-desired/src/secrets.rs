@@ -91,11 +91,7 @@ impl Secrets {
     }
 
     fn text(&self, host: &str, name: &str) -> Option<String> {
-        match self.hosts.get(host)?.get(name)? {
-            Value::String(text) => Some(text.clone()),
-            Value::Number(number) => Some(number.to_string()),
-            _ => None,
-        }
+        etcd_config::catalogue::text(self.value(host, name)?)
     }
 
     /// Whether the host has a previous password of root.

@@ -60,11 +60,7 @@ struct Target {
 
 /// Parses `etcd_rm_members`: a list, or a comma-separated string from the command line.
 fn named(members: &Value) -> Result<Vec<String>, Refusal> {
-    let one = |name: &Value| match name {
-        Value::String(name) => Some(name.trim().to_owned()),
-        Value::Number(name) => Some(name.to_string()),
-        _ => None,
-    };
+    let one = |name: &Value| etcd_config::catalogue::text(name).map(|name| name.trim().to_owned());
     let names: Option<Vec<String>> = match members {
         Value::Array(names) => names.iter().map(one).collect(),
         names => one(names).map(|names| names.split(',').map(|name| name.trim().to_owned()).collect()),

@@ -104,8 +104,8 @@ fn whole(value: &Value) -> Option<i64> {
     }
 }
 
-/// Booleans are rejected: they may come from an unquoted `on` or `no`, whose original spelling is lost.
-fn text(value: &Value) -> Option<String> {
+/// A string or a number as a string. Booleans are rejected: they may come from an unquoted `on` or `no`, whose original spelling is lost.
+pub fn text(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()),
         Value::Number(number) => Some(number.to_string()),

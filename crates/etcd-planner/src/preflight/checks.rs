@@ -5,6 +5,7 @@ use crate::answers::Answers;
 use crate::report::milliseconds;
 use crate::status::size;
 use etcd_facts::{Cluster, Connection, Disk, Fact, Member, Preflight};
+use std::cmp::Reverse;
 use std::path::Path;
 
 /// The time that 99 % of the synced writes may take, in microseconds.
@@ -282,11 +283,7 @@ fn weakness(kind: &str) -> (Verdict, &'static str) {
 }
 
 fn above(value: u64, limit: u64, too_much: u64) -> Verdict {
-    match value {
-        _ if value > too_much => Verdict::Problem,
-        _ if value > limit => Verdict::Warning,
-        _ => Verdict::Ok,
-    }
+    below(Reverse(value), Reverse(limit), Reverse(too_much))
 }
 
 fn below<T: PartialOrd>(value: T, enough: T, least: T) -> Verdict {
