@@ -17,6 +17,26 @@
           prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
           restore: etcdctl etcd-1 put /before words
 
+        # While etcd 3.4 exits, its gateway answers with errors. With this signal it never does, and systemd waits for ever.
+        - name: A member that hangs at its exit is killed in a restart
+          playbook: etcd.yml
+          prepare: |
+            on etcd-2 sh -c 'mkdir -p /run/systemd/system/etcd.service.d
+              printf "[Service]\nKillSignal=SIGCONT\nTimeoutStopSec=infinity\n" >/run/systemd/system/etcd.service.d/hangs.conf
+              systemctl daemon-reload'
+          args: [-e, etcd_heartbeat_interval=110]
+          proves: |
+            [[ $(on etcd-2 journalctl --unit etcd | grep --count 'code=killed, status=9') == 1 ]]
+
+        - name: The same in a stop
+          playbook: molecule/outage/stop.yml
+          proves: |
+            [[ $(on etcd-2 journalctl --unit etcd | grep --count 'code=killed, status=9') == 2 ]]
+          restore: on etcd-2 sh -c 'rm -r /run/systemd/system/etcd.service.d; systemctl daemon-reload'
+
+        - name: A run starts it again
+          playbook: etcd.yml
+
         - name: All members are stopped, and started with the new release
           args: "{{ archives + ['-e', 'etcd_force=outage'] }}"
           leaves: "{{ upgraded }}"

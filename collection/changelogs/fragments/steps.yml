@@ -8,6 +8,7 @@ minor_changes:
   - etcd_conf - files can have a ``template`` of the collection.
   - "``etcd_force=bootstrap`` is the new name of ``etcd_force=found``, which stays."
 bugfixes:
+  - etcd_service - a member with etcd 3.4 that hangs at its exit is killed after five seconds, before Patroni demotes PostgreSQL.
   - etcd - the plan of check mode names the renewal of a CA, and check mode no longer warns of a new CA that it has not created.
   - etcd - ``--check`` with ``etcd_force=renew_ca`` no longer fails if the CA has not expired yet.
   - etcd_status - with an expired CA, it no longer advises ``-t etcd_cert``, which is refused then.

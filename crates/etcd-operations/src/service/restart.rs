@@ -1,6 +1,6 @@
 //! Restarts one member while the cluster keeps serving.
 
-use crate::service::{Params, own_id};
+use crate::service::{Params, bound, own_id};
 use ansible_protocol::Failure;
 use etcd_advice::{refusal, refused};
 use etcd_cluster::connection::Session;
@@ -15,7 +15,7 @@ use nix::unistd::Pid;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// How long a member may take to exit while another one is down. Usually it takes a fraction of a second.
+/// How long a member may take to exit while others wait for it. Usually it takes a fraction of a second.
 const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 const POLL: Duration = Duration::from_millis(50);
 
@@ -74,6 +74,24 @@ impl Guarded {
     pub(crate) fn proved(&self) -> Result<(), Failure> {
         self.turn.as_ref().map_or(Ok(()), Turn::proved)
     }
+
+    /// Whether the member has etcd 3.4, whose gateway answers with errors while it exits. Patroni then tries no other member, and
+    /// demotes PostgreSQL if the exit hangs. Later releases refuse connections.
+    fn holds_clients(&self) -> bool {
+        let member = self.view.as_ref().zip(self.id).and_then(|(view, id)| view.member(id));
+        member.and_then(|member| member.status.as_ref()).is_some_and(|status| status.version.starts_with("3.4."))
+    }
+
+    /// Ends the process of a unit that is about to be stopped, if its clients cannot wait for an exit that hangs.
+    pub(crate) async fn exit_in_time(&self, member: &str, name: &str) -> Result<(), Failure> {
+        if !self.holds_clients() {
+            return Ok(());
+        }
+        let unit = systemd::show(name)?;
+        bound::remember(member, name, bound::observe(name, &mut systemctl)?)?;
+        systemctl(&["stop", "--no-block", systemd::ALONE, name])?;
+        wait_for_exit(&unit).await
+    }
 }
 
 /// Checks whether this member may be stopped for a moment. With `force`, it always may.
@@ -115,7 +133,7 @@ pub(crate) async fn restart(unit: &Unit, session: &Session, guarded: &Guarded) -
     };
     guarded.proved()?;
     systemctl(&["restart", "--no-block", &unit.name])?;
-    if guarded.forced {
+    if guarded.forced || guarded.holds_clients() {
         wait_for_exit(unit).await?;
     }
     Ok(warning)

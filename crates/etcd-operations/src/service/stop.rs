@@ -58,6 +58,9 @@ pub(crate) async fn carry_out(
         let units = bound::observe(name, systemctl)?;
         warnings.extend(bound::warning(&params.host, &units));
         bound::remember(name, name, units)?;
+        if let Some(guarded) = guarded.as_ref().filter(|_| !params.kill) {
+            guarded.exit_in_time(name, name).await?;
+        }
         // If all members stopped at the same time, each would wait for another one to take the leadership. A removed
         // member may have exited in the meantime, so `kill` may fail.
         if params.kill

@@ -81,6 +81,7 @@ async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
     let guarded = restart::prepare(params, "takeover", &mut session).await?;
     restart::hand_over(&session, &guarded).await?;
     guarded.proved()?;
+    guarded.exit_in_time(&params.name, &saved.unit).await?;
     bound::stop(&params.name, &saved.unit)?;
     let mut chown = programs::command("chown");
     chown.args(["-R", "-H", &format!("{USER}:"), "--"]).args(saved::directories(params));
