@@ -141,7 +141,8 @@ impl ClusterView {
     ///
     /// Fails if no endpoint returns a member list. The message contains the cause for each endpoint.
     pub async fn observe(session: &Session) -> Result<Self, Failure> {
-        Self::observe_others(session, None).await
+        // In a box, because an unoptimized upgrade would otherwise exceed the stack of a thread.
+        Box::pin(Self::observe_others(session, None)).await
     }
 
     /// The same without querying one member, which would not answer before the timeout. It counts as unstarted.
