@@ -6,6 +6,12 @@
     archives: [-e, etcd_install_method=archive, -e, "etcd_archive={{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz", -e, etcd_version=3.5]
     # etcdctl 3.4 cannot tell whether there is authentication.
     upgraded: [authentication, revision, process, /opt/etcd, /usr/local/bin/etcd, /etc/systemd/system/etcd.service, /etc/etcd/etcd.conf]
+    # While etcd 3.4 exits, its gateway answers with errors. With this signal it never does, and systemd waits for ever.
+    hangs: |
+      on etcd-2 sh -c 'mkdir -p /run/systemd/system/etcd.service.d
+        printf "[Service]\nKillSignal=SIGCONT\nTimeoutStopSec=infinity\n" >/run/systemd/system/etcd.service.d/hangs.conf
+        systemctl daemon-reload'
+    exits: on etcd-2 sh -c 'rm -r /run/systemd/system/etcd.service.d; systemctl daemon-reload'
   tasks:
     - name: Upgrade
       ansible.builtin.include_tasks: ../shared/case.yml
@@ -17,13 +23,9 @@
           prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
           restore: etcdctl etcd-1 put /before words
 
-        # While etcd 3.4 exits, its gateway answers with errors. With this signal it never does, and systemd waits for ever.
         - name: A member that hangs at its exit is killed in a restart
           playbook: etcd.yml
-          prepare: |
-            on etcd-2 sh -c 'mkdir -p /run/systemd/system/etcd.service.d
-              printf "[Service]\nKillSignal=SIGCONT\nTimeoutStopSec=infinity\n" >/run/systemd/system/etcd.service.d/hangs.conf
-              systemctl daemon-reload'
+          prepare: "{{ hangs }}"
           args: [-e, etcd_heartbeat_interval=110]
           proves: |
             [[ $(on etcd-2 journalctl --unit etcd | grep --count 'code=killed, status=9') == 1 ]]
@@ -32,7 +34,7 @@
           playbook: molecule/outage/stop.yml
           proves: |
             [[ $(on etcd-2 journalctl --unit etcd | grep --count 'code=killed, status=9') == 2 ]]
-          restore: on etcd-2 sh -c 'rm -r /run/systemd/system/etcd.service.d; systemctl daemon-reload'
+          restore: "{{ exits }}"
 
         - name: A run starts it again
           playbook: etcd.yml
@@ -57,11 +59,13 @@
             etcdctl etcd-1 put /before words
             etcdctl etcd-1 auth disable
 
-        - name: Its members are upgraded one by one
+        - name: Its members are upgraded one by one, also one that hangs at its exit
+          prepare: "{{ hangs }}"
           args: "{{ archives }}"
           leaves: "{{ upgraded }}"
           says: [cluster etcd has etcd 3.5.]
           restore: |
+            {{ exits }}
             on etcd-1 sh -c '. /etc/profile.d/etcdctl.sh; unset ETCDCTL_USER; etcdctl get /before' | grep words
 
         - name: Then a run enables authentication

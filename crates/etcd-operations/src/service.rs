@@ -8,6 +8,8 @@
 mod apply;
 /// Units that stop with the member.
 mod bound;
+/// The time limit for a member's exit.
+mod exit;
 /// The state `force_new_cluster`: one start with `force-new-cluster`.
 mod force_new_cluster;
 /// The options.

@@ -2,6 +2,7 @@
 //!
 //! Their names wait in a file, because another task or run may start the member. After a boot, systemd decides what runs.
 
+use crate::service::exit;
 use ansible_protocol::{Failure, listed};
 use etcd_host::files::{existing, read_parsed, remove, unwritten, write_public};
 use etcd_host::programs;
@@ -92,9 +93,13 @@ pub(super) fn remember(member: &str, unit: &str, mut units: Units) -> Result<(),
 }
 
 /// Stops `unit`. Those that require it keep running, and those that are bound to it are recorded.
-pub(super) fn stop(member: &str, unit: &str) -> Result<(), Failure> {
+pub(super) async fn stop(member: &str, unit: &str) -> Result<(), Failure> {
     remember(member, unit, observe(unit, &mut systemctl)?)?;
-    systemctl(&["stop", systemd::ALONE, unit]).map(drop)
+    exit::release_clients(unit).await?;
+    let unit = unit.to_owned();
+    // In another thread, because this one closes the connections to the member. For an open one, etcd waits a second.
+    let stopped = tokio::task::spawn_blocking(move || systemctl(&["stop", systemd::ALONE, &unit])).await;
+    stopped.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic())).map(drop)
 }
 
 /// Notes that a run starts the member. A failure must not keep the member down; `resume` then names the units.

@@ -1,6 +1,6 @@
 //! Restarts one member while the cluster keeps serving.
 
-use crate::service::{Params, bound, own_id};
+use crate::service::{Params, exit, own_id};
 use ansible_protocol::Failure;
 use etcd_advice::{refusal, refused};
 use etcd_cluster::connection::Session;
@@ -8,16 +8,9 @@ use etcd_cluster::turn::{self, Asked, Purpose, Turn};
 use etcd_cluster::view::{self, ClusterView};
 use etcd_cluster::{guard, hex, leader};
 use etcd_facts::Force;
-use etcd_host::systemd::{self, Unit, systemctl};
-use nix::errno::Errno;
-use nix::sys::signal::{Signal, kill};
-use nix::unistd::Pid;
+use etcd_host::systemd::{Unit, systemctl};
 use std::time::Duration;
 use tokio::time::Instant;
-
-/// How long a member may take to exit while others wait for it. Usually it takes a fraction of a second.
-const EXIT_TIMEOUT: Duration = Duration::from_secs(5);
-const POLL: Duration = Duration::from_millis(50);
 
 /// A restart that passed the checks, or that is forced.
 pub struct Guarded {
@@ -74,24 +67,6 @@ impl Guarded {
     pub(crate) fn proved(&self) -> Result<(), Failure> {
         self.turn.as_ref().map_or(Ok(()), Turn::proved)
     }
-
-    /// Whether the member has etcd 3.4, whose gateway answers with errors while it exits. Patroni then tries no other member, and
-    /// demotes PostgreSQL if the exit hangs. Later releases refuse connections.
-    fn holds_clients(&self) -> bool {
-        let member = self.view.as_ref().zip(self.id).and_then(|(view, id)| view.member(id));
-        member.and_then(|member| member.status.as_ref()).is_some_and(|status| status.version.starts_with("3.4."))
-    }
-
-    /// Ends the process of a unit that is about to be stopped, if its clients cannot wait for an exit that hangs.
-    pub(crate) async fn exit_in_time(&self, member: &str, name: &str) -> Result<(), Failure> {
-        if !self.holds_clients() {
-            return Ok(());
-        }
-        let unit = systemd::show(name)?;
-        bound::remember(member, name, bound::observe(name, &mut systemctl)?)?;
-        systemctl(&["stop", "--no-block", systemd::ALONE, name])?;
-        wait_for_exit(&unit).await
-    }
 }
 
 /// Checks whether this member may be stopped for a moment. With `force`, it always may.
@@ -132,30 +107,12 @@ pub(crate) async fn restart(unit: &Unit, session: &Session, guarded: &Guarded) -
         Err(failure) => return Err(failure),
     };
     guarded.proved()?;
+    let limited = guarded.forced || exit::holds_clients(unit);
     systemctl(&["restart", "--no-block", &unit.name])?;
-    if guarded.forced || guarded.holds_clients() {
-        wait_for_exit(unit).await?;
+    if limited {
+        exit::wait(unit).await?;
     }
     Ok(warning)
-}
-
-/// Waits until the process exits, and kills it if that takes too long. If a peer has just died, a member may hang at
-/// its exit until systemd kills it (observed with 3.5.16), and the cluster has no quorum meanwhile. Acknowledged writes
-/// are on the disk.
-pub(crate) async fn wait_for_exit(unit: &Unit) -> Result<(), Failure> {
-    let until = Instant::now() + EXIT_TIMEOUT;
-    let mut poll = etcd_cluster::polling(POLL);
-    while unit.main_pid != 0 && systemd::show(&unit.name)?.main_pid == unit.main_pid {
-        if Instant::now() >= until {
-            let pid = Pid::from_raw(i32::try_from(unit.main_pid).unwrap_or(i32::MAX));
-            return match kill(pid, Signal::SIGKILL) {
-                Ok(()) | Err(Errno::ESRCH) => Ok(()),
-                Err(errno) => Err(Failure::io(format!("end {} (process {pid})", unit.name), errno)),
-            };
-        }
-        poll.tick().await;
-    }
-    Ok(())
 }
 
 /// Transfers leadership to another voter, if this member is the leader.

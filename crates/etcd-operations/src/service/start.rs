@@ -5,7 +5,7 @@
 //! others have a leader, only one member restarts at a time, and the others must be a quorum without it. If no member
 //! has a leader, all restart together.
 
-use crate::service::{Params, Step, bound, own_id, restart};
+use crate::service::{Params, Step, bound, exit, own_id};
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::Playbook;
 use etcd_cluster::connection::{Connection, Session};
@@ -190,7 +190,7 @@ pub(crate) async fn start(params: &Params, name: &str, unit: &Unit) -> Result<()
     // If systemd waits before an automatic restart, `start` has no effect.
     let verb = if unit.is_running() { "restart" } else { "start" };
     systemctl(&[verb, "--no-block", name])?;
-    restart::wait_for_exit(unit).await?;
+    exit::wait(unit).await?;
     until_started(name, &unit.invocation_id).await
 }
 

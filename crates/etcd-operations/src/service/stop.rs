@@ -1,7 +1,7 @@
 //! Stops a member, also after it has left its cluster.
 
 use crate::service::restart::{guard, hand_over, prepare};
-use crate::service::{Params, Step, bound};
+use crate::service::{Params, Step, bound, exit};
 use ansible_protocol::{Context, Failure};
 use etcd_host::systemd::{ALONE, Unit};
 
@@ -58,8 +58,8 @@ pub(crate) async fn carry_out(
         let units = bound::observe(name, systemctl)?;
         warnings.extend(bound::warning(&params.host, &units));
         bound::remember(name, name, units)?;
-        if let Some(guarded) = guarded.as_ref().filter(|_| !params.kill) {
-            guarded.exit_in_time(name, name).await?;
+        if asks && !params.kill {
+            exit::release_clients(name).await?;
         }
         // If all members stopped at the same time, each would wait for another one to take the leadership. A removed
         // member may have exited in the meantime, so `kill` may fail.

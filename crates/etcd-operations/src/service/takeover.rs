@@ -81,8 +81,7 @@ async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
     let guarded = restart::prepare(params, "takeover", &mut session).await?;
     restart::hand_over(&session, &guarded).await?;
     guarded.proved()?;
-    guarded.exit_in_time(&params.name, &saved.unit).await?;
-    bound::stop(&params.name, &saved.unit)?;
+    bound::stop(&params.name, &saved.unit).await?;
     let mut chown = programs::command("chown");
     chown.args(["-R", "-H", &format!("{USER}:"), "--"]).args(saved::directories(params));
     programs::run(&mut chown)
@@ -102,7 +101,7 @@ async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
         }
         if saved.unit != unit_file::NAME {
             systemctl(&["disable", "--quiet", &saved.unit])?;
-            bound::stop(&params.name, &saved.unit)?;
+            bound::stop(&params.name, &saved.unit).await?;
         }
         serve(params, &params.name).await
     };
@@ -113,7 +112,7 @@ async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
         let warnings = Vec::from_iter(bound::resume(&params.host, &params.name));
         return saved.close().map(|()| warnings);
     };
-    bound::stop(&params.name, &params.name)?;
+    bound::stop(&params.name, &params.name).await?;
     let next = match put_back(params, saved).await {
         Ok(warnings) => format!(
             "{}it runs with its old unit and files again: correct that, and run {}",

@@ -62,10 +62,7 @@ impl Control for Systemd<'_> {
     }
 
     async fn stop(&self) -> Result<(), Failure> {
-        let name = self.0.name.clone();
-        // In another thread, because this one closes the connections to the member. For an open one, etcd waits a second.
-        let stopped = tokio::task::spawn_blocking(move || bound::stop(&name, &name)).await;
-        stopped.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic()))
+        bound::stop(&self.0.name, &self.0.name).await
     }
 
     async fn start(&self) -> Result<(), Failure> {
