@@ -410,6 +410,17 @@ impl MemberClient {
         self.read(true).await
     }
 
+    /// The number of keys at a revision.
+    ///
+    /// # Errors
+    ///
+    /// Like [`Self::call`], also if the revision has been compacted.
+    pub async fn count_keys(&self, revision: i64) -> Result<u64, Failure> {
+        let all = GetOptions::new().with_all_keys().with_revision(revision).with_count_only();
+        let answer = self.call("count the keys", async |mut etcd| etcd.get("", Some(all.clone())).await).await?;
+        Ok(u64::try_from(answer.count()).unwrap_or(0))
+    }
+
     async fn read(&self, serializable: bool) -> Result<(), Failure> {
         let what = "read a key";
         let read = async {

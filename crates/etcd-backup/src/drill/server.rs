@@ -6,7 +6,6 @@
 use super::{DATA, MEMBER};
 use crate::config::Config;
 use ansible_protocol::{ErrorKind, Failure, Fault};
-use etcd_client::{Client, GetOptions};
 use etcd_cluster::block_on;
 use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::{Connection, Session};
@@ -142,11 +141,7 @@ async fn ask(session: &Session, revision: i64) -> Result<Answer, Failure> {
     }
     client.read_linearizable().await?;
     // Leases may expire meanwhile, and their keys with them.
-    let count = async |mut etcd: Client| {
-        let all = GetOptions::new().with_all_keys().with_revision(revision).with_count_only();
-        etcd.get("", Some(all)).await
-    };
-    let total_keys = client.call("count the keys", count).await?.count();
+    let total_keys = client.count_keys(revision).await?;
     let what = "read the hash of all keys";
     let hash = match client.ask(what, async |mut etcd| etcd.hash_kv(revision).await).await? {
         Ok(answer) => Some(answer.hash()),
@@ -155,7 +150,6 @@ async fn ask(session: &Session, revision: i64) -> Result<Answer, Failure> {
         Err(status) => return Err(client.refused(what, &status)),
     };
     let access = ask_access(&mut client).await?;
-    let total_keys = u64::try_from(total_keys).unwrap_or(0);
     Ok(Answer::All(Fingerprint { revision, total_keys, hash, access }))
 }
 

@@ -1,7 +1,6 @@
 //! Queries the contents of a cluster: the number of keys at a revision, the users and the roles.
 
 use ansible_protocol::Failure;
-use etcd_client::{Client, GetOptions};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
@@ -16,12 +15,8 @@ pub(crate) async fn contents(
 ) -> Result<Option<Contents>, Failure> {
     let Some(url) = view.leader_url() else { return Ok(None) };
     let client = session.connect(url).await?;
-    let count = async |mut etcd: Client| {
-        let all = GetOptions::new().with_all_keys().with_revision(revision).with_count_only();
-        etcd.get("", Some(all)).await
-    };
-    let keys = match client.call("count the keys", count).await {
-        Ok(answer) => u64::try_from(answer.count()).ok(),
+    let keys = match client.count_keys(revision).await {
+        Ok(keys) => Some(keys),
         Err(failure) if failure.msg.contains("compacted") => None,
         Err(failure) => return Err(failure),
     };
