@@ -80,9 +80,16 @@ pub fn lost(samples: &Samples, taken: &[Taken], may_fail: bool) -> Option<(Durat
         let at = |(_, from, until): &&(u8, Duration, Duration)| (*from..=*until).contains(&moment);
         let hosts: Hosts = down.iter().filter(at).map(|(host, ..)| *host).collect();
         let is_taken = |host: &&u8| taken.iter().any(|taken| taken.holds(**host, moment, &samples[*host]));
-        let excused = hosts.iter().filter(is_taken).count() + usize::from(may_fail);
+        // Not only those that count as down: a host that reboots is silent long before it refuses connections.
+        let missing = samples.keys().filter(|host| !serves_at(&samples[*host], moment));
+        let excused = missing.filter(is_taken).count() + usize::from(may_fail);
         (hosts.len() > SPARE && excused <= SPARE).then_some((moment, hosts))
     })
+}
+
+/// Whether the member's last answer up to this time shows that it serves.
+fn serves_at(samples: &[Sample], moment: Duration) -> bool {
+    samples.iter().rfind(|sample| sample.asked <= moment).is_none_or(|last| matches!(last.answer, Answer::Serves(_)))
 }
 
 impl Taken {
@@ -153,6 +160,14 @@ mod tests {
         assert_eq!(second(later, &[taken(1, 1, Some(2)), taken(2, 1, Some(4))], false), None);
         let again = ["+--++--++", "+----+--+", "+++++++++"];
         assert_eq!(second(again, &[taken(1, 1, Some(2)), taken(2, 1, Some(4))], false), Some(6));
+    }
+
+    #[test]
+    fn a_host_is_taken_down_while_it_is_silent_before_its_boot() {
+        let boots = ["+----------", "+++........", "++.......--"];
+        assert_eq!(second(boots, &[taken(3, 2, Some(9))], true), None);
+        assert_eq!(second(boots, &[taken(3, 2, Some(9))], false), Some(3));
+        assert_eq!(second(boots, &[], true), Some(3));
     }
 
     #[test]
