@@ -196,15 +196,16 @@ fn make(dir: &Path, params: &Params, now: Timestamp) -> Result<(), Failure> {
     let certificate = issue::authority(&key, &params.ca_common_name, now, params.ca_validity_days).map_err(internal)?;
     let certificate = with_trusted(certificate, params.trusted(dir)).map_err(internal)?;
     let staging = dir.join(STAGING);
-    let write = || {
-        DirBuilder::new().mode(0o700).create(&staging)?;
-        files::write_atomic(&staging.join(KEY), key.to_pem().as_bytes(), None, 0o600)?;
-        files::write_atomic(&staging.join(CERTIFICATE), certificate.as_bytes(), None, 0o644)?;
-        files::sync_dir(dir)
-    };
-    write().map_err(|error| unwritable(dir, &error))?;
+    stage(&staging, &key, &certificate).and_then(|()| files::sync_dir(dir)).map_err(|error| unwritable(dir, &error))?;
     publish(dir)?;
     std::fs::remove_dir_all(&staging).map_err(|error| unwritable(dir, &error))
+}
+
+/// Writes a new CA into a new directory.
+pub(crate) fn stage(staging: &Path, key: &Key, certificate: &str) -> io::Result<()> {
+    DirBuilder::new().mode(0o700).create(staging)?;
+    files::write_atomic(&staging.join(KEY), key.to_pem().as_bytes(), None, 0o600)?;
+    files::write_atomic(&staging.join(CERTIFICATE), certificate.as_bytes(), None, 0o644)
 }
 
 /// The certificate, followed by the additional ones to trust, without duplicates.

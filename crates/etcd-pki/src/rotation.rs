@@ -13,9 +13,7 @@ use etcd_advice::refused;
 use etcd_facts::Rotation;
 use etcd_host::files;
 use jiff::Timestamp;
-use std::fs::DirBuilder;
 use std::io;
-use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
 const DIRECTORY: &str = "rotation";
@@ -92,9 +90,7 @@ fn create(dir: &Path, params: &Params, now: Timestamp) -> io::Result<()> {
     let certificate = issue::authority(&key, &name, now, params.ca_validity_days).map_err(io::Error::other)?;
     let staging = dir.join(STAGING);
     files::existing(std::fs::remove_dir_all(&staging))?;
-    DirBuilder::new().mode(0o700).create(&staging)?;
-    files::write_atomic(&staging.join(KEY), key.to_pem().as_bytes(), None, 0o600)?;
-    files::write_atomic(&staging.join(CERTIFICATE), certificate.as_bytes(), None, 0o644)?;
+    authority::stage(&staging, &key, &certificate)?;
     files::write_atomic(&staging.join("old.key"), &std::fs::read(dir.join(KEY))?, None, 0o600)?;
     files::write_atomic(&staging.join(OLD_CERTIFICATE), &std::fs::read(dir.join(CERTIFICATE))?, None, 0o644)?;
     std::fs::rename(staging, dir.join(DIRECTORY))?;
