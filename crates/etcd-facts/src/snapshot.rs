@@ -9,15 +9,14 @@ use std::path::PathBuf;
 pub const MAX_BUMP: u64 = 1 << 60;
 
 /// The location of the snapshot that the user has named.
-#[derive(Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
-#[serde(default)]
+#[derive(Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Location {
     /// The host of the inventory; empty for the controller.
     pub host: String,
     /// The path or the address; or the time, which is empty for the newest one.
     pub path: PathBuf,
     /// How the user has named it.
-    #[serde(skip_serializing_if = "Form::is_plain")]
+    #[serde(default, skip_serializing_if = "Form::is_plain")]
     pub form: Form,
 }
 

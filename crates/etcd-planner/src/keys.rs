@@ -3,7 +3,7 @@
 use ansible_protocol::{Failure, Outcome};
 use etcd_advice::{Command, Findings, Refusal, refusal};
 use etcd_facts::backup::Form;
-use etcd_facts::{Cluster, Force, Location};
+use etcd_facts::{Cluster, Force};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -16,7 +16,14 @@ pub struct Request {
     revision: Option<i64>,
     /// Whether keys may be overwritten or deleted.
     replaces: bool,
-    file: Option<Location>,
+    file: Option<Named>,
+}
+
+/// How the user has named the snapshot. Its host and path are not required here.
+#[derive(Debug, Deserialize)]
+struct Named {
+    #[serde(default)]
+    form: Form,
 }
 
 pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {

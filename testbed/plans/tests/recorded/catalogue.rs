@@ -59,6 +59,8 @@ fn keys_need_a_prefix_and_one_source() {
     assert_eq!(keys(json!({})).accepted()["same_history"], true);
     let latest = json!({ "snapshot": "latest", "revision": null, "file": { "host": "", "path": "", "form": "time" } });
     assert_eq!(keys(latest).accepted()["same_history"], false);
+    let by_hand = json!({ "snapshot": "latest", "revision": null, "file": { "form": "time" } });
+    assert_eq!(keys(by_hand).accepted()["same_history"], false);
     keys(json!({ "key_prefix": "", "snapshot": "latest" }))
         .refused(&[Code::InvalidRestore], &["etcd_restore_prefix is not set", "exactly one source"]);
     keys(json!({ "replaces": true })).refused(&[Code::RestoreSafeguard], &["-e etcd_safeguard=false"]);
