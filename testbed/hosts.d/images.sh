@@ -30,7 +30,7 @@ _layer() {
   mkdir "$work/upper" "$work/work" "$work/root"
   mount -t overlay -o "lowerdir=$base,upperdir=$work/upper,workdir=$work/work" overlay "$work/root"
   case $etcd in
-    repository | clients | monitoring | firewalls) "build_$etcd" "$work/root" ;;
+    repository | clients | monitoring | firewalls | kubeadm) "build_$etcd" "$work/root" ;;
     *) build_layer "$etcd" "$work/root" ;;
   esac
   umount "$work/root"
@@ -50,6 +50,7 @@ find_image() {
   if [[ $etcd != none ]]; then
     recipe=$(declare -f "build_$([[ $etcd == @(repository|clients|monitoring|firewalls) ]] && echo "$etcd" || echo layer)")
     if [[ $etcd == 3.* ]]; then recipe+=$(readlink "$cache/etcd/$etcd"); fi
+    if [[ $etcd == kubeadm ]]; then recipe=$(kubeadm_inputs); fi
     layer=$base+etcd-$etcd-$(hash_of <<<"$recipe")
     make_image "$layer" _layer "$etcd" "$images/$base"
     lower=$images/$layer:$lower
@@ -90,6 +91,10 @@ use_image() {
   local flavour=$1 etcd=$2 host
   shift 2
   if [[ $etcd == 3.* ]]; then "$here/etcd/build" "$etcd" >/dev/null; fi
+  if [[ $etcd == kubeadm ]]; then
+    "$here/etcd/build" 3.6 >/dev/null
+    "$here/kubernetes" >/dev/null
+  fi
   mkdir -p "$images"
   exec 8>"$images/.lock"
   flock --timeout 2 8 || { say "waiting for another build of an image" && flock 8; }

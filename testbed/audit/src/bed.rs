@@ -50,6 +50,7 @@ impl Bed {
         let series = match (host.etcd.as_str(), host.flavour.as_str()) {
             ("package" | "repository" | "firewalls", "debian-12") => "3.4",
             ("package" | "repository" | "firewalls", _) => "3.5",
+            ("kubeadm", _) => "3.6",
             (series, _) => series,
         };
         Ok(series.to_owned())
