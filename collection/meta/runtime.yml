@@ -45,6 +45,8 @@ plugin_routing:
       action_plugin: quorum.etcd.reading
     etcd_keys:
       action_plugin: quorum.etcd.native
+    etcd_kubernetes:
+      action_plugin: quorum.etcd.native
     etcd_maintenance:
       action_plugin: quorum.etcd.native
     etcd_member:

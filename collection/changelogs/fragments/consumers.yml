@@ -16,7 +16,7 @@ bugfixes:
     ``etcd_port`` that would leave a running application without an endpoint is refused; change one member first.
   - >-
     etcd_consumers role - the user of ``kube_apiserver`` gets ``compact_rev_key`` and the role ``root``, without which it never compacts.
-    Set ``roles`` of its ``user`` to an empty list to withhold the role. A password and a static pod are refused.
+    Set ``roles`` of its ``user`` to an empty list to withhold the role. A password is refused, and so is a drop-in for a static pod.
   - >-
     etcd_consumer - a file with settings of others is neither replaced nor deleted, and JSON is merged. A configuration of Patroni with
     ``etcd3.url``, ``proxy``, ``srv`` or another store is refused.

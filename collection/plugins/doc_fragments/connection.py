@@ -33,6 +33,12 @@ options:
       - The key of O(client_cert).
       - When not given, the environment variable E(ETCDCTL_KEY) is used.
     type: path
+  fallback_files:
+    description:
+      - >
+        Other values for C(ca_cert), C(client_cert) and C(client_key), for a host on which O(ca_cert) does
+        not exist.
+    type: dict
   login_user:
     description:
       - The etcd user to log in as, if the cluster requires one.

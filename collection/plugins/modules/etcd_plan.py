@@ -314,6 +314,11 @@ options:
       - The result of M(quorum.etcd.etcd_snapshot) for verifying it. With O(state=restore).
     type: dict
     default: {}
+  control_planes:
+    description:
+      - What M(quorum.etcd.etcd_kubernetes) has inspected, in a loop over hosts. With O(state=restore).
+    type: dict
+    default: {}
   fetch_dir:
     description:
       - The directory on the controller below which a snapshot from a host is stored. With O(state=restore).
@@ -1023,6 +1028,10 @@ def main():
                 "type": "dict",
             },
             "verified": {
+                "type": "dict",
+                "default": {},
+            },
+            "control_planes": {
                 "type": "dict",
                 "default": {},
             },

@@ -21,6 +21,10 @@ description:
   - >
     A restart is refused while another voter is down or the cluster has the alarm C(CORRUPT).
     Leadership is transferred before a restart.
+  - >
+    If a static pod of kubeadm has O(data_dir), it is stopped and started in place of a unit, by hiding
+    its manifest from the kubelet, which restarts. A stopped pod stays down through a reboot, whatever
+    O(enabled) is. One without data needs O(initial_cluster). It is never restarted or upgraded.
 options:
   name:
     description:
@@ -386,6 +390,9 @@ def main():
                 "type": "path",
                 "no_log": False,
                 "fallback": (env_fallback, ["ETCDCTL_KEY"]),
+            },
+            "fallback_files": {
+                "type": "dict",
             },
             "login_user": {
                 "type": "str",

@@ -31,6 +31,7 @@ async fn connect_with(instance: &Instance, section: &str) -> Result<(Session, Me
         login_password: None,
         timeout: 20,
         dial_timeout: 3,
+        fallback_files: None,
     })?;
     let client = session.connect_any().await?;
     Ok((session, client))

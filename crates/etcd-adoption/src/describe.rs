@@ -4,7 +4,7 @@ use crate::{shared, variables};
 use ansible_protocol::{Context, Diff, Failure, Object, Outcome, listed};
 use etcd_advice::{Command, Findings, Playbook, Progress, refusal};
 use etcd_config::file::to_yaml;
-use etcd_facts::{Force, Installer, Instance};
+use etcd_facts::{Force, Installer, Instance, Listed};
 use etcd_host::files;
 use itertools::Itertools;
 use serde::Deserialize;
@@ -123,13 +123,18 @@ pub(crate) fn run(request: &Request, context: &Context) -> Result<Outcome, Failu
 
 /// The clusters with their names. A host has one member in an inventory.
 fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String, Members<'a>)> {
-    let mut by_id: BTreeMap<&str, Members<'a>> = BTreeMap::new();
+    let mut found: Vec<Members<'a>> = Vec::new();
     for (host, inspected) in &request.observed {
         let mut instances: Vec<&Instance> = inspected.etcd.iter().flatten().collect();
         let is_usual =
             |instance: &Instance| instance.urls("advertise-client-urls").iter().any(|url| url.ends_with(":2379"));
         instances.sort_by_key(|instance| {
-            (instance.unit.as_deref() != Some("etcd.service"), !is_usual(instance), &instance.data_dir)
+            (
+                instance.unit.as_deref() != Some("etcd.service"),
+                !instance.static_pod,
+                !is_usual(instance),
+                &instance.data_dir,
+            )
         });
         match instances.split_first() {
             None if inspected.etcd.is_some() => {
@@ -146,7 +151,10 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
                 remarks.push(format!("{host} is left out, because it cannot be inspected: {}", inspected.msg.trim()));
             }
             Some((instance, others)) => {
-                by_id.entry(&instance.cluster_id).or_default().insert(host, instance);
+                let joined =
+                    found.extract_if(.., |members| members.values().any(|other| belong_together(instance, other)));
+                let members = joined.flatten().chain([(host.as_str(), *instance)]).collect();
+                found.push(members);
                 let second = |other: &&Instance| {
                     format!(
                         "a second instance on {host} is left alone: {}, with {}",
@@ -158,11 +166,23 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
             }
         }
     }
-    let is_alone = by_id.len() == 1;
-    by_id
-        .into_iter()
-        .map(|(id, members)| (if is_alone { "etcd".to_owned() } else { format!("etcd_{id}") }, members))
-        .collect()
+    let is_alone = found.len() == 1;
+    let named = found.into_iter().enumerate().map(|(number, members)| {
+        let id = members.values().map(|instance| instance.cluster_id.clone()).find(|id| !id.is_empty());
+        (if is_alone { "etcd".to_owned() } else { format!("etcd_{}", id.unwrap_or(number.to_string())) }, members)
+    });
+    named.sorted_by(|one, other| one.0.cmp(&other.0)).collect()
+}
+
+/// Static pods may have lost their data, or have been restored one by one. Their manifests still show whom they have joined.
+fn belong_together(one: &Instance, other: &Instance) -> bool {
+    let has_joined = initial_peers(one).any(|url| initial_peers(other).contains(&url));
+    !one.cluster_id.is_empty() && one.cluster_id == other.cluster_id || one.static_pod && other.static_pod && has_joined
+}
+
+/// Those of `initial-cluster`, except on loopback, where old releases of kubeadm had every cluster.
+fn initial_peers(instance: &Instance) -> impl Iterator<Item = &str> {
+    instance.urls("initial-cluster").into_iter().filter(|entry| !entry.contains("//127."))
 }
 
 /// The variables of each host of a cluster.
@@ -193,12 +213,13 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
         }
     }
     let member = |(host, instance): (&&str, &&Instance)| {
-        format!("{} ({}) on {host}", instance.text("name").unwrap_or("default"), instance.member_id)
+        let id = if instance.member_id.is_empty() { "no data" } else { &instance.member_id };
+        format!("{} ({id}) on {host}", instance.text("name").unwrap_or("default"))
     };
     lines.push(format!("cluster {name} has the members {}", members.iter().map(member).join(", ")));
     let listed_members =
         members.values().map(|instance| &instance.members).max_by_key(|list| list.len()).into_iter().flatten();
-    for other in listed_members.filter(|other| members.values().all(|instance| instance.member_id != other.id)) {
+    for other in listed_members.filter(|other| !members.values().any(|instance| stands_for(instance, other))) {
         lines.push(format!(
             "its member {} ({}) at {} runs on none of these hosts: start it, or name its host too; then delete the inventory, and run this again",
             other.name,
@@ -213,6 +234,11 @@ fn hosts(name: &str, members: &Members<'_>, request: &Request, lines: &mut Vec<S
     lines.extend(crate::access::advice(&access).filter(|_| authentication == Some(&true)).map(str::to_owned));
     lines.extend(remarks.into_iter().map(|(remark, hosts)| format!("{}: {remark}", listed(&hosts))));
     hosts
+}
+
+/// Whether this is that member, or a static pod that has lost the data of it.
+fn stands_for(instance: &Instance, member: &Listed) -> bool {
+    instance.member_id == member.id || instance.static_pod && instance.peer_urls() == member.peer_urls
 }
 
 /// The group of these hosts. Variables that all have in common stand once.

@@ -3,15 +3,16 @@
 use crate::{access, variables};
 use ansible_protocol::{Failure, Object};
 use etcd_advice::refused;
-use etcd_cluster::block_on;
 use etcd_cluster::client::AuthState;
 use etcd_cluster::view::ClusterView;
+use etcd_cluster::{block_on, hex};
 use etcd_config::version::Version;
 use etcd_config::{file, flags};
-use etcd_facts::{Fact, Holds, Installer, Instance, Listed};
+use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Settings};
 use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
-use etcd_host::{programs, systemd, unit_file};
+use etcd_host::kubernetes::MemberPod;
+use etcd_host::{datadir, programs, systemd, unit_file};
 use etcd_snapshots::member;
 use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
@@ -26,7 +27,33 @@ pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
         return Err(refused!(NotRoot; "only root can read the settings of a process: use become"));
     }
     let running = facts::running().map_err(|error| Failure::io("list the processes", error))?;
-    running.into_iter().filter_map(|running| instance(running).transpose()).collect()
+    let pod = MemberPod::find();
+    let pid = pod.as_ref().and_then(|pod| pod.pid());
+    let others = running.into_iter().filter(|running| Some(running.process.pid) != pid);
+    pod.iter().map(of_pod).map(Ok).chain(others.filter_map(|running| instance(running).transpose())).collect()
+}
+
+/// A static pod is read from its manifest, so that a cluster can be described when it is down and needs a restore.
+fn of_pod(pod: &MemberPod) -> Instance {
+    let running = pod.pid().and_then(|pid| programs::etcd_version(Path::new(&format!("/proc/{pid}/exe"))));
+    let version = running.or(pod.version());
+    let Settings { data_dir, wal_dir, .. } = pod.settings();
+    let identity = datadir::observe(&data_dir, wal_dir.as_deref()).identity();
+    let (member_id, cluster_id) = identity.map(|own| (hex(own.member_id), hex(own.cluster_id))).unwrap_or_default();
+    let members = member::listed(&data_dir, wal_dir.as_deref());
+    let mut instance = Instance {
+        static_pod: true,
+        version: version.map(|version| version.to_string()),
+        config: flags::split(version, &pod.config()).0,
+        members: members.and_then(|members| members.known().cloned()).unwrap_or_default(),
+        data_dir,
+        member_id,
+        cluster_id,
+        ..Instance::default()
+    };
+    // kubeadm never enables it.
+    instance.authentication = Fact::Known(block_on(Box::pin(ask(&mut instance))).unwrap_or(false));
+    instance
 }
 
 /// `None` for a process that has no data of a member yet.
@@ -55,7 +82,9 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
     let text = unit.as_ref().and_then(|unit| std::fs::read_to_string(&unit.fragment_path).ok());
     let members = member::listed(&data_dir, wal_dir.as_deref());
     let mut instance = Instance {
-        static_pod: process.unit.is_none() && matches!(installer::kubernetes(), Some(Installer::StaticPod { .. })),
+        static_pod: process.unit.is_none()
+            && MemberPod::find().is_none()
+            && matches!(installer::kubernetes(), Some(Installer::StaticPod { .. })),
         managed: text.is_some_and(|text| text.starts_with(unit_file::HEADER)),
         drop_ins: unit.as_ref().map(unit_file::own_drop_ins).unwrap_or_default(),
         binary: binary(&executable).filter(|_| process.unit.is_some()),
@@ -67,13 +96,8 @@ fn instance(running: Running) -> Result<Option<Instance>, Failure> {
         config,
         untranslated,
         ignored,
-        unfollowed: Vec::new(),
-        denied: Vec::new(),
-        unusable: Vec::new(),
         members: members.and_then(|members| members.known().cloned()).unwrap_or_default(),
-        learner: false,
-        authentication: Fact::Unknown(String::new()),
-        access: Default::default(),
+        ..Instance::default()
     };
     instance.unfollowed = unfollowed(&instance);
     instance.authentication = block_on(Box::pin(ask(&mut instance))).map_err(|failure| failure.msg).into();

@@ -322,6 +322,14 @@ codes! {
             "they would continue with the old data";
         OtherRestore: Conflict, "an interrupted restore, and another snapshot or other hosts",
             "some hosts may already hold the first one; finish it, run `-t etcd_rollback`, or replace it with `-e etcd_force=restore`";
+        ManifestUnusable: Conflict, "a static pod whose manifest is missing or unreadable, or has a copy in its directory, or that has no kubelet",
+            "the pod could not be stopped or started, or the kubelet would run the copy";
+        ManifestDiffers: Conflict, "a static pod with another data directory, name or peer URL than the inventory",
+            "the data would go where the pod does not read it, or the members would not find each other";
+        EncryptionKeyMissing: Conflict, "objects of Kubernetes that are encrypted with a key that an API server lacks",
+            "it could not read them; `-e etcd_force=encryption` overrides it";
+        RevisionGoesBack: Conflict, "a restore of Kubernetes with a tool that cannot raise revisions",
+            "its controllers would keep what they have read, and miss changes; name `etcd_archive`, or set `etcd_restore_bump` to 0";
         RestoreRunning: Conflict, "an interrupted run that still works on a host",
             "two would change the same directory";
         RestoreInterrupted: Conflict, "`./etcd.yml` or `./etcd-recover.yml` after an interrupted restore",

@@ -160,6 +160,7 @@ impl Config {
                 login_password: None,
                 timeout: timeout.as_secs(),
                 dial_timeout: 5,
+                fallback_files: None,
             },
             password_file: path("password_file"),
             credentials_file: word("credentials_file").into(),

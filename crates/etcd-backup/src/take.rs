@@ -12,8 +12,8 @@ use etcd_facts::backup::Backup;
 use etcd_history::series::Series;
 use etcd_host::files;
 use etcd_snapshots::database::Snapshot;
-use etcd_snapshots::origin;
 use etcd_snapshots::{Save, Saved, Written, stores};
+use etcd_snapshots::{origin, server_keys};
 use jiff::Timestamp;
 use std::path::Path;
 use std::time::Instant;
@@ -31,6 +31,11 @@ pub(crate) fn take(config: &Config, mine: &Mine, begun: Timestamp, until: Instan
         warnings.push(format!("the name of the snapshot does not say whether the cluster was restored: {failure}"));
         config.label(mine.cluster_id)
     });
+    if let Some(server) = server_keys::of_host().filter(|_| mine.claim.is_some()) {
+        let recorded =
+            block_on(async { server_keys::record(&keys::connect(config, keys::LOOK).await?, &server).await });
+        warnings.extend(recorded.err().map(|failure| failure.msg));
+    }
     let params = Save::in_dir(connection, config.dir.clone(), config.prefix.clone(), label);
     let save = || block_on(etcd_snapshots::save(&params, &Context::default()));
     let (Saved { path, taken_at, written, .. }, mut outcome) = save().or_else(|failure| {

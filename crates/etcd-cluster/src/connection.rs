@@ -4,6 +4,7 @@ use crate::channel::TokenCell;
 use crate::membership::address::{join, parts};
 use crate::tls::Tls;
 use ansible_protocol::{Default, Failure, Fragment, Kind, Opt};
+use etcd_facts::ClientFiles;
 use itertools::Itertools;
 use secrecy::SecretString;
 use serde::Deserialize;
@@ -27,6 +28,13 @@ pub static CONNECTION: Fragment = Fragment {
             .env("ETCDCTL_CACERT"),
         Opt::new("client_cert", Kind::Path, &["The certificate presented to the members."]).env("ETCDCTL_CERT"),
         Opt::new("client_key", Kind::Path, &["The key of O(client_cert)."]).env("ETCDCTL_KEY"),
+        Opt::new(
+            "fallback_files",
+            Kind::Dict,
+            &[
+                "Other values for C(ca_cert), C(client_cert) and C(client_key), for a host on which O(ca_cert) does not exist.",
+            ],
+        ),
         Opt::new("login_user", Kind::Str, &["The etcd user to log in as, if the cluster requires one."]),
         Opt::new("login_password", Kind::Str, &["The password of O(login_user)."]).no_log().env("ETCDCTL_PASSWORD"),
         Opt::new("timeout", Kind::Int, &["Seconds for the whole operation."]).default(Default::Int(60)),
@@ -45,6 +53,8 @@ pub struct Connection {
     pub client_cert: Option<PathBuf>,
     /// The key of the client certificate.
     pub client_key: Option<PathBuf>,
+    /// The files for a host that does not have `ca_cert`, because another installer runs its member.
+    pub fallback_files: Option<ClientFiles>,
     /// The user to log in as.
     pub login_user: Option<String>,
     /// The user's password.
@@ -56,6 +66,15 @@ pub struct Connection {
 }
 
 impl Connection {
+    /// The same with the files that this host has.
+    fn with_present_files(&self) -> Self {
+        let is_missing = self.ca_cert.as_ref().is_some_and(|path| !path.exists());
+        let Some(files) = self.fallback_files.clone().filter(|_| is_missing) else { return self.clone() };
+        let [ca_cert, client_cert, client_key] =
+            [files.ca_cert, files.client_cert, files.client_key].map(|path| Some(path.into()));
+        Self { ca_cert, client_cert, client_key, ..self.clone() }
+    }
+
     /// The same login and timeouts for a scratch server, whose self-signed certificate is also that of its clients.
     #[must_use]
     pub fn for_scratch_server(&self, url: &str, certificate: PathBuf, key: PathBuf) -> Self {
@@ -103,7 +122,7 @@ impl Session {
         let login = connection.login_user.clone().zip(connection.login_password.clone());
         Ok(Self {
             endpoints,
-            tls: if secure { Some(Tls::read(connection)?) } else { None },
+            tls: if secure { Some(Tls::read(&connection.with_present_files())?) } else { None },
             login: login.map(|(user, password)| Arc::new(Login { user, password })),
             token: TokenCell::default(),
             config_files: vec!["/run/etcd/etcd.conf".into(), "/etc/etcd/etcd.conf".into()],
@@ -224,6 +243,7 @@ mod tests {
             login_password: None,
             timeout: 1,
             dial_timeout: 1,
+            fallback_files: None,
         };
         let session = Session::new(&connection).unwrap().avoiding(&["https://10.0.0.1:2379/".to_owned()]);
         assert_eq!(session.endpoints(), ["https://10.0.0.2:2379", "https://10.0.0.3:2379", "https://10.0.0.1:2379"]);

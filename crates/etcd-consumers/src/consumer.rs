@@ -253,7 +253,22 @@ impl Consumer {
         self.endpoints.as_ref().is_some_and(|file| file.format == format)
     }
 
-    pub(crate) fn is_kube_apiserver(&self) -> bool {
+    /// The unit of its API server, if it is Kubernetes. One that is a static pod may have no preset.
+    #[must_use]
+    pub fn api_server_unit(&self) -> Option<&str> {
+        if self.is_kube_apiserver() {
+            return self.unit().or(Some(Preset::KubeApiserver.unit()));
+        }
+        let mut prefixes = self.user.iter().flat_map(|user| &user.readwrite);
+        prefixes.any(|prefix| prefix.trim_end_matches('/') == "/registry").then_some(Preset::KubeApiserver.unit())
+    }
+
+    /// Whether it gets its endpoints in a drop-in for the unit of an API server.
+    pub(crate) fn has_drop_in(&self) -> bool {
+        self.has_format(Format::KubeApiserver)
+    }
+
+    fn is_kube_apiserver(&self) -> bool {
         self.preset == Some(Preset::KubeApiserver) || self.has_format(Format::KubeApiserver)
     }
 

@@ -6,6 +6,8 @@
 
 /// A consumer in the inventory.
 mod consumer;
+/// The control plane of Kubernetes.
+pub mod control_plane;
 /// The file with the endpoints, compared with that on the host.
 mod file;
 /// The formats of that file.

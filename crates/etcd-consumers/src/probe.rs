@@ -36,7 +36,7 @@ pub(crate) fn get(url: &str, certificate: Option<&Files>) -> std::result::Result
     Ok(String::from_utf8_lossy(&answer.body).into_owned())
 }
 
-fn request(url: &str, certificate: Option<&Files>) -> Result<Response> {
+pub(crate) fn request(url: &str, certificate: Option<&Files>) -> Result<Response> {
     Client { limit: LIMIT, tls: Some(Arc::new(tls(certificate)?)), ..Client::new(TIMEOUT, TIMEOUT) }.get_blocking(url)
 }
 

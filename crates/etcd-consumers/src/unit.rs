@@ -54,13 +54,9 @@ pub(crate) fn pending(stamp: &Path) -> PathBuf {
 impl<'a> Application<'a> {
     pub(crate) fn observe(consumer: &'a Consumer, state_dir: &Path) -> Result<Self, Failure> {
         let unit = consumer.unit().map(systemd::show).transpose()?.filter(|unit| unit.load_state == "loaded");
-        if consumer.is_kube_apiserver()
-            && !consumer.hosts.is_empty()
-            && unit.is_none()
-            && Path::new(STATIC_POD).exists()
-        {
+        if consumer.has_drop_in() && !consumer.hosts.is_empty() && unit.is_none() && Path::new(STATIC_POD).exists() {
             return Err(failure(format!(
-                "kube-apiserver is a static pod ({STATIC_POD}), which has no unit to restart and reads no drop-in: remove the preset from {}, give its user roles: [root], write the endpoints with format: list, and put them into the manifest",
+                "kube-apiserver is a static pod ({STATIC_POD}), which has no unit to restart and reads no drop-in: write the endpoints of {} with format: list, and put them into the manifest",
                 consumer.name
             )));
         }

@@ -27,12 +27,18 @@ struct Known<'a> {
 }
 
 /// Notes in the cluster what the planner needs to know about them.
-pub(crate) fn summarize(cluster: &mut Cluster, secrets: &Secrets) {
+pub(crate) fn summarize(cluster: &mut Cluster, secrets: &Secrets, groups: &BTreeMap<String, Vec<String>>) {
     let items = list(cluster, secrets).unwrap_or_default();
     cluster.has_consumers = !items.is_empty();
     let consumers = items.iter().filter_map(|item| etcd_consumers::read(item).ok());
     for consumer in consumers.filter(|consumer| consumer.state == State::Present) {
         cluster.has_local_certificates |= consumer.hosts.is_empty() && consumer.certificate_directory().is_some();
+        if let Some(unit) = consumer.api_server_unit().filter(|_| !consumer.hosts.is_empty()) {
+            cluster
+                .kubernetes
+                .api_servers
+                .extend(hosts_of(&consumer, groups).into_iter().map(|host| (host, unit.into())));
+        }
         cluster.consumer_prefixes.extend(consumer.user.iter().flat_map(|user| user.readwrite.clone()));
     }
 }

@@ -16,6 +16,9 @@ use std::path::Path;
 /// The roles that also work with members of other installers, whose hosts have none of the collection's files.
 const GUESTS: [&str; 5] = ["etcd_adopt", "etcd_backup", "etcd_maintain", "etcd_monitor", "etcd_status"];
 
+/// The roles that prefer the collection's files, and also work with static pods.
+const REPAIRS: [&str; 3] = ["etcd_recover", "etcd_remove", "etcd_restore"];
+
 /// The result for a host.
 #[derive(Clone, Debug, Serialize)]
 pub(crate) struct Host<'a> {
@@ -137,7 +140,7 @@ fn host<'a>(
     let security = &member.security;
     let wal_dir = member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir));
     Host {
-        options: options(member, &desired, &wal_dir, GUESTS.contains(&params.role.as_str())),
+        options: options(member, &desired, &wal_dir, &params.role),
         inspection: inspection(member, &desired, steps),
         desired,
         address: member.address,
@@ -189,9 +192,12 @@ fn inspection(member: &Member, desired: &Desired, steps: Steps) -> Vec<&'static 
 }
 
 /// Those for a `connection`, those that locate the `member`, and those of `etcd_data`.
-fn options(member: &Member, desired: &Desired, wal_dir: &str, is_guest: bool) -> Value {
+fn options(member: &Member, desired: &Desired, wal_dir: &str, role: &str) -> Value {
     let own = Security { files: ClientFiles::default(), ..member.security.clone() };
-    let mut connection = json!(if is_guest { &member.security } else { &own }.connection());
+    let mut connection = json!(if GUESTS.contains(&role) { &member.security } else { &own }.connection());
+    if REPAIRS.contains(&role) && own != member.security {
+        connection["fallback_files"] = json!(member.security.connection());
+    }
     connection["endpoints"] = json!(desired.jobs.member.endpoints);
     connection["login_user"] = json!("root");
     json!({

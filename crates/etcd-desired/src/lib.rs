@@ -17,6 +17,8 @@ mod host;
 mod identity;
 /// Settings without an effect.
 mod ineffective;
+/// The hosts that run Kubernetes.
+mod kubernetes;
 /// What monitoring needs.
 mod monitoring;
 /// The options.
@@ -189,7 +191,8 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
             .filter_map(|host| secrets.value(host, secrets::USERS)?.as_array())
             .any(|users| !users.is_empty());
         cluster.rotates = steps.rotate;
-        consumers::summarize(cluster, &secrets);
+        consumers::summarize(cluster, &secrets, &inventory.groups);
+        cluster.kubernetes.workers = kubernetes::workers(&inventory, cluster, &mut findings);
         cluster.has_local_certificates |= files.monitoring.join("certificates/prometheus").join(&cluster.name).exists();
         findings.warnings.extend(identity::security::gateway_warning(cluster).filter(|_| params.configures));
         findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));

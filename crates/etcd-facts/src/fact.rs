@@ -12,6 +12,12 @@ pub enum Fact<T> {
     Unknown(String),
 }
 
+impl<T> Default for Fact<T> {
+    fn default() -> Self {
+        Self::Unknown("it was not read".to_owned())
+    }
+}
+
 impl<T> Fact<T> {
     /// The value, if it could be read.
     pub fn known(&self) -> Option<&T> {

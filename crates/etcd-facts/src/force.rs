@@ -53,7 +53,7 @@ forces! {
         "stopping, removing or restoring a cluster that clients use; taking away the last endpoint that a running Patroni knows; enabling authentication, or rotating the CA, although clients would be locked out",
         "they fail, or lose what they wrote";
     Unreachable = "unreachable",
-        "stopping or removing a cluster, or `etcd_recover_from`, without an unreachable host; removing members while a host of an application is down",
+        "stopping or removing a cluster, or `etcd_recover_from`, without an unreachable host; removing members while a host of an application is down; a restore while that of an API server is",
         "the host may still serve, have newer data, or form a second cluster; the application may know no member";
     Replace = "replace",
         "replacing a member that does not start and reports no damaged data; `etcd_recover_from` although other members have data for a quorum, or damaged data",
@@ -70,6 +70,9 @@ forces! {
     Unhashed = "unhashed",
         "restoring a copy of a member's `member/snap/db`",
         "only its structure can be verified";
+    Encryption = "encryption",
+        "restoring objects of Kubernetes for which an API server [has no key](../guides/kubernetes.md#what-to-save-besides-etcd)",
+        "it cannot read them, and may not become ready";
     Bootstrap = "bootstrap" or "found",
         "creating a new cluster on hosts that were members and have no data",
         "it is empty, and the data may be on missing disks";

@@ -1,5 +1,6 @@
 //! The facts of a host that are checked before anything is written on it. `etcd_info` returns them.
 
+use crate::kubernetes::Pod;
 use crate::{Fact, Firewall, Installer, Opening, Paths, Untrusted};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -20,6 +21,9 @@ pub struct Host {
     pub processes: Fact<Vec<EtcdProcess>>,
     /// What another installer has left, unless the host has this collection's unit.
     pub installer: Option<Installer>,
+    /// Its member, if that is a static pod of kubeadm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pod: Option<Pod>,
     /// Whether its member comes from another installer, and has been taken over.
     pub taken_over: bool,
     /// The drop-ins of the member's unit, loaded or not.
@@ -80,7 +84,7 @@ impl Host {
     /// Whether another installer has set up the member, running or not.
     #[must_use]
     pub fn has_other_installer(&self) -> bool {
-        self.unmanaged().is_some() || self.dormant().is_some()
+        self.pod.is_some() || self.unmanaged().is_some() || self.dormant().is_some()
     }
 }
 

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 
 /// A process that runs as a member.
 #[serde_with::apply(Option => #[serde(deserialize_with = "Option::deserialize")])]
-#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Instance {
     /// The unit whose main process it is.
     pub unit: Option<String>,
@@ -23,7 +23,7 @@ pub struct Instance {
     pub version: Option<String>,
     /// Its data directory.
     pub data_dir: PathBuf,
-    /// The IDs in its data.
+    /// The IDs in its data. Empty for a static pod without any.
     pub member_id: String,
     /// See `member_id`.
     pub cluster_id: String,
@@ -86,10 +86,10 @@ impl Instance {
         self.text(key).unwrap_or_default().split(',').filter(|url| !url.is_empty()).collect()
     }
 
-    /// The peer URLs that its cluster has for it.
+    /// The peer URLs that its cluster has for it. For a static pod its own, because a restore by hand leaves localhost there.
     #[must_use]
     pub fn peer_urls(&self) -> Vec<&str> {
-        let own = self.members.iter().find(|listed| listed.id == self.member_id);
+        let own = self.members.iter().find(|listed| listed.id == self.member_id && !self.static_pod);
         own.map_or_else(
             || self.urls("initial-advertise-peer-urls"),
             |own| own.peer_urls.iter().map(String::as_str).collect(),

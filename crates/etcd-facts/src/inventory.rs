@@ -37,6 +37,9 @@ pub struct Cluster {
     /// The prefixes that their users may write.
     #[serde(default)]
     pub consumer_prefixes: Vec<String>,
+    /// The hosts that run Kubernetes on it.
+    #[serde(default)]
+    pub kubernetes: crate::kubernetes::Nodes,
     /// Whether `etcd_users` names users.
     #[serde(default)]
     pub has_users: bool,
@@ -126,6 +129,9 @@ pub struct Member {
     pub version: Option<String>,
     /// `etcd_install_method`: how etcd is installed.
     pub install_method: InstallMethod,
+    /// Whether `etcd_archive` is set.
+    #[serde(default)]
+    pub has_archive: bool,
     /// Whether `etcd_archive` names an archive for every release, and not only for one.
     pub any_release: bool,
     /// The values of `etcd_force`, each of which overrides a refusal.

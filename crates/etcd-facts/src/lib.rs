@@ -33,6 +33,8 @@ mod instance;
 mod inventory;
 /// The table of jobs.
 mod job;
+/// The parts of Kubernetes on a host.
+pub mod kubernetes;
 /// Whom a member lets in.
 mod logins;
 /// Host names on a host.

@@ -51,6 +51,9 @@ pub struct Snapshot {
     /// The cluster IDs that backups have recorded in its keys, the latest first, with eight digits each.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub history: Vec<String>,
+    /// The keys that its objects of Kubernetes need, as far as it shows them. `None` if it has no such objects.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kubernetes: Option<crate::kubernetes::Keys>,
 }
 
 /// The result of restoring a member, or the predicted result in check mode. If the member had been restored before,

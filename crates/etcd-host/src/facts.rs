@@ -19,6 +19,7 @@ pub mod settings;
 pub use processes::running;
 
 use crate::datadir::{self, DataDir};
+use crate::kubernetes::MemberPod;
 use crate::systemd::Unit;
 use crate::{files, mounts};
 use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Machine, Paths};
@@ -77,6 +78,7 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
         addresses: addresses::observe().into(),
         processes: processes::observe(wanted, unit).into(),
         installer: installer::observe(Path::new("/"), wanted.data_dir),
+        pod: MemberPod::find().map(|pod| pod.facts()),
         drop_ins: drop_ins::observe(&unit.name, &unit.drop_in_paths).into(),
         configured: configured(wanted.config_file),
         owners: owners::observe([inside].into_iter().chain(apart.map(Path::to_path_buf))).into(),

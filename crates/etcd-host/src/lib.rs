@@ -20,6 +20,8 @@ pub mod fapolicyd;
 pub mod files;
 /// firewalld and ufw.
 pub mod firewall;
+/// kubeadm's static pods.
+pub mod kubernetes;
 /// The mark on the files of the collection.
 pub mod mark;
 /// Mount points.

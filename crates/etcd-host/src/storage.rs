@@ -17,6 +17,7 @@ mod users;
 /// Running restores that are going to replace the data.
 mod work;
 
+pub(crate) use apply::rename;
 pub use apply::{apply, in_order};
 pub use observe::{Place, Seen};
 pub use plan::{Asked, Plan, State, Step, plan};

@@ -21,7 +21,7 @@ pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> Strin
         file.cluster(live, settings, memory, facts.clock);
     }
     // The unit and the files of another installer are not known.
-    if facts.host.unmanaged().is_none() {
+    if !facts.host.has_other_installer() {
         file.flag(
             "restart_pending",
             "Whether a restart would apply changes.",

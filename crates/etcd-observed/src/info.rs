@@ -253,7 +253,7 @@ async fn serving(params: &Params, host: &Host) -> Result<(String, bool), Failure
 /// Observes the cluster. If the member runs but has no leader, waits for a possible election.
 async fn observe_cluster(params: &Params, host: &Host) -> Result<(Session, ClusterView), Failure> {
     let session = Session::new(&params.connection)?.beside(&host.client_urls);
-    let patience = if host.unit.is_running() { Instant::now() + ELECTION } else { Instant::now() };
+    let patience = if host.runs() { Instant::now() + ELECTION } else { Instant::now() };
     let mut poll = etcd_cluster::polling(Duration::from_millis(200));
     loop {
         poll.tick().await;
@@ -263,7 +263,7 @@ async fn observe_cluster(params: &Params, host: &Host) -> Result<(Session, Clust
             Ok(view) => view.leader.is_some(),
             Err(failure) => matches!(failure.kind, ErrorKind::Tls | ErrorKind::Auth),
         };
-        if settled || Instant::now() >= patience || !host.unit.is_running() {
+        if settled || Instant::now() >= patience || !host.runs() {
             return Ok((session, view?));
         }
     }

@@ -1,4 +1,4 @@
-//! The systemd unit of a member.
+//! The systemd unit of a member, or its static pod.
 //!
 //! A member counts as started when it serves, not when its port is open. It is restarted only if it runs with an older
 //! configuration, only while all other voters serve, and only after its leadership is transferred. A member that does
@@ -18,6 +18,8 @@ mod params;
 mod password_reset;
 /// The steps to the desired state of the unit.
 mod plan;
+/// A member that is a static pod.
+mod pod;
 /// Predicted results of earlier tasks, in check mode.
 mod predicted;
 /// The record of the member that serves.
@@ -62,6 +64,9 @@ use step::Step;
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     if matches!(params.state, State::TakeoverPrepared | State::TakenOver | State::TakeoverSettled) {
         return takeover::run(&params, context);
+    }
+    if let Some(member) = params.pod() {
+        return pod::run(&params, &member, context);
     }
     let mut unit = systemd::show(&params.name)?;
     if context.check_mode && params.predicted.iter().any(predicted::Written::stops) {

@@ -3,6 +3,7 @@
 use crate::answers::Answers;
 use crate::hosts::{self, Purpose};
 use crate::jobs;
+use crate::kubernetes::Release;
 use crate::observed::{Observed, members_seen, read, runs};
 use crate::steps::{StepList, Tag};
 use ansible_protocol::{Context, Failure, Outcome, listed};
@@ -29,6 +30,10 @@ pub struct Request {
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
 pub(crate) enum Action {
+    /// Give a static pod's host the programs of `etcd_archive`, for its drills.
+    UnpackPrograms {
+        release: Release,
+    },
     ApplyJobs,
     PredictCopies,
     Run,
@@ -68,6 +73,8 @@ pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findin
             (Action::Newest, (fetches || drills) && !is_named),
         ];
         steps.add_due(all, &member.host);
+        let release = request.observed.found.get(&member.host).and_then(|facts| Release::of(member, facts));
+        steps.add_due(release.map(|release| (Action::UnpackPrograms { release }, installs || drills)), &member.host);
     }
     Ok(steps.outcome(context, Vec::new()).with("unmanaged", hosts::unmanaged(&request.observed)))
 }

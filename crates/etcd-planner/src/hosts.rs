@@ -11,6 +11,8 @@ mod foreign;
 pub(crate) mod paths;
 /// Addresses and directories of a member.
 mod places;
+/// Static pods.
+mod pods;
 /// Members whose directories the inventory has changed.
 mod relocated;
 /// Members with another scheme than the inventory.
@@ -21,8 +23,8 @@ pub(crate) use foreign::replaced;
 pub(crate) use schemes::is_http;
 
 use crate::answers::Answers;
-use crate::jobs;
 use crate::observed::{Observed, members_seen};
+use crate::{jobs, kubernetes};
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Host, Machine, Member, Part};
@@ -63,12 +65,18 @@ struct HostCheck<'a> {
 /// Finds the problems of a cluster's hosts.
 pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<Refusal> {
     let mut problems = Vec::new();
+    let repairs_pods = purpose == Purpose::Repair && kubernetes::is_kubeadm(cluster, seen);
     for check in checks(cluster, seen) {
         if let Some(problem) = check.not_root() {
             // Without root, the facts are incomplete.
             problems.push(problem);
             continue;
         }
+        if let Some(pod) = check.seen.pod().filter(|_| repairs_pods) {
+            problems.extend(check.pod_problems(pod));
+            continue;
+        }
+        problems.extend(check.without_manifest().filter(|_| repairs_pods));
         if check.is_unmanaged() {
             continue;
         }
@@ -97,7 +105,8 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
             problems.extend(check.places());
         }
     }
-    let unmanaged = not_taken_over(cluster, seen);
+    let others = checks(cluster, seen).filter(|check| !(repairs_pods && check.seen.pod().is_some()));
+    let unmanaged = of_other_installer(&cluster.name, &Vec::from_iter(others));
     let moves = purpose == Purpose::Converge && cluster.members.iter().all(|member| member.security.plain_clients);
     problems.extend(plain(cluster, seen).filter(|_| !moves || unmanaged.is_some()).or(unmanaged));
     problems.extend(schemes::weakened(cluster, &checks(cluster, seen).collect::<Vec<_>>()));
@@ -111,12 +120,22 @@ pub(crate) fn plain(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Optio
 
 /// Refuses to change members that another installer has set up.
 pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Refusal> {
-    if let Some(dormant) = foreign::dormant(&cluster.name, &checks(cluster, seen).collect::<Vec<_>>()) {
+    of_other_installer(&cluster.name, &Vec::from_iter(checks(cluster, seen)))
+}
+
+fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
+    let pods = checks.iter().filter(|check| check.seen.pod().is_some() && check.is_unmanaged());
+    let pods: Vec<&str> = pods.map(|check| check.member.host.as_str()).collect();
+    if !pods.is_empty() {
+        return Some(refusal!(NotTakenOver, pods.join(",");
+            "the members of cluster {name} on {} are static pods, so status, monitoring, backups, defragmentation, \
+             restores and recovery work; use kubeadm to add, remove, configure or upgrade them", listed(&pods)));
+    }
+    if let Some(dormant) = foreign::dormant(name, checks) {
         return Some(dormant);
     }
     let hosts: Vec<&str> =
-        checks(cluster, seen).filter(HostCheck::is_unmanaged).map(|check| check.member.host.as_str()).collect();
-    let name = &cluster.name;
+        checks.iter().filter(|check| check.is_unmanaged()).map(|check| check.member.host.as_str()).collect();
     (!hosts.is_empty()).then(|| {
         refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only status, diagnosis, backups and defragmentation work; all else needs a takeover: {takeover}", listed(&hosts))
     })

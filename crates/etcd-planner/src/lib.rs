@@ -25,6 +25,8 @@ mod jobs;
 mod joining;
 /// Keys that are put back.
 mod keys;
+/// What the planners share about Kubernetes.
+mod kubernetes;
 /// Members that leave a running cluster.
 mod leaving;
 /// Queries on the view of a live cluster.

@@ -29,6 +29,19 @@ impl Observed {
         up && as_wanted && (!self.learner || member.learns) && self.is_named_and_placed(member)
     }
 
+    /// Whether the member's unit is active, or its static pod runs.
+    pub(crate) fn is_active(&self) -> bool {
+        self.pod().map_or_else(|| self.unit.is_active(), |pod| pod.runs)
+    }
+
+    /// The state of that unit or pod, for messages.
+    pub(crate) fn state(&self) -> String {
+        match self.pod() {
+            Some(pod) => format!("its pod {}", if pod.runs { "runs" } else { "does not run" }),
+            None => format!("systemd: {}", self.unit.active_state),
+        }
+    }
+
     /// Whether the configuration file has the name and the peer URL of the inventory.
     fn is_named_and_placed(&self, member: &Member) -> bool {
         let Some(configured) = self.configured() else { return true };
@@ -88,6 +101,11 @@ impl Observed {
 
     /// The instruction for moving a data directory, which includes stopping a process that uses it.
     pub(crate) fn moving(&self, data_dir: &str) -> String {
+        if self.pod().is_some() {
+            return format!(
+                "if its data is not needed, stop the kubelet and the container of etcd, then move it: mv {data_dir} {data_dir}.old"
+            );
+        }
         let mut processes = self.host.processes.known().into_iter().flatten();
         if processes.any(|process| process.place != Place::Elsewhere) || self.unit.is_active() {
             return format!(
@@ -150,7 +168,7 @@ fn unreached(live: &Live) -> Option<&str> {
 
 /// Whether etcd runs on the host, even if it does not serve.
 pub(crate) fn runs(seen: &Observed) -> bool {
-    matches!(seen.unit.active_state.as_str(), "active" | "activating" | "reloading")
+    seen.is_active() || matches!(seen.unit.active_state.as_str(), "activating" | "reloading")
 }
 
 /// Whether the installed version is the requested one, or belongs to the requested series.
@@ -216,7 +234,7 @@ pub(crate) fn in_use(code: Code, cluster: &Cluster, seen: &BTreeMap<&str, Observ
     let anyway = |message| Refusal::new(code, name, message).or(&format!("to {act} anyway:"), Force::InUse);
     let Some(usage) = seen.values().find_map(|seen| seen.cluster.as_ref()?.usage.as_ref()) else {
         // A stopped cluster has no clients, a running one may have some.
-        let (host, seen) = seen.iter().find(|(_, seen)| seen.unit.is_active())?;
+        let (host, seen) = seen.iter().find(|(_, seen)| seen.is_active())?;
         let failed = seen.cluster_error.as_ref().map(|error| error.reason.as_str());
         let reason = failed.or_else(|| seen.cluster_trouble()).unwrap_or("it does not answer");
         return Some(anyway(format!(

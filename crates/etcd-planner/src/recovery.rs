@@ -12,6 +12,8 @@ mod logins;
 mod lost;
 /// What each host of a running cluster needs.
 mod need;
+/// Static pods, and the control plane beside them.
+mod pods;
 /// Results of earlier releases.
 mod released;
 /// The remaining data of a cluster.
@@ -151,6 +153,10 @@ fn diagnose(request: &Request, findings: &mut Findings) -> Recovery {
     }
     let mut blocked = Vec::new();
     for cluster in clusters.values() {
+        if let Some(problems) = pods::first(cluster, request, &mut recovery) {
+            blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
+            continue;
+        }
         let planner = match ClusterRecovery::new(cluster, request, findings) {
             Ok(planner) => planner,
             Err(problem) => {
@@ -178,6 +184,9 @@ fn diagnose(request: &Request, findings: &mut Findings) -> Recovery {
             (Some(live), None) => planner.running(live, &mut recovery),
             (None, None) => planner.lost(&mut recovery),
         };
+        if problems.is_empty() {
+            planner.complete_for_pods(&mut recovery, findings);
+        }
         blocked.extend(problems.into_iter().map(|problem| (&cluster.name, problem)));
     }
     // After the first change, problems no longer stop the run, and problems of one cluster never prevent the repair of another one.

@@ -7,6 +7,8 @@
 mod back;
 /// Checks of hosts, cluster and snapshot.
 mod checks;
+/// The control plane of Kubernetes.
+mod control_plane;
 /// Restoring a snapshot.
 mod forward;
 /// Interrupted restores of earlier runs.
@@ -84,6 +86,9 @@ pub(crate) struct Plan {
     /// Whether the inventory has a previous password of root, which the snapshot may have.
     #[serde(default)]
     changes_password: bool,
+    /// The static pods and the control plane.
+    #[serde(default)]
+    kubernetes: control_plane::Kubernetes,
     /// The new paths of the previous data.
     asides: Vec<String>,
     snapshot: Option<Snapshot>,
@@ -135,6 +140,7 @@ pub(crate) fn plan(request: &Request, findings: &mut Findings) -> Plan {
     }
     let planner = ClusterRestore { cluster, request, seen, notes };
     findings.problems.extend(planner.guarded().into_iter().chain(planner.incomplete()).chain(planner.unfit()));
+    planner.check_control_plane(findings);
     if request.rollback { planner.roll_back(findings) } else { planner.restore(findings) }
 }
 
@@ -155,6 +161,7 @@ impl ClusterRestore<'_> {
             hosts: self.cluster.hosts.clone(),
             prepared: prepared.map(|(host, _)| (*host).to_owned()).collect(),
             changes_password: self.cluster.changes_password,
+            kubernetes: self.kubernetes(),
             otherwise: self.otherwise(),
             ..Plan::default()
         }

@@ -8,6 +8,8 @@ mod differences;
 mod disks;
 /// What a cluster needs.
 mod needs;
+/// Static pods.
+mod pods;
 /// Units and timers.
 mod units;
 

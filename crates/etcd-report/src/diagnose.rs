@@ -26,6 +26,7 @@ mod values;
 use ansible_protocol::{Context, Failure, Object, Outcome, clock};
 use archive::Archive;
 use etcd_host::files::write_atomic;
+use etcd_host::kubernetes::{MemberPod, kubelet};
 use etcd_host::systemd::{self, Unit};
 use secrets::Secrets;
 use serde::Deserialize;
@@ -84,20 +85,27 @@ pub fn shared_log(journal: &str, passwords: &[&str]) -> String {
 /// Reads the host. A part that cannot be read has the reason in its file.
 fn collect(params: &Params, passwords: &[&str]) -> Result<Outcome, Failure> {
     let failed = |error| Failure::io("compress the files", error);
-    let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
+    let pod = MemberPod::find();
+    let name = if pod.is_some() { kubelet::UNIT } else { &params.unit };
+    let unit = systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure));
     let secrets = Secrets::new(passwords);
     let mut archive = Archive::default();
     let mut add = |file: &str, text: &str| archive.add(&format!("{}/{file}", params.name), text).map_err(failed);
-    for (file, text) in parts::read(params, &unit) {
+    for (file, text) in parts::read(params, &unit, pod.as_ref()) {
         add(file, &secrets.remove_from_settings(&text))?;
     }
-    let [before, since] = log::read(&unit).map(|text| shared_log(&text, passwords));
+    let logs = if pod.is_some() { log::of_pod() } else { log::read(&unit) };
+    let [before, since] = logs.map(|text| shared_log(&text, passwords));
     add(log::BEFORE, &before)?;
     add(log::SINCE, &since)?;
     let findings = patterns::count(before.lines().chain(since.lines()));
     let summary = match unit.error {
         Some(error) => error,
         None => format!("{} is {} ({})", unit.name, unit.active_state, unit.sub_state),
+    };
+    let summary = match pod.map(|pod| pod.pid()) {
+        Some(pid) => format!("{summary}, and the pod of etcd {}", if pid.is_some() { "runs" } else { "does not run" }),
+        None => summary,
     };
     Ok(Outcome::new(false)
         .with("summary", summary)

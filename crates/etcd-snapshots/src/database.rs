@@ -17,9 +17,10 @@ mod verify;
 pub use contents::{Contents, SavedMember};
 pub use damage::Damage;
 pub use fingerprint::{Access, Fingerprint, Permission};
+pub(crate) use keys::read_parts;
 pub use keys::{Keys, Stored, read_keys};
-pub(crate) use verify::verify_as;
 pub use verify::{
     Snapshot, Trouble, is_other_file, read_applied, read_cluster_version, read_contents, read_members, read_revision,
     verify,
 };
+pub(crate) use verify::{count_members_ever, verify_as};

@@ -26,6 +26,8 @@ pub mod put_back;
 mod restore;
 /// The state `saved`.
 mod save;
+/// The keys that Kubernetes needs for a snapshot.
+pub mod server_keys;
 /// The member to save from, with a connection.
 mod source;
 /// Copies in object stores and on other hosts.
@@ -72,12 +74,12 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 fn verify(path: &Path, without_hash: bool) -> Result<Outcome, Failure> {
     let found = database::verify(path, without_hash)?;
     let mut outcome = Outcome::new(false);
-    describe(path, &found, origin::saved(path)?.ids(), &mut outcome);
+    describe(path, &found, &server_keys::read(path)?, &mut outcome);
     Ok(outcome)
 }
 
 /// A file that was found whole, in the result.
-fn describe(path: &Path, found: &Snapshot, history: &[String], outcome: &mut Outcome) {
+fn describe(path: &Path, found: &Snapshot, keys: &database::Keys, outcome: &mut Outcome) {
     let contents = &found.contents;
     let snapshot = etcd_facts::Snapshot {
         path: path.display().to_string(),
@@ -92,7 +94,8 @@ fn describe(path: &Path, found: &Snapshot, history: &[String], outcome: &mut Out
         members: contents.members.iter().map(etcd_facts::Listed::from).collect(),
         alarms: contents.alarms.iter().cloned().collect(),
         sealed: found.sealed,
-        history: history.to_vec(),
+        history: origin::in_keys(keys).ids().to_vec(),
+        kubernetes: server_keys::needed(keys),
     };
     outcome.values.insert("snapshot".into(), json!(snapshot));
     if !found.sealed {

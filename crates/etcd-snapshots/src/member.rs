@@ -44,3 +44,11 @@ pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed
         }
     }
 }
+
+/// Whether etcd itself has created this data, for a cluster that has never had another member.
+#[must_use]
+pub fn is_bootstrapped(data_dir: &Path, wal_dir: Option<&Path>) -> bool {
+    let by_etcd = datadir::observe(data_dir, wal_dir).identity().is_some_and(|identity| identity.by_etcd);
+    let file = File::open(data_dir.join("member/snap/db")).ok();
+    by_etcd && file.and_then(|file| database::count_members_ever(&file).ok()) == Some(1)
+}

@@ -54,12 +54,16 @@ pub fn of_cluster(id: u64) -> Lineage {
 
 /// The lineage in the keys of a snapshot. Empty if its cluster has never had a backup.
 pub(crate) fn saved(path: &Path) -> Result<Lineage, Failure> {
-    let keys = disk::read(path, |file| database::read_keys(file, BACKUPS.as_bytes()))?;
+    Ok(in_keys(&disk::read(path, |file| database::read_keys(file, BACKUPS.as_bytes()))?))
+}
+
+/// The same in keys that were read from it.
+pub(crate) fn in_keys(keys: &database::Keys) -> Lineage {
     let [history, last] = [HISTORY, LAST].map(|name| {
         let key = keys.get(format!("{BACKUPS}{name}").as_bytes());
         key.map(|key| recorded(&key.value)).unwrap_or_default()
     });
-    Ok(history.then(&last))
+    history.then(&last)
 }
 
 /// The lineage of a running cluster, and the one in its key.

@@ -48,7 +48,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
     let seen = Seen::observe(&wanted.data_dir, wanted.wal_dir.as_deref())?;
     let target = Target::of(&seen);
     let mut outcome = Outcome::new(false);
-    crate::describe(path, &snapshot, &[], &mut outcome);
+    crate::describe(path, &snapshot, &database::Keys::new(), &mut outcome);
     let mut restored = Restored {
         data_dir: wanted.data_dir.clone(),
         wal_dir: wanted.wal_dir.clone(),
@@ -70,7 +70,7 @@ pub(crate) fn restore(params: &Restore, context: &Context) -> Result<Outcome, Fa
         return Ok(outcome.with("restored", restored));
     }
     check_token(&wanted, &snapshot, path)?;
-    let tool = Tool::of(params)?;
+    let tool = Tool::predicted(params).filter(|_| context.check_mode).map_or_else(|| Tool::of(params), Ok)?;
     check_version(&tool, &snapshot, path)?;
     target.check_room(&wanted.data_dir, snapshot.size, comes.then_some(path))?;
     let time = params.rename_time.clone().unwrap_or_else(|| clock::compact(clock::now()));

@@ -10,5 +10,6 @@ pub(crate) const ROLE: Role = Role {
     variables: &[
         Variable::new("etcd_recover_from", Kind::Str, &["The host whose data becomes that of the cluster, where the quorum is lost for good. What only the lost members had is lost. Refused while there is a quorum, or another reachable host has newer data."]).default(Default::Str("")),
         Variable::new("etcd_snapshot", Kind::Str, &["The snapshot to restore a cluster without quorum from, in the format of C(etcd-restore.yml), whose role restores it. Refused while there is a quorum, or enough members have their data."]).default(Default::Str("")),
+        crate::restore::WORKERS,
     ],
 };

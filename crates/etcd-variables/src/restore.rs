@@ -1,7 +1,15 @@
 //! The variables of role `etcd_restore`.
 
-use crate::{Role, Values, Variable};
+use crate::{Read, Role, Values, Variable};
 use ansible_protocol::{Default, Kind};
+
+/// Role `etcd_recover` has it too.
+pub(crate) const WORKERS: Variable = Variable::new(
+    "etcd_kubernetes_workers",
+    Kind::List(&Kind::Str),
+    &["The groups or hosts of the inventory with the other nodes of Kubernetes. Their kubelets restart when its data goes back."],
+)
+.read(Read::Play);
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd_restore",
@@ -18,5 +26,6 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_restore_delete", Kind::Bool, &["With C(-t etcd_keys), whether keys with the prefix that did not exist then are deleted."]).default(Default::Bool(false)),
         Variable::new("etcd_restore_show_values", Kind::Bool, &["With C(-t etcd_keys), whether the difference shows values too. They may be secrets."]).default(Default::Bool(false)),
         Variable::new("etcd_restore_dir", Kind::Path, &["The directory on each host for the copy of the snapshot, which is deleted at the end."]).default(Default::Str("/var/lib/etcd-restore")),
+        WORKERS,
     ],
 };

@@ -20,6 +20,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<deprecated::Inventory>(),
     Entry::of::<etcd_jobs::EtcdJobs>(),
     Entry::of::<etcd_keys::EtcdKeys>(),
+    Entry::of::<etcd_kubernetes::EtcdKubernetes>(),
     Entry::of::<etcd_maintenance::EtcdMaintenance>(),
     Entry::of::<etcd_member::EtcdMember>(),
     Entry::of::<etcd_metrics::EtcdMetrics>(),

@@ -69,6 +69,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::Str("")),
         Opt::new("file", Kind::Dict, &["Where the snapshot is, as M(quorum.etcd.etcd_inventory) returned it. With O(state=restore) and O(state=keys)."]),
         Opt::new("verified", Kind::Dict, &["The result of M(quorum.etcd.etcd_snapshot) for verifying it. With O(state=restore)."]).default(Default::EmptyDict),
+        Opt::new("control_planes", Kind::Dict, &["What M(quorum.etcd.etcd_kubernetes) has inspected, in a loop over hosts. With O(state=restore)."]).default(Default::EmptyDict),
         Opt::new("fetch_dir", Kind::Path, &["The directory on the controller below which a snapshot from a host is stored. With O(state=restore)."]),
         Opt::new("bump", Kind::Raw, &["How far to raise revisions above the highest known one. With V(0), they are not raised. With O(state=restore)."])
             .default(Default::Int(0)),

@@ -11,6 +11,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Starts, restarts or stops a member. A member counts as started when it serves: it follows a leader and answers linearizable reads.",
         "It then records the member and the path of its data in the directory of O(config_file), for the check before the next start.",
         "A restart is refused while another voter is down or the cluster has the alarm C(CORRUPT). Leadership is transferred before a restart.",
+        "If a static pod of kubeadm has O(data_dir), it is stopped and started in place of a unit, by hiding its manifest from the kubelet, which restarts. A stopped pod stays down through a reboot, whatever O(enabled) is. One without data needs O(initial_cluster). It is never restarted or upgraded.",
     ],
     options: &[
         Opt::new("name", Kind::Str, &["The name of the unit."]).default(Default::Str("etcd")),

@@ -205,7 +205,8 @@ argument_specs:
             the controller, or a URL. From a URL, it is fetched once to C(files/releases) beside the inventory
             file, or C(DIRECTORY.files/releases) beside an inventory directory, and verified if the server has
             C(SHA256SUMS) next to it. C({version}) in it stands for C(etcd_version) and, during an upgrade, for the
-            version of each step.
+            version of each step. For a static pod, drills and repairs use its programs in place of those in the
+            image.
         type: str
         default: ""
       etcd_binary:

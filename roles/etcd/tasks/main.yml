@@ -13,9 +13,7 @@
   module_defaults:
     quorum.etcd.etcd_data: "{{ _etcd_member.options.data }}"
     quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
-    quorum.etcd.etcd_member: >-
-      {{ _etcd_connection | combine({'name': _etcd_member.name, 'peer_urls': [_etcd_member.peer_url], 'names': _etcd_peers.names,
-      'learner': _etcd_parsed_learner}) }}
+    quorum.etcd.etcd_member: "{{ _etcd_member_options }}"
     # Without expressions, because each takes time on every host: it reads the variables itself.
     quorum.etcd.etcd_info:
       ca_cert: /etc/etcd/ca.crt

@@ -15,9 +15,10 @@
     _etcd_steps: "{{ _etcd_backup_plan.steps }}"
   tags: [always]
   block:
+    # The drill of a static pod may take its programs from an archive.
     - name: Inspect the jobs
       ansible.builtin.import_tasks: ../../etcd_common/tasks/inspect_jobs.yml
-      when: "'etcd_backup_conf' in _etcd_inventory.tags"
+      when: "'etcd_backup_conf' in _etcd_inventory.tags or 'etcd_drill' in _etcd_inventory.tags and _etcd_member.archive is truthy"
 
     - name: Plan, and refuse timers that could only fail
       quorum.etcd.etcd_plan:

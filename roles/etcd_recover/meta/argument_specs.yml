@@ -28,3 +28,10 @@ argument_specs:
             role restores it. Refused while there is a quorum, or enough members have their data.
         type: str
         default: ""
+      etcd_kubernetes_workers:
+        description:
+          - >
+            The groups or hosts of the inventory with the other nodes of Kubernetes. Their kubelets restart
+            when its data goes back.
+        type: list
+        elements: str

@@ -70,3 +70,10 @@ argument_specs:
           - The directory on each host for the copy of the snapshot, which is deleted at the end.
         type: path
         default: /var/lib/etcd-restore
+      etcd_kubernetes_workers:
+        description:
+          - >
+            The groups or hosts of the inventory with the other nodes of Kubernetes. Their kubelets restart
+            when its data goes back.
+        type: list
+        elements: str

@@ -23,6 +23,16 @@
   ignore_errors: true
   register: _etcd_restore_seen
 
+# The plan reports these hosts too.
+- name: Inspect the control plane of Kubernetes
+  quorum.etcd.etcd_kubernetes:
+    unit: "{{ _etcd_api_server_unit }}"
+  loop: "{{ _etcd_restore_nodes }}"
+  delegate_to: "{{ item }}"
+  ignore_unreachable: true
+  ignore_errors: true
+  register: _etcd_restore_control_planes
+
 - name: Refuse what is unsafe
   quorum.etcd.etcd_plan:
     state: restore
@@ -38,7 +48,7 @@
     bump: "{{ _etcd_parsed_restore_bump }}"
     recovers: "{{ _etcd_recovers | default(false) }}"
     fetch_dir: "{{ lookup('ansible.builtin.config', 'ANSIBLE_HOME') }}/tmp"
-    read: {observed: _etcd_restore_seen}
+    read: {observed: _etcd_restore_seen, control_planes: _etcd_restore_control_planes}
   delegate_to: localhost
   connection: local
   become: false

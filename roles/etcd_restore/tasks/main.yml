@@ -65,8 +65,8 @@
           without_hash: "{{ 'unhashed' in _etcd_member.forced }}"
           binary: "{{ _etcd_parsed_binary }}"
           restore_record: /var/lib/etcd-restore/restore.json
-          owner: etcd
-          group: etcd
+          owner: "{{ _etcd_restore_this.owner | default(omit, true) }}"
+          group: "{{ _etcd_restore_this.owner | default(omit, true) }}"
       vars:
         # One phase at a time, because the advice after a failure depends on it.
         _etcd_steps: "{{ _etcd_restore_plan.steps | selectattr('phase', 'eq', _etcd_restore_phase) }}"

@@ -3,7 +3,7 @@
 # and its tool before the snapshot is sent to any of them.
 - name: Predict the restore
   quorum.etcd.etcd_snapshot:
-    predicted: ["{{ _etcd_restore_verified }}", {actions: [stop]}]
+    predicted: ["{{ _etcd_restore_verified }}", {actions: [stop]}, "{{ _etcd_restore_unpacked }}"]
     strict_check: true
   check_mode: true
   changed_when: false

@@ -5,6 +5,12 @@
 _etcd_restore_plan: "{{ undef(hint=_etcd_not_inspected) }}"
 # The result of stopping the members, if the run does that.
 _etcd_restore_stopped: {}
+# In check mode, the release that would have been unpacked for a static pod.
+_etcd_restore_unpacked: "{{ _etcd_release | default({}) if ansible_check_mode else {} }}"
+# The hosts whose control plane this host inspects: itself beside a static pod, and for all those in etcd_consumers.
+_etcd_restore_nodes: >-
+  {{ ([inventory_hostname] if _etcd_restore_seen.etcd.host.pod is defined else [])
+  + (_etcd_peers.kubernetes.api_servers | list if inventory_hostname == _etcd_first else []) }}
 # The values for the steps on the cluster, and on this host.
 _etcd_restore_all: "{{ _etcd_restore_plan.restore }}"
 _etcd_restore_this: "{{ _etcd_restore_plan.hosts[inventory_hostname] }}"

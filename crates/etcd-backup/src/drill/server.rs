@@ -67,7 +67,7 @@ struct Server {
 impl Server {
     fn start(config: &Config, scratch: &Path, owner: Option<(u32, u32)>) -> Result<Self, Failure> {
         let program = &config.etcd;
-        let program = programs::etcd(program).ok_or_else(|| {
+        let program = programs::provided_etcd(program)?.ok_or_else(|| {
             let msg =
                 format!("this host has no {program} to serve the restored data: install it, or set its path with etcd");
             Failure::new(Fault::Io, msg)

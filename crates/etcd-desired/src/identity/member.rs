@@ -122,6 +122,7 @@ pub(super) fn read(
         // An invalid value is already reported.
         install_method: serde_json::from_value(text_or_default(variables, "etcd_install_method").into())
             .unwrap_or_default(),
+        has_archive: text(variables, "etcd_archive").is_some(),
         any_release: text(variables, "etcd_archive").is_some_and(|archive| archive.contains(VERSION)),
         forced: variables::forced(variables),
         keeps_data: flag(variables, "etcd_rm_data") == Some(false),

@@ -1,6 +1,7 @@
 //! Finds what another installer would start a member with: a manifest, or a unit. These are there while the member is down too.
 
 use crate::files;
+use crate::kubernetes::{Component, Manifests};
 use crate::unit_file::{self, DIRECTORIES};
 use etcd_facts::Installer;
 use itertools::Itertools;
@@ -22,16 +23,22 @@ pub fn kubernetes() -> Option<Installer> {
 
 /// The trace of another installer, unless the host has the collection's unit. A unit counts only if it names this data directory.
 pub(super) fn observe(root: &Path, data_dir: &Path) -> Option<Installer> {
-    let own = DIRECTORIES.iter().map(|directory| root.join(directory).join(unit_file::NAME)).find(|path| path.exists());
-    if own.is_some_and(|path| Service::read(root, &path).is_ours()) {
+    if has_own_unit(root) {
         return None;
     }
     of_kubernetes(root).or_else(|| of_units(root, data_dir))
 }
 
+pub(crate) fn has_own_unit(root: &Path) -> bool {
+    let own = DIRECTORIES.iter().map(|directory| root.join(directory).join(unit_file::NAME)).find(|path| path.exists());
+    own.is_some_and(|path| Service::read(root, &path).is_ours())
+}
+
 fn of_kubernetes(root: &Path) -> Option<Installer> {
     let mut manifests = MANIFESTS.iter().flat_map(|directory| entries(&root.join(directory)));
-    let pod = manifests.find(|path| is_manifest(path)).map(|path| Installer::StaticPod { path });
+    // A run may have stopped it.
+    let of_kubeadm = Manifests::below(root).of(Component::Etcd).map(|manifest| manifest.path.clone());
+    let pod = of_kubeadm.or_else(|| manifests.find(|path| is_manifest(path))).map(|path| Installer::StaticPod { path });
     let data = root.join(K3S_DATA);
     pod.or_else(|| data.join("member").is_dir().then_some(Installer::K3s { path: data }))
 }
@@ -161,6 +168,7 @@ mod tests {
     #[test_case(&[(PACKAGE, "ExecStart=/usr/bin/etcd"), ("etc/systemd/system/etcd.service.d/a.conf", "Environment=ETCD_DATA_DIR=@/one.etcd")], Some("the unit"); "a drop-in")]
     #[test_case(&[(POD, "kind: Pod")], Some("the static pod"); "kubeadm")]
     #[test_case(&[("etc/kubernetes/manifests/kv.bak", "command: [etcd, --data-dir=/a]")], Some("the static pod"); "a renamed manifest")]
+    #[test_case(&[("etc/kubernetes/manifests/.stopped-by-quorum-etcd.etcd.yaml", "{metadata: {name: etcd}, spec: {containers: [{}]}}")], Some("the static pod"); "a stopped pod")]
     #[test_case(&[("var/lib/rancher/k3s/server/db/etcd/member/x", "")], Some("the etcd inside k3s"); "k3s")]
     #[test_case(&[("etc/kubernetes/manifests/api.yaml", "command: [kube-apiserver, --etcd-servers=x]")], None; "a client of etcd")]
     #[test_case(&[(PACKAGE, "Environment=ETCD_DATA_DIR=/other\n# ETCD_DATA_DIR=@/one.etcd\nExecStart=/usr/bin/etcd")], None; "a package with other data")]

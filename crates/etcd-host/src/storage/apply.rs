@@ -71,7 +71,7 @@ fn carry_out(step: &Step) -> io::Result<()> {
 
 /// Renames a path, unless the new name exists. If it is created in between, at most an empty directory is replaced,
 /// because the kernel rejects everything else.
-fn rename(from: &Path, to: &Path) -> io::Result<()> {
+pub(crate) fn rename(from: &Path, to: &Path) -> io::Result<()> {
     if to.symlink_metadata().is_ok() {
         return Err(io::Error::new(io::ErrorKind::AlreadyExists, format!("{} already exists", to.display())));
     }

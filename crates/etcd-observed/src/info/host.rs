@@ -11,6 +11,7 @@ use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, 
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::Wanted;
 use etcd_host::files::{read_parsed, recorded};
+use etcd_host::kubernetes::MemberPod;
 use etcd_host::process::file_id;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Started};
@@ -43,7 +44,8 @@ pub(crate) fn observe(params: &Params) -> Host {
     let binary = programs::etcd(&params.binary);
     let unit = systemd::show(&params.unit).unwrap_or_else(|failure| Unit::unknown(&params.unit, failure));
     let pending = running::pending(&params.files, &unit);
-    let certificate = etcd_pki::ca::installed(&params.cert_file, &params.files.ca_file);
+    let of_pod = MemberPod::find().and_then(|pod| pod.arguments.files("cert-file").pop());
+    let certificate = etcd_pki::ca::installed(of_pod.as_ref().unwrap_or(&params.cert_file), &params.files.ca_file);
     let restore = noted(&params.restore_file);
     let log = params.log.then(|| member::log_end(&params.data_dir, params.wal_dir.as_deref())).flatten();
     let left_wal = datadir::left_log(&params.data_dir, params.wal_dir.as_deref());
@@ -58,13 +60,16 @@ pub(crate) fn observe(params: &Params) -> Host {
     };
     // It takes long, and the timer for metrics asks each minute.
     let firewall = if params.probe.is_empty() { None } else { firewall::observe() };
-    let facts = etcd_facts::Host {
+    let mut facts = etcd_facts::Host {
         members: member::listed(&params.data_dir, params.wal_dir.as_deref()),
         firewall,
         paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
         untrusted: fapolicyd::observe(binary.as_deref()),
         ..etcd_host::facts::observe(&wanted, &unit)
     };
+    if let Some(pod) = &mut facts.pod {
+        pod.bootstrapped = member::is_bootstrapped(&params.data_dir, params.wal_dir.as_deref());
+    }
     let (data, own) = (params.data(), Own::observe(params));
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
     let client_urls = Started::read(&params.files).client_urls;
@@ -86,6 +91,11 @@ pub(crate) fn observe(params: &Params) -> Host {
 }
 
 impl Host {
+    /// Whether its unit or its static pod runs.
+    pub(crate) fn runs(&self) -> bool {
+        self.unit.is_running() || self.facts.pod.as_ref().is_some_and(|pod| pod.runs)
+    }
+
     /// Converts the facts for the result, and adds those from querying the member and its cluster (`said`).
     pub(crate) fn facts(self, params: &Params, said: Said) -> Facts {
         let version = self.version(said.running.as_deref());
@@ -164,6 +174,9 @@ impl Host {
     /// The installed version. If the running process uses this executable, it has reported its version already.
     /// Otherwise the executable is run, which takes about 15 ms.
     fn version(&self, running: Option<&str>) -> Option<Version> {
+        if let Some(pod) = &self.facts.pod {
+            return running.or(pod.version.as_deref())?.parse().ok();
+        }
         let binary = self.binary.as_deref()?;
         let same = runs(self.unit.main_pid, binary);
         running.filter(|_| same).and_then(|version| version.parse().ok()).or_else(|| programs::etcd_version(binary))

@@ -36,7 +36,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
             params.data_dir.display()));
     };
     checks::no_restore(&unit.name)?;
-    let etcd = programs::etcd(&params.binary).ok_or_else(|| {
+    let etcd = programs::provided_etcd(&params.binary)?.ok_or_else(|| {
         let msg = format!(
             "{} is not installed: install it, then run {recover} again",
             params.binary,
@@ -47,7 +47,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     // Of a running process, the log on disk is always behind, so the check is possible only after it was stopped.
     let to_be_stopped = context.check_mode && params.predicted.iter().any(predicted::Written::stops);
     if !unit.is_running() && !to_be_stopped {
-        checks::no_loss(params)?;
+        checks::no_loss(params, &etcd)?;
     }
     let mut outcome = outcome_of(Some("alone"));
     let (before, after) = ("one of several members\n", "the only member of its cluster\n");

@@ -4,6 +4,7 @@ use super::predicted;
 use ansible_protocol::{Failure, Object};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_host::datadir;
+use etcd_host::kubernetes::MemberPod;
 use etcd_host::running::{Files, Started};
 use serde::Deserialize;
 use std::path::PathBuf;
@@ -63,6 +64,11 @@ pub struct Params {
 }
 
 impl Params {
+    /// The member, if it is a static pod and the task names no unit.
+    pub(super) fn pod(&self) -> Option<MemberPod> {
+        MemberPod::with_data(&self.data_dir).filter(|_| self.name == "etcd")
+    }
+
     /// The configuration of the running process.
     pub(super) fn started(&self) -> Started {
         Started::read(&self.files)

@@ -34,7 +34,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     let DataDir::Member(_) = datadir::observe(&params.data_dir, params.wal_dir.as_deref()) else {
         return Err(refused!(MemberNotSetUp; "{} contains no data of a member", params.data_dir.display()));
     };
-    let etcd = programs::etcd(&params.binary)
+    let etcd = programs::provided_etcd(&params.binary)?
         .ok_or_else(|| Failure::new(Fault::Io, format!("{} is not installed: install it", params.binary)))?;
     let outcome = outcome_of(Some("password_reset"));
     if context.check_mode {

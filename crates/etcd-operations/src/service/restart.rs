@@ -126,3 +126,12 @@ async fn local_id(session: &Session) -> Option<u64> {
     let client = session.connect(session.endpoints().first()?).await.ok()?;
     view::status(&client).await.ok().map(|(id, _)| id)
 }
+
+/// Takes the turn, checks that the cluster can spare the member, and transfers its leadership.
+pub(super) async fn prepare_stop(params: &Params) -> Result<Guarded, Failure> {
+    let mut session = params.session()?;
+    let guarded = prepare(params, "stop", &mut session).await?;
+    hand_over(&session, &guarded).await?;
+    guarded.proved()?;
+    Ok(guarded)
+}

@@ -1,6 +1,6 @@
 //! Stops a member, also after it has left its cluster.
 
-use crate::service::restart::{guard, hand_over, prepare};
+use crate::service::restart::{guard, prepare_stop};
 use crate::service::{Params, Step, bound, exit};
 use ansible_protocol::{Context, Failure};
 use etcd_host::systemd::{ALONE, Unit};
@@ -37,15 +37,7 @@ pub(crate) async fn carry_out(
         return Ok(Vec::from_iter(warning));
     }
     // When this is dropped, at the end of the function, other runs see that this member is down.
-    let guarded = if asks {
-        let mut session = params.session()?;
-        let guarded = prepare(params, "stop", &mut session).await?;
-        hand_over(&session, &guarded).await?;
-        guarded.proved()?;
-        Some(guarded)
-    } else {
-        None
-    };
+    let guarded = if asks { Some(prepare_stop(params).await?) } else { None };
     let state = |systemctl: &mut dyn FnMut(&[&str]) -> Result<String, Failure>| {
         systemctl(&["show", name, "--property=ActiveState"]).map(|said| said.trim().replace("ActiveState=", ""))
     };

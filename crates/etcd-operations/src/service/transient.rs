@@ -4,8 +4,9 @@ use crate::service::Params;
 use ansible_protocol::{Failure, Fault, Object};
 use etcd_advice::refused;
 use etcd_cluster::connection::{Connection, Session};
-use etcd_config::file;
+use etcd_config::{file, flags};
 use etcd_host::beside::{self, Beside};
+use etcd_host::programs;
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
 use serde_json::json;
 use std::ffi::OsStr;
@@ -39,10 +40,7 @@ impl Transient {
         if directory.exists() {
             std::fs::remove_dir_all(&directory).map_err(io(format!("remove {}", directory.display())))?;
         }
-        let text = std::fs::read_to_string(&params.files.config_file)
-            .map_err(io(format!("read {}", params.files.config_file.display())))?;
-        let mut config = file::parse(&text)
-            .map_err(|error| refused!(MemberNotSetUp; "{}: {error}", params.files.config_file.display()))?;
+        let mut config = configuration(params, etcd)?;
         let [client, other] = beside::free_ports().map_err(io("find a free port".into()))?;
         let url = listen_locally(&mut config, client);
         let (certificate, key) = (directory.join(CERTIFICATE), directory.join(KEY));
@@ -52,6 +50,7 @@ impl Transient {
         let text = file::to_yaml(&config)
             .map_err(|error| Failure::new(Fault::Io, format!("the configuration cannot be written: {error}")))?;
         let owner = std::fs::metadata(params.data_dir.join("member"))
+            .or_else(|_| params.data_dir.metadata())
             .map_err(io(format!("read {}", params.data_dir.display())))?;
         let owner = (owner.uid(), owner.gid());
         let file = write_config(&directory, &text, owner).map_err(io(format!("write to {}", directory.display())))?;
@@ -93,6 +92,17 @@ impl Drop for Transient {
         self.etcd.stop();
         let _ = std::fs::remove_dir_all(&self.directory);
     }
+}
+
+/// The member's settings, as keys of a configuration file for this etcd.
+fn configuration(params: &Params, etcd: &Path) -> Result<Object, Failure> {
+    if let Some(pod) = params.pod() {
+        return Ok(flags::split(programs::etcd_version(etcd), &pod.config()).0);
+    }
+    let path = params.files.config_file.display();
+    let text = std::fs::read_to_string(&params.files.config_file)
+        .map_err(|error| Failure::io(format_args!("read {path}"), error))?;
+    file::parse(&text).map_err(|error| refused!(MemberNotSetUp; "{path}: {error}"))
 }
 
 /// The scheme of the URLs under a key.

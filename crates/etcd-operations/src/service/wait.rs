@@ -161,6 +161,11 @@ async fn attempt(
             return Err(Failure::new(Fault::Timeout, msg));
         }
     }
+    serving(params, session).await
+}
+
+/// The cluster and the ID of the member, if that serves.
+pub(super) async fn serving(params: &Params, session: &Session) -> Result<(ClusterView, u64), Failure> {
     let endpoint = session.endpoints().first().map(String::as_str).unwrap_or_default();
     let view = ClusterView::observe(session).await?;
     let id = match own_id(params) {
@@ -203,7 +208,7 @@ fn failed(params: &Params, unit: &Unit) -> Failure {
 }
 
 /// The failure of a start, with what decides whether the member can be kept.
-fn tried(failure: Failure, damaged: bool, loading: bool) -> Failure {
+pub(super) fn tried(failure: Failure, damaged: bool, loading: bool) -> Failure {
     let msg = failure.msg.clone();
     failure.with_fields(Tried { failed: true, msg, damaged, loading })
 }

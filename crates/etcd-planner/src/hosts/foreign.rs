@@ -93,6 +93,8 @@ impl HostCheck<'_> {
     /// Whether another installer has set up the inventory's member, running or not.
     pub(super) fn is_unmanaged(&self) -> bool {
         let settings = self.seen.unmanaged().and_then(|process| process.settings.known());
+        let of_pod = self.seen.pod().map(|pod| &pod.settings);
+        let settings = settings.or(of_pod.filter(|settings| settings.data_dir == Path::new(&self.member.data_dir)));
         settings.is_some_and(|settings| self.is_same(settings)) || self.facts.dormant().is_some()
     }
 

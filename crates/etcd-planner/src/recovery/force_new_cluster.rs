@@ -25,7 +25,7 @@ impl ClusterRecovery<'_> {
                 "{} has newer data of cluster {name} than {} ({}, while {} has {}): {recover_from}", member.host,
                 from.host, seen.log(), from.host, own.log()));
         }
-        if own.version.is_none() {
+        if own.version.is_none() && own.pod().is_none() {
             problems.push(refusal!(SurvivorUnusable, from.host;
                 "{} has no working etcd to run force-new-cluster with: install the release that its member had, or set etcd_binary to its path",
                 from.host));
@@ -88,14 +88,14 @@ impl ClusterRecovery<'_> {
         let was_made = |member: &Member, seen: &Observed| seen.was_made() || self.is_listed(remains, member);
         for (member, seen) in self.members_seen().filter(|(member, _)| !is_foreign(member)) {
             // Skip hosts that never were members.
-            if !was_made(member, seen) {
+            if !was_made(member, seen) || self.awaits_kubeadm(member) {
                 continue;
             }
             if member.host == from.host {
                 recovery.stop(&member.host);
             } else {
                 self.clear(member, recovery);
-                others.push(member.host.clone());
+                others.push(member);
             }
         }
         recovery.add(Action::ForceNewCluster, &from.host, "force-new-cluster");
@@ -104,7 +104,7 @@ impl ClusterRecovery<'_> {
         } else {
             format!(
                 "; once it serves, rename the data directories of the others, and let {} join again",
-                others.join(", ")
+                others.iter().map(|member| &member.host).join(", ")
             )
         };
         recovery.intends.push(format!(
@@ -113,16 +113,18 @@ impl ClusterRecovery<'_> {
             from.host,
             log.unwrap_or_default(),
         ));
-        others.iter().for_each(|host| recovery.join(host));
+        others.iter().for_each(|member| self.rejoin(member, recovery));
         recovery.left.extend(remains.foreign.iter().map(|(member, seen)| {
             refusal!(ForeignData, member.host, recover = Playbook::Recover;
                 "{} of {} holds the data of another cluster ({}, {}): {}; then run {recover} again", member.data_dir,
                 member.host, seen.data.cluster_id.as_deref().unwrap_or("unknown"), seen.log(),
                 seen.moving(&member.data_dir))
         }));
+        let is_kubeadm = crate::kubernetes::is_kubeadm(self.cluster, &self.seen);
+        let stop = if is_kubeadm { "systemctl stop kubelet; pkill -x etcd" } else { "systemctl disable --now etcd" };
         recovery.left.extend(unreachable.iter().map(|host| {
             refusal!(HostUnreachable, host, recover = Playbook::Recover;
-                "{host} cannot be reached, and holds data of the cluster as it was: before it is connected again, stop etcd there and rename its data directory (systemctl disable --now etcd; mv {} {0}.old), then run {recover} again",
+                "{host} cannot be reached, and holds data of the cluster as it was: before it is connected again, stop etcd there and rename its data directory ({stop}; mv {} {0}.old), then run {recover} again",
                 self.cluster.members.iter().find(|member| member.host == **host).map_or("", |member| member.data_dir.as_str()))
         }));
     }

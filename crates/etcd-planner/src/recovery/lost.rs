@@ -5,6 +5,7 @@ use super::Recovery;
 use super::cluster::ClusterRecovery;
 use super::remains::{Found, Remains, with_logs};
 use crate::force_new_cluster;
+use crate::kubernetes;
 use crate::moved::Moved;
 use crate::observed::{Observed, Trouble};
 use crate::restoring;
@@ -106,14 +107,14 @@ impl ClusterRecovery<'_> {
     /// Whether the member has data, is stopped, and was not started by this run. After an interrupted
     /// force-new-cluster, it must stay stopped.
     fn is_idle(&self, (member, seen): Found<'_>) -> bool {
-        self.tried(member).is_none() && !seen.unit.is_active() && !seen.may_be_own_cluster()
+        self.tried(member).is_none() && !seen.is_active() && !seen.may_be_own_cluster()
     }
 
     /// Refuses if a member rejects the password or the certificate.
     fn access_denied(&self) -> Option<Refusal> {
         let (host, reason) = self.seen.iter().find_map(|(host, seen)| {
             // Any cluster rejects a host without a certificate, so that proves nothing.
-            let asks = seen.unit.is_active() || seen.certificate.is_some();
+            let asks = seen.is_active() || seen.certificate.is_some();
             let refused = |kind: ErrorKind| kind == ErrorKind::Auth || (kind == ErrorKind::Tls && asks);
             let of_all = seen.cluster_error.as_ref().filter(|error| refused(error.kind));
             let members = seen.cluster.iter().flat_map(|live| &live.members);
@@ -137,7 +138,7 @@ impl ClusterRecovery<'_> {
             Some(format!("{}: {}", member.host, tried.or_else(|| seen.cluster_trouble())?))
         };
         let reasons = || voting.iter().filter_map(reason).join("; ");
-        let runs = |(member, seen): &&Found<'_>| self.tried(member).is_none() && seen.unit.is_active();
+        let runs = |(member, seen): &&Found<'_>| self.tried(member).is_none() && seen.is_active();
         let running = voting.iter().filter(runs).count();
         if running >= quorum(voters) {
             return Some(refusal!(QuorumOfData, name;
@@ -162,7 +163,8 @@ impl ClusterRecovery<'_> {
         let name = &self.cluster.name;
         let away = self.away();
         let bare = |seen: &Observed| !seen.is_set_up() && !seen.data.left_wal;
-        if self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
+        let is_kubeadm = kubernetes::is_kubeadm(self.cluster, &self.seen);
+        if !is_kubeadm && self.seen.values().all(bare) && away.is_none() && remains.damaged.is_empty() {
             return vec![refusal!(NoData, name, converge = Playbook::Etcd;
                 "cluster {name} does not exist yet, so there is nothing to recover: to create it: {converge}")];
         }
@@ -182,6 +184,9 @@ impl ClusterRecovery<'_> {
         vec![if away.is_some() {
             refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
                 "{found}; bring these hosts back first; if their data is lost too: {restore}")
+        } else if remains.damaged.is_empty() && is_kubeadm {
+            refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
+                "{found}; restore a snapshot: {restore}")
         } else if remains.damaged.is_empty() {
             refusal!(NoData, name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
                 converge = Playbook::Etcd.run().force(Force::Bootstrap);

@@ -23,6 +23,10 @@ pub(super) enum Need<'a> {
 
 impl ClusterRecovery<'_> {
     pub(super) fn need<'b>(&self, live: &'b Live, member: &Member) -> Need<'b> {
+        self.need_of_node(member, live.of_host(member, self.seen(member)), self.need_of_member(live, member))
+    }
+
+    fn need_of_member<'b>(&self, live: &'b Live, member: &Member) -> Need<'b> {
         let host = &member.host;
         let name = &self.cluster.name;
         let seen = self.seen(member);
@@ -65,6 +69,8 @@ impl ClusterRecovery<'_> {
                     "force-new-cluster was interrupted for {} on {host}, which serves now",
                     listed.label()
                 ))
+            } else if seen.pod().is_some_and(|pod| pod.stopped) {
+                Need::Start(format!("a run was interrupted while it stopped {} on {host}", listed.label()))
             } else {
                 Need::Nothing
             };
@@ -127,10 +133,10 @@ impl ClusterRecovery<'_> {
                 ),
             );
         }
-        let unit = &seen.unit;
+        let is_disabled = seen.pod().map_or(seen.unit.unit_file_state == "disabled", |pod| pod.stopped);
         let trouble = listed.error.as_ref().map_or("", |error| error.reason.as_str());
         // A member that was stopped because its data differs must not start with that data again.
-        if !runs(seen) && unit.unit_file_state == "disabled" && live.accuses(listed) {
+        if !runs(seen) && is_disabled && live.accuses(listed) {
             return Need::Replace(
                 listed,
                 format!(
@@ -141,11 +147,7 @@ impl ClusterRecovery<'_> {
             );
         }
         let Some(tried) = self.tried(member) else {
-            return Need::Start(format!(
-                "{} on {host} does not serve ({trouble}; systemd: {})",
-                listed.label(),
-                unit.active_state
-            ));
+            return Need::Start(format!("{} on {host} does not serve ({trouble}; {})", listed.label(), seen.state()));
         };
         let msg = tried.msg.trim_end_matches('.');
         if tried.damaged {
@@ -174,8 +176,9 @@ impl ClusterRecovery<'_> {
         let host = &member.host;
         let msg = tried.msg.trim_end_matches('.');
         if tried.loading {
+            let wait = if seen.pod().is_some() { Playbook::Recover.run() } else { Playbook::Etcd.run().limit(host) };
             return Some(refusal!(MemberStarting, host,
-                converge = Playbook::Etcd.run().limit(host).set("etcd_timeout", "SECONDS");
+                converge = wait.set("etcd_timeout", "SECONDS");
                 "the member on {host} is still starting, and is not replaced: {msg}; wait for it with {converge}"));
         }
         (!seen.pending.is_empty()).then(|| {

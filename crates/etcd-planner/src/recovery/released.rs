@@ -10,7 +10,7 @@ const LISTS: [(&str, &str, &[Action]); 6] = [
     ("start", "starts", &[Action::Start]),
     ("stop", "stops", &[Action::Stop]),
     ("alone", "survives", &[Action::ForceNewCluster]),
-    ("join", "joins", &[Action::Join, Action::PredictJoin]),
+    ("join", "joins", &[Action::Join, Action::JoinPods, Action::PredictJoin]),
 ];
 
 pub(super) fn result(planned: &Planned<'_>, hosts: &[String]) -> Value {

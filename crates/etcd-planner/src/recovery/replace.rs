@@ -49,12 +49,17 @@ impl ClusterRecovery<'_> {
             };
             let host = &member.host;
             let renames = if self.owner(member).is_some() { " rename its data directory," } else { "" };
+            let then = if self.awaits_kubeadm(member) {
+                "so that kubeadm can join the host again"
+            } else {
+                self.clear(member, recovery);
+                "and join again with the same name and address"
+            };
             recovery.intends.push(format!(
-                "{host}: remove {} from cluster {},{renames} and join again with the same name and address",
+                "{host}: remove {} from cluster {},{renames} {then}",
                 listed.label(),
                 self.cluster.name
             ));
-            self.clear(member, recovery);
             recovery.leaving.push(Leaving {
                 cluster: self.cluster.name.clone(),
                 cluster_id: live.id.clone(),

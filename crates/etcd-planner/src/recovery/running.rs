@@ -52,7 +52,7 @@ impl ClusterRecovery<'_> {
                     let problem = (!replaced.is_empty()).then(|| self.replace(live, &replaced, recovery)).flatten();
                     if problem.is_none() {
                         if sameness.odd.len() < 2 {
-                            replaced.iter().for_each(|(member, _)| recovery.join(&member.host));
+                            replaced.iter().for_each(|(member, _)| self.rejoin(member, recovery));
                             self.join(&needs.joins, recovery);
                         }
                         self.disarm(live, &sameness, &replaced, recovery);
@@ -103,6 +103,9 @@ impl ClusterRecovery<'_> {
             let problem = room::for_joining(member, seen, live).filter(|_| !seen.serving)?;
             Some(refusal!(NoSpace, member.host, recover = Playbook::Recover; "{problem}, and run {recover} again"))
         };
+        if seen.pod().is_some() || self.awaits_kubeadm(member) {
+            return no_space();
+        }
         let parts = [Part::Unit, Part::Config, Part::Password, Part::Program, Part::Environment];
         let is_protected = !member.is_forced(Force::Foreign);
         releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen))
@@ -132,7 +135,7 @@ impl ClusterRecovery<'_> {
             if *clears {
                 self.clear(member, recovery);
             }
-            recovery.join(host);
+            self.rejoin(member, recovery);
         }
     }
 

@@ -1,6 +1,7 @@
 //! The steps of role `etcd_recover`, and the report.
 
 use super::{DataOwner, Recovery, Request, released};
+use crate::kubernetes::Release;
 use crate::report::Row;
 use crate::steps::Task;
 use ansible_protocol::{Context, Failure, Outcome};
@@ -19,8 +20,16 @@ pub(super) enum Action {
     Pause,
     RepairLogins,
     ResetPassword,
+    /// Before the API servers start, because nothing would show an interrupted run that it is still due afterwards.
+    RestartKubelets,
+    StartControlPlane,
+    /// Give a static pod's host the programs of `etcd_archive`.
+    UnpackPrograms {
+        release: Release,
+    },
     /// Start members, which may be enough.
     Start,
+    StopControlPlane,
     Stop,
     /// The member has to serve before the data of any other one is changed.
     ForceNewCluster,
@@ -30,6 +39,7 @@ pub(super) enum Action {
     Disarm,
     FreeSpace,
     Join,
+    JoinPods,
     /// In check mode the member is still in the list, and its data still exists, so role `etcd` would predict something else.
     PredictJoin,
     /// Inspect, and plan the next pass.
@@ -37,6 +47,12 @@ pub(super) enum Action {
     Restore,
     /// Fail with the problems that only the user can solve.
     GiveUp,
+}
+
+impl Action {
+    fn joins(self) -> bool {
+        matches!(self, Self::Join | Self::JoinPods)
+    }
 }
 
 /// The result of `state=recover`.
@@ -63,9 +79,9 @@ pub(crate) fn run(asked: &Request, context: &Context, findings: &mut Findings) -
     let repairs = steps.summary(|_| recovery.compare.is_empty());
     recovery.done = [asked.done.as_slice(), &repairs].concat();
     if context.check_mode {
-        let joining = steps.iter().filter(|(action, _)| *action == Action::Join);
+        let joining = steps.iter().filter(|(action, _)| action.joins());
         let joining: Vec<String> = joining.map(|(_, host)| host.to_owned()).collect();
-        steps.retain(|action| action != Action::Join);
+        steps.retain(|action| !action.joins());
         steps.add_all(Action::PredictJoin, &joining);
     } else if !steps.is_empty() && recovery.passes == 0 {
         steps.add_all(Action::Pause, &asked.hosts);
@@ -104,10 +120,6 @@ impl Recovery {
 
     pub(super) fn stop(&mut self, host: &str) {
         self.add(Action::Stop, host, "stop etcd");
-    }
-
-    pub(super) fn join(&mut self, host: &str) {
-        self.add(Action::Join, host, "join as a new member, with its files and jobs");
     }
 
     /// The repairs, and what follows them: another pass, or the end of the run.

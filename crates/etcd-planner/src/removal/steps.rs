@@ -69,7 +69,11 @@ impl ClusterRemoval<'_> {
                 converge = converge.tag("etcd_register");
             }
             // A host that is not cleaned up yet has to stay in the inventory for that.
-            if self.request.members.is_some() {
+            if self.seen.values().chain(self.outside.values()).any(|seen| seen.pod().is_some()) {
+                results.push(
+                    "delete the nodes of removed members from the inventory, and with kubectl delete node".to_owned(),
+                );
+            } else if self.request.members.is_some() {
                 results.push(format!("to take the removed members out of the files of the others, run {converge}"));
             } else if self.going().all(|member| steps.has(Action::Clean, &member.host)) {
                 results.push(format!("delete the hosts of removed members from the inventory, then run {converge}"));

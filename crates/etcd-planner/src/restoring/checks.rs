@@ -1,6 +1,7 @@
 //! Checks whether the hosts, the cluster and the snapshot are ready for a restore. There is one function for each kind of risk.
 
 use super::{ClusterRestore, Note, Snapshot, saved_members};
+use crate::kubernetes;
 use crate::observed::in_use;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
@@ -15,6 +16,13 @@ pub(crate) fn without(hosts: &[&str]) -> Option<Refusal> {
             "{} cannot be reached or inspected, and would come back with the old data: bring it back; if it is gone for good, remove it from the inventory first",
             hosts.join(", "))
     })
+}
+
+/// Refuses a node of kubeadm that was reinstalled.
+fn without_pod(host: &str) -> Refusal {
+    refusal!(RestoreHostNotReady, host;
+        "{host} has no manifest of etcd: remove it from the inventory, restore the others, and then run {} there; if no \
+         node is left, first put /etc/kubernetes/pki back on one, and run kubeadm init", kubernetes::JOIN)
 }
 
 impl ClusterRestore<'_> {
@@ -54,8 +62,13 @@ impl ClusterRestore<'_> {
     pub(super) fn unfit(&self) -> Vec<Refusal> {
         let mut problems = Vec::new();
         let [mut bare, mut without, mut masked, mut unconfigured] = [const { Vec::new() }; 4];
+        let is_kubeadm = kubernetes::is_kubeadm(self.cluster, &self.seen);
         for (host, seen) in &self.seen {
             problems.extend(seen.unmounted(host));
+            if is_kubeadm && seen.configured.is_none() || seen.pod().is_some() {
+                problems.extend((seen.is_bare() && seen.data.state == DataState::Absent).then(|| without_pod(host)));
+                continue;
+            }
             let unit = &seen.unit;
             if let Some(reason) = &unit.error {
                 problems.push(refusal!(NoSystemd, host;
@@ -92,6 +105,9 @@ impl ClusterRestore<'_> {
         let live = self.live()?;
         let known = |url: &String| self.cluster.members.iter().any(|member| address::same_url(&member.peer_url, url));
         let strange = live.members.iter().filter(|member| !member.peer_urls.iter().any(known));
+        // A restore by hand leaves a pod with the peer URL localhost.
+        let pods = Vec::from_iter(self.seen.values().filter_map(|seen| seen.pod().and(seen.data.member_id.as_ref())));
+        let strange = strange.filter(|member| !pods.contains(&&member.id));
         let labels: Vec<String> = strange
             .map(|member| format!("{} ({}) at {}", member.name, member.id, member.peer_urls.join(",")))
             .collect();
@@ -105,7 +121,9 @@ impl ClusterRestore<'_> {
     /// Refuses while clients use the cluster. A `leaderless` cluster, for example after an interrupted run, has no clients.
     pub(super) fn used(&self, leaderless: bool) -> Option<Refusal> {
         let known = self.seen.values().any(|seen| seen.cluster.as_ref().is_some_and(|live| live.usage.is_some()));
-        if leaderless && !known { None } else { in_use(Code::RestoreInUse, self.cluster, &self.seen, self.verb()) }
+        let used =
+            in_use(Code::RestoreInUse, self.cluster, &self.seen, self.verb()).filter(|_| known || !leaderless)?;
+        Some(self.used_by_kubernetes().unwrap_or(used))
     }
 
     /// Refuses a snapshot with which the first write would raise `NOSPACE`. One that has the alarm already causes only a warning, because
@@ -115,6 +133,11 @@ impl ClusterRestore<'_> {
         let quotas = self.cluster.members.iter().filter_map(|member| u64::try_from(member.quota).ok());
         let quota = quotas.map(|quota| if quota == 0 { etcd_cluster::quota::DEFAULT } else { quota }).min()?;
         (snapshot.size >= quota && snapshot.alarms.is_empty()).then(|| {
+            if kubernetes::is_kubeadm(self.cluster, &self.seen) {
+                return refusal!(SnapshotExceedsQuota, self.name();
+                    "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: {}",
+                    snapshot.path, snapshot.size, self.name(), kubernetes::RAISE_QUOTA);
+            }
             refusal!(SnapshotExceedsQuota, self.name(), configure = Playbook::Etcd.run().tag("etcd_config");
                 "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: raise etcd_quota_backend_bytes, and write it with {configure}",
                 snapshot.path, snapshot.size, self.name())

@@ -33,6 +33,7 @@ impl ClusterRestore<'_> {
             ));
         }
         findings.warnings.extend(crate::v2::lost_by_restore(self.cluster, &self.seen));
+        self.check_keys(snapshot, findings);
         findings.problems.extend(self.too_old(snapshot));
         findings.problems.extend(self.too_large(snapshot));
         let unconfigured = |(member, seen)| moved::unconfigured(self.cluster, member, seen);

@@ -6,6 +6,7 @@ use crate::observed::{Contents, Live, Observed, read};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Findings, Playbook, refusal};
 use etcd_facts::{AuthState, Cluster, Force, Member};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -62,7 +63,9 @@ pub(crate) fn prove(
     let password = planner.answers();
     findings.warnings.append(&mut planner.warnings);
     if planner.problems.is_empty() {
-        return Ok(Proof { message: format!("{}{}", planner.message(), plan.kept(moved)), password });
+        let ready = plan.starting_control_plane().join(", ");
+        let ready = if ready.is_empty() { ready } else { format!("; the API server is ready on {ready}") };
+        return Ok(Proof { message: format!("{}{ready}{}", planner.message(), plan.kept(moved)), password });
     }
     let name = &cluster.name;
     let (purpose, remedy) = if plan.rollback {
@@ -113,7 +116,7 @@ impl RestoredCluster<'_> {
                 let id = seen.data.cluster_id.as_deref().unwrap_or("none");
                 problems.push(format!("{} holds data of cluster {id}, not {}", member.host, plan.cluster_id));
             }
-            if !seen.unit.is_active() {
+            if !seen.is_active() {
                 problems.push(format!("etcd is {} on {}", seen.unit.active_state, member.host));
             }
         }

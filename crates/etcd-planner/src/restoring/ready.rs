@@ -2,7 +2,7 @@
 //! have the snapshot.
 
 use super::Plan;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::Restored;
 use itertools::Itertools;
 use serde::Deserialize;
@@ -56,7 +56,8 @@ pub(crate) fn ready(plan: Plan, predicted: &Replies, returned: &Replies, sent: &
 impl Plan {
     /// The announcement, once all hosts are ready and the snapshot was `sent`.
     pub(crate) fn announcement(&self, sent: bool) -> Option<String> {
-        (self.moves && self.refused.is_empty() && (self.rollback || sent)).then(|| self.prompt.clone())
+        (self.moves && self.refused.is_empty() && (self.rollback || sent))
+            .then(|| self.prompt.clone() + &self.kubernetes.outage())
     }
 
     /// Adds the predicted values to the plan. Fails if the members would start with different revisions, because they
@@ -75,6 +76,14 @@ impl Plan {
         let mut plan = self.clone();
         let saved = plan.snapshot.as_ref().map_or(revision, |snapshot| snapshot.revision);
         let bump = u64::try_from(revision.saturating_sub(saved)).unwrap_or_default();
+        if bump == 0 && self.bump > 0 && !self.kubernetes.pods.is_empty() {
+            let each = self.notes.keys().map(|host| describe(host, of(host))).join(", ");
+            return Err(refusal!(RevisionGoesBack, "", archive = Command::again().set("etcd_archive", "FILE"),
+                anyway = Command::again().set("etcd_restore_bump", 0);
+                "{}: the tools of the pods cannot raise revisions ({each}), so kube-proxy and controllers would miss changes: \
+                 name a recent release archive of the same series: {archive}; or restore with {anyway}, and restart all pods",
+                self.otherwise));
+        }
         (plan.revision, plan.bump) = (Some(revision), bump);
         for (host, note) in &mut plan.notes {
             (note.revision, note.bump) = (Some(revision), bump);

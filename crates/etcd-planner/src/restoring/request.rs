@@ -4,6 +4,7 @@ use super::Snapshot;
 use crate::answers::Answers;
 use ansible_protocol::ErrorKind;
 use etcd_advice::{Refusal, refusal};
+use etcd_facts::kubernetes::ControlPlane;
 use etcd_facts::{Cluster, Force, Location};
 use serde::Deserialize;
 use serde_json::Value;
@@ -15,6 +16,8 @@ use std::path::PathBuf;
 pub struct Request {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     pub(super) observed: Answers,
+    /// The results of `etcd_kubernetes`.
+    pub(super) control_planes: Answers<ControlPlane>,
     /// The hosts of the run.
     pub(super) hosts: Vec<String>,
     /// Whether the previous data is put back.

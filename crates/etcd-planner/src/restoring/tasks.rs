@@ -3,6 +3,7 @@
 use self::Step::{Preparing, Replacing, Starting};
 use super::note::Note;
 use super::{Plan, released};
+use crate::kubernetes::Release;
 use crate::steps::{StepList, Task};
 use ansible_protocol::{Context, Outcome};
 use etcd_facts::{Directory, File, MEMBER_RECORD, Phase};
@@ -27,6 +28,10 @@ pub(super) enum Step {
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(tag = "name", rename_all = "snake_case")]
 pub(super) enum Action {
+    /// Give a static pod's host the programs of `etcd_archive`.
+    UnpackPrograms {
+        release: Release,
+    },
     /// Try the restore or the rollback in check mode, and plan with the result.
     Predict,
     /// Copy the snapshot to the host, and plan with the result.
@@ -35,6 +40,7 @@ pub(super) enum Action {
     GiveUp,
     /// Record the restore, and prevent etcd from starting.
     Record,
+    StopControlPlane,
     Stop,
     /// Configure a host that was prepared for the restore as a member of an existing cluster.
     FinishBootstrap,
@@ -47,6 +53,9 @@ pub(super) enum Action {
     Start,
     SetPassword,
     Verify,
+    StartControlPlane,
+    RestartKubelets,
+    AwaitApiServers,
     /// Complete the record.
     Finish,
     RemoveCopy,
@@ -69,7 +78,7 @@ pub(super) struct Planned<'a> {
     hosts: BTreeMap<&'a str, Host<'a>>,
     failing: Failing,
     /// The directories of the [`Files`].
-    directories: [Directory; 2],
+    directories: Vec<Directory>,
     /// For `finish_bootstrap`.
     serving_config: BTreeMap<&'a str, &'a str>,
 }
@@ -84,6 +93,8 @@ pub(crate) struct Host<'a> {
     /// What the host's record contains about the previous data.
     time: Option<&'a str>,
     former_member_id: Option<&'a str>,
+    /// The user and the group of the restored data. That of a static pod keeps its owner.
+    owner: Option<&'a str>,
     /// The queries to the cluster at the end, which one host makes for all.
     hash: bool,
     contents_at: Option<i64>,
@@ -115,13 +126,36 @@ impl Plan {
             restore: self,
             hosts: hosts.collect(),
             failing: self.failing(context.check_mode),
-            directories: [
-                Directory::new("/var/lib/etcd-restore", "root", "0700"),
-                Directory::new("/etc/systemd/system/etcd.service.d", "root", "0755"),
-            ],
+            directories: self.directories(),
             serving_config: [("initial-cluster-state", "existing")].into(),
         };
         Outcome::new(false).with_fields(released::result(&planned, &steps))
+    }
+
+    fn has_unit(&self, host: &str) -> bool {
+        !self.kubernetes.pods.contains_key(host)
+    }
+
+    fn directories(&self) -> Vec<Directory> {
+        let drop_ins = Directory::new("/etc/systemd/system/etcd.service.d", "root", "0755");
+        let drop_ins = self.hosts.iter().any(|host| self.has_unit(host)).then_some(drop_ins);
+        std::iter::once(Directory::new("/var/lib/etcd-restore", "root", "0700")).chain(drop_ins).collect()
+    }
+
+    /// The API server beside a static pod knows only that member, so it stays down with one that has no data.
+    pub(super) fn starting_control_plane(&self) -> impl Iterator<Item = &String> {
+        self.kubernetes.control_plane.iter().filter(|host| self.has_unit(host) || !self.empty.contains(host))
+    }
+
+    fn add_kubernetes(&self, steps: &mut StepList<Step>, progress: Progress) {
+        let unpacks = self.moves && !self.rollback && progress == Progress::Inspected;
+        for (host, release) in &self.kubernetes.pods {
+            steps.add_due(release.map(|release| (Preparing(Action::UnpackPrograms { release }), unpacks)), host);
+        }
+        steps.add_all(Replacing(Action::StopControlPlane), self.kubernetes.control_plane.iter().filter(|_| self.moves));
+        steps.add_all(Starting(Action::StartControlPlane), self.starting_control_plane());
+        steps.add_all(Starting(Action::RestartKubelets), self.starting_control_plane().chain(&self.kubernetes.workers));
+        steps.add_all(Starting(Action::AwaitApiServers), self.starting_control_plane());
     }
 
     fn steps(&self, progress: Progress, check_mode: bool) -> StepList<Step> {
@@ -148,6 +182,7 @@ impl Plan {
             ];
             steps.add_due(all, host);
         }
+        self.add_kubernetes(&mut steps, progress);
         steps
     }
 
@@ -158,19 +193,22 @@ impl Plan {
             returns: steps.has(Replacing(Action::RollBack), host),
             time: note.map(|note| note.time.as_str()),
             former_member_id: note.and_then(|note| note.former_member_id.as_deref()),
+            owner: self.has_unit(host).then_some("etcd"),
             hash: is_delegate,
             contents_at: self.revision.filter(|_| is_delegate && !self.rollback),
-            files: self.files(note),
+            files: self.files(note, self.has_unit(host)),
         }
     }
 
-    fn files(&self, note: Option<&Note>) -> Files {
+    fn files(&self, note: Option<&Note>, has_unit: bool) -> Files {
         let (starts, ends) =
             if self.rollback { (Phase::Returned, None) } else { (Phase::Starting, Some(Phase::Restored)) };
         let noted = |phase| note.map(|note| note.file(phase));
+        // The restored member has another ID. The record of the host's member is written again once it serves.
+        // A static pod needs no fence, because it stays down once it is stopped.
+        let fencing = [fence(), File::absent(MEMBER_RECORD)].into_iter().filter(|_| has_unit && note.is_some());
         Files {
-            // The restored member has another ID. The record of the host's member is written again once it serves.
-            stop: note.iter().flat_map(|note| [note.file(note.phase), fence(), File::absent(MEMBER_RECORD)]).collect(),
+            stop: note.map(|note| note.file(note.phase)).into_iter().chain(fencing).collect(),
             // The record is kept until the restore is checked, because only it shows what is left to do.
             start: noted(starts).into_iter().chain([File::absent(FENCE)]).collect(),
             end: ends.map_or_else(|| note.map(|_| File::absent(NOTE)), noted).into_iter().collect(),
@@ -183,7 +221,11 @@ impl Plan {
         let and = |more: &str| if check_mode { next.clone() } else { format!("{next}. {more}") };
         Failing {
             replacing: and("Until all of its hosts are done, etcd does not start on any of them"),
-            starting: and("Until then, its members may serve data that was not checked: keep clients away from them"),
+            starting: and(if self.kubernetes.control_plane.is_empty() {
+                "Until then, its members may serve data that was not checked: keep clients away from them"
+            } else {
+                "Until then, the control plane of Kubernetes may be down"
+            }),
         }
     }
 }

@@ -1,10 +1,11 @@
 //! What a cluster needs, each with the cause and the next step.
 
-use super::{CLOCKS, ClusterStatus, FULL, OLD, SOON, has_process, runs};
+use super::{CLOCKS, ClusterStatus, FULL, OLD, SOON, has_process, pods, runs};
 use crate::authorities::ForeignCertificates;
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
 use crate::jobs;
+use crate::kubernetes;
 use crate::live::{Listing, is_at};
 use crate::moved::Moved;
 use crate::observed::{LiveMember, Observed};
@@ -41,6 +42,7 @@ impl ClusterStatus<'_> {
         add(Urgency::Warning, Refusal::messages(&of_hosts));
         add(Urgency::Warning, self.units());
         add(Urgency::Warning, self.expiring());
+        add(Urgency::Warning, self.pods());
         if !self.is_hidden() {
             // With another directory in the inventory, a member would seem to have lost its data.
             let relocated = Vec::from_iter(of_hosts.iter().filter(|problem| problem.code == Code::DirectoryChanged));
@@ -80,11 +82,14 @@ impl ClusterStatus<'_> {
 
     /// Why it is not known whether the cluster serves.
     pub(crate) fn unclear(&self) -> Vec<Refusal> {
+        if let Some(bootstrapped) = self.bootstrapped() {
+            return vec![bootstrapped];
+        }
         if let Some(unmanaged) = self.unmanaged().filter(|_| self.live.is_none()) {
             return self.two.clone().into_iter().chain([unmanaged]).collect();
         }
         // Members with expired certificates reject each other, and us.
-        let expired = self.expired();
+        let expired = kubernetes::expired(&self.seen).or_else(|| self.expired());
         let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
             let name = &self.cluster.name;
             refusal!(AccessDenied, name;
@@ -106,11 +111,11 @@ impl ClusterStatus<'_> {
         if let Some(moved) = Moved::of(self.cluster, &self.seen).all() {
             return Some(moved);
         }
-        if self.seen.values().any(|seen| seen.host.dormant().is_some()) {
+        if self.seen.values().any(|seen| seen.host.dormant().is_some() && seen.pod().is_none()) {
             return hosts::not_taken_over(self.cluster, &self.seen);
         }
-        let all =
-            |is: fn(&Observed) -> bool| self.seen.len() == self.cluster.members.len() && self.seen.values().all(is);
+        let are_ours = self.seen.len() == self.cluster.members.len() && !self.is_kubeadm();
+        let all = |is: fn(&Observed) -> bool| are_ours && self.seen.values().all(is);
         if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
             return Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
                 "cluster {name} does not exist yet: create it with {converge}"));
@@ -182,7 +187,7 @@ impl ClusterStatus<'_> {
                 )
             })
         };
-        self.seen.iter().filter_map(expiring).collect()
+        self.seen.iter().filter(|(_, seen)| seen.pod().is_none()).filter_map(expiring).collect()
     }
 
     pub(crate) fn alarms(&self) -> Vec<Refusal> {
@@ -348,6 +353,12 @@ impl ClusterStatus<'_> {
         // Without a leader, the member list is unknown.
         let live = self.live.as_ref()?;
         let Some(listed) = listed else {
+            if self.is_kubeadm() {
+                return Some(format!(
+                    "{host} is not a member of cluster {name}: {} repairs that, or says how",
+                    Playbook::Recover
+                ));
+            }
             return Some(format!(
                 "{host} is not a member of cluster {name}: let it join with {join}",
                 join = Playbook::Etcd.run().limit(host).set("etcd_init", "existing")
@@ -372,13 +383,16 @@ impl ClusterStatus<'_> {
             (true, true) => (listed.is_learner && !member.learns).then(|| {
                 format!(
                     "{label} is still a learner: promote it with {converge}",
-                    converge = Playbook::Etcd.run().limit(host)
+                    converge =
+                        if self.is_kubeadm() { Playbook::Recover.run() } else { Playbook::Etcd.run().limit(host) }
                 )
             }),
             (false, _) => {
                 // A member that was stopped because of its data must not start with that again.
                 let starts = own && !runs(seen) && !seen.data.alone && !live.accuses(listed);
-                let next = if let Some(installer) = seen.host.dormant() {
+                let next = if let Some(next) = pods::starting(seen) {
+                    next
+                } else if let Some(installer) = seen.host.dormant() {
                     installer.starting()
                 } else if starts {
                     format!("start it with {converge}", converge = Playbook::Etcd)
@@ -425,6 +439,10 @@ impl ClusterStatus<'_> {
         let running = self.live.iter().flat_map(|live| &live.members).filter_map(|listed| listed.status.as_ref());
         let versions: BTreeSet<Version> = running.filter_map(|status| status.version.parse().ok()).collect();
         let (oldest, newest) = (versions.first()?, versions.last().filter(|_| versions.len() > 1)?);
+        if self.is_kubeadm() {
+            return Some(refusal!(UpgradeUnfinished, name;
+                "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with kubeadm upgrade node"));
+        }
         Some(refusal!(UpgradeUnfinished, name,
             upgrade = Playbook::Upgrade.run().limit(name).set("etcd_version", newest.to_string());
             "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with {upgrade}"))
@@ -448,7 +466,9 @@ impl ClusterStatus<'_> {
             || "upgrade it to a newer series".to_owned(),
             |floor| upgrade.set("etcd_version", floor).to_string(),
         );
-        let next = if seen.host.has_other_installer() {
+        let next = if seen.pod().is_some() {
+            "upgrade it with kubeadm".to_owned()
+        } else if seen.host.has_other_installer() {
             "upgrade it with its installer, or take it over first".to_owned()
         } else {
             next

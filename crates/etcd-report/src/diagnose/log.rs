@@ -1,5 +1,7 @@
-//! The log of the unit, from the journal.
+//! The log of the unit from the journal, or that of a static pod.
 
+use etcd_host::kubernetes::Component;
+use etcd_host::kubernetes::logs::{self, Log};
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
 use std::io::Read;
@@ -21,6 +23,18 @@ pub(crate) fn read(unit: &Unit) -> [String; 2] {
     }
     let before = journal(&unit.name, &[&format!("--until=@{start}"), "--lines=500"]);
     [before, journal(&unit.name, &[&format!("--since=@{start}")])]
+}
+
+/// The same for the last two containers of a static pod.
+pub(crate) fn of_pod() -> [String; 2] {
+    let logs = logs::of(Component::Etcd);
+    [(1, LIMIT / 80), (0, LIMIT)]
+        .map(|(age, limit)| logs.get(age).map(|log| as_journal(log, limit)).unwrap_or_default())
+}
+
+/// The filters read the format of the journal.
+fn as_journal(log: &Log, limit: u64) -> String {
+    log.lines(limit).iter().flat_map(|line| [&line.time, " pod etcd: ", &line.text, "\n"]).collect()
 }
 
 /// The newest lines of the log, the oldest of them first.

@@ -1,6 +1,8 @@
 //! The host's files and the output of its programs.
 
 use crate::diagnose::Params;
+use etcd_config::file::to_yaml;
+use etcd_host::kubernetes::MemberPod;
 use etcd_host::programs;
 use etcd_host::systemd::Unit;
 
@@ -51,18 +53,29 @@ pub(crate) const PARTS: [(&str, &str, &[&str]); 10] = [
 ];
 
 /// Reads all parts. Those that cannot be read have the reason instead.
-pub(crate) fn read(params: &Params, unit: &Unit) -> impl Iterator<Item = (&'static str, String)> {
+pub(crate) fn read(
+    params: &Params,
+    unit: &Unit,
+    pod: Option<&MemberPod>,
+) -> impl Iterator<Item = (&'static str, String)> {
+    let pid = pod.map_or(unit.main_pid, |pod| pod.pid().unwrap_or_default());
     let etcd = programs::etcd(&params.binary).map(|etcd| etcd.display().to_string());
+    let etcd = pod.map(|_| format!("/proc/{pid}/exe")).or(etcd);
     let mut words = vec![
         ("{binary}", etcd.unwrap_or_else(|| params.binary.clone())),
-        ("{unit}", params.unit.clone()),
+        ("{unit}", pod.map_or(&params.unit, |_| &unit.name).clone()),
         ("{data_dir}", params.data_dir.clone()),
         ("{config_file}", params.config_file.clone()),
         ("{runtime_dir}", params.runtime_dir.clone()),
-        ("{pid}", unit.main_pid.to_string()),
+        ("{pid}", pid.to_string()),
     ];
     words.extend(params.wal_dir.clone().map(|wal_dir| ("{wal_dir}", wal_dir)));
+    // Not the manifest itself, whose environment may have secrets.
+    let settings = pod.map(|pod| format!("### {}\n{}", pod.path.display(), to_yaml(&pod.config()).unwrap_or_default()));
     PARTS.iter().map(move |(file, _, sources)| {
+        if let Some(settings) = settings.as_ref().filter(|_| *sources == ["{config_file}"]) {
+            return (*file, settings.clone());
+        }
         let mut text = String::new();
         for source in *sources {
             let named =

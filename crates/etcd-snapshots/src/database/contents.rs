@@ -145,6 +145,11 @@ pub(super) fn members(bolt: &Bolt<'_>) -> Result<Vec<SavedMember>, Damage> {
     records(bolt, b"members", SavedMember::read)
 }
 
+/// Counts the members that the cluster has, or has had.
+pub(super) fn members_ever(bolt: &Bolt<'_>) -> Result<usize, Damage> {
+    Ok(members(bolt)?.len() + records(bolt, b"members_removed", |_, _| Some(()))?.len())
+}
+
 /// Reads the cluster version, as of the last applied log entry.
 pub(super) fn cluster_version(bolt: &Bolt<'_>) -> Result<Option<String>, Damage> {
     let read = |key: &[u8], value: &[u8]| (key == b"clusterVersion").then(|| String::from_utf8_lossy(value).into());

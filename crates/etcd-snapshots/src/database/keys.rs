@@ -26,6 +26,14 @@ pub type Keys = BTreeMap<Vec<u8>, Stored>;
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
+    read_parts(file, |key, value| key.starts_with(prefix).then_some(value))
+}
+
+/// The keys of whose last value `select` returns a part, each with that part.
+pub(crate) fn read_parts(
+    file: &File,
+    select: impl for<'a> Fn(&[u8], &'a [u8]) -> Option<&'a [u8]>,
+) -> Result<Keys, Damage> {
     let bolt = super::verify::open(file)?;
     let mut walk = Walk::new(&bolt);
     let buckets = walk.buckets()?;
@@ -36,13 +44,13 @@ pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
     let mut keys = Keys::new();
     walk.entries(changes, &mut |name, message| {
         let (record, found) = (Record::of(name)?, key_value(message)?);
-        if record.deletes {
-            keys.remove(found.key);
-        } else if !found.key.is_empty() && found.key.starts_with(prefix) {
+        if let Some(value) = select(found.key, found.value).filter(|_| !record.deletes && !found.key.is_empty()) {
             keys.insert(
                 found.key.to_vec(),
-                Stored { value: found.value.to_vec(), mod_revision: record.revision, has_lease: found.has_lease },
+                Stored { value: value.to_vec(), mod_revision: record.revision, has_lease: found.has_lease },
             );
+        } else {
+            keys.remove(found.key);
         }
         Ok(())
     })?;

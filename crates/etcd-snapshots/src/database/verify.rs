@@ -156,6 +156,11 @@ pub fn read_members(file: &File) -> Result<Vec<SavedMember>, Damage> {
     read_running(file, members)
 }
 
+/// The same for the number of its present and removed members.
+pub(crate) fn count_members_ever(file: &File) -> Result<usize, Damage> {
+    read_running(file, super::contents::members_ever)
+}
+
 /// Reads the cluster version from a member's database, and nothing else. etcd may be running. `None` if the members had
 /// not agreed on one yet.
 ///

@@ -3,6 +3,7 @@
 use super::wanted::{Restore, Wanted};
 use ansible_protocol::{Failure, Fault};
 use etcd_config::version::Version;
+use etcd_host::kubernetes::{MemberPod, image};
 use etcd_host::programs;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -29,7 +30,7 @@ impl Tool {
                 .and_then(|path| Self::ask(&path))
                 .map_err(|cause| failure(format!("{} cannot restore: {cause}; {next}", path.display())));
         }
-        let etcd = programs::etcd(&params.binary);
+        let etcd = programs::provided_etcd(&params.binary)?;
         let directories = programs::directories();
         let others = directories.iter().map(|directory| directory.join("etcd")).filter(|etcd| etcd.is_file());
         // The directory of the executable, and that of a link to it.
@@ -39,6 +40,9 @@ impl Tool {
             ["etcdutl", "etcdctl"].map(|tool| directory.join(tool)).into_iter().filter(|tool| tool.is_file())
         });
         tools.into_iter().find_map(|tool| Self::ask(&tool).ok()).ok_or_else(|| {
+            if let Some(pod) = MemberPod::find() {
+                return failure(format!("the image of etcd has no etcdutl: {}", image::advice(pod.version())));
+            }
             failure(format!(
                 "there is no etcdutl on this host to restore with, neither next to {} nor elsewhere: install it with etcd 3.5 \
                  or later (Debian: etcd-server), or the etcdctl of an earlier version (Debian: etcd-client), or set its path \
@@ -46,6 +50,14 @@ impl Tool {
                 params.binary
             ))
         })
+    }
+
+    /// The etcdutl of a release that an earlier task would have unpacked.
+    pub(crate) fn predicted(params: &Restore) -> Option<Self> {
+        let mut releases = params.predicted.iter().map(|result| &result["release"]);
+        let release = releases.find(|release| release["unpacks"] == true)?;
+        let version = release["version"].as_str().and_then(|version| version.parse().ok());
+        Some(Self { path: "etcdutl".into(), version, bumps: true })
     }
 
     /// Reads its version and its features.

@@ -37,9 +37,9 @@ fn fenced_in(units: &Path, unit: &str) -> Option<PathBuf> {
 /// # Errors
 ///
 /// Kind `conflict`, with another way that loses nothing.
-pub(super) fn no_loss(params: &Params) -> Result<(), Failure> {
+pub(super) fn no_loss(params: &Params, etcd: &Path) -> Result<(), Failure> {
     let end = member::log_end(&params.data_dir, params.wal_dir.as_deref());
-    let version = programs::etcd(&params.binary).and_then(|binary| programs::etcd_version(&binary));
+    let version = programs::etcd_version(etcd);
     let Some(loss) = end.and_then(|end| loss(end, version)) else { return Ok(()) };
     let (host, data_dir) = (&params.host, params.data_dir.display());
     let restore = Playbook::Recover.run().set("etcd_snapshot", format!("{host}:{data_dir}/member/snap/db"));

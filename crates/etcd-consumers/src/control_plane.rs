@@ -1,0 +1,110 @@
+//! Stops and starts the control plane of Kubernetes on a host, whether it consists of static pods or of units.
+
+/// Whether the API server is ready.
+mod ready;
+/// A control plane of systemd units.
+mod units;
+
+use ansible_protocol::{Context, Diff, Failure, Outcome};
+use etcd_facts::kubernetes::ControlPlane;
+use etcd_host::kubernetes::{Arguments, Component, Manifest, Manifests, keys, kubelet};
+use etcd_host::systemd;
+use serde::Deserialize;
+use std::time::Duration;
+use units::Units;
+
+/// An API server would wait a minute for its watches. None of these programs has anything to save.
+const GRACE: Duration = Duration::from_secs(3);
+
+/// The options.
+#[derive(Debug, Deserialize)]
+pub struct Params {
+    state: State,
+    unit: String,
+    timeout: u64,
+}
+
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum State {
+    Inspected,
+    Stopped,
+    Started,
+    Ready,
+    KubeletRestarted,
+}
+
+/// The parts of the control plane that a host has.
+struct Node {
+    manifests: Manifests,
+    units: Units,
+}
+
+/// Does what the parameters ask for or, in check mode, predicts it.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
+    let node = Node { manifests: Manifests::read(), units: Units::observe(&params.unit)? };
+    let acts = !context.check_mode;
+    let actions = match params.state {
+        State::Inspected => return Ok(Outcome::new(false).with("etcd", node.facts()?)),
+        State::Stopped => node.stop(acts)?,
+        State::Started => node.start(acts)?,
+        State::Ready if acts => ready::wait(&node, params.timeout).map(|()| Vec::new())?,
+        State::Ready => Vec::new(),
+        State::KubeletRestarted => restart_kubelet(acts)?,
+    };
+    let mut outcome = Outcome::new(!actions.is_empty());
+    outcome.diff.extend(outcome.changed.then(|| Diff::of("Kubernetes", "", actions.join("\n") + "\n")));
+    Ok(outcome.with("actions", actions))
+}
+
+fn restart_kubelet(acts: bool) -> Result<Vec<String>, Failure> {
+    let runs = systemd::show(kubelet::UNIT)?.is_running();
+    if runs && acts {
+        kubelet::restart()?;
+    }
+    Ok(Vec::from_iter(runs.then(|| "restart kubelet".to_owned())))
+}
+
+impl Node {
+    fn pod(&self) -> Option<&Manifest> {
+        self.manifests.of(Component::KubeApiserver)
+    }
+
+    /// The command line of the API server. That of a unit is only known while it runs.
+    fn arguments(&self) -> Result<Option<Arguments>, Failure> {
+        self.pod().map_or_else(|| self.units.arguments(), |pod| Ok(Some(pod.arguments.clone())))
+    }
+
+    fn facts(&self) -> Result<ControlPlane, Failure> {
+        Ok(ControlPlane {
+            has_api_server: self.pod().is_some() || self.units.api_server().is_some(),
+            keys: self.arguments()?.as_ref().map(keys::of).unwrap_or_default(),
+            obstacles: self.manifests.obstacles(),
+        })
+    }
+
+    fn stop(&self, acts: bool) -> Result<Vec<String>, Failure> {
+        let pods = self.manifests.control_plane();
+        let running = pods.iter().filter(|pod| kubelet::may_run(pod));
+        let mut actions: Vec<String> = running.map(|pod| format!("stop {}", pod.component)).collect();
+        if acts && !pods.is_empty() {
+            kubelet::stop(&pods, GRACE)?;
+        }
+        actions.extend(self.units.stop(acts)?);
+        Ok(actions)
+    }
+
+    fn start(&self, acts: bool) -> Result<Vec<String>, Failure> {
+        let mut actions = self.units.start(acts)?;
+        let pods = Vec::from_iter(self.manifests.control_plane().into_iter().rev().filter(|pod| kubelet::is_down(pod)));
+        actions.extend(pods.iter().map(|pod| format!("start {}", pod.component)));
+        if acts && !pods.is_empty() {
+            kubelet::start(&pods)?;
+        }
+        Ok(actions)
+    }
+}

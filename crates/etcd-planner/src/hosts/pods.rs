@@ -1,0 +1,51 @@
+//! Checks that the static pod of a host is the member that the inventory describes.
+
+use super::HostCheck;
+use crate::kubernetes;
+use etcd_advice::{Refusal, refusal};
+use etcd_cluster::membership::address::same_url;
+use etcd_facts::kubernetes::Pod;
+use etcd_facts::{ClientFiles, DataState};
+use std::path::Path;
+
+impl HostCheck<'_> {
+    pub(super) fn pod_problems(&self, pod: &Pod) -> Vec<Refusal> {
+        let obstacles = pod.obstacles.iter().map(|obstacle| kubernetes::obstructed(&self.member.host, obstacle));
+        obstacles.chain(self.differs_from(pod)).collect()
+    }
+
+    fn differs_from(&self, pod: &Pod) -> Option<Refusal> {
+        let (member, settings, manifest) = (self.member, &pod.settings, pod.manifest.display());
+        let host = &member.host;
+        if member.security.tls && member.security.files == ClientFiles::default() {
+            return Some(refusal!(ManifestDiffers, host, adopt = etcd_advice::Playbook::Adopt;
+                "the inventory does not describe the static pod {manifest} on {host}: have one written: {adopt}"));
+        }
+        let (has, variable) = if settings.data_dir != Path::new(&member.data_dir) {
+            (format!("its data in {}, not {}", settings.data_dir.display(), member.data_dir), "etcd_data")
+        } else if settings.wal_dir.as_deref() != member.wal_dir.as_deref().map(Path::new) {
+            let wal = etcd_host::datadir::wal(&settings.data_dir, settings.wal_dir.as_deref());
+            (format!("its log in {}", wal.display()), "wal-dir in etcd_config_extra")
+        } else if settings.name != member.name {
+            (format!("the name {}, not {}", settings.name, member.name), "etcd_name")
+        } else if !settings.advertise_peer_urls.iter().any(|url| same_url(url, &member.peer_url)) {
+            let urls = settings.advertise_peer_urls.join(",");
+            (format!("the peer URL {urls}, not {}", member.peer_url), "etcd_peer_address or etcd_peer_port")
+        } else {
+            return None;
+        };
+        Some(
+            refusal!(ManifestDiffers, host; "the pod of {manifest} on {host} has {has}: correct {variable} for that host"),
+        )
+    }
+
+    /// Refuses a node of kubeadm that has data, and nothing that would start it.
+    pub(super) fn without_manifest(&self) -> Option<Refusal> {
+        let host = &self.member.host;
+        (self.seen.is_bare() && self.seen.data.state != DataState::Absent).then(|| {
+            refusal!(ManifestUnusable, host;
+                "{host} has data in {}, and no manifest of etcd: put all of kubeadm's manifests back into \
+                 /etc/kubernetes/manifests; runs stop the pods themselves", self.member.data_dir)
+        })
+    }
+}

@@ -1,0 +1,127 @@
+//! What differs for static pods. The API server of a node knows only the member beside it, and has cached its data. So it stops with
+//! that member, and starts in a later pass, once the member serves.
+
+use super::cluster::ClusterRecovery;
+use super::need::Need;
+use super::{Action, Recovery, Request};
+use crate::hosts::{self, Purpose};
+use crate::kubernetes::{self, Release};
+use crate::live::Listing;
+use crate::observed::{Live, LiveMember, Observed, read};
+use crate::restoring::under_way;
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, DataState, Member};
+
+/// Deals with what would falsify the views of the cluster. Returns the problems, or `None` if this pass can plan other repairs.
+pub(super) fn first(cluster: &Cluster, request: &Request, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
+    let seen = read(cluster, &request.observed, &mut Findings::default());
+    if let Some(expired) = kubernetes::expired(&seen) {
+        return Some(vec![expired]);
+    }
+    let planner = ClusterRecovery { cluster, request, seen, live: None, view: None };
+    let member =
+        kubernetes::bootstrapped(cluster, &planner.seen).filter(|_| under_way(cluster, &planner.seen).is_none())?;
+    let mut problems = hosts::problems(cluster, &planner.seen, Purpose::Repair);
+    problems.extend(planner.unmounted(member).or_else(|| planner.undecided(member)));
+    if problems.is_empty() {
+        recovery.found.push(kubernetes::bootstrapped_cause(member));
+        recovery.intends.push(format!(
+            "{}: stop its control plane and its member, and rename its data directory; then repair it as one without data",
+            member.host
+        ));
+        planner.clear(member, recovery);
+        planner.complete_for_pods(recovery, &mut Findings::default());
+    }
+    Some(problems)
+}
+
+impl ClusterRecovery<'_> {
+    /// Refuses to stop the only cluster that serves, until the user has said what replaces it.
+    fn undecided(&self, empty: &Member) -> Option<Refusal> {
+        let others = Vec::from_iter(self.members_seen().filter(|(member, _)| member.host != empty.host));
+        let is_named = self.wants_data_of().is_some_and(|member| member.host != empty.host);
+        if is_named || !self.request.snapshot.is_empty() || others.iter().any(|(_, facts)| facts.serving) {
+            return None;
+        }
+        let refusal = refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
+            "{}, and no other member of cluster {} serves; to restore a snapshot: {restore}",
+            kubernetes::bootstrapped_cause(empty), self.cluster.name);
+        let with_data = others.iter().filter(|(_, facts)| facts.data.state == DataState::Member);
+        let Some((newest, _)) = with_data.max_by_key(|(_, facts)| facts.newness()) else { return Some(refusal) };
+        let purpose = format!("to continue with the data of {}, which may lack the newest writes:", newest.host);
+        Some(refusal.or(&purpose, Playbook::Recover.run().set("etcd_recover_from", &newest.host)))
+    }
+
+    /// Whether the host is a node of kubeadm that was reinstalled or reset. Only kubeadm can give it a member.
+    pub(super) fn awaits_kubeadm(&self, member: &Member) -> bool {
+        self.seen(member).is_some_and(Observed::is_bare) && kubernetes::is_kubeadm(self.cluster, &self.seen)
+    }
+
+    /// Adapts a repair to a node of kubeadm. A pod joins only while it is stopped and has no data.
+    pub(super) fn need_of_node<'b>(&self, member: &Member, listed: Option<&'b LiveMember>, need: Need<'b>) -> Need<'b> {
+        let host = &member.host;
+        if self.awaits_kubeadm(member) {
+            return match listed {
+                Some(listed) if listed.healthy => need,
+                Some(listed) => Need::Replace(listed, format!("{host} has lost {} and its manifest", listed.label())),
+                None => Need::Left(refusal!(NotAMember, host;
+                    "{host} has no manifest of etcd, and cluster {} has no member for it: run kubectl delete node {}, and \
+                     then {} on that host", self.cluster.name, member.name, kubernetes::JOIN)),
+            };
+        }
+        if self.seen(member).is_none_or(|facts| facts.pod().is_none()) {
+            return need;
+        }
+        match (need, listed) {
+            (Need::Join(why), None) => Need::ClearAndJoin(why),
+            // The leader may remember entries that it has sent.
+            (Need::Join(why) | Need::ClearAndJoin(why), Some(listed)) if !listed.started => Need::Replace(listed, why),
+            (need, _) => need,
+        }
+    }
+
+    /// Plans that the host becomes a member, in the way of its installer.
+    pub(super) fn rejoin(&self, member: &Member, recovery: &mut Recovery) {
+        if self.seen(member).is_some_and(|facts| facts.pod().is_some()) {
+            recovery.add(Action::JoinPods, &member.host, "join as a new member");
+        } else if !self.awaits_kubeadm(member) {
+            recovery.add(Action::Join, &member.host, "join as a new member, with its files and jobs");
+        }
+    }
+
+    /// Adds the steps that the repairs of this pass need, and starts what earlier ones have stopped.
+    pub(super) fn complete_for_pods(&self, recovery: &mut Recovery, findings: &mut Findings) {
+        for (member, facts) in self.members_seen().filter(|(_, facts)| facts.pod().is_some()) {
+            if recovery.steps.has(Action::Stop, &member.host) {
+                recovery.add(Action::StopControlPlane, &member.host, "stop the control plane");
+                let unpack = Release::of(member, facts).map(|release| (Action::UnpackPrograms { release }, true));
+                recovery.steps.add_due(unpack, &member.host);
+            }
+        }
+        // With an alarm, an API server does not become ready.
+        if let Some(live) = self.live.as_ref().filter(|live| live.alarms.is_empty() && recovery.compare.is_empty()) {
+            self.start_control_plane(live, recovery, findings);
+        }
+    }
+
+    fn start_control_plane(&self, live: &Live, recovery: &mut Recovery, findings: &mut Findings) {
+        let pods = Vec::from_iter(self.members_seen().filter_map(|(member, facts)| Some((member, facts.pod()?))));
+        let due = pods.iter().filter(|(member, pod)| {
+            let votes = live.by_url(&member.peer_url).is_some_and(|listed| listed.healthy && !listed.is_learner);
+            pod.control_plane_stopped && votes && !recovery.steps.has(Action::Stop, &member.host)
+        });
+        let due: Vec<&String> = due.map(|(member, _)| &member.host).collect();
+        for host in &due {
+            recovery.found.push(format!("the control plane on {host} is stopped, and its member serves"));
+            recovery.intends.push(format!("{host}: start the control plane, and wait until its API server is ready"));
+            recovery.add(Action::StartControlPlane, host, "start the control plane");
+        }
+        // All were stopped, so the cluster may have lost writes that kubelets have seen.
+        if !due.is_empty() && pods.iter().all(|(_, pod)| pod.control_plane_stopped) {
+            findings.warnings.extend(kubernetes::without_workers(self.cluster));
+            for host in due.into_iter().chain(self.cluster.kubernetes.workers.iter().flatten()) {
+                recovery.add(Action::RestartKubelets, host, "try to restart the kubelet");
+            }
+        }
+    }
+}

@@ -1,0 +1,57 @@
+//! The findings about static pods, whose remedies are those of kubeadm and the kubelet.
+
+use super::{ClusterStatus, SOON};
+use crate::kubernetes::{self, RENEW};
+use crate::observed::Observed;
+use crate::restoring::under_way;
+use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_facts::DataState;
+
+impl ClusterStatus<'_> {
+    pub(super) fn is_kubeadm(&self) -> bool {
+        kubernetes::is_kubeadm(self.cluster, &self.seen)
+    }
+
+    pub(super) fn bootstrapped(&self) -> Option<Refusal> {
+        let member = kubernetes::bootstrapped(self.cluster, &self.seen)?;
+        Some(refusal!(SplitCluster, member.host, recover = Playbook::Recover;
+            "{}, which its API server may serve: {recover} repairs it", kubernetes::bootstrapped_cause(member)))
+    }
+
+    /// Certificates that expire soon, and pods that are down.
+    pub(super) fn pods(&self) -> Vec<String> {
+        let mut messages = Vec::new();
+        let is_restoring = under_way(self.cluster, &self.seen).is_some();
+        for (host, facts) in &self.seen {
+            let Some(pod) = facts.pod() else { continue };
+            let days =
+                facts.installed().map(|own| own.certificate.remaining_days).filter(|days| (0..SOON).contains(days));
+            messages.extend(days.map(|days| format!("the certificate of {host} expires in {days} days: {RENEW}")));
+            if pod.control_plane_stopped && !is_restoring {
+                messages.push(format!(
+                    "a restore or a recovery has stopped the control plane on {host}, and has not finished: repeat its command, or run {}",
+                    Playbook::Recover
+                ));
+            }
+            // With a leader, each member that is down has a finding.
+            if self.live.is_none() && !is_restoring {
+                messages.extend(starting(facts).map(|next| format!("the pod of etcd on {host} does not run: {next}")));
+            }
+        }
+        messages
+    }
+}
+
+/// The next step for a pod that does not run.
+pub(super) fn starting(facts: &Observed) -> Option<String> {
+    let (pod, recover) = (facts.pod().filter(|pod| !pod.runs)?, Playbook::Recover);
+    Some(if facts.data.state != DataState::Member {
+        format!("the kubelet cannot start it without its data; {recover} repairs it")
+    } else if pod.stopped {
+        format!("a run has hidden its manifest from the kubelet; {recover} starts it")
+    } else {
+        format!(
+            "start the kubelet there (systemctl start kubelet); if that runs, {recover} repairs the member, or quotes its log"
+        )
+    })
+}

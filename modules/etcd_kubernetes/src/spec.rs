@@ -1,0 +1,49 @@
+//! The option table and documentation.
+
+use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
+
+pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    name: "etcd_kubernetes",
+    summary: "Stops and starts the control plane of Kubernetes on a host",
+    description: &[
+        "Stops and starts the API server, the controller manager and the scheduler, while the data of etcd is replaced.",
+        "They are static pods in F(/etc/kubernetes/manifests), or systemd units that run or are enabled.",
+        "Manifests are renamed, and never written. Other pods keep running.",
+    ],
+    options: &[
+        Opt::new(
+            "state",
+            Kind::Str,
+            &[
+                "V(inspected) only returns RV(etcd).",
+                "With V(stopped), they stay down through a reboot. For static pods, the kubelet restarts.",
+                "V(started) starts them, and V(ready) waits until the API server reports that it is ready.",
+                "V(kubelet_restarted) restarts the kubelet if it runs, so that it reads all objects again.",
+            ],
+        )
+        .choices(&["inspected", "stopped", "started", "ready", "kubelet_restarted"])
+        .default(Default::Str("inspected")),
+        Opt::new("unit", Kind::Str, &["The unit of an API server that is no static pod."])
+            .default(Default::Str("kube-apiserver")),
+        Opt::new("timeout", Kind::Int, &["Seconds to wait with O(state=ready)."]).default(Default::Int(300)),
+    ],
+    fragments: &[],
+    rules: &[],
+    check_mode: Support::Full,
+    diff_mode: Support::Full,
+    notes: &["M(quorum.etcd.etcd_service) stops and starts the pod of etcd."],
+    examples: r"
+- name: Let the kubelet forget what it has read before a restore
+  quorum.etcd.etcd_kubernetes:
+    state: kubelet_restarted
+",
+    returns: &[
+        Ret::new("actions", "list", "What was stopped, started or restarted.").when("state is not inspected"),
+        Ret::new(
+            "etcd",
+            "dict",
+            "Whether the host C(has_api_server), the fingerprints of its C(keys), and the C(obstacles) to stopping it.",
+        )
+        .when("state is inspected"),
+    ],
+};
