@@ -6,6 +6,7 @@ sections:
       - install
       - first_cluster
       - adoption
+      - kubernetes
       - pigsty
   - title: Run clusters
     toctree:

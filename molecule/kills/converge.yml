@@ -33,9 +33,7 @@
             playing=$! delay=$((15 + RANDOM % $2)) rc=0
             if ((kills[$1] < 20)); then
               while ((delay--)) && kill -0 $playing 2>/dev/null; do sleep 0.1; done
-              # The workers of Ansible have their own process groups, and would wait for it forever.
-              kill -STOP -- -$playing 2>/dev/null || :
-              kill -KILL -- -$playing $(pgrep -P "$(pgrep -d, -g $playing)" 2>/dev/null) 2>/dev/null || :
+              kill_run $playing
             fi
             wait $playing 2>/dev/null || rc=$?
             ((rc == 137)) || break

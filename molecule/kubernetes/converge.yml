@@ -11,6 +11,8 @@
       certificate: {directory: /etc/kubernetes/etcd, cn: name}
       endpoints: {format: kube_apiserver, path: /etc/systemd/system/kube-apiserver.service.d/etcd.conf}
       check: https://127.0.0.1:6443/readyz
+    request: "curl --silent --show-error --fail --insecure --noproxy '*' --header 'Authorization: Bearer audit'"
+    maps: https://{{ addresses[0] }}:6443/api/v1/namespaces/default/configmaps
     cases:
       - name: A static pod is refused
         set:
@@ -46,6 +48,17 @@
         prepare: on etcd-1 rm /etc/kubernetes/etcd/client.crt
         args: [-v]
         says: [restart kube-apiserver]
+
+      - name: A restore stops it first, and ends when it is ready
+        playbook: etcd-restore.yml
+        prepare: |
+          own etcd-1 snapshot save /root/saved.db
+          {{ request }} --header 'Content-Type: application/json' --data '{"metadata": {"name": "later"}}' {{ maps }}
+        args: [-v, -e, "etcd_snapshot={{ addresses[0] }}:/root/saved.db", -e, etcd_force=in_use]
+        says: [stop kube-apiserver.service, start kube-apiserver.service, the API server is ready on]
+        proves: |
+          {{ request }} '{{ maps }}?resourceVersion=0' | jq --exit-status 'all(.items[]; .metadata.name != "later")'
+          [[ $(on etcd-1 ls /etc/systemd/system/kube-apiserver.service.d) == etcd.conf ]]
   tasks:
     - name: Run
       ansible.builtin.include_tasks: ../shared/step.yml

@@ -1,5 +1,5 @@
 ---
-# A real kube-apiserver, set up as in docs/guides/clients.md, stores objects and compacts.
+# A real kube-apiserver, set up as in docs/guides/clients.md, stores objects, compacts, and is restored.
 ansible:
   env:
     HOSTS: --count 1

@@ -69,3 +69,12 @@ def normalize:
         | update("snapshot"; fixed({sha256: ("0" * 64), size: 20512}))
         | update("msg"; text)))
     };
+
+# The same for a real kubeadm. The input is what ansible-inventory lists, followed by the results of shared/kubeadm_facts.yml.
+def of_kubeadm:
+  .[1] as $results
+  | [.[0]._meta.hostvars | with_entries(select($results[.key])) | map_values(with_entries(select(.key | startswith("etcd_"))))]
+    + [$results | keys[] as $host | .[$host] | keys[] as $task | {$host, $task, result: .[$task]}]
+  | (.[1:] | map(select(.task == "control_plane") | .result |= {control_plane: .etcd})) as $control_planes
+  | map(select(.task != "control_plane")) + $control_planes
+  | normalize;

@@ -62,6 +62,11 @@ all:
           sleep "${pause:-0.2}"
         done
       }
+      # Kills the run with this process group. The workers of Ansible have their own, and would wait for it forever.
+      kill_run() {
+        kill -STOP -- -$1 2>/dev/null || :
+        kill -KILL -- -$1 $(pgrep -P "$(pgrep -d, -g $1)" 2>/dev/null) 2>/dev/null || :
+      }
       fake_etcd() { on "$1" sh -c 'printf "#!/bin/sh\necho etcd Version: $1\n" >/usr/local/bin/etcd-fake; chmod +x /usr/local/bin/etcd-fake' fake "$2"; }
       # Creates a certificate authority in the directory's ca. Further arguments are for openssl.
       ca() {

@@ -56,6 +56,16 @@ impl Bed {
         Ok(series.to_owned())
     }
 
+    /// Whether the member is a static pod of a real kubeadm.
+    pub(crate) fn is_pod(&self, member: &Member) -> bool {
+        self.is_foreign && self.host(&member.host).is_ok_and(|host| host.etcd == "kubeadm")
+    }
+
+    /// Runs kubectl or etcdctl on a node of kubeadm, against its own server.
+    pub(crate) fn on_node(&self, host: &str, client: &str, arguments: &[&str]) -> Result<String> {
+        output(script("testbed/kubeadm").args([client, &self.name, host]).args(arguments))
+    }
+
     /// Runs a playbook, or ansible-inventory.
     pub(crate) fn ansible(&self, what: &str, arguments: &[&str]) -> Result<String> {
         output(script("molecule/shared/play").args([&self.name, what]).args(arguments).args(&self.options))
@@ -67,6 +77,9 @@ impl Bed {
 
     /// Asks this member alone, with its certificate and without a login.
     pub(crate) fn etcdctl(&self, member: &Member, arguments: &[&str]) -> Result<String> {
+        if self.is_pod(member) {
+            return self.on_node(&member.host, "etcdctl", arguments);
+        }
         let (url, tls) = (member.url(), member.tls_options(self.is_foreign));
         let tls: Vec<&str> = tls.iter().map(String::as_str).collect();
         self.on(&member.host, &[&["etcdctl", "--endpoints", &url][..], &tls, &TIMEOUTS, arguments].concat())

@@ -14,6 +14,8 @@ mod applications;
 mod bed;
 /// The sandbox and the peer port.
 mod confinement;
+/// The control plane beside a static pod.
+mod control_plane;
 /// Copies of snapshots.
 mod copies;
 /// What the inventory asks for.
@@ -89,6 +91,9 @@ fn audit(bed: &Bed, cluster: &Cluster, pending: bool, unscheduled: &[String]) ->
         results.push(copies::check(bed, cluster, destination).with_context(|| format!("destination {destination}")));
     }
     results.push(writes::check(bed, cluster).context("writes"));
+    if bed.is_pod(cluster.first()) {
+        results.extend(on_each(cluster, "control plane", |member| control_plane::works(bed, member)));
+    }
     if bed.is_foreign {
         return results;
     }

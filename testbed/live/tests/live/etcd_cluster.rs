@@ -25,6 +25,7 @@ fn connection(cluster: &Cluster) -> Connection {
         login_password: None,
         timeout: 60,
         dial_timeout: 5,
+        fallback_files: None,
     }
 }
 

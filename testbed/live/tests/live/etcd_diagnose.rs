@@ -22,6 +22,7 @@ fn connect_as_stranger(cluster: &Cluster) {
         login_password: None,
         timeout: 10,
         dial_timeout: 3,
+        fallback_files: None,
     };
     let connected = block_on(async { Session::new(&connection)?.connect_any().await.map(|_| ()) });
     assert!(connected.is_err());

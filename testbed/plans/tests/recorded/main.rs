@@ -29,6 +29,8 @@ mod host_names;
 mod hosts;
 /// Mistakes in the inventory.
 mod inventory;
+/// kubeadm's static pods, and API servers beside other members.
+mod kubernetes;
 /// `etcd-maintain.yml` and `etcd-status.yml`.
 mod maintain;
 /// The data, names and versions of existing members.

@@ -1,4 +1,4 @@
-//! Reads the files in `recordings`. `molecule/recordings/format.jq` describes their format.
+//! Reads the files in `recordings` and `kubeadm`. `molecule/recordings/format.jq` describes their format.
 
 use ansible_protocol::Object;
 use serde::Deserialize;
@@ -31,8 +31,9 @@ pub(crate) struct Recording {
 impl Recording {
     /// Reads a situation in which the authority with this fingerprint has issued the certificates.
     pub(crate) fn read(situation: &str, authority: &str) -> Self {
-        let mut previous: Object = parse("baseline", authority);
-        let File { variables, calls } = parse(situation, authority);
+        let (directory, situation) = situation.split_once('/').unwrap_or(("recordings", situation));
+        let mut previous: Object = parse(directory, "baseline", authority);
+        let File { variables, calls } = parse(directory, situation, authority);
         let mut results: BTreeMap<String, Object> = BTreeMap::new();
         for Call { host, task, changes } in calls {
             let mut result = previous[&host].clone();
@@ -55,8 +56,8 @@ impl Recording {
     }
 }
 
-fn parse<T: DeserializeOwned>(name: &str, authority: &str) -> T {
-    let path = format!("{}/tests/recorded/recordings/{name}.json", env!("CARGO_MANIFEST_DIR"));
+fn parse<T: DeserializeOwned>(directory: &str, name: &str, authority: &str) -> T {
+    let path = format!("{}/tests/recorded/{directory}/{name}.json", env!("CARGO_MANIFEST_DIR"));
     let text = std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path}: {error}"));
     serde_json::from_str(&text.replace("AUTHORITY", authority)).unwrap()
 }

@@ -15,6 +15,7 @@ fn session(cluster: &Cluster, endpoint: usize, timeout: u64) -> Session {
         login_password: None,
         timeout,
         dial_timeout: 3,
+        fallback_files: None,
     };
     Session::new(&connection).unwrap()
 }
