@@ -16,6 +16,7 @@ action_groups:
     - etcd_perf
     - etcd_service
     - etcd_snapshot
+    - etcd_usage
 
 plugin_routing:
   modules:
@@ -68,4 +69,6 @@ plugin_routing:
     etcd_snapshot:
       action_plugin: quorum.etcd.native
     etcd_storage:
+      action_plugin: quorum.etcd.native
+    etcd_usage:
       action_plugin: quorum.etcd.native

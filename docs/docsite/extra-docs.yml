@@ -22,6 +22,7 @@ sections:
   - title: When something is wrong
     toctree:
       - status
+      - usage
       - recovery
       - restore
       - keys

@@ -64,8 +64,8 @@ guest:
 
   - name: Its status and its diagnosis work without a takeover
     playbook: etcd-status.yml
-    args: [-t, "all,etcd_diagnose", -e, etcd_status_strict=true]
-    says: [leader, another installer has set up the members, .tar.gz]
+    args: [-t, "all,etcd_diagnose,etcd_usage", -e, etcd_status_strict=true]
+    says: [leader, another installer has set up the members, .tar.gz, LARGEST KEYS]
     omits: [does not serve, the inventory is not applied, differs from the inventory, ignoring]
     foreign: true
 

@@ -153,6 +153,15 @@ steps:
     recap: 0
     says: ["cluster etcd serves, with 3 of 3 members", "NOTE: much of the database of", ./etcd-maintain.yml -l etcd]
 
+  - name: The usage names the largest key and what helps, and changes nothing
+    playbook: etcd-status.yml
+    args: [-t, etcd_usage]
+    leaves: []
+    recap: 0
+    says: [LARGEST KEYS, 1000 kB, defragmentation helps]
+    omits: [xxxxxxxx, ignoring]
+    unaudited: it has changed nothing since the last audit
+
   - name: The named command defragments it, and installs the timer
     set: {etcd_defrag_schedule: '2199-01-01 03:00 UTC'}
     playbook: etcd-maintain.yml

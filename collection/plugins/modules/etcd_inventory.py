@@ -190,6 +190,10 @@ options:
         A snapshot file. C(named) is C(HOST:/FILE) with one of the C(hosts) of the inventory, or a path on
         this machine. A relative path starts at C(directory).
     type: dict
+  earlier_file:
+    description:
+      - The same for a snapshot to compare with.
+    type: dict
   passwords:
     description:
       - "Deprecated: use O(secrets). The root passwords of the clusters."
@@ -317,6 +321,10 @@ file:
   description: "The location of the snapshot file: C(host), empty for this machine, and C(path)."
   type: dict
   returned: O(file) is set
+earlier_file:
+  description: The same for O(earlier_file).
+  type: dict
+  returned: O(earlier_file) is set
 files:
   description: >
     The controller's directories for this inventory, C(pki), C(backups), C(diagnoses), C(releases) and
@@ -568,6 +576,9 @@ def main():
                 "default": 0,
             },
             "file": {
+                "type": "dict",
+            },
+            "earlier_file": {
                 "type": "dict",
             },
             "passwords": {

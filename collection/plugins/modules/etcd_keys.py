@@ -24,9 +24,14 @@ description:
 options:
   prefix:
     description:
-      - The start of the keys.
+      - >
+        The start of the keys. With O(namespace), the C(--etcd-prefix) of the API server, by default
+        C(/registry).
     type: str
-    required: true
+  namespace:
+    description:
+      - A namespace of Kubernetes, to put back with its objects under all resources.
+    type: str
   path:
     description:
       - The snapshot on the host to take them from.
@@ -108,7 +113,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 report:
-  description: Lines with the number of keys of each kind, and the first 50 of them.
+  description: >
+    Lines with the number of keys of each kind, and the first 50 of them. For O(namespace), notes on
+    what the keys do not bring back.
   type: list
   returned: success
   elements: str
@@ -128,7 +135,9 @@ def main():
         argument_spec={
             "prefix": {
                 "type": "str",
-                "required": True,
+            },
+            "namespace": {
+                "type": "str",
             },
             "path": {
                 "type": "path",
@@ -206,6 +215,7 @@ def main():
             ["client_cert", "client_key"],
         ],
         required_one_of=[
+            ["prefix", "namespace"],
             ["path", "revision"],
         ],
         supports_check_mode=True,

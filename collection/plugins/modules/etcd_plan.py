@@ -32,6 +32,7 @@ options:
         V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to
         choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged
         snapshot of each cluster.
+      - V(usage_readers) chooses the members whose databases are read, and V(usage) reports what fills them.
     type: str
     required: true
     choices:
@@ -55,6 +56,8 @@ options:
       - takeover
       - catalogue
       - keys
+      - usage_readers
+      - usage
   clusters:
     description:
       - The clusters, as M(quorum.etcd.etcd_inventory) returned them.
@@ -163,6 +166,11 @@ options:
     description:
       - The same for C(etcd_restore_revision).
     type: int
+  namespace:
+    description:
+      - The same for C(etcd_restore_namespace).
+    type: str
+    default: ""
   replaces:
     description:
       - Whether keys may be overwritten or deleted. With O(state=keys).
@@ -258,7 +266,7 @@ options:
     default: {}
   page:
     description:
-      - Whether to return RV(page). With O(state=status).
+      - Whether to return RV(page). With O(state=status) and O(state=usage).
     type: bool
     default: false
   tags:
@@ -432,12 +440,29 @@ options:
     type: dict
   measured:
     description:
-      - The result of M(quorum.etcd.etcd_perf) on each host. With O(state=perf).
+      - >
+        The result of M(quorum.etcd.etcd_perf) on each host. With O(state=perf); with O(state=usage), that
+        of M(quorum.etcd.etcd_usage).
     type: dict
     default: {}
   written:
     description:
       - The same with C(mode=active), from before. With O(state=perf).
+    type: dict
+    default: {}
+  databases:
+    description:
+      - What M(quorum.etcd.etcd_usage) found in a C(file) and an C(earlier_file). With O(state=usage).
+    type: dict
+    default: {}
+  top:
+    description:
+      - How many rows each table has. With O(state=usage).
+    type: int
+    default: 10
+  status:
+    description:
+      - RV(status), for the same page. With O(state=usage).
     type: dict
     default: {}
   listed:
@@ -767,6 +792,20 @@ perf:
     C(findings), as in RV(status).
   type: dict
   returned: O(state=perf)
+readers:
+  description: The hosts that read the database, one of each cluster.
+  type: list
+  returned: O(state=usage_readers)
+  elements: str
+usage:
+  description: For each cluster what M(quorum.etcd.etcd_usage) returns, with C(growth) and C(findings).
+  type: dict
+  returned: O(state=usage)
+unread:
+  description: Why the databases of clusters were not read.
+  type: list
+  returned: O(state=usage)
+  elements: str
 stopped:
   description: Why clusters were not written to, or not to the end.
   type: list
@@ -775,7 +814,7 @@ stopped:
 page:
   description: RV(status) as a web page in one file. Null without O(page).
   type: str
-  returned: O(state=status)
+  returned: O(state=status) or O(state=usage)
 outage:
   description: Whether whole clusters are stopped or started.
   type: bool
@@ -850,6 +889,8 @@ def main():
                     "takeover",
                     "catalogue",
                     "keys",
+                    "usage_readers",
+                    "usage",
                 ],
             },
             "clusters": {
@@ -924,6 +965,10 @@ def main():
             },
             "revision": {
                 "type": "int",
+            },
+            "namespace": {
+                "type": "str",
+                "default": "",
             },
             "replaces": {
                 "type": "bool",
@@ -1110,6 +1155,18 @@ def main():
                 "type": "dict",
                 "default": {},
             },
+            "databases": {
+                "type": "dict",
+                "default": {},
+            },
+            "top": {
+                "type": "int",
+                "default": 10,
+            },
+            "status": {
+                "type": "dict",
+                "default": {},
+            },
             "listed": {
                 "type": "dict",
                 "default": {},
@@ -1127,6 +1184,8 @@ def main():
             ["state", "status", ["clusters"]],
             ["state", "maintain", ["clusters"]],
             ["state", "perf", ["clusters"]],
+            ["state", "usage_readers", ["clusters"]],
+            ["state", "usage", ["clusters"]],
             ["state", "preflight", ["clusters"]],
             ["state", "consumers", ["clusters"]],
             ["state", "fetch", ["clusters"]],

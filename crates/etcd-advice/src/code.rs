@@ -436,6 +436,8 @@ codes! {
             "members with different data would have the same IDs";
         KeysNotFound: Conflict, "putting keys back from a source that has none with the prefix, or from a revision that the cluster does not have",
             "the source may be from after the loss";
+        NamespaceTerminating: Conflict, "putting back a namespace of Kubernetes that is Terminating, now or in the source",
+            "Kubernetes would delete its objects again";
         KeyTooLarge: Conflict, "putting back a key that is larger than the requests that members accept",
             "all other keys are written; the message names a `max-request-bytes` that is enough";
         BackupNotTaken: Conflict, "a backup that no member takes or finishes, or whose record cannot be read",

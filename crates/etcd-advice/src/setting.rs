@@ -28,6 +28,8 @@ settings! {
     PreviousPassword: "etcd_root_password_previous", [option("previous_passwords")];
     Timeout: "etcd_timeout", [option("timeout")];
     PerfLoad: "etcd_perf_load", [option("load")];
+    UsageDir: "etcd_usage_dir", [option("scratch_dir")];
+    RestorePrefix: "etcd_restore_prefix", [("namespace", "prefix")];
     Archive: "etcd_archive", [option("archive")];
     ArchiveMethod: "etcd_install_method to archive", [("archive", "archive instead of packages")];
     MethodAndArchive: "etcd_install_method to archive, and etcd_archive", [option("archive")];

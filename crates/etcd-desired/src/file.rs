@@ -47,20 +47,20 @@ fn resembles_time(text: &str) -> bool {
 
 impl Named {
     /// Refuses the first word of a time.
-    fn split(&self) -> Refusal {
+    fn split(&self, variable: &str) -> Refusal {
         let Self { named, stray, .. } = self;
         let whole = [format!("{named}T{}", stray.replace(' ', "")), format!("{named}{stray}")];
         let whole = whole.into_iter().find(|whole| time(whole).is_some());
-        refusal!(SnapshotLocation, "", option = Command::again().set("etcd_snapshot", whole.as_deref().unwrap_or("2026-01-02T09:00+01:00"));
-            "Ansible splits -e at spaces, so etcd_snapshot is only {named}, and {stray} belongs to no variable: write the time as one word, as in {option}")
+        refusal!(SnapshotLocation, "", option = Command::again().set(variable, whole.as_deref().unwrap_or("2026-01-02T09:00+01:00"));
+            "Ansible splits -e at spaces, so {variable} is only {named}, and {stray} belongs to no variable: write the time as one word, as in {option}")
     }
 
-    /// The location of the file.
+    /// The location of the file that this variable names.
     ///
     /// # Errors
     ///
     /// Returns the problem, and a valid alternative.
-    pub(crate) fn location(&self) -> Result<Location, Refusal> {
+    pub(crate) fn location(&self, variable: &str) -> Result<Location, Refusal> {
         let named = &self.named;
         if named.rsplit('/').next().is_some_and(|file| file.starts_with(SENT)) {
             return Err(refusal!(SnapshotLocation, "";
@@ -71,11 +71,11 @@ impl Named {
         let is_file = self.directory.join(named).exists();
         match until {
             _ if is_file => {}
-            Some(until) if !until.is_empty() && !self.stray.is_empty() => return Err(self.split()),
+            Some(until) if !until.is_empty() && !self.stray.is_empty() => return Err(self.split(variable)),
             Some(until) => return Ok(Location { host: String::new(), path: until.into(), form: Form::Time }),
             None if resembles_time(named) => {
                 return Err(refusal!(SnapshotLocation, "";
-                    "{named} in etcd_snapshot is neither a file nor a time: write a time as 2026-01-02T09:00 for UTC, or as 2026-01-02T09:00+01:00"));
+                    "{named} in {variable} is neither a file nor a time: write a time as 2026-01-02T09:00 for UTC, or as 2026-01-02T09:00+01:00"));
             }
             None => {}
         }
@@ -86,14 +86,14 @@ impl Named {
             Some((host, path)) if !host.is_empty() && !host.contains('/') => {
                 if !self.hosts.iter().any(|known| known == host) {
                     return Err(refusal!(SnapshotLocation, host;
-                        "{host} in etcd_snapshot is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"));
+                        "{host} in {variable} is not a host in the inventory: use HOST:/FILE with one of its hosts, or a file on this machine"));
                 }
                 Ok(Location { host: host.to_owned(), path: PathBuf::from(format!("/{path}")), form })
             }
             _ => match named.split_once(':') {
                 Some((host, path)) if self.hosts.iter().any(|known| known == host) => Err(refusal!(SnapshotLocation,
                     host;
-                    "{named} in etcd_snapshot has no absolute path: use {host}:/{path}, with the full path of the file")),
+                    "{named} in {variable} has no absolute path: use {host}:/{path}, with the full path of the file")),
                 _ => Ok(Location { host: String::new(), path: self.directory.join(named), form }),
             },
         }
@@ -107,7 +107,8 @@ mod tests {
 
     fn location(named: &str) -> Result<Location, Refusal> {
         let hosts = ["10.0.0.1", "fe80::1", "etcd-1"].map(str::to_owned).to_vec();
-        Named { named: named.to_owned(), hosts, directory: "/home/me".into(), stray: String::new() }.location()
+        Named { named: named.to_owned(), hosts, directory: "/home/me".into(), stray: String::new() }
+            .location("etcd_snapshot")
     }
 
     #[test_case("snap.db", "", "/home/me/snap.db"; "relative path")]
@@ -140,7 +141,7 @@ mod tests {
     #[test_case("2026-01-02T09:00", "PM", "PM belongs to no variable"; "another word")]
     fn a_time_that_ansible_has_split_is_refused(named: &str, stray: &str, part: &str) {
         let named = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into(), stray: stray.into() };
-        let problem = named.location().unwrap_err().message;
+        let problem = named.location("etcd_snapshot").unwrap_err().message;
         assert!(problem.contains(part), "{problem}");
     }
 
@@ -159,7 +160,7 @@ mod tests {
     #[test_case("x.db.gz", "/none/x.db.gz", Form::Packed; "gzip")]
     fn other_ways_to_name_a_snapshot(named: &str, path: &str, form: Form) {
         let found = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into(), stray: String::new() }
-            .location()
+            .location("etcd_snapshot")
             .unwrap();
         assert_eq!(found, Location { host: String::new(), path: path.into(), form });
     }

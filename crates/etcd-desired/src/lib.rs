@@ -110,6 +110,7 @@ pub struct Params {
     removed_members: Option<Value>,
     /// The snapshot file, as the user specifies it.
     file: Option<file::Named>,
+    earlier_file: Option<file::Named>,
     /// Whether the caller can have the hosts resolve names, and what they have answered.
     resolves: bool,
     resolved: Option<identity::Resolved>,
@@ -195,14 +196,17 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         findings.warnings.extend(ineffective::overridden(cluster, &inventory.hosts, monitored));
     }
     findings.problems.extend(steps.rotate.then(|| rotation::refusals(&inventory, &clusters)).into_iter().flatten());
-    let file =
-        params.file.as_ref().and_then(|file| file.location().map_err(|problem| findings.problems.push(problem)).ok());
+    let [file, earlier_file] =
+        [(&params.file, "etcd_snapshot"), (&params.earlier_file, "etcd_usage_since")].map(|(file, variable)| {
+            file.as_ref()?.location(variable).map_err(|problem| findings.problems.push(problem)).ok()
+        });
     findings.report()?;
     let hosts = host::hosts(&inventory, &clusters, &files.releases, steps, &mut findings);
     let names: Vec<Value> = hosts.values().map(host::Host::names).collect();
-    findings.problems.extend(
-        secrets.common(&inventory.play_hosts, &json!([clusters, names, inventory.named(), file, files]).to_string()),
-    );
+    findings.problems.extend(secrets.common(
+        &inventory.play_hosts,
+        &json!([clusters, names, inventory.named(), file, earlier_file, files]).to_string(),
+    ));
     if params.removes && !params.run_tags.iter().any(|tag| tag == "etcd_purge") {
         findings.problems.extend(removal::safeguard(&inventory));
     }
@@ -231,6 +235,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         .with("hosts", hosts)
         .with("releases", releases)
         .with("file", file)
+        .with("earlier_file", earlier_file)
         .with("files", files)
         .with("targets", targets)
         .with("password_files", [File { create: Some(false), ..identity::password() }])

@@ -65,6 +65,7 @@ pub const TAGS: &[&str] = &[
     "etcd_svc",
     "etcd_takeover",
     "etcd_upgrade_plan",
+    "etcd_usage",
     "register",
     "rm_metrics",
 ];

@@ -59,6 +59,8 @@ mod space;
 mod timer;
 /// The state of a unit.
 mod unit;
+/// What fills a database.
+pub mod usage;
 
 pub use cluster::{
     Alarm, AlarmKind, AuthState, Client, Contents, Hashes, Lease, Leases, Live, LiveMember, Status, Trouble, Usage,

@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 pub struct Request {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     key_prefix: String,
+    namespace: String,
     snapshot: String,
     revision: Option<i64>,
     /// Whether keys may be overwritten or deleted.
@@ -42,8 +43,13 @@ fn refusals(request: &Request) -> Vec<Refusal> {
     if let [first, _, ..] = names[..] {
         refusals.push(refusal!(InvalidRestore, subject, option = Command::again().limit(first); "the run includes clusters {}, and keys go back into only one: select it, as with {option}", names.join(" and ")));
     }
-    if request.key_prefix.is_empty() {
-        refusals.push(refusal!(InvalidRestore, subject, option = Command::again().set("etcd_restore_prefix", "/PREFIX/"); "etcd_restore_prefix is not set: name the start of the keys to put back: {option}"));
+    if request.key_prefix.is_empty() && request.namespace.is_empty() {
+        refusals.push(
+            refusal!(InvalidRestore, subject, option = Command::again().set("etcd_restore_prefix", "/PREFIX/"),
+            namespace = Command::again().set("etcd_restore_namespace", "NAME");
+            "etcd_restore_prefix is not set: name the start of the keys to put back: {option}; or a namespace of \
+             Kubernetes: {namespace}"),
+        );
     }
     if request.snapshot.is_empty() == request.revision.is_none() {
         refusals.push(refusal!(InvalidRestore, subject, snapshot = Command::again().set("etcd_snapshot", "latest"), revision = Command::again().set("etcd_restore_revision", "NUMBER"); "the keys need exactly one source: a snapshot, as with {snapshot}; or a revision that the cluster still has: {revision}"));

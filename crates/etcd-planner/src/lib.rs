@@ -71,6 +71,8 @@ mod steps;
 mod takeover;
 /// Upgrades.
 mod upgrade;
+/// What fills databases.
+mod usage;
 /// Keys that no snapshot holds.
 mod v2;
 /// The order of restarts.
@@ -137,6 +139,8 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         }
         Params::Maintain(request) => maintenance::run(&request, context, &mut findings)?,
         Params::Perf(asked) => Outcome::new(false).with_fields(perf::of(&asked, context)),
+        Params::UsageReaders(request) => usage::readers(&request),
+        Params::Usage(request) => usage::run(&request)?,
         Params::Preflight(asked) => {
             let report = preflight::check(&asked, clock::now().as_second());
             report.react(&asked, &mut findings)?;

@@ -5,7 +5,7 @@ use crate::monitors::Servers;
 use crate::steps::Tag;
 use crate::{
     backups, catalogue, consumers, fetching, jobs, keys, maintenance, monitoring, perf, preflight, recovery, removal,
-    restoring, status, takeover, upgrade,
+    restoring, status, takeover, upgrade, usage,
 };
 use ansible_protocol::Object;
 use etcd_advice::Progress;
@@ -43,6 +43,10 @@ pub enum Params {
     Maintain(maintenance::Request),
     /// Find out how fast clusters are.
     Perf(perf::Input),
+    /// Choose the members whose databases are read.
+    UsageReaders(usage::Readers),
+    /// Report what fills databases.
+    Usage(usage::Request),
     /// Find out whether hosts are ready for etcd.
     Preflight(preflight::Input),
     /// Install, update or remove the jobs of one role.
@@ -89,6 +93,8 @@ impl Params {
             | Self::Status(status::Input { clusters, .. })
             | Self::Maintain(maintenance::Request { clusters, .. })
             | Self::Perf(perf::Input { clusters, .. })
+            | Self::UsageReaders(usage::Readers { clusters, .. })
+            | Self::Usage(usage::Request { clusters, .. })
             | Self::Preflight(preflight::Input { clusters, .. })
             | Self::Jobs(jobs::Request { clusters, .. })
             | Self::Backup(backups::Request { clusters, .. })

@@ -6,6 +6,8 @@ mod applications;
 mod differences;
 /// Free space.
 mod disks;
+/// What helps a full database.
+mod fullness;
 /// What a cluster needs.
 mod needs;
 /// Units and timers.

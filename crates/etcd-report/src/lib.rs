@@ -4,3 +4,4 @@ pub mod diagnose;
 pub mod page;
 pub mod status;
 pub mod text;
+pub mod usage;

@@ -1,11 +1,12 @@
 //! The status as a web page in one file. It loads nothing, follows the colours of the system, and fits on a phone.
 
 use crate::status::{HEADING, Status};
-use crate::text::Urgency;
+use crate::text::{Finding, Urgency};
+use crate::usage::Usage;
 use ansible_protocol::{Failure, Fault, clock};
 use minijinja::Environment;
 use minijinja::value::Serde;
-use serde_json::json;
+use serde_json::{Value, json};
 use std::collections::BTreeMap;
 
 /// The page.
@@ -14,23 +15,50 @@ use std::collections::BTreeMap;
 ///
 /// Fails if the template has a defect.
 pub fn page(clusters: &BTreeMap<String, Status>) -> Result<String, Failure> {
+    page_with_usage(clusters, &BTreeMap::new())
+}
+
+/// The page, with charts of what fills the databases.
+///
+/// # Errors
+///
+/// Fails if the template has a defect.
+pub fn page_with_usage(
+    clusters: &BTreeMap<String, Status>,
+    usages: &BTreeMap<String, Usage>,
+) -> Result<String, Failure> {
     let section = |(name, status): (&String, &Status)| {
-        let findings = status.findings.iter().map(|one| (one.urgency, one.urgency.to_string(), &one.message));
         json!({
             "summary": status.summary(name),
             "colour": colour(status),
-            "findings": Vec::from_iter(findings),
+            "findings": labelled(&status.findings),
             "members": Vec::from_iter(status.members.iter().map(|row| (row.role, row.cells()))),
             "safety": status.safety(),
         })
     };
     let clusters = Vec::from_iter(clusters.iter().map(section));
-    let values = json!({ "now": clock::now().to_string(), "headings": HEADING, "clusters": clusters });
+    let usages = Vec::from_iter(usages.values().map(charts));
+    let values =
+        json!({ "now": clock::now().to_string(), "headings": HEADING, "clusters": clusters, "usages": usages });
     // The extension of the name turns on escaping.
     let page = Environment::new().render_named_str("page.html", include_str!("page.html"), Serde(values));
     let page = page.map_err(|error| Failure::new(Fault::Internal, format!("cannot render the page: {error}")))?;
     // Slashes need no escaping, and a search of the file should find paths and commands.
     Ok(page.replace("&#x2f;", "/") + "\n")
+}
+
+fn charts(usage: &Usage) -> Value {
+    json!({
+        "summary": usage.summary(),
+        "findings": labelled(&usage.findings),
+        "parts": usage.parts(),
+        "remarks": usage.remarks(),
+        "tables": usage.tables(),
+    })
+}
+
+fn labelled(findings: &[Finding]) -> Vec<(Urgency, String, &String)> {
+    findings.iter().map(|one| (one.urgency, one.urgency.to_string(), &one.message)).collect()
 }
 
 /// The class of a cluster's headline, by its most urgent finding.
@@ -47,7 +75,6 @@ fn colour(status: &Status) -> &'static str {
 mod tests {
     use super::*;
     use crate::status::{MemberStatus, Role};
-    use crate::text::Finding;
 
     fn clusters() -> BTreeMap<String, Status> {
         let member = |name: &str, role| MemberStatus {

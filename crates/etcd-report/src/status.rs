@@ -1,11 +1,11 @@
 //! The status of clusters, and how it reads as text.
 
 use crate::text::{Finding, Urgency, columns, size};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// How a cluster is.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Deserialize, Serialize)]
 pub struct Status {
     /// Whether it has a leader, and so accepts writes. None if it cannot be queried.
     pub serves: Option<bool>,
@@ -14,7 +14,7 @@ pub struct Status {
     /// When the last restore drill ran.
     pub drill: Option<String>,
     /// When a copy from each destination last passed one.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub drilled_copies: BTreeMap<String, Option<String>>,
     /// The rows of the table.
     pub members: Vec<MemberStatus>,
@@ -23,7 +23,7 @@ pub struct Status {
 }
 
 /// What a member does.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, derive_more::Display)]
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
 #[display(rename_all = "snake_case")]
 pub enum Role {
@@ -40,7 +40,7 @@ pub enum Role {
 }
 
 /// A host of the inventory, or a member that the inventory lacks.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Deserialize, Serialize)]
 pub struct MemberStatus {
     /// The member's name.
     pub name: String,

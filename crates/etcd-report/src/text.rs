@@ -1,6 +1,6 @@
 //! What people read: tables, such as the plan that check mode prints, and findings.
 
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// A step on a host, and its reason.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -67,7 +67,7 @@ pub fn size(bytes: i64) -> String {
 }
 
 /// How urgent a finding is.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[derive(Clone, Copy, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[serde(rename_all = "snake_case")]
 #[display(rename_all = "UPPERCASE")]
 pub enum Urgency {
@@ -80,7 +80,7 @@ pub enum Urgency {
 }
 
 /// Something that a cluster needs: what, why, and the next step.
-#[derive(Clone, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
+#[derive(Clone, Debug, Deserialize, Serialize, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display("{urgency}: {message}")]
 pub struct Finding {
     /// How urgent it is.

@@ -2,6 +2,7 @@
 
 #[doc(hidden)] // Public for tests/live.
 pub mod bolt;
+mod census;
 #[doc(hidden)] // Public for tests/live.
 pub mod contents;
 mod damage;
@@ -14,12 +15,14 @@ pub mod tree;
 /// Verification of snapshot files.
 mod verify;
 
+pub(crate) use census::{Census, Records};
 pub use contents::{Contents, SavedMember};
 pub use damage::Damage;
 pub use fingerprint::{Access, Fingerprint, Permission};
+pub(crate) use keys::read_matching;
 pub use keys::{Keys, Stored, read_keys};
-pub(crate) use verify::verify_as;
 pub use verify::{
     Snapshot, Trouble, is_other_file, read_applied, read_cluster_version, read_contents, read_members, read_revision,
     verify,
 };
+pub(crate) use verify::{verify_as, verify_with};

@@ -19,10 +19,16 @@ pub struct Params {
     show_values: bool,
 }
 
-/// Verifies a file, and reads its keys with this prefix. Returns its revision too.
-pub(crate) fn read(path: &Path, prefix: &str, without_hash: bool) -> Result<(i64, Keys), Failure> {
+impl Params {
+    fn read(&self, path: &Path) -> Result<Keys, Failure> {
+        Ok(read(path, &|key| key.starts_with(self.key_prefix.as_bytes()), self.without_hash)?.1)
+    }
+}
+
+/// Verifies a file, and reads the keys that match. Returns its revision too.
+pub(crate) fn read(path: &Path, matches: &dyn Fn(&[u8]) -> bool, without_hash: bool) -> Result<(i64, Keys), Failure> {
     let revision = database::verify(path, without_hash)?.contents.revision;
-    Ok((revision, disk::read(path, |file| database::read_keys(file, prefix.as_bytes()))?))
+    Ok((revision, disk::read(path, |file| database::read_matching(file, matches))?))
 }
 
 /// A key or a value as text. What cannot be printed is escaped.
@@ -62,7 +68,7 @@ fn described(stored: &Stored, values: bool) -> Value {
 }
 
 pub(crate) fn list(params: &Params) -> Result<Outcome, Failure> {
-    let (_, keys) = read(&params.path, &params.key_prefix, params.without_hash)?;
+    let keys = params.read(&params.path)?;
     let item = |(key, stored): (&Vec<u8>, &Stored)| {
         let mut item = described(stored, params.show_values);
         item["key"] = shown(key).into();
@@ -72,8 +78,7 @@ pub(crate) fn list(params: &Params) -> Result<Outcome, Failure> {
 }
 
 pub(crate) fn compare(params: &Params) -> Result<Outcome, Failure> {
-    let read = |path: &Path| read(path, &params.key_prefix, params.without_hash).map(|(_, keys)| keys);
-    let (then, now) = (read(&params.path)?, read(&params.other)?);
+    let (then, now) = (params.read(&params.path)?, params.read(&params.other)?);
     let side = |stored: Option<&Stored>| stored.map(|stored| described(stored, params.show_values));
     let item =
         |one: &Difference<'_>| json!({ "key": shown(one.key), "before": side(one.then), "after": side(one.now) });

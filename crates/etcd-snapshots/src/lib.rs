@@ -12,6 +12,8 @@ pub mod database;
 pub mod disk;
 /// The keys of files.
 mod keys;
+/// How Kubernetes stores objects.
+mod kubernetes;
 /// The facts in the database of a member.
 pub mod member;
 /// Where the data of a cluster or a snapshot came from.
@@ -30,6 +32,8 @@ mod save;
 mod source;
 /// Copies in object stores and on other hosts.
 pub mod stores;
+/// What fills a database.
+pub mod usage;
 
 pub use params::Save;
 pub use restore::Restore;

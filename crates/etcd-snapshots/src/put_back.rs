@@ -1,9 +1,13 @@
-//! Puts the keys with a prefix back into a running cluster, from a snapshot or from an earlier revision.
+//! Puts keys back into a running cluster, from a snapshot or from an earlier revision.
 
 /// The cluster, and its keys.
 mod cluster;
+/// A namespace of Kubernetes.
+mod namespace;
 /// Whether the keys fit.
 mod room;
+/// Which keys go back.
+mod scope;
 /// Writes the keys.
 mod write;
 
@@ -14,6 +18,7 @@ use cluster::Live;
 use etcd_advice::{Findings, Playbook, refused};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
+use scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -30,7 +35,8 @@ const NAMED: usize = 50;
 pub struct Params {
     #[serde(flatten)]
     connection: Connection,
-    prefix: String,
+    prefix: Option<String>,
+    namespace: Option<String>,
     path: Option<PathBuf>,
     origin: Option<String>,
     revision: Option<i64>,
@@ -96,9 +102,7 @@ impl Fate {
 ///
 /// The failure to report. Keys that were written before it stay, and the same call writes the rest.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    if params.prefix.is_empty() {
-        return Err(Failure::invalid_option("prefix is empty: name the start of the keys to put back, such as /app/"));
-    }
+    let scope = Scope::new(params.prefix.as_deref().unwrap_or_default(), params.namespace.as_deref())?;
     if params.revision.is_some_and(|revision| revision < 1) {
         return Err(Failure::invalid_option("revision must be 1 or more"));
     }
@@ -109,33 +113,39 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             params.origin.as_deref().unwrap_or(&path.to_string_lossy()),
         )?;
     }
-    let saved = params.path.as_ref().map(|path| keys::read(path, &params.prefix, params.without_hash)).transpose()?;
-    block_on(Box::pin(put_back(&params, saved, context.check_mode)))
+    let saved =
+        params.path.as_ref().map(|path| keys::read(path, &|key| scope.has(key), params.without_hash)).transpose()?;
+    block_on(Box::pin(put_back(&params, &scope, saved, context.check_mode)))
 }
 
-async fn put_back(params: &Params, saved: Option<(i64, Keys)>, check_mode: bool) -> Result<Outcome, Failure> {
-    let (prefix, live) = (&params.prefix, Live::connect(&params.connection).await?);
+async fn put_back(
+    params: &Params,
+    scope: &Scope<'_>,
+    saved: Option<(i64, Keys)>,
+    check_mode: bool,
+) -> Result<Outcome, Failure> {
+    let live = Live::connect(&params.connection).await?;
     let (source, mut then) = match (saved, params.path.as_ref().map(|path| path.to_string_lossy())) {
         (Some((revision, keys)), Some(path)) => {
             (format!("{} (revision {revision})", params.origin.as_deref().unwrap_or(&path)), keys)
         }
         _ => {
             let revision = params.revision.unwrap_or_default();
-            (format!("revision {revision}"), live.read(prefix, revision).await?)
+            (format!("revision {revision}"), scope.read(&live, revision).await?)
         }
     };
-    let mut now = live.read(prefix, 0).await?;
+    let mut now = scope.read(&live, 0).await?;
     for keys in [&mut then, &mut now] {
         keys.retain(|key, _| !key.starts_with(OWN));
     }
-    // With `delete`, a source from after the accident would take the rest too.
-    if then.is_empty() {
-        return Err(refused!(KeysNotFound;
-            "{source} has no key that begins with {prefix}: correct the prefix, or use an earlier snapshot or \
-             revision; nothing was changed"));
-    }
+    scope.check(&source, &then, &now)?;
     let differences = differences(&then, &now);
-    let due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();
+    let mut due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();
+    let mut notes = Vec::new();
+    if let Scope::Namespace(namespace) = scope {
+        namespace.order(&mut due);
+        notes = namespace.notes(&live, &due, &now).await?;
+    }
     let left = Box::pin(write(&live, &due, params, check_mode)).await?;
     let mut fates: BTreeMap<Fate, Vec<&Difference<'_>>> = Fate::iter().map(|fate| (fate, Vec::new())).collect();
     for one in &differences {
@@ -143,15 +153,14 @@ async fn put_back(params: &Params, saved: Option<(i64, Keys)>, check_mode: bool)
         fates.entry(fate).or_default().push(one);
     }
     let same = then.len() - differences.iter().filter(|one| one.then.is_some()).count();
-    let mut report = vec![format!(
-        "{source} has {} keys that begin with {prefix}; the cluster has {same} of them with the same value",
-        then.len()
-    )];
+    let mut report =
+        vec![format!("{source} has {} keys {scope}; the cluster has {same} of them with the same value", then.len())];
     for (fate, all) in fates.iter().filter(|(_, all)| !all.is_empty()) {
         report.push(format!("{} {}:", all.len(), fate.heading(check_mode)));
         report.extend(all.iter().take(NAMED).map(|one| line(one, params.show_values)));
         report.extend((all.len() > NAMED).then(|| format!("  and {} more", all.len() - NAMED)));
     }
+    report.extend(notes.iter().map(|note| format!("NOTE: {note}")));
     let changed = fates.iter().any(|(fate, all)| fate.writes() && !all.is_empty());
     let names = |all: &Vec<&Difference<'_>>| all.iter().map(|one| shown(one.key)).collect::<Vec<_>>();
     let names: BTreeMap<Fate, Vec<String>> = fates.iter().map(|(fate, all)| (*fate, names(all))).collect();

@@ -23,7 +23,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// The longest accepted pause while a member sends a snapshot.
-const SILENCE: Duration = Duration::from_secs(30);
+pub(crate) const SILENCE: Duration = Duration::from_secs(30);
 
 /// A snapshot that was saved or, in check mode, would be.
 #[derive(Debug, Serialize)]

@@ -42,5 +42,19 @@ pub(crate) const ROLE: Role = Role {
             .choices(&["s", "m", "l", "xl"])
             .read(Read::Host),
         Variable::new("etcd_perf_seconds", Kind::Int, &["How long it writes, at most 60 seconds."]).default(Default::Int(10)).values(Values::AtLeast(1)).read(Read::Host).unit(Unit::Seconds),
+        Variable::new(
+            "etcd_usage_since",
+            Kind::Str,
+            &["With the tag C(etcd_usage), an earlier snapshot to show the growth since, named like C(etcd_snapshot)."],
+        ),
+        Variable::new("etcd_usage_top", Kind::Int, &["With the tag C(etcd_usage), how many rows each table has."])
+            .default(Default::Int(10))
+            .values(Values::AtLeast(1)),
+        Variable::new(
+            "etcd_usage_dir",
+            Kind::Path,
+            &["With the tag C(etcd_usage), the directory on a member's host for a temporary snapshot."],
+        )
+        .default(Default::Str("/var/tmp")),
     ],
 };

@@ -32,4 +32,5 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_service::EtcdService>(),
     Entry::of::<etcd_snapshot::EtcdSnapshot>(),
     Entry::of::<etcd_storage::EtcdStorage>(),
+    Entry::of::<etcd_usage::EtcdUsage>(),
 ];

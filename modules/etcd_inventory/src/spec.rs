@@ -39,6 +39,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         ,
         Ret::new("releases", "list", "The versions of which the controller has an archive, if C(etcd_archive) is a path with C({version})."),
         Ret::new("file", "dict", "The location of the snapshot file: C(host), empty for this machine, and C(path).").when("O(file) is set"),
+        Ret::new("earlier_file", "dict", "The same for O(earlier_file).").when("O(earlier_file) is set"),
         Ret::new("files", "dict", "The controller's directories for this inventory, C(pki), C(backups), C(diagnoses), C(releases) and C(monitoring). They are outside of directories that Ansible reads as an inventory."),
         Ret::new("targets", "list", "A file with the scrape target of each member, in the format of M(quorum.etcd.etcd_conf). It has the port and the scheme of C(listen-metrics-urls), or else of C(listen-client-http-urls), if other hosts can reach one of these."),
         Ret::new("monitoring", "dict", "C(clusters) for M(quorum.etcd.etcd_monitor), and C(members): for each host of the run, options of M(quorum.etcd.etcd_metrics). Null unless O(role=etcd_monitor), or the run configures members or reports the status, and there are hosts for RV(monitors)."),

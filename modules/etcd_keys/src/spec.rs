@@ -12,7 +12,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         "Nothing is written if the keys may take a database to its quota. A key that is larger than the members accept fails the task, after all others were written.",
     ],
     options: &[
-        Opt::new("prefix", Kind::Str, &["The start of the keys."]).required(),
+        Opt::new("prefix", Kind::Str, &["The start of the keys. With O(namespace), the C(--etcd-prefix) of the API server, by default C(/registry)."]),
+        Opt::new("namespace", Kind::Str, &["A namespace of Kubernetes, to put back with its objects under all resources."]),
         Opt::new("path", Kind::Path, &["The snapshot on the host to take them from."]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
         Opt::new("same_history", Kind::Bool, &["Whether O(path) is refused unless it is a snapshot of this cluster, or of one that it was restored from."])
@@ -44,6 +45,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     fragments: &[&CONNECTION],
     rules: &[
         Rule::MutuallyExclusive(&["path", "revision"]),
+        Rule::RequiredOneOf(&["prefix", "namespace"]),
         Rule::RequiredOneOf(&["path", "revision"]),
         Rule::RequiredTogether(&["client_cert", "client_key"]),
     ],
@@ -67,7 +69,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   run_once: true
 "#,
     returns: &[
-        Ret::new("report", "list", "Lines with the number of keys of each kind, and the first 50 of them."),
+        Ret::new("report", "list", "Lines with the number of keys of each kind, and the first 50 of them. For O(namespace), notes on what the keys do not bring back."),
         Ret::new(
             "differences",
             "dict",

@@ -13,8 +13,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: &[
         Opt::new("state", Kind::Str, &[
             "What to plan: V(start), to bring members to their desired state; V(takeover), to take over members that another installer has set up; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(monitor), whether monitoring servers can be certified; V(jobs), the scheduled jobs of one role; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged snapshot of each cluster.",
+            "V(usage_readers) chooses the members whose databases are read, and V(usage) reports what fills them.",
         ])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys"])
+        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys", "usage_readers", "usage"])
         .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -40,6 +41,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("history", Kind::List(&Kind::Str), &["RV(history), if the snapshot was chosen. With O(state=restore)."]).default(Default::Strs(&[])),
         Opt::new("key_prefix", Kind::Str, &["C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it."]).default(Default::Str("")),
         Opt::new("revision", Kind::Int, &["The same for C(etcd_restore_revision)."]),
+        Opt::new("namespace", Kind::Str, &["The same for C(etcd_restore_namespace)."]).default(Default::Str("")),
         Opt::new("replaces", Kind::Bool, &["Whether keys may be overwritten or deleted. With O(state=keys)."]).default(Default::Bool(false)),
         Opt::new("instances", Kind::Dict, &["The result of M(quorum.etcd.etcd_adopt) on each host. With O(state=takeover)."]).default(Default::EmptyDict),
         Opt::new("desired", Kind::Dict, &["The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=start) and O(state=takeover)."]).default(Default::EmptyDict),
@@ -57,7 +59,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("moving", Kind::Dict, &["RV(hosts) of O(state=start), if members are about to restart with other client URLs. With O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("leaving", Kind::List(&Kind::Dict), &["RV(leaving), if members are about to leave; O(hosts) are then those of the removal. With O(state=consumers)."]).default(Default::Strs(&[])),
         Opt::new("local_consumers", Kind::Dict, &["Like O(consumers), for applications whose files are on the controller."]).default(Default::EmptyDict),
-        Opt::new("page", Kind::Bool, &["Whether to return RV(page). With O(state=status)."]).default(Default::Bool(false)),
+        Opt::new("page", Kind::Bool, &["Whether to return RV(page). With O(state=status) and O(state=usage)."]).default(Default::Bool(false)),
         Opt::new("tags", Kind::List(&Kind::Str), &["The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact), C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain). With O(state=backup), O(state=fetch) and O(state=monitor), the C(tags) that M(quorum.etcd.etcd_inventory) returned."])
             .default(Default::Strs(&[])),
         Opt::new("members", Kind::Raw, &["Members that are no longer in the inventory, by name, address or ID, in a list or a string with commas. They are removed instead of the hosts of the run. With O(state=remove)."]),
@@ -95,8 +97,12 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             .default(Default::EmptyDict),
         Opt::new("applications", Kind::Dict, &["What M(quorum.etcd.etcd_consumer) returned for the applications of each cluster, with O(state=upgrade); the applications as M(quorum.etcd.etcd_inventory) returned them, with O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("previous", Kind::Dict, &["The result of the last call in this run; unset in the first call. With O(state=upgrade)."]),
-        Opt::new("measured", Kind::Dict, &["The result of M(quorum.etcd.etcd_perf) on each host. With O(state=perf)."]).default(Default::EmptyDict),
+        Opt::new("measured", Kind::Dict, &["The result of M(quorum.etcd.etcd_perf) on each host. With O(state=perf); with O(state=usage), that of M(quorum.etcd.etcd_usage)."]).default(Default::EmptyDict),
         Opt::new("written", Kind::Dict, &["The same with C(mode=active), from before. With O(state=perf)."]).default(Default::EmptyDict),
+        Opt::new("databases", Kind::Dict, &["What M(quorum.etcd.etcd_usage) found in a C(file) and an C(earlier_file). With O(state=usage)."])
+            .default(Default::EmptyDict),
+        Opt::new("top", Kind::Int, &["How many rows each table has. With O(state=usage)."]).default(Default::Int(10)),
+        Opt::new("status", Kind::Dict, &["RV(status), for the same page. With O(state=usage)."]).default(Default::EmptyDict),
         Opt::new("listed", Kind::Dict, &["The result of M(quorum.etcd.etcd_backup) on each host. With O(state=fetch)."]).default(Default::EmptyDict),
     ],
     fragments: &[],
@@ -112,6 +118,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Rule::RequiredIf("state", "status", &["clusters"]),
         Rule::RequiredIf("state", "maintain", &["clusters"]),
         Rule::RequiredIf("state", "perf", &["clusters"]),
+        Rule::RequiredIf("state", "usage_readers", &["clusters"]),
+        Rule::RequiredIf("state", "usage", &["clusters"]),
         Rule::RequiredIf("state", "preflight", &["clusters"]),
         Rule::RequiredIf("state", "consumers", &["clusters"]),
         Rule::RequiredIf("state", "fetch", &["clusters"]),
@@ -202,8 +210,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("status", "dict", "For each cluster whether it C(serves), when its last C(backup) and restore C(drill) were, its C(members) with host, role, version, sizes in bytes and days until the certificate expires, and its C(findings), each with its C(urgency) and a C(message) that has the next step.").when("O(state=status)"),
         Ret::new("turns", "list", "The clusters to maintain: C(cluster), C(host), the one that does it, and the options of M(quorum.etcd.etcd_maintenance).").when("O(state=maintain)"),
         Ret::new("perf", "dict", "For each cluster its C(members), as M(quorum.etcd.etcd_perf) measured them, the C(load), and the C(findings), as in RV(status).").when("O(state=perf)"),
+        Ret::new("readers", "list", "The hosts that read the database, one of each cluster.").when("O(state=usage_readers)"),
+        Ret::new("usage", "dict", "For each cluster what M(quorum.etcd.etcd_usage) returns, with C(growth) and C(findings).").when("O(state=usage)"),
+        Ret::new("unread", "list", "Why the databases of clusters were not read.").when("O(state=usage)"),
         Ret::new("stopped", "list", "Why clusters were not written to, or not to the end.").when("O(state=perf)"),
-        Ret::new("page", "str", "RV(status) as a web page in one file. Null without O(page).").when("O(state=status)"),
+        Ret::new("page", "str", "RV(status) as a web page in one file. Null without O(page).").when("O(state=status) or O(state=usage)"),
         Ret::new("outage", "bool", "Whether whole clusters are stopped or started.").when("O(state=maintain)"),
         Ret::new("critical", "bool", "Whether any finding is critical.").when("O(state=status)"),
         Ret::new("saves", "dict", "For each cluster that serves, the host on which to save a snapshot first.").when("O(state=upgrade)"),

@@ -31,7 +31,7 @@
   quorum.etcd.etcd_plan:
     state: catalogue
     clusters: "{{ _etcd_inventory.clusters }}"
-    file: "{{ _etcd_inventory.file if _etcd_chooses else omit }}"
+    file: "{{ _etcd_located if _etcd_chooses else omit }}"
     purpose: "{{ _etcd_snapshot_purpose | default('read') }}"
     cluster_id: "{{ _etcd_parsed_snapshot_cluster_id }}"
     decrypts: "{{ etcd_backup_identity | default('') is truthy }}"

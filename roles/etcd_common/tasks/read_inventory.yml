@@ -27,6 +27,7 @@
         inventory_sources: ansible_inventory_sources
         playbook_dir: playbook_dir
         file: _etcd_reads
+        earlier_file: _etcd_compares
         removes: _etcd_removes
         removed_members: etcd_rm_members
         configures: _etcd_configures

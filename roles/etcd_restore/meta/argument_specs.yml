@@ -15,9 +15,9 @@ argument_specs:
       etcd_snapshot:
         description:
           - >
-            The snapshot, also for C(-t etcd_fetch) and C(-t etcd_drill): V(latest), a time in UTC,
-            s3://BUCKET/KEY, FILE on the controller, or HOST:/FILE on a host of the inventory. A relative FILE starts at the
-            directory in which the playbook was started.
+            The snapshot, also for C(-t etcd_fetch), C(-t etcd_drill) and C(-t etcd_usage): V(latest), a time
+            in UTC, s3://BUCKET/KEY, FILE on the controller, or HOST:/FILE on a host of the inventory. A relative
+            FILE starts at the directory in which the playbook was started.
         type: str
       etcd_snapshot_cluster_id:
         description:
@@ -42,7 +42,13 @@ argument_specs:
         default: 1000000000
       etcd_restore_prefix:
         description:
-          - With C(-t etcd_keys), the prefix of the keys to put back into the running cluster.
+          - >
+            With C(-t etcd_keys), the prefix of the keys to put back into the running cluster. With
+            C(etcd_restore_namespace), the C(--etcd-prefix) of the API server, by default C(/registry).
+        type: str
+      etcd_restore_namespace:
+        description:
+          - With C(-t etcd_keys), the namespace of Kubernetes to put back with its objects.
         type: str
       etcd_restore_revision:
         description:

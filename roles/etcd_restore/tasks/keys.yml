@@ -4,6 +4,7 @@
     state: keys
     clusters: "{{ _etcd_inventory.clusters }}"
     key_prefix: "{{ _etcd_parsed_restore_prefix }}"
+    namespace: "{{ _etcd_parsed_restore_namespace }}"
     snapshot: "{{ _etcd_parsed_snapshot }}"
     file: "{{ _etcd_inventory.file | default(omit, true) }}"
     revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
@@ -33,6 +34,7 @@
         login_password: "{{ _etcd_parsed_root_password }}"
         timeout: "{{ _etcd_parsed_timeout }}"
         prefix: "{{ _etcd_parsed_restore_prefix }}"
+        namespace: "{{ _etcd_parsed_restore_namespace | default(omit, true) }}"
         path: "{{ _etcd_borrowed.path if _etcd_restore_reads else omit }}"
         origin: "{{ _etcd_obtained.origin if _etcd_restore_reads else omit }}"
         same_history: "{{ _etcd_restore_request.same_history }}"

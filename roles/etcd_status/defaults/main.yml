@@ -5,3 +5,5 @@ etcd_status_strict: false
 etcd_perf: passive  # noqa: var-naming[no-role-prefix]
 etcd_perf_load: s  # noqa: var-naming[no-role-prefix]
 etcd_perf_seconds: 10  # noqa: var-naming[no-role-prefix]
+etcd_usage_top: 10  # noqa: var-naming[no-role-prefix]
+etcd_usage_dir: /var/tmp  # noqa: var-naming[no-role-prefix]

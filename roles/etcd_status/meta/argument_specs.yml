@@ -61,3 +61,19 @@ argument_specs:
           - How long it writes, at most 60 seconds.
         type: raw
         default: 10
+      etcd_usage_since:
+        description:
+          - >
+            With the tag C(etcd_usage), an earlier snapshot to show the growth since, named like
+            C(etcd_snapshot).
+        type: str
+      etcd_usage_top:
+        description:
+          - With the tag C(etcd_usage), how many rows each table has.
+        type: int
+        default: 10
+      etcd_usage_dir:
+        description:
+          - With the tag C(etcd_usage), the directory on a member's host for a temporary snapshot.
+        type: path
+        default: /var/tmp

@@ -7,6 +7,10 @@
     public: true
   vars:
     _etcd_role: etcd_status
+    _etcd_reads: "{{ _etcd_snapshot_names if 'etcd_usage' in ansible_run_tags and _etcd_parsed_snapshot else {} }}"
+    _etcd_compares: >-
+      {{ _etcd_snapshot_names | combine({'named': _etcd_parsed_usage_since | string | expanduser})
+      if 'etcd_usage' in ansible_run_tags and _etcd_parsed_usage_since else {} }}
   tags: [always]
 
 - name: Report how the clusters are
@@ -20,6 +24,10 @@
 - name: Measure how fast the clusters are
   ansible.builtin.import_tasks: perf.yml
   tags: [never, etcd_perf]
+
+- name: Show what fills the databases
+  ansible.builtin.import_tasks: usage.yml
+  tags: [never, etcd_usage]
 
 - name: Check whether the hosts are ready for etcd
   ansible.builtin.import_tasks: ../../etcd_common/tasks/preflight.yml

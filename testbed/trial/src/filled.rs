@@ -108,6 +108,25 @@ pub fn small(cluster: &Cluster, password: Option<&str>, count: u64, chance: &mut
     put_all(cluster, password, (0..count).map(|_| bytes(chance, 100)))
 }
 
+/// This many keys with the names of pods in 500 namespaces. Two fill a page of the database.
+///
+/// # Errors
+///
+/// Errors of the cluster.
+pub fn pods(cluster: &Cluster, count: u64, chance: &mut Chance) -> Result<()> {
+    runtime()?.block_on(async {
+        let mut client = client(cluster, None).await?;
+        let mut batch = Batch::of(OPERATIONS);
+        client.put("/registry/namespaces/kube-system", "", None).await?;
+        for number in 0..count {
+            let key =
+                format!("/registry/pods/namespace-{:03}/application-server-{:016x}", number % 500, chance.number());
+            batch.put(&mut client, key, bytes(chance, 1400)).await?;
+        }
+        batch.send(&mut client).await
+    })
+}
+
 fn put_all(cluster: &Cluster, password: Option<&str>, values: impl Iterator<Item = Vec<u8>>) -> Result<()> {
     runtime()?.block_on(async {
         let mut client = client(cluster, password).await?;

@@ -57,6 +57,7 @@ const STATUS: &[Tag] = &[
         &["etcd_perf"],
         "only if named: measures how fast disks and network are for etcd, and whether that has changed; with `-e etcd_perf=active`, under load",
     ),
+    (&["etcd_usage"], "only if named: shows what fills the database of each cluster, or that of `etcd_snapshot`"),
     (
         &["etcd_diagnose"],
         "only if named: writes configuration, logs and metrics of all members to one file for each cluster, and explains known problems in the logs",
@@ -123,7 +124,7 @@ const RESTORE: &[Tag] = &[
     (&["etcd_rollback"], "only if named: puts the previous data back"),
     (
         &["etcd_keys"],
-        "only if named: puts the keys with `etcd_restore_prefix` back into the running cluster, instead of restoring it",
+        "only if named: puts the keys of `etcd_restore_prefix` or `etcd_restore_namespace` back into the running cluster, instead of restoring it",
     ),
 ];
 

@@ -195,8 +195,9 @@ impl ClusterStatus<'_> {
                 AlarmKind::Unknown => "etcd has stopped some of its work",
             };
             let name = &self.cluster.name;
+            let helps = if kind == AlarmKind::NoSpace { format!("; {}", self.what_helps()) } else { String::new() };
             refusal!(Alarm, name, recover = Playbook::Recover;
-                "cluster {name} has the alarm {kind}, so {effect}: {recover} repairs it")
+                "cluster {name} has the alarm {kind}, so {effect}: {recover} repairs it{helps}")
         };
         kinds.into_iter().map(alarm).collect()
     }
@@ -406,15 +407,12 @@ impl ClusterStatus<'_> {
         let next = if row.fragmented {
             self.defragmentation()
         } else {
-            format!(
-                "delete keys that are not needed, or raise etcd_quota_backend_bytes and run {converge}",
-                converge = Playbook::Etcd
-            )
+            format!("make room, or raise etcd_quota_backend_bytes and run {converge}", converge = Playbook::Etcd)
         };
         (share >= FULL).then(|| {
             format!(
-                "the database of {} has {share} % of its quota, and at 100 % cluster {name} accepts no writes: {next}",
-                row.name
+                "the database of {} has {share} % of its quota, and at 100 % cluster {name} accepts no writes: {next}; {}",
+                row.name, self.what_helps()
             )
         })
     }

@@ -102,7 +102,7 @@ impl Contents {
 }
 
 /// The alarm type in an `etcdserverpb.AlarmMember`, which is the key of the records in the bucket `alarm`.
-fn alarm_of(message: &[u8]) -> Option<String> {
+pub(super) fn alarm_of(message: &[u8]) -> Option<String> {
     let (mut kind, mut rest) = (0, message);
     while !rest.is_empty() {
         let (tag, after) = varint(rest)?;
@@ -239,9 +239,11 @@ impl Record {
 pub(super) struct KeyValue<'a> {
     pub(super) key: &'a [u8],
     /// 1 for the creation of the key. Each later change increments it.
-    version: u64,
+    pub(super) version: u64,
+    pub(super) create_revision: i64,
     pub(super) value: &'a [u8],
-    pub(super) has_lease: bool,
+    /// 0 for none.
+    pub(super) lease: i64,
 }
 
 /// Parses the fields of the message.
@@ -266,9 +268,11 @@ pub(super) fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
             }
             _ => return Err(strange()),
         };
-        found.has_lease |= tag >> 3 == 6 && number != 0;
-        if tag >> 3 == 4 {
-            found.version = number;
+        match tag >> 3 {
+            2 => found.create_revision = number.cast_signed(),
+            4 => found.version = number,
+            6 => found.lease = number.cast_signed(),
+            _ => {}
         }
     }
     Ok(found)

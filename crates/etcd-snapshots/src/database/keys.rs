@@ -11,6 +11,8 @@ use std::fs::File;
 pub struct Stored {
     /// Its value.
     pub value: Vec<u8>,
+    /// The revision of its creation.
+    pub create_revision: i64,
     /// The revision of its last change.
     pub mod_revision: i64,
     /// Whether it ends with a lease.
@@ -26,6 +28,11 @@ pub type Keys = BTreeMap<Vec<u8>, Stored>;
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
+    read_matching(file, &|key| key.starts_with(prefix))
+}
+
+/// The same for the keys that match.
+pub(crate) fn read_matching(file: &File, matches: &dyn Fn(&[u8]) -> bool) -> Result<Keys, Damage> {
     let bolt = super::verify::open(file)?;
     let mut walk = Walk::new(&bolt);
     let buckets = walk.buckets()?;
@@ -38,10 +45,15 @@ pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
         let (record, found) = (Record::of(name)?, key_value(message)?);
         if record.deletes {
             keys.remove(found.key);
-        } else if !found.key.is_empty() && found.key.starts_with(prefix) {
+        } else if !found.key.is_empty() && matches(found.key) {
             keys.insert(
                 found.key.to_vec(),
-                Stored { value: found.value.to_vec(), mod_revision: record.revision, has_lease: found.has_lease },
+                Stored {
+                    value: found.value.to_vec(),
+                    create_revision: found.create_revision,
+                    mod_revision: record.revision,
+                    has_lease: found.lease != 0,
+                },
             );
         }
         Ok(())

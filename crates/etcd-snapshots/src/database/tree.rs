@@ -7,7 +7,7 @@ use super::damage::Damage;
 const BRANCH: u16 = 0x01;
 const LEAF: u16 = 0x02;
 const BRANCH_ELEMENT: usize = 16;
-const LEAF_ELEMENT: usize = 16;
+pub(super) const LEAF_ELEMENT: usize = 16;
 /// The flag of a leaf element whose value is a bucket.
 const BUCKET: u32 = 0x01;
 /// The length of the bucket header: the root page ID and a sequence number. The page of a small inline bucket follows it.
@@ -48,6 +48,11 @@ impl<'a> Walk<'a> {
     pub fn new(bolt: &'a Bolt<'a>) -> Self {
         let words = usize::try_from(bolt.pages / 64 + 1).unwrap_or(0);
         Self { bolt, seen: vec![0; words], spare: Vec::new() }
+    }
+
+    /// The bytes of the pages that were read so far, and of the two meta pages.
+    pub(super) fn visited(&self) -> u64 {
+        (2 + self.seen.iter().map(|word| u64::from(word.count_ones())).sum::<u64>()) * self.bolt.page_size
     }
 
     /// The buckets, sorted by name.

@@ -18,13 +18,13 @@ const BUFFER: usize = 256 << 10;
 
 /// A verified file.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Snapshot {
+pub struct Snapshot<T = Contents> {
     /// The size in bytes.
     pub size: u64,
     /// The SHA-256 of the whole file in hexadecimal, as `sha256sum` prints it.
     pub sha256: String,
     /// The contents.
-    pub contents: Contents,
+    pub contents: T,
     /// Whether the file ends with the SHA-256 of its database.
     pub sealed: bool,
 }
@@ -58,6 +58,16 @@ pub fn verify(path: &Path, without_hash: bool) -> Result<Snapshot, Failure> {
 
 /// Like [`verify`] for a temporary file, which messages call `name`.
 pub(crate) fn verify_as(path: &Path, name: &str, without_hash: bool) -> Result<Snapshot, Failure> {
+    verify_with(path, name, without_hash, |bolt| Contents::read(bolt, true))
+}
+
+/// Like [`verify_as`] with another reader, which has to visit all buckets.
+pub(crate) fn verify_with<T: Send>(
+    path: &Path,
+    name: &str,
+    without_hash: bool,
+    read: impl FnOnce(&Bolt<'_>) -> Result<T, Damage> + Send,
+) -> Result<Snapshot<T>, Failure> {
     let unreadable = |error: io::Error| Failure::io(format_args!("verify {name}"), error);
     let metadata = std::fs::metadata(path).map_err(unreadable)?;
     if !metadata.is_file() {
@@ -98,7 +108,7 @@ pub(crate) fn verify_as(path: &Path, name: &str, without_hash: bool) -> Result<S
     };
     let body = if sealed { bolt.size() } else { size };
     let (contents, hash) = thread::scope(|scope| {
-        let contents = scope.spawn(|| Contents::read(&bolt, true));
+        let contents = scope.spawn(|| read(&bolt));
         let hash = hash(&file, body, size);
         (contents.join(), hash)
     });

@@ -8,8 +8,10 @@ _etcd_snapshot_names:  # noqa: var-naming[no-role-prefix]
   stray: "{{ _raw_params | default('') | string }}"
   hosts: "{{ groups.all }}"
   directory: "{{ lookup('ansible.builtin.env', 'PWD') }}"
+# Where it is. A caller that obtains another snapshot overrides this.
+_etcd_located: "{{ _etcd_inventory.file }}"  # noqa: var-naming[no-role-prefix]
 # That snapshot, or the one that was chosen for its time, and its name for the user.
-_etcd_source: "{{ _etcd_chosen | default(_etcd_catalogue.chosen) | default(_etcd_inventory.file) }}"  # noqa: var-naming[no-role-prefix]
+_etcd_source: "{{ _etcd_chosen | default(_etcd_catalogue.chosen) | default(_etcd_located) }}"  # noqa: var-naming[no-role-prefix]
 _etcd_origin: >-  # noqa: var-naming[no-role-prefix]
   {{ (_etcd_source.host ~ ':' if _etcd_source.host and _etcd_source.remote is not defined else '') ~ _etcd_source.path }}
 # Whether obtain_snapshot.yml leaves it where it is. The caller names the hosts on which it can use a plain file.

@@ -1,5 +1,7 @@
 //! The module against real etcd servers.
 
+mod namespace;
+
 use etcd_testbed::{Cluster, Options, Version};
 use etcd_trial::executable::{arguments, call, succeed};
 use serde_json::{Value, json};

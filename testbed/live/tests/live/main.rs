@@ -20,4 +20,5 @@ mod etcd_release;
 mod etcd_service;
 mod etcd_snapshot;
 mod etcd_snapshots;
+mod etcd_usage;
 mod trial;

@@ -57,6 +57,7 @@ fn keys_need_a_prefix_and_one_source() {
         ))
     };
     assert_eq!(keys(json!({})).accepted()["same_history"], true);
+    assert_eq!(keys(json!({ "key_prefix": "", "namespace": "shop" })).accepted()["same_history"], true);
     let latest = json!({ "snapshot": "latest", "revision": null, "file": { "host": "", "path": "", "form": "time" } });
     assert_eq!(keys(latest).accepted()["same_history"], false);
     let by_hand = json!({ "snapshot": "latest", "revision": null, "file": { "form": "time" } });

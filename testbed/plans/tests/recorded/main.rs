@@ -55,6 +55,8 @@ mod run;
 mod steps;
 /// `etcd-upgrade.yml`.
 mod upgrade;
+/// What fills a database.
+mod usage;
 /// Assertions on results.
 mod verdict;
 

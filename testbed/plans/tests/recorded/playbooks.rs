@@ -130,6 +130,12 @@ impl Run {
         plan(&self.inventory()?.values, self.registered(&self.play_hosts(), task), &json!({ "state": "status" }))
     }
 
+    /// The hosts that `etcd-status.yml -t etcd_usage` reads.
+    pub(crate) fn usage_readers(&self) -> Value {
+        let (observed, options) = (self.registered(&self.play_hosts(), "cluster"), json!({ "state": "usage_readers" }));
+        plan(&self.inventory().unwrap().values, observed, &options).unwrap().values["readers"].take()
+    }
+
     /// `etcd-backup.yml`
     pub(crate) fn backup(&self) -> Result<Outcome, Failure> {
         let options = json!({ "state": "backup", "starts": true });

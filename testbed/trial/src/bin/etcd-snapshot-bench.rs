@@ -2,18 +2,17 @@
 //! creates a snapshot, for measurements of restores.
 
 use anyhow::{Context, Result, ensure};
-use clap::{Arg, Command, value_parser};
+use clap::{Arg, ArgAction, Command, value_parser};
 use etcd_testbed::{Cluster, Options, Store, Version};
 use etcd_trial::chance::Chance;
 use etcd_trial::executable::{arguments, path, succeed};
-use etcd_trial::filled::{bulk, small};
+use etcd_trial::filled::{bulk, pods, small};
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;
 use std::process::Stdio;
 use std::time::Instant;
 
-#[expect(clippy::print_stdout, reason = "a command line tool")]
 fn main() -> Result<()> {
     let number = |name: &'static str, default: &'static str| {
         Arg::new(name).long(name).value_parser(value_parser!(u64)).default_value(default)
@@ -25,6 +24,7 @@ fn main() -> Result<()> {
         .arg(Arg::new("sample").long("sample").num_args(1).requires("password").help("Only create this snapshot"))
         .arg(number("keys", "100000").help("The number of keys in that snapshot"))
         .arg(Arg::new("password").long("password").num_args(1).help("The password of its user root"))
+        .arg(Arg::new("usage").long("usage").action(ArgAction::SetTrue).help("Only measure etcd_usage, with --keys"))
         .get_matches();
     let number = |name: &str| matches.get_one::<u64>(name).copied().unwrap_or_default();
     let text = |name: &str| matches.get_one::<String>(name);
@@ -40,6 +40,9 @@ fn main() -> Result<()> {
         ("experimental-snapshot-catchup-entries", "100".to_owned()),
     ];
     let cluster = Cluster::start(Version::V3_6, 1, Options { config, ..Options::default() });
+    if matches.get_flag("usage") {
+        return usage(&cluster, number("keys"), runs);
+    }
     bulk(&cluster, number("megabytes") * 1_000_000, &mut Chance::new(1))?;
     // Write all data to disk first, so that it does not affect the measurement.
     cluster.member(0).restart();
@@ -52,23 +55,36 @@ fn main() -> Result<()> {
     let (mut save, mut etcdctl, mut verify, mut sha256sum) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
     for _ in 0..runs {
         remove(&ours)?;
-        save.push(ours_of(dir, &saved)?);
+        save.push(ours_of(dir, "etcd_snapshot", &saved)?);
         remove(&theirs)?;
         let words = ["--endpoints", &cluster.endpoints()[0], "snapshot", "save"];
         etcdctl
             .push(measure(std::process::Command::new(Version::V3_6.executable("etcdctl")).args(words).arg(&theirs))?);
         remove(&theirs)?;
-        verify.push(ours_of(dir, &verified)?);
+        verify.push(ours_of(dir, "etcd_snapshot", &verified)?);
         sha256sum.push(measure(std::process::Command::new("sha256sum").arg(&ours))?);
     }
-    let size = fs::metadata(&ours)?.len();
-    println!("A snapshot of {} MB (etcd 3.6, medians of {runs} runs by turns):\n", size / 1_000_000);
-    println!("| | quorum.etcd | memory | beside | | times |");
-    println!("| --- | --- | --- | --- | --- | --- |");
+    heading(&ours, runs)?;
     row("save", &save, "etcdctl snapshot save", &etcdctl);
     row("verify", &verify, "sha256sum", &sha256sum);
     remove(&ours)?;
     upload(&cluster, runs)
+}
+
+/// Finding what fills a snapshot, in comparison with verifying it.
+fn usage(cluster: &Cluster, keys: u64, runs: usize) -> Result<()> {
+    let (dir, path) = (cluster.directory(), cluster.directory().join("usage.db"));
+    pods(cluster, keys, &mut Chance::new(1))?;
+    succeed("etcd_snapshot", &arguments(cluster, None, &json!({ "path": path })))?;
+    cluster.member(0).stop();
+    let (mut usage, mut verify) = (Vec::new(), Vec::new());
+    for _ in 0..runs {
+        usage.push(ours_of(dir, "etcd_usage", &json!({ "path": path }))?);
+        verify.push(ours_of(dir, "etcd_snapshot", &json!({ "state": "verified", "path": path }))?);
+    }
+    heading(&path, runs)?;
+    row(&format!("what fills it, {keys} keys"), &usage, "our verification", &verify);
+    Ok(())
 }
 
 /// A backup that is packed and uploaded to MinIO on this host, in comparison with the usual tools in turn.
@@ -127,10 +143,10 @@ struct Cost {
 }
 
 /// A call of the module with its arguments in a file, as Ansible does it.
-fn ours_of(dir: &Path, arguments: &Value) -> Result<Cost> {
+fn ours_of(dir: &Path, module: &str, arguments: &Value) -> Result<Cost> {
     let file = dir.join("arguments.json");
     fs::write(&file, arguments.to_string())?;
-    measure(std::process::Command::new(path()?).arg("etcd_snapshot").arg(file))
+    measure(std::process::Command::new(path()?).arg(module).arg(file))
 }
 
 /// The cost of a command, measured by `time`; it must succeed.
@@ -150,6 +166,15 @@ fn median(costs: &[Cost]) -> f64 {
     let mut seconds: Vec<f64> = costs.iter().map(|cost| cost.seconds).collect();
     seconds.sort_by(f64::total_cmp);
     seconds.get(seconds.len() / 2).copied().unwrap_or(f64::NAN)
+}
+
+#[expect(clippy::print_stdout, reason = "a command line tool")]
+fn heading(snapshot: &Path, runs: usize) -> Result<()> {
+    let size = fs::metadata(snapshot)?.len();
+    println!("A snapshot of {} MB (etcd 3.6, medians of {runs} runs by turns):\n", size / 1_000_000);
+    println!("| | quorum.etcd | memory | beside | | times |");
+    println!("| --- | --- | --- | --- | --- | --- |");
+    Ok(())
 }
 
 #[expect(clippy::cast_precision_loss, reason = "kilobytes are few enough")]

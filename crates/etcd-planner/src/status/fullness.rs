@@ -1,0 +1,22 @@
+//! What helps a full database, as far as the sizes that members report can tell.
+
+use super::{ClusterStatus, FULL, MemberStatus, size};
+use etcd_advice::Playbook;
+
+impl ClusterStatus<'_> {
+    /// Whether defragmentation is enough, and the command that tells the history from live keys.
+    pub(super) fn what_helps(&self) -> String {
+        let usage = Playbook::Status.run().limit(&self.cluster.name).tag("etcd_usage");
+        let defragmented =
+            self.member_rows().into_iter().map(|row| MemberStatus { db_size: row.db_size_in_use, ..row });
+        match defragmented.filter_map(|row| row.share().zip(row.db_size)).max() {
+            Some((FULL.., in_use)) => format!(
+                "{} are in use, so defragmentation is not enough: {usage} shows what fills it, and whether compaction \
+                 or only deleting helps",
+                size(in_use)
+            ),
+            Some((share, _)) => format!("defragmentation leaves {share} % of the quota in use; {usage} shows by what"),
+            None => format!("{usage} shows what fills it, and what helps"),
+        }
+    }
+}

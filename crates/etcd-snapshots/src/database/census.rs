@@ -1,0 +1,110 @@
+//! Adds up the records of each key in one pass. It keeps the names of the keys, and no value.
+
+use super::bolt::Bolt;
+use super::contents::{Record, alarm_of, compaction, key_value};
+use super::damage::Damage;
+use super::tree::{LEAF_ELEMENT, Walk};
+use indexmap::IndexMap;
+use prost::Message;
+use std::fs::File;
+
+/// The records of one key.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Records {
+    /// The bytes of the current one; 0 if the key is deleted.
+    pub(crate) live: u32,
+    pub(crate) count: u32,
+    /// The bytes of all others.
+    pub(crate) history: i64,
+    pub(crate) version: u64,
+    pub(crate) lease: i64,
+}
+
+/// A `leasepb.Lease`.
+#[derive(Message)]
+pub(crate) struct Granted {
+    #[prost(int64, tag = "1")]
+    pub(crate) id: i64,
+    #[prost(int64, tag = "2")]
+    pub(crate) ttl: i64,
+}
+
+/// What a database holds. Sizes are in bytes.
+#[derive(Debug, Default)]
+pub(crate) struct Census {
+    /// Sorted, and with deleted keys that are not compacted yet.
+    pub(crate) keys: IndexMap<Box<[u8]>, Records>,
+    pub(crate) leases: Vec<Granted>,
+    pub(crate) revision: i64,
+    pub(crate) compacted: i64,
+    pub(crate) nospace: bool,
+    pub(crate) size: u64,
+    pub(crate) in_use: u64,
+    /// The pages of the bucket `key`.
+    pub(crate) of_keys: u64,
+}
+
+impl Census {
+    /// Reads a snapshot whose SHA-256 was verified before.
+    pub(crate) fn of_file(file: &File) -> Result<Self, Damage> {
+        Self::read(&super::verify::open(file)?)
+    }
+
+    /// Reads the whole database, which also checks its structure.
+    pub(crate) fn read(bolt: &Bolt<'_>) -> Result<Self, Damage> {
+        let (mut walk, mut census) = (Walk::new(bolt), Self { size: bolt.size(), ..Self::default() });
+        let buckets = walk.buckets()?;
+        if !buckets.iter().any(|bucket| bucket.name == b"key") {
+            return Err(Damage::structure("it has no keys of etcd"));
+        }
+        for bucket in &buckets {
+            match bucket.name.as_slice() {
+                b"key" => {
+                    let before = walk.visited();
+                    walk.entries(bucket, &mut |name, message| census.add_record(name, message))?;
+                    census.of_keys = walk.visited() - before;
+                }
+                b"meta" => {
+                    let last = compaction(&mut walk, bucket)?;
+                    census.compacted = last.finished.max(last.scheduled);
+                }
+                other => walk.entries(bucket, &mut |name, message| census.add_other(other, name, message))?,
+            }
+        }
+        census.revision = census.revision.max(census.compacted).max(1);
+        census.in_use = walk.visited();
+        census.keys.sort_unstable_keys();
+        Ok(census)
+    }
+
+    fn add_record(&mut self, name: &[u8], message: &[u8]) -> Result<(), Damage> {
+        let (record, found) = (Record::of(name)?, key_value(message)?);
+        self.revision = record.revision;
+        // An empty record marks the first revision after a restore.
+        if found.key.is_empty() {
+            return Ok(());
+        }
+        let size = u32::try_from(LEAF_ELEMENT + name.len() + message.len()).unwrap_or(u32::MAX);
+        let (live, tombstone) = if record.deletes { (0, size) } else { (size, 0) };
+        let records = self.keys.entry(found.key.into()).or_default();
+        *records = Records {
+            live,
+            count: records.count.saturating_add(1),
+            history: records.history + i64::from(records.live) + i64::from(tombstone),
+            version: found.version,
+            lease: found.lease,
+        };
+        Ok(())
+    }
+
+    fn add_other(&mut self, bucket: &[u8], name: &[u8], message: &[u8]) -> Result<(), Damage> {
+        match bucket {
+            b"lease" => {
+                self.leases.push(Granted::decode(message).map_err(|_| Damage::structure("a lease is invalid"))?)
+            }
+            b"alarm" => self.nospace |= alarm_of(name).as_deref() == Some("NOSPACE"),
+            _ => {}
+        }
+        Ok(())
+    }
+}

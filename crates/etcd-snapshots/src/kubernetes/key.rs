@@ -1,0 +1,131 @@
+//! The layout of keys: `ROOT/RESOURCE/NAME`, or `ROOT/RESOURCE/NAMESPACE/NAME`. No name has a slash.
+//!
+//! A built-in resource is one segment without a dot, except for `services/specs` and `services/endpoints`. A custom one
+//! is `GROUP/PLURAL`, and its group always has a dot.
+
+/// Resources that are stored under another name: `SpecialDefaultResourcePrefixes` in `pkg/kubeapiserver`.
+const RENAMED: [(&str, &str); 6] = [
+    ("controllers", "replicationcontrollers"),
+    ("ingress", "ingresses"),
+    ("minions", "nodes"),
+    ("podsecuritypolicy", "podsecuritypolicies"),
+    ("services/endpoints", "endpoints"),
+    ("services/specs", "services"),
+];
+
+/// The `--etcd-prefix` of an API server, with a slash at both ends.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Root(String);
+
+/// The key of an object.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Key<'a> {
+    /// The resource as it is stored, such as `services/specs`.
+    pub(crate) directory: &'a str,
+    pub(crate) namespace: Option<&'a str>,
+    pub(crate) name: &'a str,
+}
+
+impl Root {
+    /// An empty prefix stands for the API server's default.
+    pub(crate) fn new(prefix: &str) -> Self {
+        let segments = if prefix.is_empty() { "registry" } else { prefix }.split('/');
+        Self(segments.filter(|segment| !segment.is_empty()).fold("/".into(), |path, segment| path + segment + "/"))
+    }
+
+    /// The roots among these keys. Each has the namespace `kube-system`, unless this etcd holds only its events.
+    pub(crate) fn find<'a>(keys: impl Iterator<Item = &'a [u8]>) -> Vec<Self> {
+        let (mut roots, mut has_events) = (Vec::new(), false);
+        for key in keys {
+            has_events |= key.starts_with(b"/registry/events/");
+            let prefix = key.strip_suffix(b"/namespaces/kube-system").and_then(|prefix| str::from_utf8(prefix).ok());
+            roots.extend(prefix.map(|prefix| Self(format!("{prefix}/"))));
+        }
+        roots.extend(has_events.then(|| Self::new("")));
+        roots.sort();
+        // A namespace or a custom resource may be called `namespaces`.
+        roots.dedup_by(|inner, outer| inner.0.starts_with(&outer.0));
+        roots
+    }
+
+    pub(crate) fn as_str(&self) -> &str {
+        &self.0
+    }
+
+    /// The key with this path below the root.
+    pub(crate) fn join(&self, directory: &str, rest: &str) -> String {
+        format!("{}{directory}/{rest}", self.0)
+    }
+
+    /// `None` if it is not the key of an object below this root.
+    pub(crate) fn parse<'a>(&self, key: &'a [u8]) -> Option<Key<'a>> {
+        let (directory, rest) = self.split(key)?;
+        let (namespace, name) = rest.split_once('/').map_or((None, rest), |(namespace, name)| (Some(namespace), name));
+        (!name.is_empty() && !name.contains('/')).then_some(Key { directory, namespace, name })
+    }
+
+    /// The directory of the resource, and what follows it.
+    pub(crate) fn split<'a>(&self, key: &'a [u8]) -> Option<(&'a str, &'a str)> {
+        let path = str::from_utf8(key.strip_prefix(self.0.as_bytes())?).ok()?;
+        let (first, mut rest) = path.split_once('/')?;
+        if first == "services" || first.contains('.') {
+            rest = rest.split_once('/')?.1;
+        }
+        Some((&path[..path.len() - rest.len() - 1], rest))
+    }
+}
+
+impl Key<'_> {
+    /// The resource as kubectl takes it, such as `nodes` or `widgets.example.com`.
+    pub(crate) fn resource(&self) -> String {
+        let renamed = RENAMED.iter().find(|(stored, _)| *stored == self.directory);
+        self.definition().unwrap_or_else(|| renamed.map_or(self.directory, |(_, name)| name).to_owned())
+    }
+
+    /// The name of its `CustomResourceDefinition`, if the resource has a group.
+    pub(crate) fn definition(&self) -> Option<String> {
+        let (group, plural) = self.directory.split_once('/').filter(|(group, _)| group.contains('.'))?;
+        Some(format!("{plural}.{group}"))
+    }
+
+    /// Whether it is this namespace, or in it.
+    pub(crate) fn belongs_to(&self, namespace: &str) -> bool {
+        self.namespace.or((self.directory == "namespaces").then_some(self.name)) == Some(namespace)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use test_case::test_case;
+
+    #[test_case("/registry/namespaces/shop", Some(("namespaces", true)))]
+    #[test_case("/registry/namespaces/shop2", Some(("namespaces", false)))]
+    #[test_case("/registry/pods/shop/web", Some(("pods", true)))]
+    #[test_case("/registry/pods/shop2/shop", Some(("pods", false)))]
+    #[test_case("/registry/pods/namespaces/shop", Some(("pods", false)))]
+    #[test_case("/registry/minions/shop", Some(("nodes", false)))]
+    #[test_case("/registry/services/specs/shop/web", Some(("services", true)))]
+    #[test_case("/registry/services/endpoints/shop/web", Some(("endpoints", true)))]
+    #[test_case("/registry/example.com/widgets/shop/a.b", Some(("widgets.example.com", true)))]
+    #[test_case("/registry/example.com/shop/one", Some(("shop.example.com", false)))]
+    #[test_case("/registry/example.com/namespaces/shop", Some(("namespaces.example.com", false)))]
+    #[test_case("/registry/other/shop/deeper/key", None)]
+    #[test_case("/registry2/pods/shop/web", None)]
+    #[test_case("/registry/health", None)]
+    fn keys_have_a_resource_and_a_namespace(key: &str, wanted: Option<(&str, bool)>) {
+        let parsed = Root::new("").parse(key.as_bytes()).map(|key| (key.resource(), key.belongs_to("shop")));
+        assert_eq!(parsed, wanted.map(|(resource, belongs)| (resource.to_owned(), belongs)));
+    }
+
+    #[test]
+    fn roots_are_found_by_their_system_namespace() {
+        let keys = [
+            "/a/b.io/configmaps/namespaces/kube-system",
+            "/a/b.io/namespaces/kube-system",
+            "/c/namespaces/kube-system",
+            "/registry/services/billing/10.0.0.1",
+        ];
+        assert_eq!(Root::find(keys.map(str::as_bytes).into_iter()), [Root::new("a//b.io"), Root::new("/c/")]);
+    }
+}

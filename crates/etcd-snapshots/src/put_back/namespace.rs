@@ -1,0 +1,81 @@
+//! A namespace of Kubernetes: its keys, and whether they can go back.
+
+/// What the keys alone do not bring back.
+mod notes;
+/// The order of the writes.
+mod order;
+
+use super::cluster::{Live, range_end};
+use crate::database::{Keys, Stored};
+use crate::kubernetes::{Metadata, Root};
+use ansible_protocol::Failure;
+use etcd_advice::{Setting, refused};
+
+pub(super) struct Namespace<'a> {
+    root: Root,
+    pub(super) name: &'a str,
+}
+
+impl<'a> Namespace<'a> {
+    pub(super) fn new(prefix: &str, name: &'a str) -> Result<Self, Failure> {
+        if name.is_empty() || !name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-')) {
+            return Err(Failure::invalid_option(format!(
+                "{name:?} is not the name of a namespace: name one, with lower-case letters, digits and hyphens"
+            )));
+        }
+        Ok(Self { root: Root::new(prefix), name })
+    }
+
+    /// The key of the Namespace object.
+    fn key(&self) -> String {
+        self.root.join("namespaces", self.name)
+    }
+
+    pub(super) fn has(&self, key: &[u8]) -> bool {
+        self.root.parse(key).is_some_and(|key| key.belongs_to(self.name))
+    }
+
+    /// Skips from one resource to the next, so that the member sends no value of another namespace.
+    pub(super) async fn read(&self, live: &Live, revision: i64) -> Result<Keys, Failure> {
+        let (mut keys, revision) = live.read_one(&self.key(), revision).await?;
+        let (mut from, end) = (self.root.as_str().as_bytes().to_vec(), range_end(self.root.as_str()));
+        while let Some(first) = live.first_key(&from, &end, revision).await? {
+            from = match self.root.split(&first) {
+                Some((directory, _)) => {
+                    keys.extend(live.read(&(self.root.join(directory, self.name) + "/"), revision).await?);
+                    range_end(&self.root.join(directory, ""))
+                }
+                None => [first.as_slice(), &[0]].concat(),
+            };
+        }
+        keys.retain(|key, _| self.has(key));
+        Ok(keys)
+    }
+
+    /// Refuses unless the source has the namespace, and Kubernetes would leave its objects alone.
+    pub(super) fn check(&self, source: &str, then: &Keys, now: &Keys) -> Result<(), Failure> {
+        let (name, key) = (self.name, self.key());
+        let Some(saved) = then.get(key.as_bytes()) else {
+            return Err(refused!(KeysNotFound;
+                "{source} has no namespace {name}, whose key would be {key}: correct the name, use an earlier snapshot \
+                 or revision, or set {} to the --etcd-prefix of the API server; nothing was changed",
+                Setting::RestorePrefix));
+        };
+        if is_terminating(saved) {
+            return Err(refused!(NamespaceTerminating;
+                "namespace {name} is already Terminating in {source}, so Kubernetes would delete it again: use a \
+                 snapshot or a revision from before its deletion, which began at revision {} or earlier; nothing was \
+                 changed", saved.mod_revision));
+        }
+        if now.get(key.as_bytes()).is_some_and(is_terminating) {
+            return Err(refused!(NamespaceTerminating;
+                "namespace {name} is still Terminating, so Kubernetes would delete what is put back: run this again \
+                 when it is gone; kubectl describe namespace {name} shows what it waits for; nothing was changed"));
+        }
+        Ok(())
+    }
+}
+
+fn is_terminating(stored: &Stored) -> bool {
+    Metadata::read(&stored.value).is_some_and(|metadata| metadata.terminating)
+}

@@ -1,0 +1,88 @@
+---
+- name: Forget the snapshots of an earlier call of the role
+  ansible.builtin.set_fact:
+    _etcd_status_databases: {}
+  run_once: true
+
+- name: Read the named snapshots
+  ansible.builtin.include_tasks:
+    file: usage_snapshot.yml
+    apply:
+      tags: [always]
+  loop: [file, earlier_file]
+  loop_control:
+    loop_var: _etcd_status_which
+  when: _etcd_inventory[_etcd_status_which] is truthy
+
+# The report names the clusters that could not be read.
+- name: Read one member of each cluster
+  when: _etcd_inventory.file is falsy
+  block:
+    - name: Inspect the host and its cluster
+      quorum.etcd.etcd_info:
+        read: {own: _etcd_inventory}
+        cluster: true
+      module_defaults:
+        quorum.etcd.etcd_info: "{{ _etcd_connection }}"
+      ignore_unreachable: true
+      ignore_errors: true
+      register: _etcd_status_usage_observed
+
+    - name: Choose the members
+      quorum.etcd.etcd_plan:
+        state: usage_readers
+        clusters: "{{ _etcd_inventory.clusters }}"
+        read: {observed: _etcd_status_usage_observed}
+      delegate_to: localhost
+      connection: local
+      become: false
+      run_once: true
+      register: _etcd_status_usage_chosen
+
+    - name: Read the database
+      quorum.etcd.etcd_usage:
+        scratch_dir: "{{ _etcd_parsed_usage_dir }}"
+        top: "{{ _etcd_parsed_usage_top }}"
+      module_defaults:
+        quorum.etcd.etcd_usage: "{{ _etcd_slow_connection }}"
+      when: inventory_hostname in _etcd_status_usage_chosen.readers
+      ignore_unreachable: true
+      ignore_errors: true
+      register: _etcd_status_usage_measured
+
+- name: Find out what makes room
+  quorum.etcd.etcd_plan:
+    state: usage
+    clusters: "{{ _etcd_inventory.clusters }}"
+    top: "{{ _etcd_parsed_usage_top }}"
+    page: "{{ _etcd_parsed_status_html | length > 0 }}"
+    status: "{{ _etcd_status_plan.status | default({}) }}"
+    databases: "{{ _etcd_status_databases }}"
+    read: {measured: _etcd_status_usage_measured}
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+  register: _etcd_status_usage_plan
+
+- name: Show what fills the databases
+  ansible.builtin.debug:
+    msg: "{{ _etcd_status_usage_plan.usage if _etcd_parsed_status_format == 'json' else _etcd_status_usage_plan.report }}"
+  run_once: true
+
+- name: Write the page with the charts
+  ansible.builtin.copy:
+    content: "{{ _etcd_status_usage_plan.page }}"
+    dest: "{{ _etcd_parsed_status_html }}"
+    mode: '0644'
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+  when: _etcd_status_usage_plan.page is truthy
+
+- name: Fail if a database was not read
+  ansible.builtin.fail:
+    msg: "{{ _etcd_status_usage_plan.unread | join('; ') }}"
+  when: _etcd_status_usage_plan.unread | length > 0
+  run_once: true
