@@ -2,6 +2,7 @@
 
 #[doc(hidden)] // Public for tests/live.
 pub mod bolt;
+mod census;
 #[doc(hidden)] // Public for tests/live.
 pub mod contents;
 mod damage;
@@ -14,13 +15,14 @@ pub mod tree;
 /// Verification of snapshot files.
 mod verify;
 
+pub(crate) use census::{Census, Records};
 pub use contents::{Contents, SavedMember};
 pub use damage::Damage;
 pub use fingerprint::{Access, Fingerprint, Permission};
-pub(crate) use keys::read_parts;
 pub use keys::{Keys, Stored, read_keys};
+pub(crate) use keys::{read_matching, read_parts};
 pub use verify::{
     Snapshot, Trouble, is_other_file, read_applied, read_cluster_version, read_contents, read_members, read_revision,
     verify,
 };
-pub(crate) use verify::{count_members_ever, verify_as};
+pub(crate) use verify::{count_members_ever, verify_as, verify_with};

@@ -11,6 +11,8 @@ use std::fs::File;
 pub struct Stored {
     /// Its value.
     pub value: Vec<u8>,
+    /// The revision of its creation.
+    pub create_revision: i64,
     /// The revision of its last change.
     pub mod_revision: i64,
     /// Whether it ends with a lease.
@@ -26,7 +28,12 @@ pub type Keys = BTreeMap<Vec<u8>, Stored>;
 ///
 /// Fails if the file is not a valid etcd database.
 pub fn read_keys(file: &File, prefix: &[u8]) -> Result<Keys, Damage> {
-    read_parts(file, |key, value| key.starts_with(prefix).then_some(value))
+    read_matching(file, &|key| key.starts_with(prefix))
+}
+
+/// The same for the keys that match.
+pub(crate) fn read_matching(file: &File, matches: &dyn Fn(&[u8]) -> bool) -> Result<Keys, Damage> {
+    read_parts(file, |key, value| matches(key).then_some(value))
 }
 
 /// The keys of whose last value `select` returns a part, each with that part.
@@ -47,7 +54,12 @@ pub(crate) fn read_parts(
         if let Some(value) = select(found.key, found.value).filter(|_| !record.deletes && !found.key.is_empty()) {
             keys.insert(
                 found.key.to_vec(),
-                Stored { value: value.to_vec(), mod_revision: record.revision, has_lease: found.has_lease },
+                Stored {
+                    value: value.to_vec(),
+                    create_revision: found.create_revision,
+                    mod_revision: record.revision,
+                    has_lease: found.lease != 0,
+                },
             );
         } else {
             keys.remove(found.key);
