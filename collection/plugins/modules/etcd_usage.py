@@ -128,6 +128,9 @@ def main():
                 "no_log": False,
                 "fallback": (env_fallback, ["ETCDCTL_KEY"]),
             },
+            "fallback_files": {
+                "type": "dict",
+            },
             "login_user": {
                 "type": "str",
             },

@@ -2,7 +2,7 @@
 
 use crate::observed::{Observed, members_seen};
 use ansible_protocol::listed;
-use etcd_advice::{Refusal, refusal};
+use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address::same_url;
 use etcd_config::version::Version;
 use etcd_facts::kubernetes::{Obstacle, Pod};
@@ -13,9 +13,6 @@ use std::collections::BTreeMap;
 
 /// How kubeadm's certificates are renewed. etcd reads the new ones by itself.
 pub(crate) const RENEW: &str = "run kubeadm certs renew all there, and restart the other pods of the control plane";
-/// How static pods get another quota.
-pub(crate) const RAISE_QUOTA: &str =
-    "raise --quota-backend-bytes in the manifest of one node at a time, and etcd_quota_backend_bytes in the inventory";
 /// How a host without a manifest becomes a member.
 pub(crate) const JOIN: &str = "kubeadm join --control-plane";
 
@@ -60,6 +57,18 @@ fn knows(facts: &Observed, member: &Member) -> bool {
 /// The sentence about such a member.
 pub(crate) fn bootstrapped_cause(member: &Member) -> String {
     format!("the pod on {} has lost its data, and has created an empty cluster of its own", member.host)
+}
+
+/// Refuses pods that each run a cluster of their own, as after `etcdutl snapshot restore` without the other members.
+pub(crate) fn apart(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Option<Refusal> {
+    let alone =
+        observed.iter().filter(|(_, facts)| facts.pod().is_some() && facts.serving && facts.listed().len() == 1);
+    let hosts: Vec<&str> = alone.map(|(host, _)| *host).collect();
+    (hosts.len() > 1).then(|| {
+        refusal!(SplitCluster, cluster.name, restore = Playbook::Restore.run().set("etcd_snapshot", "FILE");
+            "the pods on {} each run a cluster of their own, so their API servers have different objects: restore all of \
+             them from one snapshot: {restore}", listed(&hosts))
+    })
 }
 
 /// Refuses pods whose certificates have expired.

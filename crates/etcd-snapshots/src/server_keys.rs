@@ -19,7 +19,7 @@ const RECORD: &str = "kubernetes";
 const AUTHORITY: &[u8] = b"/configmaps/kube-system/kube-root-ca.crt";
 const NAMESPACE: &[u8] = b"/namespaces/kube-system";
 /// An encrypted value begins with this and `PROVIDER:VERSION:NAME:`.
-const ENCRYPTED: &[u8] = b"k8s:enc:";
+pub(crate) const ENCRYPTED: &[u8] = b"k8s:enc:";
 
 /// The keys of this host's API server, if that is a static pod.
 #[must_use]

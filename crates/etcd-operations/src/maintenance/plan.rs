@@ -1,11 +1,12 @@
 //! Decides what is allowed, and in which order. Pure.
 
 use ansible_protocol::Failure;
-use etcd_advice::{Playbook, refused};
+use etcd_advice::{Playbook, refusal, refused};
 use etcd_client::AlarmType;
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_facts::Space;
+use etcd_host::kubernetes::applying_quota;
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
@@ -129,9 +130,11 @@ pub(crate) fn has_room(view: &ClusterView, quotas: &Quotas) -> Result<(), Failur
     if full.is_empty() {
         return Ok(());
     }
-    Err(refused!(QuotaExceeded, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
+    let (apply, command) = applying_quota();
+    let refusal = refusal!(QuotaExceeded, "";
         "cannot disarm NOSPACE, because databases are larger than the quota that the members run with: {}; raise \
-         etcd_quota_backend_bytes and apply it with {apply}, or delete keys, then run it again", full.join("; ")))
+         etcd_quota_backend_bytes and {apply}, or delete keys, then run it again", full.join("; "));
+    Err(refusal.suggesting(command).into())
 }
 
 /// A warning if a database has used more than 80 % of its quota.
@@ -139,10 +142,10 @@ pub(crate) fn nearly_full(view: &ClusterView, quotas: &Quotas) -> Option<String>
     let nearly = |(_, size, quota): &(&MemberView, u64, u64)| u128::from(*size) * 100 > u128::from(*quota) * 80;
     let (member, size, quota) = quotas.sizes(view).find(nearly)?;
     Some(format!(
-        "the database of {} uses {size} of the {quota} bytes of its quota: raise etcd_quota_backend_bytes and apply it with \
+        "the database of {} uses {size} of the {quota} bytes of its quota: raise etcd_quota_backend_bytes and \
          {apply}, or delete keys, before the alarm is raised again",
         member.label(),
-        apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch")
+        apply = applying_quota().0
     ))
 }
 

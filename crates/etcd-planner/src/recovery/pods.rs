@@ -18,6 +18,9 @@ pub(super) fn first(cluster: &Cluster, request: &Request, recovery: &mut Recover
     if let Some(expired) = kubernetes::expired(&seen) {
         return Some(vec![expired]);
     }
+    if kubernetes::bootstrapped(cluster, &seen).is_none() {
+        return kubernetes::apart(cluster, &seen).map(|refusal| vec![refusal]);
+    }
     let planner = ClusterRecovery { cluster, request, seen, live: None, view: None };
     let member =
         kubernetes::bootstrapped(cluster, &planner.seen).filter(|_| under_way(cluster, &planner.seen).is_none())?;

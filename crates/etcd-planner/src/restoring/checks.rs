@@ -135,8 +135,8 @@ impl ClusterRestore<'_> {
         (snapshot.size >= quota && snapshot.alarms.is_empty()).then(|| {
             if kubernetes::is_kubeadm(self.cluster, &self.seen) {
                 return refusal!(SnapshotExceedsQuota, self.name();
-                    "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: {}",
-                    snapshot.path, snapshot.size, self.name(), kubernetes::RAISE_QUOTA);
+                    "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: raise etcd_quota_backend_bytes, and {}",
+                    snapshot.path, snapshot.size, self.name(), etcd_host::kubernetes::QUOTA_OF_PODS);
             }
             refusal!(SnapshotExceedsQuota, self.name(), configure = Playbook::Etcd.run().tag("etcd_config");
                 "snapshot {} has {} bytes, and the quota of cluster {} is {quota}, so that it would reject all writes: raise etcd_quota_backend_bytes, and write it with {configure}",

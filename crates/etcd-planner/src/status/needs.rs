@@ -18,6 +18,7 @@ use etcd_advice::{Code, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
 use etcd_facts::{AlarmKind, DataState, Force, InstallMethod, Job, Member, Trust};
+use etcd_host::kubernetes::QUOTA_OF_PODS;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,7 +44,7 @@ impl ClusterStatus<'_> {
         add(Urgency::Warning, self.units());
         add(Urgency::Warning, self.expiring());
         add(Urgency::Warning, self.pods());
-        if !self.is_hidden() {
+        if !self.is_hidden() && self.split_pods().is_none() {
             // With another directory in the inventory, a member would seem to have lost its data.
             let relocated = Vec::from_iter(of_hosts.iter().filter(|problem| problem.code == Code::DirectoryChanged));
             let members =
@@ -82,8 +83,8 @@ impl ClusterStatus<'_> {
 
     /// Why it is not known whether the cluster serves.
     pub(crate) fn unclear(&self) -> Vec<Refusal> {
-        if let Some(bootstrapped) = self.bootstrapped() {
-            return vec![bootstrapped];
+        if let Some(split) = self.split_pods() {
+            return vec![split];
         }
         if let Some(unmanaged) = self.unmanaged().filter(|_| self.live.is_none()) {
             return self.two.clone().into_iter().chain([unmanaged]).collect();
@@ -367,6 +368,14 @@ impl ClusterStatus<'_> {
         };
         let label = listed.label();
         if !listed.peer_urls.is_empty() && !is_at(listed, &member.peer_url) {
+            if seen.pod().is_some() {
+                return Some(format!(
+                    "{label} of cluster {name} is at {}, where no node can join it: in its pod, run etcdctl member update {} --peer-urls={}",
+                    listed.peer_urls.join(","),
+                    listed.id,
+                    member.peer_url
+                ));
+            }
             return Some(format!(
                 "{label} of cluster {name} is at {}, and the inventory puts it at {}: correct etcd_address or etcd_peer_port of {host}",
                 listed.peer_urls.join(","),
@@ -420,6 +429,8 @@ impl ClusterStatus<'_> {
         let name = &self.cluster.name;
         let next = if row.fragmented {
             self.defragmentation()
+        } else if self.is_kubeadm() {
+            format!("make room, or raise etcd_quota_backend_bytes, and {QUOTA_OF_PODS}")
         } else {
             format!("make room, or raise etcd_quota_backend_bytes and run {converge}", converge = Playbook::Etcd)
         };

@@ -12,8 +12,11 @@ impl ClusterStatus<'_> {
         kubernetes::is_kubeadm(self.cluster, &self.seen)
     }
 
-    pub(super) fn bootstrapped(&self) -> Option<Refusal> {
-        let member = kubernetes::bootstrapped(self.cluster, &self.seen)?;
+    /// Pods that run clusters of their own. Their IDs do not show that, because they may be the same.
+    pub(super) fn split_pods(&self) -> Option<Refusal> {
+        let Some(member) = kubernetes::bootstrapped(self.cluster, &self.seen) else {
+            return kubernetes::apart(self.cluster, &self.seen);
+        };
         Some(refusal!(SplitCluster, member.host, recover = Playbook::Recover;
             "{}, which its API server may serve: {recover} repairs it", kubernetes::bootstrapped_cause(member)))
     }

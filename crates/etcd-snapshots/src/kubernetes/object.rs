@@ -84,7 +84,7 @@ pub(crate) fn claimed_volume(value: &[u8]) -> Option<String> {
 }
 
 pub(crate) fn is_encrypted(value: &[u8]) -> bool {
-    value.starts_with(b"k8s:enc:")
+    value.starts_with(crate::server_keys::ENCRYPTED)
 }
 
 fn protobuf<T: Message + Default>(value: &[u8]) -> Option<T> {

@@ -56,10 +56,11 @@ pub(super) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision
                 "the cluster has the alarm NOSPACE, and accepts no writes, although it has room for the keys: end it with {disarm}{keep}")
         });
     };
-    let refused = refusal!(NoRoomForKeys, subject, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
+    let (apply, command) = etcd_host::kubernetes::applying_quota();
+    let refused = refusal!(NoRoomForKeys, subject;
         "the keys take up to {growth} bytes, and the database of {} has {size} of its quota of {quota}, beyond which the cluster rejects \
-         the writes of all clients{keep}: raise etcd_quota_backend_bytes to {enough} or more, and apply it with {apply}",
-        member.label());
+         the writes of all clients{keep}: raise etcd_quota_backend_bytes to {enough} or more, and {apply}",
+        member.label()).suggesting(command);
     let fits_without_unused = quotas.sizes(view).all(|(member, _, quota)| {
         let in_use = member.status.as_ref().map_or(0, |status| status.db_size_in_use.unsigned_abs());
         in_use + growth < quota

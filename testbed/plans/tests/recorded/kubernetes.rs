@@ -191,11 +191,17 @@ fn a_control_plane_that_a_run_has_stopped_starts_again(stopped: &[&str], expecte
 #[test_case("healthy", -1, "has expired: run kubeadm certs renew all")]
 #[test_case("down", 300, "systemctl start kubelet")]
 #[test_case("data_lost", 300, "cannot start it without its data")]
+#[test_case("apart", 300, "each run a cluster of their own")]
 #[test_case("all_lost", 300, "has created an empty cluster")]
 fn the_status_advises_what_works_for_static_pods(situation: &str, days: i64, advice: &str) {
     let run = on(situation).edit(|_, facts| facts["certificate"]["remaining_days"] = days.into());
     let status = run.status().accepted()["status"].to_string();
     assert!(status.contains(advice) && !status.contains("./etcd.yml") && !status.contains("takeover"), "{status}");
+}
+
+#[test]
+fn clusters_with_the_same_ids_are_not_taken_for_one() {
+    on("apart").recover().refused(&[Code::SplitCluster], &["etcd-restore.yml -e etcd_snapshot=FILE"]);
 }
 
 #[test]
