@@ -121,7 +121,7 @@ pub fn pods(cluster: &Cluster, count: u64, chance: &mut Chance) -> Result<()> {
         for number in 0..count {
             let key =
                 format!("/registry/pods/namespace-{:03}/application-server-{:016x}", number % 500, chance.number());
-            batch.put(&mut client, key, bytes(chance, 1400)).await?;
+            batch.put(&mut client, key, vec![b'v'; 1400]).await?;
         }
         batch.send(&mut client).await
     })

@@ -100,7 +100,7 @@ impl Census {
     fn add_other(&mut self, bucket: &[u8], name: &[u8], message: &[u8]) -> Result<(), Damage> {
         match bucket {
             b"lease" => {
-                self.leases.push(Granted::decode(message).map_err(|_| Damage::structure("a lease is invalid"))?)
+                self.leases.push(Granted::decode(message).map_err(|_| Damage::structure("a lease is invalid"))?);
             }
             b"alarm" => self.nospace |= alarm_of(name).as_deref() == Some("NOSPACE"),
             _ => {}

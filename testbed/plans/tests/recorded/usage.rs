@@ -33,14 +33,14 @@ fn report(options: &Value) -> Value {
     call::<EtcdPlan>(merged(json!({ "state": "usage", "clusters": clusters }), options)).accepted()
 }
 
-#[test_case([20, 5, 65], &["warning", "defragmentation helps", "25 MB of 90 MB", "etcd-maintain.yml"])]
-#[test_case([20, 65, 5], &["warning", "compaction helps", "20 MB of 90 MB", "etcd_compact,etcd_defrag"])]
-#[test_case([85, 5, 5], &["warning", "/app/, with 85 MB", "only deleting keys helps", "raise the quota"])]
-#[test_case([20, 80, 0], &["critical", "NOSPACE", "compaction helps", "etcd-recover.yml"])]
-#[test_case([10, 0, 0], &["note", "only deleting"])]
+#[test_case([20, 5, 65], &["WARNING", "defragmentation helps", "25 MB of 90 MB", "etcd-maintain.yml"])]
+#[test_case([20, 65, 5], &["WARNING", "compaction helps", "20 MB of 90 MB", "etcd_compact,etcd_defrag"])]
+#[test_case([85, 5, 5], &["WARNING", "/app/, with 85 MB", "only deleting keys helps", "raise the quota"])]
+#[test_case([20, 80, 0], &["CRITICAL", "NOSPACE", "compaction helps", "etcd-recover.yml"])]
+#[test_case([10, 0, 0], &["NOTE", "only deleting"])]
 fn the_finding_says_what_helps(sizes: [i64; 3], words: &[&str]) {
     let result = report(&json!({ "measured": { FIRST: { "etcd": database(sizes) } } }));
-    says(&result["usage"]["etcd"]["findings"], words);
+    says(&result["report"], words);
 }
 
 #[test_case(10, "defragmentation leaves 10 % of the quota")]
