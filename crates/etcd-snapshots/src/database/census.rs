@@ -4,9 +4,10 @@ use super::bolt::Bolt;
 use super::contents::{Record, alarm_of, compaction, key_value};
 use super::damage::Damage;
 use super::tree::{LEAF_ELEMENT, Walk};
-use indexmap::IndexMap;
+use hashbrown::HashTable;
 use prost::Message;
 use std::fs::File;
+use std::hash::{BuildHasher, RandomState};
 
 /// The records of one key.
 #[derive(Clone, Copy, Debug, Default)]
@@ -18,6 +19,31 @@ pub(crate) struct Records {
     pub(crate) history: i64,
     pub(crate) version: u64,
     pub(crate) lease: i64,
+}
+
+type Entry = (Box<[u8]>, Records);
+
+/// The positions of keys in a list. A map would take far more memory, above all while it grows.
+#[derive(Default)]
+struct Index {
+    positions: HashTable<usize>,
+    hasher: RandomState,
+}
+
+impl Index {
+    /// The records of a key, which is appended if it is new.
+    fn records<'a>(&mut self, keys: &'a mut Vec<Entry>, key: &[u8]) -> &'a mut Records {
+        let entry = self.positions.entry(
+            self.hasher.hash_one(key),
+            |at| *keys[*at].0 == *key,
+            |at| self.hasher.hash_one(&*keys[*at].0),
+        );
+        let position = *entry.or_insert(keys.len()).get();
+        if position == keys.len() {
+            keys.push((key.into(), Records::default()));
+        }
+        &mut keys[position].1
+    }
 }
 
 /// A `leasepb.Lease`.
@@ -33,7 +59,7 @@ pub(crate) struct Granted {
 #[derive(Debug, Default)]
 pub(crate) struct Census {
     /// Sorted, and with deleted keys that are not compacted yet.
-    pub(crate) keys: IndexMap<Box<[u8]>, Records>,
+    pub(crate) keys: Vec<Entry>,
     pub(crate) leases: Vec<Granted>,
     pub(crate) revision: i64,
     pub(crate) compacted: i64,
@@ -60,8 +86,8 @@ impl Census {
         for bucket in &buckets {
             match bucket.name.as_slice() {
                 b"key" => {
-                    let before = walk.visited();
-                    walk.entries(bucket, &mut |name, message| census.add_record(name, message))?;
+                    let (before, mut index) = (walk.visited(), Index::default());
+                    walk.entries(bucket, &mut |name, message| census.add_record(&mut index, name, message))?;
                     census.of_keys = walk.visited() - before;
                 }
                 b"meta" => {
@@ -73,11 +99,16 @@ impl Census {
         }
         census.revision = census.revision.max(census.compacted).max(1);
         census.in_use = walk.visited();
-        census.keys.sort_unstable_keys();
+        census.keys.sort_unstable_by(|a, b| a.0.cmp(&b.0));
         Ok(census)
     }
 
-    fn add_record(&mut self, name: &[u8], message: &[u8]) -> Result<(), Damage> {
+    /// Those of each key, in the order of the keys.
+    pub(crate) fn records(&self) -> impl Iterator<Item = &Records> {
+        self.keys.iter().map(|(_, records)| records)
+    }
+
+    fn add_record(&mut self, index: &mut Index, name: &[u8], message: &[u8]) -> Result<(), Damage> {
         let (record, found) = (Record::of(name)?, key_value(message)?);
         self.revision = record.revision;
         // An empty record marks the first revision after a restore.
@@ -86,7 +117,7 @@ impl Census {
         }
         let size = u32::try_from(LEAF_ELEMENT + name.len() + message.len()).unwrap_or(u32::MAX);
         let (live, tombstone) = if record.deletes { (0, size) } else { (size, 0) };
-        let records = self.keys.entry(found.key.into()).or_default();
+        let records = index.records(&mut self.keys, found.key);
         *records = Records {
             live,
             count: records.count.saturating_add(1),

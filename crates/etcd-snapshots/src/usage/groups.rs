@@ -21,7 +21,7 @@ pub(super) struct Grouped {
 
 impl Grouped {
     pub(super) fn of(census: &Census, top: usize) -> Self {
-        let roots = Root::find(census.keys.keys().map(AsRef::as_ref));
+        let roots = Root::find(census.keys.iter().map(|(key, _)| &**key));
         let kept = top.max(KEPT);
         let mut prefixes = Prefixes { kept, ..Prefixes::default() };
         let (mut resources, mut namespaces) = (BTreeMap::new(), BTreeMap::new());

@@ -9,8 +9,8 @@ use std::cmp::Reverse;
 
 /// Lists have `top` entries, and those of groups enough to compare two databases.
 pub(super) fn of(census: &Census, top: usize) -> Breakdown {
-    let live: i64 = census.keys.values().map(|records| i64::from(records.live)).sum();
-    let history: i64 = census.keys.values().map(|records| records.history).sum();
+    let live: i64 = census.records().map(|records| i64::from(records.live)).sum();
+    let history: i64 = census.records().map(|records| records.history).sum();
     let (size, in_use) = (census.size.cast_signed(), census.in_use.cast_signed());
     // The history takes its share of the unfilled parts of pages with it.
     let released = i128::from(census.of_keys) * i128::from(history) / i128::from((live + history).max(1));
@@ -27,7 +27,7 @@ pub(super) fn of(census: &Census, top: usize) -> Breakdown {
         overhead: in_use - live - history,
         free: size - in_use,
         compacted_size: in_use - i64::try_from(released).unwrap_or(0),
-        total_keys: census.keys.values().map(|records| i64::from(records.live > 0)).sum(),
+        total_keys: census.records().map(|records| i64::from(records.live > 0)).sum(),
         prefixes,
         resources,
         namespaces,
@@ -39,10 +39,10 @@ pub(super) fn of(census: &Census, top: usize) -> Breakdown {
 
 /// The keys with the highest measure above 0.
 fn highest(census: &Census, top: usize, measure: fn(&Records) -> u32) -> Vec<Key> {
-    let measured = census.keys.values().map(measure).enumerate().filter(|(_, measure)| *measure > 0);
+    let measured = census.records().map(measure).enumerate().filter(|(_, measure)| *measure > 0);
     let ranked = measured.map(|(index, measure)| (Reverse(measure), index)).k_smallest(top.min(census.keys.len()));
     ranked
-        .filter_map(|(_, index)| census.keys.get_index(index))
+        .filter_map(|(_, index)| census.keys.get(index))
         .map(|(key, records)| Key {
             name: shown(key),
             live: records.live.into(),
@@ -62,7 +62,7 @@ struct Attached {
 
 fn leases(census: &Census, top: usize) -> Leases {
     let mut attached = vec![Attached::default(); census.leases.len()];
-    for records in census.keys.values().filter(|records| records.lease != 0) {
+    for records in census.records().filter(|records| records.lease != 0) {
         // Their bucket is sorted by the bytes of the IDs.
         let id = records.lease.cast_unsigned();
         if let Ok(index) = census.leases.binary_search_by_key(&id, |lease| lease.id.cast_unsigned()) {
