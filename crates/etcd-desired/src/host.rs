@@ -16,8 +16,8 @@ use std::path::Path;
 /// The roles that also work with members of other installers, whose hosts have none of the collection's files.
 const GUESTS: [&str; 5] = ["etcd_adopt", "etcd_backup", "etcd_maintain", "etcd_monitor", "etcd_status"];
 
-/// The roles that prefer the collection's files, and also work with static pods.
-const REPAIRS: [&str; 3] = ["etcd_recover", "etcd_remove", "etcd_restore"];
+/// The roles that prefer the collection's files, and also work with static pods. So does a removal.
+const REPAIRS: [&str; 2] = ["etcd_recover", "etcd_restore"];
 
 /// The result for a host.
 #[derive(Clone, Debug, Serialize)]
@@ -140,7 +140,7 @@ fn host<'a>(
     let security = &member.security;
     let wal_dir = member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir));
     Host {
-        options: options(member, &desired, &wal_dir, &params.role),
+        options: options(member, &desired, &wal_dir, params),
         inspection: inspection(member, &desired, steps),
         desired,
         address: member.address,
@@ -192,10 +192,11 @@ fn inspection(member: &Member, desired: &Desired, steps: Steps) -> Vec<&'static 
 }
 
 /// Those for a `connection`, those that locate the `member`, and those of `etcd_data`.
-fn options(member: &Member, desired: &Desired, wal_dir: &str, role: &str) -> Value {
+fn options(member: &Member, desired: &Desired, wal_dir: &str, run: &Inventory) -> Value {
+    let role = run.role.as_str();
     let own = Security { files: ClientFiles::default(), ..member.security.clone() };
     let mut connection = json!(if GUESTS.contains(&role) { &member.security } else { &own }.connection());
-    if REPAIRS.contains(&role) && own != member.security {
+    if (run.removes || REPAIRS.contains(&role)) && own != member.security {
         connection["fallback_files"] = json!(member.security.connection());
     }
     connection["endpoints"] = json!(desired.jobs.member.endpoints);
