@@ -73,9 +73,19 @@ fn next_step(remedy: Remedy, cluster: &str, database: &Breakdown, limit: i64) ->
         _ if database.resources.largest.is_empty() => maintain.tag("etcd_compact").tag("etcd_defrag"),
         _ => maintain.tag("etcd_compact").tag("etcd_defrag").force(Force::Compact),
     };
+    let quota = database.quota.unwrap_or_default();
     match remedy {
         _ if database.size < limit => format!("the quota has room again, so end the alarm with {command}"),
-        Remedy::Delete => format!("raise the quota, or delete what is not needed and run {command}"),
+        // Under the alarm, clients such as Kubernetes cannot delete.
+        Remedy::Delete if database.nospace && database.compacted_size < quota => {
+            format!(
+                "that is below the quota of {}, so end the alarm with {command}, and then delete what is not needed or raise the quota",
+                bytes(quota)
+            )
+        }
+        Remedy::Delete => {
+            format!("raise the quota of {}, or delete what is not needed and run {command}", bytes(quota))
+        }
         Remedy::Defragment | Remedy::Compact => format!("run {command}"),
     }
 }

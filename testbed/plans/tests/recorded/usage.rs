@@ -37,6 +37,8 @@ fn report(options: &Value) -> Value {
 #[test_case([20, 65, 5], &["WARNING", "compaction helps", "20 MB of 90 MB", "etcd_compact,etcd_defrag"])]
 #[test_case([85, 5, 5], &["WARNING", "/app/, with 85 MB", "only deleting keys helps", "raise the quota"])]
 #[test_case([20, 80, 0], &["CRITICAL", "NOSPACE", "compaction helps", "etcd-recover.yml"])]
+#[test_case([85, 15, 0], &["below the quota of 100 MB, so end the alarm", "and then delete"])]
+#[test_case([100, 5, 0], &["raise the quota of 100 MB"])]
 #[test_case([10, 0, 0], &["NOTE", "only deleting"])]
 fn the_finding_says_what_helps(sizes: [i64; 3], words: &[&str]) {
     let result = report(&json!({ "measured": { FIRST: { "etcd": database(sizes) } } }));
