@@ -57,12 +57,20 @@ steps:
     proves: "{{ intact }}"
     foreign: true
 
-  - name: Without a majority, the user has to choose, although the empty cluster serves
+  - name: Without a majority, the user has to choose, although empty clusters serve
     prepare: |
       {{ tools }}
       lose_data etcd-1 etcd-2
       await on etcd-1 grep -q peerURLs /var/lib/etcd/member/snap/db
       record majority_lost
+      # The manifest as kubeadm upgrade writes it, with no other member.
+      stop_member etcd-2
+      on etcd-2 sed -i -e /initial-cluster-state/d -e 's|cluster=.*|cluster=etcd-2=https://{{ addresses[1] }}:2380|' /etc/kubernetes/manifests/etcd.yaml
+      lose_data etcd-2
+      await on etcd-2 grep -q peerURLs /var/lib/etcd/member/snap/db
+      manifests >{{ bed_dir }}/manifests
+      play etcd-adopt.yml -e etcd_adopt_inventory={{ bed_dir }}/again.yml
+      diff <(grep -v '^#' {{ bed_dir }}/adopted.yml) <(grep -v '^#' {{ bed_dir }}/again.yml)
     playbook: etcd-recover.yml
     fails: true
     recap: 0
@@ -79,6 +87,7 @@ steps:
     prepare: |
       {{ tools }}
       lose_data "${nodes[@]}"
+      for node in etcd-1 etcd-2; do await on $node grep -q peerURLs /var/lib/etcd/member/snap/db; done
       await etcdctl etcd-1 endpoint health
       record all_lost
     playbook: etcd-recover.yml

@@ -34,6 +34,9 @@ const EXTRA: &str = "etcd_config_extra";
 const MANAGED: &str = "has this collection's unit already, so prefer the inventory that it is run with: this one renews no certificate, \
                        and what it names in /etc/etcd are the member's copies, not their originals";
 
+const SINGLE_PODS: &str = "several static pods are clusters of one member: if they are nodes of one control plane, move their hosts \
+                           into one group with one etcd_cluster, and restore them together";
+
 /// The members of a cluster, by host.
 type Members<'a> = BTreeMap<&'a str, &'a Instance>;
 
@@ -167,6 +170,9 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
         }
     }
     let is_alone = found.len() == 1;
+    if found.iter().filter(|members| members.len() == 1 && members.values().all(|one| one.static_pod)).count() > 1 {
+        remarks.push(SINGLE_PODS.to_owned());
+    }
     let named = found.into_iter().enumerate().map(|(number, members)| {
         let id = members.values().map(|instance| instance.cluster_id.clone()).find(|id| !id.is_empty());
         (if is_alone { "etcd".to_owned() } else { format!("etcd_{}", id.unwrap_or(number.to_string())) }, members)
@@ -174,15 +180,17 @@ fn clusters<'a>(request: &'a Request, remarks: &mut Vec<String>) -> Vec<(String,
     named.sorted_by(|one, other| one.0.cmp(&other.0)).collect()
 }
 
-/// Static pods may have lost their data, or have been restored one by one. Their manifests still show whom they have joined.
+/// Static pods may have lost their data, or have been restored one by one. The data or the manifest of another one may still name them.
 fn belong_together(one: &Instance, other: &Instance) -> bool {
-    let has_joined = initial_peers(one).any(|url| initial_peers(other).contains(&url));
+    let has_joined = known_peers(one).any(|url| known_peers(other).contains(&url));
     !one.cluster_id.is_empty() && one.cluster_id == other.cluster_id || one.static_pod && other.static_pod && has_joined
 }
 
-/// Those of `initial-cluster`, except on loopback, where old releases of kubeadm had every cluster.
-fn initial_peers(instance: &Instance) -> impl Iterator<Item = &str> {
-    instance.urls("initial-cluster").into_iter().filter(|entry| !entry.contains("//127."))
+/// The peer URLs in its `initial-cluster` and in its data, except on loopback, where any cluster can be.
+fn known_peers(instance: &Instance) -> impl Iterator<Item = &str> {
+    let initial = instance.urls("initial-cluster").into_iter().filter_map(|entry| Some(entry.split_once('=')?.1));
+    let listed = instance.members.iter().flat_map(|member| &member.peer_urls).map(String::as_str);
+    initial.chain(listed).filter(|url| !url.contains("//127.") && !url.contains("//localhost:"))
 }
 
 /// The variables of each host of a cluster.

@@ -444,6 +444,8 @@ codes! {
             "members with different data would have the same IDs";
         KeysNotFound: Conflict, "putting keys back from a source that has none with the prefix, or from a revision that the cluster does not have",
             "the source may be from after the loss";
+        ClaimReplaced: Conflict, "putting back a namespace in a way that deletes or replaces a claim that has a volume",
+            "Kubernetes would release the volume, and may delete its data";
         NamespaceTerminating: Conflict, "putting back a namespace of Kubernetes that is Terminating, now or in the source",
             "Kubernetes would delete its objects again";
         KeyTooLarge: Conflict, "putting back a key that is larger than the requests that members accept",

@@ -89,11 +89,13 @@ impl Instance {
     /// The peer URLs that its cluster has for it. For a static pod its own, because a restore by hand leaves localhost there.
     #[must_use]
     pub fn peer_urls(&self) -> Vec<&str> {
-        let own = self.members.iter().find(|listed| listed.id == self.member_id && !self.static_pod);
-        own.map_or_else(
-            || self.urls("initial-advertise-peer-urls"),
-            |own| own.peer_urls.iter().map(String::as_str).collect(),
-        )
+        let advertised = self.urls("initial-advertise-peer-urls");
+        match self.members.iter().find(|listed| listed.id == self.member_id) {
+            Some(own) if !self.static_pod || advertised.is_empty() => {
+                own.peer_urls.iter().map(String::as_str).collect()
+            }
+            _ => advertised,
+        }
     }
 
     /// The renewals that a takeover would end, each with the way to keep it.
@@ -118,7 +120,7 @@ impl Instance {
         let obstacles = [
             (
                 self.static_pod,
-                "it is a static pod, which the kubelet would start again, and its installer would rewrite",
+                "it is a static pod, which the kubelet would start again, and its installer would rewrite; backups, restores and repairs of kubeadm's need no takeover",
             ),
             (
                 !self.static_pod && self.unit.is_none(),

@@ -25,6 +25,9 @@ pub struct Pod {
     pub control_plane_stopped: bool,
     /// Whether its data is that of a cluster which it has created itself, and which never had another member.
     pub bootstrapped: bool,
+    /// The record of a restore or a backup which shows that such data has taken the place of other data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub contradicted_by: Option<PathBuf>,
     /// What keeps runs from stopping or starting the pods of its node.
     pub obstacles: Vec<Obstacle>,
 }

@@ -15,6 +15,8 @@ use std::collections::BTreeMap;
 pub(crate) const RENEW: &str = "run kubeadm certs renew all there, and restart the other pods of the control plane";
 /// How a host without a manifest becomes a member.
 pub(crate) const JOIN: &str = "kubeadm join --control-plane";
+/// How the user stops a pod, so that it does not start without data, and a recovery can start it.
+pub(crate) const STOP: &str = "cd /etc/kubernetes/manifests; mv etcd.yaml .stopped-by-quorum-etcd.etcd.yaml; systemctl restart kubelet; pkill -x etcd";
 
 impl Observed {
     /// The member, if it is a static pod of kubeadm.
@@ -36,14 +38,14 @@ pub(crate) fn is_kubeadm(cluster: &Cluster, observed: &BTreeMap<&str, Observed>)
     observed.values().any(|facts| facts.pod().is_some()) || is_described && observed.values().all(Observed::is_bare)
 }
 
-/// The member whose pod has lost its data, and has created an empty cluster. The manifest of the first node lists only itself, so that
-/// happens at its next start. The new cluster has the IDs that the real one began with.
-pub(crate) fn bootstrapped<'a>(cluster: &'a Cluster, observed: &'a BTreeMap<&str, Observed>) -> Option<&'a Member> {
-    let mut alone =
-        members_seen(cluster, observed).filter(|(_, facts)| facts.pod().is_some_and(|pod| pod.bootstrapped));
-    let found =
-        alone.find(|(member, _)| observed.iter().any(|(host, other)| *host != member.host && knows(other, member)));
-    found.map(|(member, _)| member)
+/// The members whose pods have lost their data, and have created empty clusters. A manifest that lists only its own node does that:
+/// the one of the first node, and after `kubeadm upgrade` each one. The new cluster may have the ID of the real one.
+pub(crate) fn bootstrapped<'a>(cluster: &'a Cluster, observed: &'a BTreeMap<&str, Observed>) -> Vec<&'a Member> {
+    let lost = members_seen(cluster, observed).filter(|(member, facts)| {
+        let is_known = observed.iter().any(|(host, other)| *host != member.host && knows(other, member));
+        facts.pod().is_some_and(|pod| pod.bootstrapped && (is_known || pod.contradicted_by.is_some()))
+    });
+    lost.map(|(member, _)| member).collect()
 }
 
 /// Whether the data or the manifest of a host has that member.
@@ -54,9 +56,16 @@ fn knows(facts: &Observed, member: &Member) -> bool {
         .any(|url| same_url(url, &member.peer_url))
 }
 
-/// The sentence about such a member.
-pub(crate) fn bootstrapped_cause(member: &Member) -> String {
-    format!("the pod on {} has lost its data, and has created an empty cluster of its own", member.host)
+/// The sentence about such members.
+pub(crate) fn bootstrapped_cause(members: &[&Member], observed: &BTreeMap<&str, Observed>) -> String {
+    let hosts = members.iter().map(|member| &member.host).join(", and that on ");
+    let record = observed.values().exactly_one().ok().and_then(|facts| facts.pod()?.contradicted_by.as_ref());
+    let unless =
+        record.map(|path| format!(" (if you have run kubeadm init to start afresh, delete {} there)", path.display()));
+    format!(
+        "the pod on {hosts} has lost its data, and has created an empty cluster of its own{}",
+        unless.unwrap_or_default()
+    )
 }
 
 /// Refuses pods that each run a cluster of their own, as after `etcdutl snapshot restore` without the other members.

@@ -103,7 +103,8 @@ impl Observed {
     pub(crate) fn moving(&self, data_dir: &str) -> String {
         if self.pod().is_some() {
             return format!(
-                "if its data is not needed, stop the kubelet and the container of etcd, then move it: mv {data_dir} {data_dir}.old"
+                "if its data is not needed, stop the pod ({}), then move it: mv {data_dir} {data_dir}.old",
+                crate::kubernetes::STOP
             );
         }
         let mut processes = self.host.processes.known().into_iter().flatten();

@@ -3,7 +3,7 @@
 //! A restore gives a cluster a new ID, and a snapshot has none. So each backup first makes sure that the cluster has its ID in a key.
 //! A cluster that finds another one there was restored from that, by whatever tool.
 
-use crate::{database, disk};
+use crate::{database, disk, member};
 use ansible_protocol::Failure;
 use etcd_advice::{Findings, refusal};
 use etcd_client::{Client, GetOptions, ResponseHeader};
@@ -11,11 +11,13 @@ use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, hex};
-use etcd_facts::Force;
+use etcd_facts::{Force, Phase};
 use etcd_history::Lineage;
+use etcd_host::{datadir, files};
 use itertools::Itertools;
 use serde::Deserialize;
-use std::path::Path;
+use serde_json::{Value, json};
+use std::path::{Path, PathBuf};
 
 /// The key with the lineage, below [`BACKUPS`].
 const HISTORY: &str = "history";
@@ -52,6 +54,21 @@ pub fn of_cluster(id: u64) -> Lineage {
     if restored.id() == own.id() { restored } else { own }
 }
 
+/// The record which shows that a member has had other data than that of the cluster which it has created: that of a complete restore, or
+/// `backup_status` with a later revision of the same cluster ID.
+#[must_use]
+pub fn contradiction(data_dir: &Path, wal_dir: Option<&Path>, backup_status: &Path) -> Option<PathBuf> {
+    let identity =
+        datadir::observe(data_dir, wal_dir).identity().filter(|_| member::is_bootstrapped(data_dir, wal_dir))?;
+    let [restore, backup] =
+        [Path::new(RESTORE_RECORD), backup_status].map(|path| files::recorded::<Value>(path).unwrap_or_default());
+    if restore["phase"] == json!(Phase::Restored) {
+        return Some(RESTORE_RECORD.into());
+    }
+    let last = Some(&backup["last"]).filter(|last| last["cluster_id"] == hex(identity.cluster_id))?;
+    (last["revision"].as_i64()? > member::revision(data_dir).ok()?).then(|| backup_status.to_owned())
+}
+
 /// The lineage in the keys of a snapshot. Empty if its cluster has never had a backup.
 pub(crate) fn saved(path: &Path) -> Result<Lineage, Failure> {
     Ok(in_keys(&disk::read(path, |file| database::read_keys(file, BACKUPS.as_bytes()))?))
@@ -86,7 +103,7 @@ async fn live(client: &MemberClient) -> Result<(Lineage, Lineage), Failure> {
 pub async fn record(client: &MemberClient, accepts_writes: bool) -> Result<Lineage, Failure> {
     let (lineage, written) = live(client).await?;
     if accepts_writes && lineage != written {
-        let value = serde_json::json!({ "cluster_id": lineage.id(), "restored_from": lineage.earlier() }).to_string();
+        let value = json!({ "cluster_id": lineage.id(), "restored_from": lineage.earlier() }).to_string();
         let put = async |mut etcd: Client| etcd.put(format!("{BACKUPS}{HISTORY}"), value.clone(), None).await;
         client.call("record the history of the cluster", put).await?;
     }

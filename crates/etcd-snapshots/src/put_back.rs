@@ -143,6 +143,7 @@ async fn put_back(
     let mut due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();
     let mut notes = Vec::new();
     if let Scope::Namespace(namespace) = scope {
+        namespace.check_claims(&due)?;
         namespace.order(&mut due);
         notes = namespace.notes(&live, &due, &now).await?;
     }

@@ -75,5 +75,5 @@ pub(crate) fn needed(stored: &Stored) -> Option<Keys> {
 /// `PROVIDER:NAME` of an encrypted value.
 fn name(value: &[u8]) -> Option<String> {
     let mut parts = str::from_utf8(value.strip_prefix(ENCRYPTED)?).ok()?.split(':');
-    Some(format!("{}:{}", parts.next()?, parts.nth(1)?))
+    Some(keys::name(parts.next()?, parts.next()?, parts.next()?))
 }

@@ -7,6 +7,3 @@
   delegate_to: "{{ item }}"
   run_once: true
   any_errors_fatal: true
-
-- name: Wait for it
-  ansible.builtin.import_tasks: await_api_servers.yml

@@ -37,6 +37,7 @@
   quorum.etcd.etcd_plan:
     state: restore
     key_prefix: "{{ _etcd_parsed_restore_prefix }}"
+    namespace: "{{ _etcd_parsed_restore_namespace }}"
     revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
     clusters: "{{ _etcd_inventory.clusters }}"
     hosts: "{{ ansible_play_hosts_all }}"

@@ -30,7 +30,10 @@ pub(crate) fn etcd(pod: &MemberPod) -> Result<PathBuf, Failure> {
         return Ok(etcd);
     }
     let Err(error) = cache(pod) else { return Ok(Path::new(CACHE).join("etcd")) };
-    unpacked(pod.version()).ok_or_else(|| {
+    // The copies of an earlier image of the series will do.
+    let earlier =
+        (Path::new(CACHE).join(STAMP).exists() && check_series(pod).is_ok()).then(|| Path::new(CACHE).join("etcd"));
+    unpacked(pod.version()).or(earlier).ok_or_else(|| {
         let msg = format!("cannot copy the programs of the image {} ({error}): {}", pod.image, advice(pod.version()));
         Failure::new(Fault::Io, msg)
     })
@@ -59,7 +62,6 @@ fn cache(pod: &MemberPod) -> io::Result<()> {
     if fs::read_to_string(&stamp).is_ok_and(|image| image == pod.image) && cache.join("etcd").is_file() {
         return Ok(());
     }
-    files::existing(files::remove(&stamp))?;
     // The container may end at any time, or still have the image from before an upgrade.
     let copied = pod.pid().map(|pid| copy(&Process { pid }.path("root")).and_then(|()| check_series(pod)));
     match copied {
@@ -85,7 +87,7 @@ fn from_containerd(image: &str) -> io::Result<()> {
         let unmount = ["unmount", "--rm", "--snapshotter", snapshotter, &root];
         // It fails unless a run was killed while the image was mounted.
         let _ = ctr(&unmount);
-        match ctr(&["mount", "--snapshotter", snapshotter, "--", image, &root]) {
+        match ctr(&["mount", "--snapshotter", snapshotter, "--", &qualified(image), &root]) {
             Ok(()) => {
                 let copied = copy(Path::new(&root));
                 ctr(&unmount).map_err(io::Error::other)?;
@@ -97,6 +99,15 @@ fn from_containerd(image: &str) -> io::Result<()> {
     Err(io::Error::other(format!("the pod does not run, and containerd does not provide them: {cause}")))
 }
 
+/// The name under which containerd keeps an image, which begins with a registry.
+fn qualified(image: &str) -> String {
+    match image.split_once('/') {
+        Some((first, _)) if first.contains(['.', ':']) || first == "localhost" => image.to_owned(),
+        Some(_) => format!("docker.io/{image}"),
+        None => format!("docker.io/library/{image}"),
+    }
+}
+
 fn ctr(arguments: &[&str]) -> Result<(), String> {
     let ran = run(command("ctr").args(["--namespace", "k8s.io", "images"]).args(arguments));
     ran.map_err(|error| format!("ctr: {error}"))?.map(drop)
@@ -104,6 +115,7 @@ fn ctr(arguments: &[&str]) -> Result<(), String> {
 
 /// Replaces the copies with the programs below this root directory. Old images have no etcdutl.
 fn copy(root: &Path) -> io::Result<()> {
+    files::existing(files::remove(&Path::new(CACHE).join(STAMP)))?;
     for name in PROGRAMS {
         let copy = Path::new(CACHE).join(name);
         // A drill may still execute it.

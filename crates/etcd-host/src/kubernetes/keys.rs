@@ -45,10 +45,17 @@ fn of_providers(text: &str) -> Option<BTreeMap<String, BTreeSet<String>>> {
             let Some(name) = etcd_config::catalogue::text(&key["name"]) else { continue };
             let secret = key["secret"].as_str().map(|secret| fingerprint(secret.trim().as_bytes()));
             // Stored values end the name with a colon.
-            found.entry(format!("{provider}:{}", name.split(':').next()?)).or_default().extend(secret);
+            let version = settings["apiVersion"].as_str().unwrap_or("v1");
+            found.entry(self::name(provider, version, name.split(':').next()?)).or_default().extend(secret);
         }
     }
     Some(found)
+}
+
+/// `PROVIDER:NAME`. The versions of a provider cannot read each other's values, so one after the first is a part of it.
+#[must_use]
+pub fn name(provider: &str, version: &str, key: &str) -> String {
+    if version == "v1" { format!("{provider}:{key}") } else { format!("{provider}:{version}:{key}") }
 }
 
 /// Long enough to tell keys apart, and too short to stand in for one.
@@ -69,7 +76,7 @@ resources:
 ";
         let found = of_providers(text).unwrap();
         let counts = Vec::from_iter(found.iter().map(|(name, keys)| (name.as_str(), keys.len())));
-        assert_eq!(counts, [("aescbc:a", 2), ("aescbc:b", 1), ("kms:vault", 0)]);
+        assert_eq!(counts, [("aescbc:a", 2), ("aescbc:b", 1), ("kms:v2:vault", 0)]);
         assert!(found["aescbc:a"].is_superset(&found["aescbc:b"]) && !format!("{found:?}").contains("dHdv"));
         assert_eq!(of_providers("resources: ["), None);
     }

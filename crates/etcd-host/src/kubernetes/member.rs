@@ -83,6 +83,7 @@ impl MemberPod {
             stopped: self.is_stopped,
             control_plane_stopped: manifests.control_plane().iter().any(|manifest| manifest.is_stopped),
             bootstrapped: false,
+            contradicted_by: None,
             obstacles: manifests.obstacles(),
         }
     }

@@ -17,7 +17,7 @@ use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Started};
 use etcd_host::systemd::{self, Unit};
 use etcd_host::{access, fapolicyd, firewall, mark, mounts, programs};
-use etcd_snapshots::member;
+use etcd_snapshots::{member, origin};
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
@@ -69,6 +69,8 @@ pub(crate) fn observe(params: &Params) -> Host {
     };
     if let Some(pod) = &mut facts.pod {
         pod.bootstrapped = member::is_bootstrapped(&params.data_dir, params.wal_dir.as_deref());
+        let status = params.backup_status_dir.join("status.json");
+        pod.contradicted_by = origin::contradiction(&params.data_dir, params.wal_dir.as_deref(), &status);
     }
     let (data, own) = (params.data(), Own::observe(params));
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));

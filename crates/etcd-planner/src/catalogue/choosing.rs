@@ -83,7 +83,7 @@ impl<'a> Catalogue<'a> {
                 let cause = match query.named {
                     Some(id) => format!("no snapshot of cluster {name} has the ID {id} of {VARIABLE}"),
                     None => format!(
-                        "cluster {name} has the ID {}, and its history has no snapshot; those with its name are from another site, or from a cluster that was lost",
+                        "cluster {name} has the ID {}, and its history has no snapshot; those with its name are from another site, from before a restore by hand, or from a cluster that was lost",
                         query.own.unwrap_or_default()
                     ),
                 };

@@ -45,7 +45,7 @@ impl HostCheck<'_> {
         (self.seen.is_bare() && self.seen.data.state != DataState::Absent).then(|| {
             refusal!(ManifestUnusable, host;
                 "{host} has data in {}, and no manifest of etcd: put all of kubeadm's manifests back into \
-                 /etc/kubernetes/manifests; runs stop the pods themselves", self.member.data_dir)
+                 /etc/kubernetes/manifests; runs stop the pods themselves; after kubeadm reset, move that data away instead", self.member.data_dir)
         })
     }
 }

@@ -120,12 +120,18 @@ impl ClusterRecovery<'_> {
                 member.host, seen.data.cluster_id.as_deref().unwrap_or("unknown"), seen.log(),
                 seen.moving(&member.data_dir))
         }));
-        let is_kubeadm = crate::kubernetes::is_kubeadm(self.cluster, &self.seen);
-        let stop = if is_kubeadm { "systemctl stop kubelet; pkill -x etcd" } else { "systemctl disable --now etcd" };
-        recovery.left.extend(unreachable.iter().map(|host| {
-            refusal!(HostUnreachable, host, recover = Playbook::Recover;
-                "{host} cannot be reached, and holds data of the cluster as it was: before it is connected again, stop etcd there and rename its data directory ({stop}; mv {} {0}.old), then run {recover} again",
-                self.cluster.members.iter().find(|member| member.host == **host).map_or("", |member| member.data_dir.as_str()))
+        let away = self.cluster.members.iter().filter(|member| unreachable.contains(&member.host.as_str()));
+        recovery.left.extend(away.map(|member| {
+            refusal!(HostUnreachable, member.host, recover = Playbook::Recover;
+                "{} cannot be reached, and holds data of the cluster as it was: before it is connected again, {}, then run {recover} again",
+                member.host, self.retiring(member))
         }));
+    }
+
+    /// How the user keeps a former member from serving its old data.
+    pub(super) fn retiring(&self, member: &Member) -> String {
+        let is_kubeadm = crate::kubernetes::is_kubeadm(self.cluster, &self.seen);
+        let stop = if is_kubeadm { crate::kubernetes::STOP } else { "systemctl disable --now etcd" };
+        format!("stop etcd there and rename its data directory ({stop}; mv {0} {0}.old)", member.data_dir)
     }
 }

@@ -229,8 +229,11 @@ impl ClusterRecovery<'_> {
     fn options(&self, found: &str, remains: &Remains<'_>) -> Refusal {
         let newest = remains.whole.iter().max_by_key(|(_, seen)| seen.newness());
         let newest = newest.map_or("HOST", |(member, _)| member.host.as_str());
-        let back =
-            if self.away().is_none() { String::new() } else { "bring these hosts back first if you can; ".to_owned() };
+        let back = if self.away().is_none() {
+            String::new()
+        } else {
+            "bring these hosts back first if you can (a restore needs each host of the inventory); ".to_owned()
+        };
         refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
             recover_from = Playbook::Recover.run().set("etcd_recover_from", newest);
             "{found}; {back}to restore a snapshot: {restore}; to continue with the data of {newest}, which may lack the newest writes: {recover_from}")

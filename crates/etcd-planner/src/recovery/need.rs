@@ -1,6 +1,7 @@
 //! Determines what each host of a running cluster needs.
 
 use super::cluster::ClusterRecovery;
+use crate::kubernetes;
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed, runs};
 use etcd_advice::{Playbook, Refusal, refusal};
@@ -39,8 +40,7 @@ impl ClusterRecovery<'_> {
                     recover = Playbook::Recover, remove = Playbook::Remove.run().limit(host);
                     "{host} {why}, and its member {} is down: correct that, and run {recover} again; if it never comes back: {remove}",
                     listed.label())),
-                (None, None) => Need::Left(refusal!(HostNotInspected, host, recover = Playbook::Recover;
-                    "{host} {why}, and is not a member of cluster {name}: correct that, and run {recover} again")),
+                (None, None) => Need::Left(self.left_behind(member)),
                 // The host can be reached, and its problem may affect the member next.
                 (None, Some(listed)) if self.failed().contains(&host.as_str()) => {
                     Need::Left(refusal!(HostNotInspected, host, recover = Playbook::Recover;
@@ -104,6 +104,20 @@ impl ClusterRecovery<'_> {
                 ),
             ),
         }
+    }
+
+    /// A host that is neither inspected nor a member, as after force-new-cluster without it.
+    fn left_behind(&self, member: &Member) -> Refusal {
+        let (host, name) = (&member.host, &self.cluster.name);
+        let node = if kubernetes::is_kubeadm(self.cluster, &self.seen) {
+            format!(", run kubectl delete node {}, and add another node with {}", member.name, kubernetes::JOIN)
+        } else {
+            String::new()
+        };
+        refusal!(HostNotInspected, host, recover = Playbook::Recover;
+            "{host} {}, and is not a member of cluster {name}, which serves without it: correct that, and run {recover} again; \
+             if it was a member, first {}; if it is gone for good, take it out of the inventory{node}",
+            self.why_unseen(host), self.retiring(member))
     }
 
     /// Refuses to stop a member that serves although its data directory is empty or contains other data. Its data may

@@ -8,9 +8,9 @@ use crate::hosts::{self, Purpose};
 use crate::kubernetes::{self, Release};
 use crate::live::Listing;
 use crate::observed::{Live, LiveMember, Observed, read};
-use crate::restoring::under_way;
+use crate::restoring::{is_unchecked, under_way};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::{Cluster, DataState, Member};
+use etcd_facts::{AlarmKind, Cluster, DataState, Member};
 
 /// Deals with what would falsify the views of the cluster. Returns the problems, or `None` if this pass can plan other repairs.
 pub(super) fn first(cluster: &Cluster, request: &Request, recovery: &mut Recovery) -> Option<Vec<Refusal>> {
@@ -18,21 +18,22 @@ pub(super) fn first(cluster: &Cluster, request: &Request, recovery: &mut Recover
     if let Some(expired) = kubernetes::expired(&seen) {
         return Some(vec![expired]);
     }
-    if kubernetes::bootstrapped(cluster, &seen).is_none() {
-        return kubernetes::apart(cluster, &seen).map(|refusal| vec![refusal]);
-    }
     let planner = ClusterRecovery { cluster, request, seen, live: None, view: None };
-    let member =
-        kubernetes::bootstrapped(cluster, &planner.seen).filter(|_| under_way(cluster, &planner.seen).is_none())?;
+    let empty = kubernetes::bootstrapped(cluster, &planner.seen);
+    if empty.is_empty() || under_way(cluster, &planner.seen).is_some() {
+        return kubernetes::apart(cluster, &planner.seen).map(|refusal| vec![refusal]);
+    }
     let mut problems = hosts::problems(cluster, &planner.seen, Purpose::Repair);
-    problems.extend(planner.unmounted(member).or_else(|| planner.undecided(member)));
+    problems.extend(empty.iter().find_map(|member| planner.unmounted(member)).or_else(|| planner.undecided(&empty)));
     if problems.is_empty() {
-        recovery.found.push(kubernetes::bootstrapped_cause(member));
-        recovery.intends.push(format!(
-            "{}: stop its control plane and its member, and rename its data directory; then repair it as one without data",
-            member.host
-        ));
-        planner.clear(member, recovery);
+        recovery.found.push(kubernetes::bootstrapped_cause(&empty, &planner.seen));
+        for member in empty {
+            recovery.intends.push(format!(
+                "{}: stop its control plane and its member, and rename its data directory; then repair it as one without data",
+                member.host
+            ));
+            planner.clear(member, recovery);
+        }
         planner.complete_for_pods(recovery, &mut Findings::default());
     }
     Some(problems)
@@ -40,15 +41,15 @@ pub(super) fn first(cluster: &Cluster, request: &Request, recovery: &mut Recover
 
 impl ClusterRecovery<'_> {
     /// Refuses to stop the only cluster that serves, until the user has said what replaces it.
-    fn undecided(&self, empty: &Member) -> Option<Refusal> {
-        let others = Vec::from_iter(self.members_seen().filter(|(member, _)| member.host != empty.host));
-        let is_named = self.wants_data_of().is_some_and(|member| member.host != empty.host);
+    fn undecided(&self, empty: &[&Member]) -> Option<Refusal> {
+        let others = Vec::from_iter(self.members_seen().filter(|(member, _)| !empty.contains(member)));
+        let is_named = self.wants_data_of().is_some_and(|member| !empty.contains(&member));
         if is_named || !self.request.snapshot.is_empty() || others.iter().any(|(_, facts)| facts.serving) {
             return None;
         }
         let refusal = refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE");
             "{}, and no other member of cluster {} serves; to restore a snapshot: {restore}",
-            kubernetes::bootstrapped_cause(empty), self.cluster.name);
+            kubernetes::bootstrapped_cause(empty, &self.seen), self.cluster.name);
         let with_data = others.iter().filter(|(_, facts)| facts.data.state == DataState::Member);
         let Some((newest, _)) = with_data.max_by_key(|(_, facts)| facts.newness()) else { return Some(refusal) };
         let purpose = format!("to continue with the data of {}, which may lack the newest writes:", newest.host);
@@ -101,8 +102,9 @@ impl ClusterRecovery<'_> {
                 recovery.steps.add_due(unpack, &member.host);
             }
         }
-        // With an alarm, an API server does not become ready.
-        if let Some(live) = self.live.as_ref().filter(|live| live.alarms.is_empty() && recovery.compare.is_empty()) {
+        if let Some(live) =
+            self.live.as_ref().filter(|live| !live.has_alarm(AlarmKind::Corrupt) && recovery.compare.is_empty())
+        {
             self.start_control_plane(live, recovery, findings);
         }
     }
@@ -116,8 +118,15 @@ impl ClusterRecovery<'_> {
         let due: Vec<&String> = due.map(|(member, _)| &member.host).collect();
         for host in &due {
             recovery.found.push(format!("the control plane on {host} is stopped, and its member serves"));
-            recovery.intends.push(format!("{host}: start the control plane, and wait until its API server is ready"));
+            recovery.intends.push(format!("{host}: start the control plane"));
             recovery.add(Action::StartControlPlane, host, "start the control plane");
+            // It may not become ready while it cannot write.
+            recovery.steps.add_due([(Action::AwaitApiServers, live.alarms.is_empty())], host);
+        }
+        if !due.is_empty() && self.seen.values().any(is_unchecked) {
+            findings.warnings.push(format!(
+                "a restore of cluster {} has not finished, so its data may not have been compared with the snapshot: repeat \
+                 the command of that restore after this run", self.cluster.name));
         }
         // All were stopped, so the cluster may have lost writes that kubelets have seen.
         if !due.is_empty() && pods.iter().all(|(_, pod)| pod.control_plane_stopped) {

@@ -23,6 +23,7 @@ pub(super) enum Action {
     /// Before the API servers start, because nothing would show an interrupted run that it is still due afterwards.
     RestartKubelets,
     StartControlPlane,
+    AwaitApiServers,
     /// Give a static pod's host the programs of `etcd_archive`.
     UnpackPrograms {
         release: Release,

@@ -33,7 +33,7 @@ impl ClusterRestore<'_> {
         let empty: Vec<String> =
             notes.iter().filter(|(_, own)| own.former == DataState::Absent).map(|(host, _)| host.clone()).collect();
         findings.problems.extend(self.too_few(note, &empty).or_else(|| self.of_several(&notes)));
-        findings.problems.extend(self.lone(&notes));
+        findings.problems.extend(self.lone(&notes).or_else(|| self.apart(&notes)));
         // An interrupted run may still be working, even if the previous data is in place.
         let moves = self.may_still_run() || notes.iter().any(|(host, own)| self.is_away(host, own));
         if moves {
@@ -105,6 +105,16 @@ impl ClusterRestore<'_> {
                 "before the restore of {}, force-new-cluster was interrupted or failed on {host}: its previous data ({aside}) may belong to a cluster of its own, and is not started with the other members; restore a snapshot: {restore}; without one, use that data: {option}",
                 own.time)
         })
+    }
+
+    /// Refuses to start a cluster on each node again.
+    fn apart(&self, notes: &BTreeMap<String, Note>) -> Option<Refusal> {
+        let (host, own) = notes.iter().find(|(_, own)| own.former_apart)?;
+        let database = format!("{host}:{}/member/snap/db", own.asides.first().map_or("DIRECTORY", String::as_str));
+        Some(refusal!(RollbackImpossible, self.name(),
+            restore = Playbook::Restore.run().set("etcd_snapshot", database).force(Force::Restore).force(Force::Unhashed);
+            "before the restore of {}, the pods each ran a cluster of their own: to give all of them the previous data of \
+             one node, such as {host}: {restore}", own.time))
     }
 
     /// Refuses if the previous data belongs to several clusters.

@@ -4,9 +4,10 @@ use super::{ClusterRestore, Snapshot};
 use crate::kubernetes::{self, Release};
 use crate::observed::members_seen;
 use ansible_protocol::{grouped, listed};
-use etcd_advice::{Findings, Refusal, refusal};
+use etcd_advice::{Command, Findings, Refusal, refusal};
 use etcd_facts::Force;
 use etcd_facts::kubernetes::{ControlPlane, Keys};
+use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,6 +20,8 @@ pub(super) struct Kubernetes {
     pub(super) control_plane: Vec<String>,
     /// The other nodes.
     pub(super) workers: Vec<String>,
+    /// The hosts of API servers that the run does without, each with the server's unit.
+    skipped: BTreeMap<String, String>,
 }
 
 impl Kubernetes {
@@ -30,12 +33,38 @@ impl Kubernetes {
         let hosts = self.control_plane.join(", ");
         format!(". The control plane of Kubernetes on {hosts} is down as long as etcd is; other pods keep running")
     }
+
+    /// The sentences for the report. An interrupted run may have stopped the control plane of a host that is off now.
+    pub(super) fn left_to_do(&self) -> String {
+        let sentences = self.skipped.iter().map(|(host, unit)| {
+            format!(
+                "; {host} was skipped: if its control plane does not start when it boots, run the module \
+                 quorum.etcd.etcd_kubernetes there with state=started unit={unit}"
+            )
+        });
+        Vec::from_iter(sentences).concat()
+    }
 }
 
 impl ClusterRestore<'_> {
     fn api_servers(&self) -> impl Iterator<Item = (&str, &ControlPlane)> {
         let found = self.request.control_planes.found.iter().filter(|(_, found)| found.has_api_server);
         found.map(|(host, found)| (host.as_str(), found))
+    }
+
+    fn skipped_api_servers(&self) -> impl Iterator<Item = (&String, &String)> {
+        let answers = &self.request.control_planes;
+        self.cluster
+            .kubernetes
+            .api_servers
+            .iter()
+            .filter(|(host, _)| answers.asked(host) && !answers.found.contains_key(*host))
+    }
+
+    /// The option with one more value of `etcd_force`. It has those of this run too, because a second `-e` replaces the first.
+    fn also_forcing(&self, force: Force) -> Command {
+        let given = self.cluster.members.iter().flat_map(|member| member.forced.iter().copied());
+        given.chain([force]).sorted().dedup().fold(Command::again(), Command::force)
     }
 
     fn is_pod(&self, host: &str) -> bool {
@@ -49,6 +78,7 @@ impl ClusterRestore<'_> {
         Kubernetes {
             pods: pods.map(|(member, facts)| (member.host.clone(), Release::of(member, facts))).collect(),
             workers: workers.cloned().collect(),
+            skipped: self.skipped_api_servers().map(|(host, unit)| (host.clone(), unit.clone())).collect(),
             control_plane,
         }
     }
@@ -67,7 +97,9 @@ impl ClusterRestore<'_> {
                 if self.cluster.is_forced(Force::Unreachable) {
                     findings.warnings.push(format!("{cause}: reboot that host before clients reach it"));
                 } else {
-                    findings.problems.push(refusal!(RestoreHostNotReady, host, force = Force::Unreachable;
+                    findings
+                        .problems
+                        .push(refusal!(RestoreHostNotReady, host, force = self.also_forcing(Force::Unreachable);
                         "{cause}: bring it back; if it is switched off: {force}"));
                 }
                 continue;
@@ -89,7 +121,7 @@ impl ClusterRestore<'_> {
     pub(super) fn used_by_kubernetes(&self) -> Option<Refusal> {
         self.api_servers().next()?;
         let since = if self.request.rollback { "restore" } else { "snapshot" };
-        Some(refusal!(RestoreInUse, self.name(), force = Force::InUse;
+        Some(refusal!(RestoreInUse, self.name(), force = self.also_forcing(Force::InUse);
             "cluster {} is in use by Kubernetes, whose control plane the run would stop, and all that was written since the \
              {since} would be lost; to {} anyway: {force}", self.name(), self.verb()))
     }
@@ -97,7 +129,7 @@ impl ClusterRestore<'_> {
     /// Compares the keys that the snapshot needs with those of the API servers.
     pub(super) fn check_keys(&self, snapshot: &Snapshot, findings: &mut Findings) {
         let Some(needed) = &snapshot.kubernetes else { return };
-        if self.api_servers().next().is_none() {
+        if self.api_servers().next().is_none() && self.skipped_api_servers().next().is_none() {
             findings.warnings.push(format!(
                 "snapshot {} has objects of Kubernetes, and the run knows no API server: name their hosts in \
                  etcd_consumers, with preset: kube_apiserver; or stop them before, and restart all kubelets afterwards",
@@ -106,8 +138,10 @@ impl ClusterRestore<'_> {
         }
         let all =
             self.api_servers().flat_map(|(host, found)| differences(needed, &found.keys).map(move |one| (one, host)));
-        for (difference, hosts) in grouped(all) {
-            difference.report(&listed(&hosts), self.cluster.is_forced(Force::Encryption), findings);
+        let skipped =
+            self.skipped_api_servers().map(|(host, _)| (Difference::Unknown("the keys".into()), host.as_str()));
+        for (difference, hosts) in grouped(all.chain(skipped)) {
+            difference.report(&listed(&hosts), self, findings);
         }
     }
 }
@@ -136,7 +170,7 @@ fn differences(needed: &Keys, present: &Keys) -> impl Iterator<Item = Difference
         match present.encryption.as_ref().map(|all| all.get(name)) {
             Some(None) => found.push(Difference::Encryption(name.clone(), "is missing")),
             Some(Some(now)) if !then.is_subset(now) => {
-                found.push(Difference::Encryption(name.clone(), "has another secret"))
+                found.push(Difference::Encryption(name.clone(), "has another secret"));
             }
             Some(Some(_)) if !then.is_empty() => {}
             _ => unknown.push(format!("the secret of the encryption key {name}")),
@@ -146,14 +180,14 @@ fn differences(needed: &Keys, present: &Keys) -> impl Iterator<Item = Difference
 }
 
 impl Difference {
-    fn report(self, hosts: &str, is_forced: bool, findings: &mut Findings) {
+    fn report(self, hosts: &str, restore: &ClusterRestore<'_>, findings: &mut Findings) {
         findings.warnings.push(match self {
             Self::Encryption(name, fault) => {
                 let refusal = refusal!(EncryptionKeyMissing, hosts;
                     "objects in the snapshot are encrypted with the key {name}, which {fault} on {hosts}, so the API server \
                      could not read them: put that key back into the file of its --encryption-provider-config");
-                if !is_forced {
-                    return findings.problems.push(refusal.or("to restore without it:", Force::Encryption));
+                if !restore.cluster.is_forced(Force::Encryption) {
+                    return findings.problems.push(refusal.or("to restore without it:", restore.also_forcing(Force::Encryption)));
                 }
                 refusal.message
             }

@@ -3,10 +3,10 @@
 use super::interrupted::Continuation;
 use super::{ClusterRestore, Note, Plan, Snapshot, saved_members};
 use crate::observed::{Observed, members_seen};
-use crate::{moved, own};
+use crate::{kubernetes, moved, own};
 use ansible_protocol::clock;
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
-use etcd_facts::{MAX_BUMP, Phase};
+use etcd_facts::{Data, DataState, MAX_BUMP, Phase};
 use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -14,7 +14,7 @@ use std::path::PathBuf;
 impl ClusterRestore<'_> {
     pub(super) fn restore(&self, findings: &mut Findings) -> Plan {
         if self.request.means_keys() {
-            findings.problems.push(refusal!(InvalidRestore, self.name(), keys = Command::again().tag("etcd_keys"); "etcd_restore_prefix or etcd_restore_revision is set, but this run would replace all keys: to put only those back, add {keys}"));
+            findings.problems.push(refusal!(InvalidRestore, self.name(), keys = Command::again().tag("etcd_keys"); "etcd_restore_prefix, etcd_restore_namespace or etcd_restore_revision is set, but this run would replace all keys: to put only those back, add {keys}"));
         }
         if self.wanted_bump().is_none() {
             let bump = self.request.bump();
@@ -161,6 +161,13 @@ impl ClusterRestore<'_> {
     fn note(&self, host: &str, snapshot: &Snapshot, time: &str) -> Note {
         let seen = self.seen.get(host);
         let data = seen.map(|seen| seen.data.clone()).unwrap_or_default();
+        // A rollback must not start the empty cluster of a pod that has lost its data.
+        let is_lost = kubernetes::bootstrapped(self.cluster, &self.seen).iter().any(|member| member.host == host);
+        let data = if is_lost && self.cluster.members.len() > 1 {
+            Data { state: DataState::Absent, ..Data::default() }
+        } else {
+            data
+        };
         Note {
             cluster: self.name().to_owned(),
             phase: Phase::Restoring,
@@ -176,6 +183,9 @@ impl ClusterRestore<'_> {
             former_member_id: data.member_id,
             former_cluster_id: data.cluster_id,
             former_alone: seen.is_some_and(Observed::may_be_own_cluster),
+            former_apart: !is_lost
+                && kubernetes::apart(self.cluster, &self.seen).is_some()
+                && seen.is_some_and(|seen| seen.listed().len() == 1),
             asides: Vec::new(),
             bump: 0,
             revision: None,

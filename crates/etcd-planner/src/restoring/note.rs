@@ -36,6 +36,9 @@ pub(crate) struct Note {
     /// Whether force-new-cluster was interrupted on the previous data.
     #[serde(default)]
     pub(super) former_alone: bool,
+    /// Whether static pods each ran a cluster of their own.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) former_apart: bool,
     /// The new paths of the previous data and its WAL, and of data from interrupted restores.
     #[serde(default)]
     pub(super) asides: Vec<String>,
@@ -97,6 +100,19 @@ pub(super) fn read(noted: Option<&Value>) -> Result<Option<Note>, String> {
 pub(crate) fn restored_at(seen: &Observed) -> Option<String> {
     let note = read(seen.restore.as_ref()).ok()??;
     matches!(note.phase, Phase::Starting | Phase::Restored).then_some(note.time)
+}
+
+/// Whether the host's member may serve restored data, although the restore has not finished.
+pub(crate) fn is_unchecked(seen: &Observed) -> bool {
+    read(seen.restore.as_ref()).ok().flatten().is_some_and(|note| note.phase == Phase::Starting)
+}
+
+/// The command that finishes a restore whose data all members have. It replaces no data.
+pub(crate) fn unfinished(cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Option<Command> {
+    let note = read(seen.values().find(|facts| is_unchecked(facts))?.restore.as_ref()).ok()??;
+    let is_current = note.initial_cluster == cluster.initial_cluster
+        && seen.values().all(|facts| facts.data.cluster_id.as_ref() == Some(&note.cluster_id));
+    is_current.then(|| Command { playbook: Some(Playbook::Restore), ..note.same_again(cluster, seen) })
 }
 
 /// Refuses while a restore is in progress on any host, because no other run may start the members.

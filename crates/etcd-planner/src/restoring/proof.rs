@@ -63,9 +63,10 @@ pub(crate) fn prove(
     let password = planner.answers();
     findings.warnings.append(&mut planner.warnings);
     if planner.problems.is_empty() {
-        let ready = plan.starting_control_plane().join(", ");
+        let ready = plan.awaited_api_servers().join(", ");
         let ready = if ready.is_empty() { ready } else { format!("; the API server is ready on {ready}") };
-        return Ok(Proof { message: format!("{}{ready}{}", planner.message(), plan.kept(moved)), password });
+        let message = format!("{}{ready}{}{}", planner.message(), plan.kubernetes.left_to_do(), plan.kept(moved));
+        return Ok(Proof { message, password });
     }
     let name = &cluster.name;
     let (purpose, remedy) = if plan.rollback {

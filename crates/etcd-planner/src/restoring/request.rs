@@ -33,6 +33,7 @@ pub struct Request {
     /// The directory on the controller for fetched snapshots.
     pub(super) fetch_dir: PathBuf,
     key_prefix: String,
+    namespace: String,
     revision: Option<i64>,
     /// The time of the run, in the format that is used in file names. Defaults to the current time.
     pub(super) time: Option<String>,
@@ -72,7 +73,7 @@ impl Request {
 
     /// Whether variables of `-t etcd_keys` are set.
     pub(super) fn means_keys(&self) -> bool {
-        !self.key_prefix.is_empty() || self.revision.is_some()
+        !self.key_prefix.is_empty() || !self.namespace.is_empty() || self.revision.is_some()
     }
 
     /// The verified snapshot. Messages use the path that the user has given.

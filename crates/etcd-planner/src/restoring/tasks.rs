@@ -54,6 +54,9 @@ pub(super) enum Action {
     SetPassword,
     Verify,
     StartControlPlane,
+    /// Before the kubelets restart, which have to start the pods first.
+    #[serde(rename = "await_api_servers")]
+    AwaitStart,
     RestartKubelets,
     AwaitApiServers,
     /// Complete the record.
@@ -143,8 +146,14 @@ impl Plan {
     }
 
     /// The API server beside a static pod knows only that member, so it stays down with one that has no data.
-    pub(super) fn starting_control_plane(&self) -> impl Iterator<Item = &String> {
+    fn starting_control_plane(&self) -> impl Iterator<Item = &String> {
         self.kubernetes.control_plane.iter().filter(|host| self.has_unit(host) || !self.empty.contains(host))
+    }
+
+    /// With an alarm from the snapshot, API servers cannot write, and may not become ready until a recovery has ended it.
+    pub(super) fn awaited_api_servers(&self) -> impl Iterator<Item = &String> {
+        self.starting_control_plane()
+            .filter(|_| self.snapshot.as_ref().is_none_or(|snapshot| snapshot.alarms.is_empty()))
     }
 
     fn add_kubernetes(&self, steps: &mut StepList<Step>, progress: Progress) {
@@ -155,7 +164,9 @@ impl Plan {
         steps.add_all(Replacing(Action::StopControlPlane), self.kubernetes.control_plane.iter().filter(|_| self.moves));
         steps.add_all(Starting(Action::StartControlPlane), self.starting_control_plane());
         steps.add_all(Starting(Action::RestartKubelets), self.starting_control_plane().chain(&self.kubernetes.workers));
-        steps.add_all(Starting(Action::AwaitApiServers), self.starting_control_plane());
+        for action in [Action::AwaitStart, Action::AwaitApiServers] {
+            steps.add_all(Starting(action), self.awaited_api_servers());
+        }
     }
 
     fn steps(&self, progress: Progress, check_mode: bool) -> StepList<Step> {

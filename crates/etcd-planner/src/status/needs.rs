@@ -44,6 +44,7 @@ impl ClusterStatus<'_> {
         add(Urgency::Warning, self.units());
         add(Urgency::Warning, self.expiring());
         add(Urgency::Warning, self.pods());
+        add(Urgency::Warning, self.external_control_plane().into_iter().collect());
         if !self.is_hidden() && self.split_pods().is_none() {
             // With another directory in the inventory, a member would seem to have lost its data.
             let relocated = Vec::from_iter(of_hosts.iter().filter(|problem| problem.code == Code::DirectoryChanged));

@@ -1,11 +1,14 @@
-//! The findings about static pods, whose remedies are those of kubeadm and the kubelet.
+//! The findings about Kubernetes and its static pods, whose remedies are those of kubeadm and the kubelet.
 
-use super::{ClusterStatus, SOON};
+use super::ClusterStatus;
 use crate::kubernetes::{self, RENEW};
 use crate::observed::Observed;
-use crate::restoring::under_way;
+use crate::restoring::{under_way, unfinished};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::DataState;
+
+/// No run renews kubeadm's certificates, so the user needs time to plan that.
+const NOTICE_DAYS: i64 = 30;
 
 impl ClusterStatus<'_> {
     pub(super) fn is_kubeadm(&self) -> bool {
@@ -14,11 +17,19 @@ impl ClusterStatus<'_> {
 
     /// Pods that run clusters of their own. Their IDs do not show that, because they may be the same.
     pub(super) fn split_pods(&self) -> Option<Refusal> {
-        let Some(member) = kubernetes::bootstrapped(self.cluster, &self.seen) else {
-            return kubernetes::apart(self.cluster, &self.seen);
-        };
+        let empty = kubernetes::bootstrapped(self.cluster, &self.seen);
+        let Some(member) = empty.first() else { return kubernetes::apart(self.cluster, &self.seen) };
         Some(refusal!(SplitCluster, member.host, recover = Playbook::Recover;
-            "{}, which its API server may serve: {recover} repairs it", kubernetes::bootstrapped_cause(member)))
+            "{}, which its API server may serve: {recover} repairs it", kubernetes::bootstrapped_cause(&empty, &self.seen)))
+    }
+
+    /// The status does not inspect the API servers of an external etcd, so only the record of a restore shows that they may be stopped.
+    pub(super) fn external_control_plane(&self) -> Option<String> {
+        let finish =
+            unfinished(self.cluster, &self.seen).filter(|_| !self.cluster.kubernetes.api_servers.is_empty())?;
+        Some(format!(
+            "a restore has not finished, so the control plane of Kubernetes may be stopped: finish it with {finish}"
+        ))
     }
 
     /// Certificates that expire soon, and pods that are down.
@@ -27,8 +38,10 @@ impl ClusterStatus<'_> {
         let is_restoring = under_way(self.cluster, &self.seen).is_some();
         for (host, facts) in &self.seen {
             let Some(pod) = facts.pod() else { continue };
-            let days =
-                facts.installed().map(|own| own.certificate.remaining_days).filter(|days| (0..SOON).contains(days));
+            let days = facts
+                .installed()
+                .map(|own| own.certificate.remaining_days)
+                .filter(|days| (0..NOTICE_DAYS).contains(days));
             messages.extend(days.map(|days| format!("the certificate of {host} expires in {days} days: {RENEW}")));
             if pod.control_plane_stopped && !is_restoring {
                 messages.push(format!(

@@ -7,8 +7,9 @@ mod order;
 
 use super::cluster::{Live, range_end};
 use crate::database::{Keys, Stored};
-use crate::kubernetes::{Metadata, Root};
-use ansible_protocol::Failure;
+use crate::keys::Difference;
+use crate::kubernetes::{Metadata, Root, claimed_volume};
+use ansible_protocol::{Failure, listed};
 use etcd_advice::{Setting, refused};
 
 pub(super) struct Namespace<'a> {
@@ -73,6 +74,31 @@ impl<'a> Namespace<'a> {
                  when it is gone; kubectl describe namespace {name} shows what it waits for; nothing was changed"));
         }
         Ok(())
+    }
+
+    /// Refuses to take a claim away from its volume. Kubernetes would release that, and usually delete its data.
+    pub(super) fn check_claims(&self, due: &[&Difference<'_>]) -> Result<(), Failure> {
+        let keys = due.iter().filter(|one| releases_volume(one)).filter_map(|one| self.root.parse(one.key));
+        let claims: Vec<&str> =
+            keys.filter(|key| key.directory == "persistentvolumeclaims").map(|key| key.name).collect();
+        if claims.is_empty() {
+            return Ok(());
+        }
+        Err(refused!(ClaimReplaced;
+            "the claims {} of namespace {} would be deleted or replaced, and Kubernetes could then delete their volumes: \
+             put back only what is missing, without overwriting or deleting; or give the volumes that you need the policy \
+             Retain, and delete these claims with kubectl first; nothing was changed", listed(&claims), self.name))
+    }
+}
+
+/// Whether a claim that may have a volume would be gone, or may get another UID or volume.
+fn releases_volume(claim: &Difference<'_>) -> bool {
+    let [then, now] = [claim.then, claim.now].map(|stored| {
+        stored.and_then(|stored| Some((Metadata::read(&stored.value)?.uid, claimed_volume(&stored.value))))
+    });
+    match &now {
+        Some((_, volume)) => volume.is_some() && then != now,
+        None => claim.now.is_some(),
     }
 }
 

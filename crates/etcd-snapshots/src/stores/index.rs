@@ -10,6 +10,7 @@ use etcd_facts::backup::{Index, Indexed};
 use etcd_history::Lineage;
 use etcd_host::datadir;
 use etcd_host::files::{existing, recorded};
+use etcd_host::kubernetes::MemberPod;
 use etcd_host::programs::quoted;
 use etcd_variables::Place;
 use serde::Deserialize;
@@ -48,7 +49,13 @@ impl Request {
     }
 
     fn cluster_id(&self) -> Option<String> {
-        let identity = datadir::observe(self.data_dir.as_ref()?, self.wal_dir.as_deref()).identity()?;
+        let (data_dir, wal_dir) = (self.data_dir.as_ref()?, self.wal_dir.as_deref());
+        // A static pod that has lost its data creates a cluster with the ID that it began with, which looks like a rollback.
+        let of_pod = self.status_file.as_ref().filter(|_| MemberPod::find().is_some());
+        if of_pod.is_some_and(|status| origin::contradiction(data_dir, wal_dir, status).is_some()) {
+            return origin::last_restore().id().map(str::to_owned);
+        }
+        let identity = datadir::observe(data_dir, wal_dir).identity()?;
         Some(format!("{:016x}", identity.cluster_id))
     }
 

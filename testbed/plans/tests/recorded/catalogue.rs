@@ -69,7 +69,7 @@ fn keys_need_a_prefix_and_one_source() {
 
 #[test]
 fn a_forgotten_tag_does_not_restore_the_whole_cluster() {
-    Run::on("healthy")
-        .restore_with("good", json!({ "key_prefix": "/app/" }))
-        .refused(&[Code::InvalidRestore], &["-t etcd_keys"]);
+    for part in [json!({ "key_prefix": "/app/" }), json!({ "namespace": "shop" })] {
+        Run::on("healthy").restore_with("good", part).refused(&[Code::InvalidRestore], &["-t etcd_keys"]);
+    }
 }

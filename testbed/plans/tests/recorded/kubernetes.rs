@@ -10,7 +10,9 @@ use serde_json::{Value, json};
 use test_case::test_case;
 
 fn on(situation: &str) -> Run {
-    Run::on(&format!("kubeadm/{situation}")).set(json!({ "etcd_seq": null })).with(json!({ "role": "etcd_restore" }))
+    Run::on(&format!("kubeadm/{situation}"))
+        .set(json!({ "etcd_seq": null, "etcd_kubernetes_workers": null }))
+        .with(json!({ "role": "etcd_restore" }))
 }
 
 fn with_worker(run: &Run) -> Run {
@@ -46,7 +48,7 @@ fn the_control_plane_stops_first_and_starts_after_the_check() {
     assert_eq!(
         steps(&plan),
         "predict:123 record:123 stop_control_plane:123 stop:123 restore:123 allow_start:123 start:123 verify:123 \
-         start_control_plane:123 restart_kubelets:123r await_api_servers:123 finish:123 remove_copy:123 report:123"
+         start_control_plane:123 await_api_servers:123 restart_kubelets:123r await_api_servers:123 finish:123 remove_copy:123 report:123"
     );
     assert_eq!(plan["warnings"], Value::Null);
     assert_eq!(plan["hosts"][FIRST]["owner"], Value::Null);
@@ -139,19 +141,37 @@ fn an_archive_has_the_series_of_the_pod(version: &str, release: &str) {
     assert_eq!(plan["steps"][0]["release"], release);
 }
 
+fn external() -> Run {
+    let consumers = json!([{ "name": "kubernetes", "hosts": ["api"], "preset": "kube_apiserver" }]);
+    Run::on("healthy").set(json!({ "etcd_consumers": consumers }))
+}
+
+#[test_case("starting", true)]
+#[test_case("restored", false)]
+fn the_status_names_a_restore_that_keeps_external_api_servers_stopped(phase: &str, is_named: bool) {
+    let notes = external().restore_with("good", json!({})).accepted()["restore"]["notes"].take();
+    let run = external().edit(|host, facts| {
+        facts["restore"] =
+            merged(notes[host].clone(), &json!({ "phase": phase, "cluster_id": facts["data"]["cluster_id"] }));
+    });
+    assert_eq!(run.status().accepted()["status"].to_string().contains("may be stopped: finish it with"), is_named);
+}
+
 #[test]
 fn the_api_servers_of_an_external_etcd_stop_too() {
-    let consumers = json!([{ "name": "kubernetes", "hosts": ["api"], "preset": "kube_apiserver" }]);
-    let run = Run::on("healthy").set(json!({ "etcd_consumers": consumers }));
+    let run = external();
     let found = json!({ "control_planes": { "api": control_plane(&on("healthy"), FIRST) } });
     let plan = run.restore_with("good", found).accepted();
     says(
         &steps(&plan).into(),
-        &["stop_control_plane:i stop:123", "verify:123 start_control_plane:i restart_kubelets:i"],
+        &["stop_control_plane:i stop:123", "verify:123 start_control_plane:i await_api_servers:i"],
     );
     assert_eq!(plan["hosts"][FIRST]["owner"], "etcd");
     let down = json!({ "control_planes": { "api": { "unreachable": true } } });
     run.restore_with("good", down.clone()).refused(&[Code::RestoreHostNotReady], &["-e etcd_force=unreachable"]);
+    run.force("in_use")
+        .restore_with("good", down.clone())
+        .refused(&[Code::RestoreHostNotReady], &["in_use", "unreachable"]);
     says(&run.force("unreachable").restore_with("good", down).accepted()["warnings"], &["reboot that host"]);
 }
 
@@ -178,8 +198,8 @@ fn no_member_joins_the_empty_cluster_of_the_first_node() {
     assert!(!message.contains("etcd_recover_from"), "{message}");
 }
 
-#[test_case(&[SECOND], "pause:123 start_control_plane:2 plan_again:")]
-#[test_case(&HOSTS, "pause:123 restart_kubelets:123r start_control_plane:123 plan_again:")]
+#[test_case(&[SECOND], "pause:123 start_control_plane:2 await_api_servers:2 plan_again:")]
+#[test_case(&HOSTS, "pause:123 restart_kubelets:123r start_control_plane:123 await_api_servers:123 plan_again:")]
 fn a_control_plane_that_a_run_has_stopped_starts_again(stopped: &[&str], expected: &str) {
     let run = with_worker(&on("healthy"))
         .edit(|host, facts| facts["host"]["pod"]["control_plane_stopped"] = stopped.contains(&host).into());
@@ -209,4 +229,60 @@ fn other_changes_are_left_to_kubeadm() {
     let failure = on("healthy").maintain("etcd_start").unwrap_err();
     assert!(failure.msg.contains("use kubeadm"), "{failure}");
     restore(&on("reinstalled")).refused(&[Code::RestoreHostNotReady], &["kubeadm join --control-plane"]);
+}
+
+#[test]
+fn after_an_upgrade_any_node_creates_an_empty_cluster() {
+    let empty = on("all_lost").recording.result(FIRST, "recover")["etcd"].take();
+    let run = on("majority_lost").edit(|host, facts| {
+        facts["host"]["pod"]["initial_peer_urls"] = json!([format!("https://{host}:2380")]);
+        if host == SECOND {
+            (facts["data"], facts["serving"]) = (empty["data"].clone(), true.into());
+            facts["host"]["pod"]["bootstrapped"] = true.into();
+        }
+    });
+    run.recover().refused(&[Code::NoQuorum], &["and that on 192.0.2.12", "etcd_recover_from=192.0.2.13"]);
+    assert!(steps(&run.set(json!({ "etcd_recover_from": THIRD })).recover().accepted()).contains("rename_data:12"));
+}
+
+#[test]
+fn a_single_node_has_lost_its_data_only_if_a_record_shows_it() {
+    let mut run = on("all_lost");
+    run.hosts.retain(|host, _| host == FIRST);
+    assert_eq!(steps(&run.recover().accepted()), "");
+    let run = run.edit(|_, facts| facts["host"]["pod"]["contradicted_by"] = "/status.json".into());
+    run.recover().refused(&[Code::NoQuorum], &["etcd_snapshot=FILE", "delete /status.json"]);
+}
+
+#[test]
+fn a_rollback_starts_no_cluster_of_a_single_node() {
+    assert_eq!(restore(&on("first_lost")).accepted()["restore"]["notes"][FIRST]["former"], "absent");
+    let notes = restore(&on("apart")).accepted()["restore"]["notes"].take();
+    let run = on("healthy").force("in_use").edit(|host, facts| facts["restore"] = notes[host].clone());
+    run.restore_with("good", json!({ "rollback": true }))
+        .refused(&[Code::RollbackImpossible], &["a cluster of their own"]);
+}
+
+#[test]
+fn api_servers_that_cannot_write_are_not_awaited() {
+    let run = on("healthy").force("in_use");
+    let mut options = inspected(&run);
+    options["verified"]["snapshot"]["alarms"] = json!(["NOSPACE"]);
+    let plan = run.restore_with("good", options).accepted();
+    assert!(steps(&plan).contains("start_control_plane:123 restart_kubelets:123 finish"));
+    says(&plan["warnings"], &["etcd-recover.yml"]);
+}
+
+#[test]
+fn a_node_that_the_cluster_has_left_behind_gets_the_steps_of_kubeadm() {
+    let run = on("healthy").edit(|_, facts| {
+        if let Some(members) = facts.pointer_mut("/cluster/members").and_then(Value::as_array_mut) {
+            members.retain(|member| member["name"] != "etcd-3");
+        }
+    });
+    let failure = run.without_ssh(THIRD).recover().unwrap_err();
+    says(
+        &failure.msg.into(),
+        &["serves without it", "mv /var/lib/etcd /var/lib/etcd.old", "kubectl delete node etcd-3"],
+    );
 }

@@ -79,3 +79,20 @@ fn a_namespace_that_is_terminating_or_unknown_is_refused() {
     }
     assert_eq!(revision(&cluster), 3);
 }
+
+#[test]
+fn a_claim_keeps_its_volume() {
+    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let claim = "/registry/persistentvolumeclaims/shop/data";
+    put(&cluster, "/registry/namespaces/shop", &json!({ "uid": "a" }));
+    for metadata in [json!({ "uid": "old" }), json!({ "uid": "new" }), json!({ "uid": "new", "labels": {} })] {
+        put(&cluster, claim, &metadata);
+    }
+    let options = json!({ "prefix": "", "namespace": "shop", "overwrite": true, "delete": true });
+    for at in [2, 3] {
+        let result = put_back(&cluster, &json!({ "revision": at }), &options);
+        assert!(result["msg"].as_str().unwrap().contains("could then delete their volumes"), "{result}");
+    }
+    assert_eq!(revision(&cluster), 5);
+    assert_eq!(put_back(&cluster, &json!({ "revision": 4 }), &options)["differences"]["overwritten"], json!([claim]));
+}
