@@ -2,6 +2,8 @@
 
 /// The applications that use a cluster.
 mod applications;
+/// The CA and the certificates.
+mod certificates;
 /// What a run would change.
 mod differences;
 /// Free space.

@@ -1,7 +1,6 @@
 //! What a cluster needs, each with the cause and the next step.
 
-use super::{CLOCKS, ClusterStatus, FULL, OLD, SOON, has_process, pods, runs};
-use crate::authorities::ForeignCertificates;
+use super::{CLOCKS, ClusterStatus, FULL, OLD, has_process, pods, runs};
 use crate::force_new_cluster;
 use crate::hosts::{self, Purpose};
 use crate::jobs;
@@ -17,7 +16,7 @@ use ansible_protocol::{clock, grouped};
 use etcd_advice::{Code, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
-use etcd_facts::{AlarmKind, DataState, Force, InstallMethod, Job, Member, Trust};
+use etcd_facts::{AlarmKind, DataState, InstallMethod, Job, Member};
 use etcd_host::kubernetes::QUOTA_OF_PODS;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
@@ -158,38 +157,9 @@ impl ClusterStatus<'_> {
         })
     }
 
-    /// A rotation of the CA that was interrupted.
-    fn rotating(&self) -> Option<String> {
-        let member = self
-            .cluster
-            .members
-            .iter()
-            .find(|member| member.authority.as_ref().is_some_and(|ca| ca.rotation.is_some()))?;
-        Some(format!(
-            "the rotation of the CA in {} is unfinished: {}",
-            member.ca_dir,
-            Playbook::Etcd.run().tag("etcd_ca_rotate")
-        ))
-    }
-
     /// The hosts whose files the runs write.
-    fn managed(&self) -> impl Iterator<Item = (&&str, &Observed)> {
+    pub(super) fn managed(&self) -> impl Iterator<Item = (&&str, &Observed)> {
         self.seen.iter().filter(|(_, seen)| !seen.host.has_other_installer())
-    }
-
-    /// Certificates of members that expire soon, although the inventory does not renew them yet.
-    fn expiring(&self) -> Vec<String> {
-        let expiring = |(host, seen): (&&str, &Observed)| {
-            let days = seen.installed()?.certificate.remaining_days;
-            let is_due = seen.certificate_request.as_ref().is_none_or(|request| request.needed);
-            ((0..SOON).contains(&days) && !is_due).then(|| {
-                format!(
-                    "the certificate of {host} expires in {days} days: raise etcd_cert_validity and etcd_cert_renew_before, and run {converge}",
-                    converge = Playbook::Etcd.run().tag("etcd_cert")
-                )
-            })
-        };
-        self.seen.iter().filter(|(_, seen)| seen.pod().is_none()).filter_map(expiring).collect()
     }
 
     pub(crate) fn alarms(&self) -> Vec<Refusal> {
@@ -207,55 +177,6 @@ impl ClusterStatus<'_> {
                 "cluster {name} has the alarm {kind}, so {effect}: {recover} repairs it{helps}")
         };
         kinds.into_iter().map(alarm).collect()
-    }
-
-    /// A member whose CA has expired.
-    fn with_expired_ca(&self) -> Option<&Member> {
-        let has_expired = |ca: &Trust| ca.remaining_days.is_some_and(|days| days < 0);
-        self.cluster.members.iter().find(|member| member.authority.as_ref().is_some_and(has_expired))
-    }
-
-    /// The CA if it has expired, because no certificate can be renewed then. Otherwise, hosts whose certificate has expired.
-    fn expired(&self) -> Option<Refusal> {
-        if let Some(member) = self.with_expired_ca() {
-            return Some(refusal!(CertificateExpired, self.cluster.name,
-                converge = Playbook::Etcd.run().force(Force::RenewCa).force(Force::Restart);
-                "the CA in {} has expired, so members accept no new connections: renew it and all certificates with {converge}",
-                member.ca_dir));
-        }
-        let days = |seen: &Observed| Some(seen.certificate.as_ref()?.known()?.certificate.remaining_days);
-        let expired = self.seen.iter().filter(|(_, seen)| days(seen).is_some_and(|days| days < 0));
-        let hosts: Vec<&str> = expired.map(|(host, _)| *host).collect();
-        (!hosts.is_empty()).then(|| {
-            refusal!(CertificateExpired, hosts.join(","), converge = Playbook::Etcd.run().tag("etcd_cert");
-                "the certificate of {} has expired: renew it with {converge}", hosts.join(", "))
-        })
-    }
-
-    /// Members whose certificate, or the files beside it, the next run replaces.
-    fn certificates(&self) -> Vec<String> {
-        let foreign_certificates = ForeignCertificates::of(self.cluster, &self.seen);
-        let rejected = foreign_certificates.rejected(self.cluster, &self.seen);
-        let foreign_certificates = if rejected.is_some() { foreign_certificates.hosts() } else { Vec::new() };
-        let members = self
-            .managed()
-            .filter(|(host, seen)| seen.data.state == DataState::Member && !foreign_certificates.contains(*host));
-        let (mut needed, mut messages) = (Vec::new(), Vec::from_iter(rejected.map(String::from)));
-        for (host, request) in members.filter_map(|(host, seen)| Some((*host, seen.certificate_request.as_ref()?))) {
-            match &request.error {
-                Some(error) => messages.push(format!("the certificate of {host} cannot be checked: {error}")),
-                None if request.needed => needed.push(host),
-                None => {}
-            }
-        }
-        if !needed.is_empty() {
-            messages.push(format!(
-                "a new certificate is due on {}: {converge}",
-                needed.join(", "),
-                converge = Playbook::Etcd.run().tag("etcd_cert")
-            ));
-        }
-        messages
     }
 
     /// Operations that are too slow for etcd.
