@@ -13,6 +13,7 @@
       check: https://127.0.0.1:6443/readyz
     request: "curl --silent --show-error --fail --insecure --noproxy '*' --header 'Authorization: Bearer audit'"
     maps: https://{{ addresses[0] }}:6443/api/v1/namespaces/default/configmaps
+    module: "{{ shared }}/play {{ bed }} ansible {{ addresses[0] }} --become -m quorum.etcd.etcd_kubernetes -a"
     cases:
       - name: A static pod is refused
         set:
@@ -59,6 +60,21 @@
         proves: |
           {{ request }} '{{ maps }}?resourceVersion=0' | jq --exit-status 'all(.items[]; .metadata.name != "later")'
           [[ $(on etcd-1 ls /etc/systemd/system/kube-apiserver.service.d) == etcd.conf ]]
+
+      - name: A restore without its host says how it starts again
+        playbook: etcd-restore.yml
+        prepare: "{{ module }} state=stopped"
+        inventory: "api: {hosts: {away: {ansible_host: {{ addresses[0] }}, ansible_port: 1}}}"
+        set:
+          etcd_consumers: [{name: kubernetes, hosts: api, preset: kube_apiserver}]
+        args: [-e, "etcd_snapshot={{ addresses[0] }}:/root/saved.db", -e, "etcd_force=in_use,unreachable"]
+        says: [cannot compare the keys on away, away was skipped, state=started unit=kube-apiserver]
+        omits: [knows no API server]
+        proves: |
+          on etcd-1 sh -c 'systemctl start kube-apiserver; ! systemctl is-active kube-apiserver'
+          {{ module }} 'state=started unit=kube-apiserver'
+          await {{ request }} {{ maps }}
+        unaudited: the host of the application cannot be reached
   tasks:
     - name: Run
       ansible.builtin.include_tasks: ../shared/step.yml
