@@ -49,15 +49,9 @@
   run_once: true
 
 - name: Write the page
-  ansible.builtin.copy:
-    content: "{{ _etcd_status_plan.page }}"
-    dest: "{{ _etcd_parsed_status_html }}"
-    mode: '0644'
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-  when: _etcd_status_plan.page is truthy
+  ansible.builtin.import_tasks: page.yml
+  vars:
+    _etcd_status_page: "{{ _etcd_status_plan.page }}"
 
 - name: Fail if anything is critical
   ansible.builtin.fail:

@@ -71,15 +71,9 @@
   run_once: true
 
 - name: Write the page with the charts
-  ansible.builtin.copy:
-    content: "{{ _etcd_status_usage_plan.page }}"
-    dest: "{{ _etcd_parsed_status_html }}"
-    mode: '0644'
-  delegate_to: localhost
-  connection: local
-  become: false
-  run_once: true
-  when: _etcd_status_usage_plan.page is truthy
+  ansible.builtin.import_tasks: page.yml
+  vars:
+    _etcd_status_page: "{{ _etcd_status_usage_plan.page }}"
 
 - name: Fail if a database was not read
   ansible.builtin.fail:
