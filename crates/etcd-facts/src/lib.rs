@@ -49,6 +49,8 @@ mod paths;
 pub mod perf;
 /// What `etcd_preflight` measures.
 mod preflight;
+/// The status of a recorder.
+pub mod recorder;
 /// TLS and authentication.
 mod security;
 /// The results of `etcd_service`.
