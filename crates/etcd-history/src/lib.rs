@@ -7,6 +7,8 @@
 mod choice;
 /// Cluster IDs, and which ones they were restored from.
 mod lineage;
+/// What a recording can restore.
+pub mod recording;
 /// Which snapshots have expired.
 mod retention;
 /// File names.

@@ -48,6 +48,12 @@ impl Lineage {
         short(id).map(|_| (stem, Self::of(std::iter::once(id).chain(earlier.split('.'))), entry))
     }
 
+    /// The reverse of [`Self::label`].
+    pub(crate) fn of_label(label: &str) -> Option<Self> {
+        let lineage = Self::of(label.replacen(&format!("-{FROM}"), ".", 1).split('.'));
+        (lineage.id().is_some() && lineage.label() == label).then_some(lineage)
+    }
+
     /// The same, followed by the IDs of the other one.
     #[must_use]
     pub fn then(&self, earlier: &Self) -> Self {

@@ -1,0 +1,20 @@
+//! What a recording can restore, from the names of its files.
+//!
+//! A recording has bases, which are snapshots, and segments with the revisions that follow. A timeline is an unbroken sequence of
+//! revisions of one cluster ID in one place. So a hole within a timeline is a lost file, and one between timelines was never recorded.
+
+/// Which files have left the window.
+mod expiry;
+/// The names of bases and segments.
+mod piece;
+/// Revisions and times that can be restored.
+mod span;
+#[cfg(test)]
+mod tests;
+/// The files of one timeline.
+mod timeline;
+
+pub use expiry::{expired, oldest};
+pub use piece::{Kind, Piece};
+pub use span::{Point, Span, Target, gaps};
+pub use timeline::Timeline;

@@ -1,0 +1,95 @@
+//! The names of bases and segments: `CLUSTER-ID[-from-ID.ID]-TIMELINE-TIME-AFTER-LAST-TAG.db` or `.seg`, which may be packed.
+
+use super::Point;
+use crate::Lineage;
+use crate::lineage::is_list;
+use ansible_protocol::clock;
+use itertools::Itertools;
+use jiff::Timestamp;
+
+/// What a file of a recording contains.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Kind {
+    /// A snapshot.
+    Base,
+    /// Revisions.
+    Segment,
+}
+
+/// A file of a recording, as its name describes it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Piece {
+    /// The cluster that it was recorded from.
+    pub lineage: Lineage,
+    /// The ID of its timeline: eight hexadecimal digits.
+    pub timeline: String,
+    /// What it contains.
+    pub kind: Kind,
+    /// For a base, a second by which its revision had been written. For a segment, one before which no later revision was received.
+    pub time: Timestamp,
+    /// The revision before its first one. The same as `last` for a base, and for a segment that has only a hash or leases.
+    pub after: i64,
+    /// Its last revision.
+    pub last: i64,
+    /// Tells that revision from another one with its number; 0 if it is unknown.
+    pub tag: u32,
+    /// The whole name.
+    pub name: String,
+    /// Its size as it is stored, in bytes.
+    pub size: u64,
+}
+
+impl Piece {
+    /// Parses a name, if it belongs to the cluster.
+    #[must_use]
+    pub fn read(cluster: &str, name: &str, size: u64) -> Option<Self> {
+        let plain = name.strip_suffix(".age").unwrap_or(name);
+        let plain = plain.strip_suffix(".zst").unwrap_or(plain);
+        let (stem, extension) = plain.strip_prefix(cluster)?.strip_prefix('-')?.rsplit_once('.')?;
+        let [tag, last, after, time, timeline, label] = stem.rsplitn(6, '-').collect_array()?;
+        let piece = Self {
+            lineage: Lineage::of_label(label)?,
+            timeline: timeline.to_owned(),
+            kind: if extension == "db" { Kind::Base } else { Kind::Segment },
+            time: clock::read_compact(time)?,
+            after: after.parse().ok()?,
+            last: last.parse().ok()?,
+            tag: u32::from_str_radix(tag, 16).ok()?,
+            name: String::new(),
+            size,
+        };
+        let piece = piece.named(cluster, &name[plain.len()..]);
+        let is_ordered = piece.after == piece.last || piece.after < piece.last && piece.kind == Kind::Segment;
+        // A name in another notation is not ours to delete.
+        (piece.name == name && is_ordered && piece.last < i64::MAX && timeline.len() == 8 && is_list(timeline))
+            .then_some(piece)
+    }
+
+    /// The same with the name that its other fields give it. `suffix` is that of its packing.
+    #[must_use]
+    pub fn named(self, cluster: &str, suffix: &str) -> Self {
+        let Self { timeline, after, last, tag, .. } = &self;
+        let (label, time) = (self.lineage.label(), clock::compact(self.time));
+        let extension = if self.is_base() { "db" } else { "seg" };
+        let name = format!("{cluster}-{label}-{timeline}-{time}-{after}-{last}-{tag:08x}.{extension}{suffix}");
+        Self { name, time: clock::read_compact(&time).unwrap_or(self.time), ..self }
+    }
+
+    /// Whether it is a snapshot.
+    #[must_use]
+    pub fn is_base(&self) -> bool {
+        self.kind == Kind::Base
+    }
+
+    /// Whether reading it takes a private key.
+    #[must_use]
+    pub fn is_encrypted(&self) -> bool {
+        self.name.ends_with(".age")
+    }
+
+    /// Its last revision, and its time.
+    #[must_use]
+    pub fn end(&self) -> Point {
+        Point { revision: self.last, time: self.time }
+    }
+}

@@ -1,0 +1,69 @@
+//! Revisions and times that can be restored.
+
+use jiff::Timestamp;
+
+/// A revision, and a time at which the cluster had it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Point {
+    /// The revision.
+    pub revision: i64,
+    /// The time.
+    pub time: Timestamp,
+}
+
+/// Two points, and all between them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Span {
+    /// The first one.
+    pub from: Point,
+    /// The last one.
+    pub to: Point,
+}
+
+/// What to go back to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Target {
+    /// The last revision.
+    Latest,
+    /// This revision.
+    Revision(i64),
+    /// The last revision that had been received at this time.
+    Time(Timestamp),
+}
+
+impl Target {
+    /// Whether the point is not after it.
+    #[must_use]
+    pub fn admits(self, point: Point) -> bool {
+        match self {
+            Self::Latest => true,
+            Self::Revision(revision) => point.revision <= revision,
+            Self::Time(time) => point.time <= time,
+        }
+    }
+}
+
+impl Span {
+    /// Whether the target is in it. Each span has a last revision.
+    #[must_use]
+    pub fn has(&self, target: Target) -> bool {
+        match target {
+            Target::Latest => true,
+            Target::Revision(revision) => (self.from.revision..=self.to.revision).contains(&revision),
+            Target::Time(time) => (self.from.time..=self.to.time).contains(&time),
+        }
+    }
+}
+
+/// The revisions between these spans of one cluster ID that none has. Each gap has the nearest points that can be restored.
+pub fn gaps(spans: impl IntoIterator<Item = Span>) -> Vec<Span> {
+    let mut spans = Vec::from_iter(spans);
+    spans.sort();
+    let (mut gaps, mut reached) = (Vec::new(), None::<Point>);
+    for span in spans {
+        let before = reached.filter(|end| end.revision + 1 < span.from.revision);
+        gaps.extend(before.map(|from| Span { from, to: span.from }));
+        reached = reached.max(Some(span.to));
+    }
+    gaps
+}

@@ -1,0 +1,96 @@
+//! Tests of names, spans and expiry.
+
+use super::*;
+use crate::Lineage;
+use jiff::Timestamp;
+use proptest::prelude::*;
+use std::time::Duration;
+use test_case::test_case;
+
+fn at(second: i64) -> Timestamp {
+    Timestamp::from_second(1_800_000_000 + second).unwrap()
+}
+
+fn own() -> Lineage {
+    Lineage::of(["aaaaaaaa", "bbbbbbbb"])
+}
+
+/// Of a cluster that writes one revision a second.
+fn segment(after: i64, last: i64) -> Piece {
+    let (timeline, name) = ("00000001".to_owned(), String::new());
+    Piece { lineage: own(), timeline, kind: Kind::Segment, time: at(last), after, last, tag: 7, name, size: 0 }
+        .named("pg-1", "")
+}
+
+fn base(revision: i64) -> Piece {
+    Piece { kind: Kind::Base, ..segment(revision, revision) }.named("pg-1", ".zst.age")
+}
+
+fn revisions(spans: &[Span]) -> Vec<(i64, i64)> {
+    spans.iter().map(|span| (span.from.revision, span.to.revision)).collect()
+}
+
+#[test]
+fn a_name_has_all_fields() {
+    let name = "pg-1-aaaaaaaa-from-bbbbbbbb-00000001-20270115T080009Z-9-9-00000007.db.zst.age";
+    assert_eq!(Piece::read("pg-1", name, 0), Some(base(9)));
+    assert_eq!(Piece::read("pg", name, 0), None);
+}
+
+#[test_case("-3-9-", "-03-9-")]
+#[test_case("-3-9-", "-9-3-")]
+#[test_case(".seg", ".seg.bak")]
+#[test_case(".seg", ".db")]
+#[test_case("00000001", "mine")]
+fn other_names_are_not_ours(from: &str, to: &str) {
+    assert_eq!(Piece::read("pg-1", &segment(3, 9).name.replace(from, to), 0), None);
+}
+
+#[test]
+fn a_lost_segment_leaves_a_gap_up_to_the_next_base() {
+    let timeline = &Timeline::group([segment(3, 9), base(5), segment(7, 12), segment(20, 40), base(30)])[0];
+    assert_eq!(revisions(&timeline.spans()), [(5, 12), (30, 40)]);
+    assert_eq!(revisions(&gaps(timeline.spans())), [(12, 30)]);
+    assert_eq!(timeline.missing(), [13..=20]);
+    assert_eq!(timeline.base_for(Target::Revision(25)), None);
+    assert_eq!(timeline.needed(Target::Time(at(10))), [&base(5), &segment(3, 9), &segment(7, 12)]);
+}
+
+#[test]
+fn a_merged_segment_is_read_in_place_of_its_parts() {
+    let timeline = &Timeline::group([segment(1, 2), segment(2, 4), segment(1, 4), segment(4, 4), segment(4, 6)])[0];
+    assert_eq!(timeline.chain(1), [&segment(1, 4), &segment(4, 4), &segment(4, 6)]);
+}
+
+#[test]
+fn a_clock_that_jumps_ahead_expires_nothing() {
+    let ahead = Piece { time: at(1_000_000), ..base(30) };
+    let timelines = Timeline::group([base(1), segment(1, 10), base(20), segment(10, 30), ahead]);
+    assert!(expired(&timelines, &own(), Duration::from_secs(100), at(1_000_000)).is_empty());
+}
+
+#[test_case("bbbbbbbb", 30, 2; "an earlier ID keeps its last state")]
+#[test_case("bbbbbbbb", 990, 0; "one that still runs keeps all")]
+#[test_case("cccccccc", 30, 0; "so does another history")]
+fn other_cluster_ids(id: &str, end: i64, count: usize) {
+    let other = [base(1), segment(1, 10), base(20), segment(10, end)]
+        .map(|piece| Piece { lineage: Lineage::of([id]), ..piece });
+    let timelines = Timeline::group(other.into_iter().chain([base(900), segment(900, 1000), base(1000)]));
+    assert_eq!(expired(&timelines, &own(), Duration::from_secs(100), at(1000)).len(), count);
+}
+
+proptest! {
+    #[test]
+    fn expiry_keeps_the_window_wherever_it_is_interrupted(
+        bases in prop::collection::btree_set(1..200_i64, 0..8), keep in 1..200_u64, done in 0..30_usize,
+    ) {
+        let mut pieces: Vec<Piece> = bases.into_iter().chain([0]).map(base).collect();
+        pieces.extend((0..20).map(|tenth| segment(tenth * 10, tenth * 10 + 10)));
+        let timelines = Timeline::group(pieces.clone());
+        let mut gone = expired(&timelines, &own(), Duration::from_secs(keep), at(200));
+        gone.truncate(done);
+        let left = &Timeline::group(pieces.into_iter().filter(|piece| !gone.contains(&piece)))[0];
+        prop_assert!(left.missing().is_empty());
+        prop_assert!((200 - keep.cast_signed()..=200).all(|second| left.base_for(Target::Time(at(second))).is_some()));
+    }
+}

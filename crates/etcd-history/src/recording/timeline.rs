@@ -1,0 +1,130 @@
+//! The files of one timeline.
+
+use super::{Piece, Point, Span, Target};
+use crate::Lineage;
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+/// An unbroken sequence of revisions of one cluster ID, unless files of it are lost.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Timeline {
+    /// Eight hexadecimal digits.
+    pub id: String,
+    /// The cluster that it was recorded from.
+    pub lineage: Lineage,
+    /// The end of its last file. That cannot be restored if files are missing.
+    pub end: Point,
+    /// By their first revisions.
+    pieces: Vec<Piece>,
+}
+
+impl Timeline {
+    /// The timelines of these files. The one that has ended last is the last.
+    pub fn group(pieces: impl IntoIterator<Item = Piece>) -> Vec<Self> {
+        let mut groups = BTreeMap::<_, Vec<Piece>>::new();
+        for piece in pieces {
+            groups.entry((piece.timeline.clone(), piece.lineage.id().map(str::to_owned))).or_default().push(piece);
+        }
+        let mut all: Vec<Self> = groups.into_values().filter_map(Self::of).collect();
+        all.sort_by_key(|timeline| (timeline.end.time, timeline.end.revision));
+        all
+    }
+
+    fn of(mut pieces: Vec<Piece>) -> Option<Self> {
+        pieces.sort_by_key(|piece| (piece.after, piece.kind, piece.last, piece.time));
+        let last = pieces.iter().max_by_key(|piece| piece.end())?;
+        let lineage = pieces.iter().map(|piece| &piece.lineage).max_by_key(|lineage| lineage.ids().len())?.clone();
+        Some(Self { id: last.timeline.clone(), lineage, end: last.end(), pieces })
+    }
+
+    /// Its files, by their first revisions.
+    #[must_use]
+    pub fn pieces(&self) -> &[Piece] {
+        &self.pieces
+    }
+
+    /// Its bases, oldest first.
+    pub fn bases(&self) -> impl DoubleEndedIterator<Item = &Piece> {
+        self.pieces.iter().filter(|piece| piece.is_base())
+    }
+
+    /// Its segments, which may overlap.
+    pub fn segments(&self) -> impl DoubleEndedIterator<Item = &Piece> {
+        self.pieces.iter().filter(|piece| !piece.is_base())
+    }
+
+    /// What can be restored, oldest first. There are several if segments are missing, and none without a base.
+    #[must_use]
+    pub fn spans(&self) -> Vec<Span> {
+        let mut spans: Vec<Span> = Vec::new();
+        for base in self.bases() {
+            if spans.last().is_none_or(|span| span.to.revision < base.last) {
+                let to = self.pieces.iter().fold(base.end(), reach);
+                spans.push(Span { from: base.end(), to: Point { time: to.time.max(base.time), ..to } });
+            }
+        }
+        spans
+    }
+
+    /// The revisions after its first base whose segments are lost: a later segment exists.
+    #[must_use]
+    pub fn missing(&self) -> Vec<RangeInclusive<i64>> {
+        let Some(mut reached) = self.bases().next().map(|base| base.last) else { return Vec::new() };
+        let mut missing = Vec::new();
+        for segment in self.segments() {
+            missing.extend((segment.after > reached).then(|| reached + 1..=segment.after));
+            reached = reached.max(segment.last);
+        }
+        missing
+    }
+
+    /// The bases from which the target can be rebuilt, the nearest first.
+    pub fn bases_for(&self, target: Target) -> impl Iterator<Item = &Piece> {
+        let span = self.spans().into_iter().rfind(|span| span.has(target));
+        let within =
+            self.bases().rev().filter(move |base| span.is_some_and(|span| span.has(Target::Revision(base.last))));
+        within.filter(move |base| target.admits(base.end()))
+    }
+
+    /// The nearest of them.
+    #[must_use]
+    pub fn base_for(&self, target: Target) -> Option<&Piece> {
+        self.bases_for(target).next()
+    }
+
+    /// The segments to read for all that follows this revision, in order, up to the first missing one.
+    #[must_use]
+    pub fn chain(&self, mut after: i64) -> Vec<&Piece> {
+        let (mut chain, mut rest) = (Vec::new(), self.segments().peekable());
+        loop {
+            let mut longest: Option<&Piece> = None;
+            while let Some(segment) = rest.next_if(|segment| segment.after <= after) {
+                if segment.after == after && segment.last == after {
+                    chain.push(segment);
+                } else if segment.last > after && longest.is_none_or(|known| known.end() <= segment.end()) {
+                    longest = Some(segment);
+                }
+            }
+            let Some(segment) = longest else { return chain };
+            chain.push(segment);
+            after = segment.last;
+        }
+    }
+
+    /// The files that a rebuild reads: the base, and the segments up to an hour after the target, which have the next hash.
+    #[must_use]
+    pub fn needed(&self, target: Target) -> Vec<&Piece> {
+        let Some(base) = self.base_for(target) else { return Vec::new() };
+        let mut chain = self.chain(base.last);
+        let passed = chain.iter().find(|segment| !target.admits(segment.end())).map(|segment| segment.time);
+        let enough = chain
+            .iter()
+            .position(|segment| passed.is_some_and(|time| segment.time.duration_since(time).as_hours() >= 1));
+        chain.truncate(enough.map_or(chain.len(), |position| position + 1));
+        std::iter::once(base).chain(chain).collect()
+    }
+}
+
+fn reach(reached: Point, piece: &Piece) -> Point {
+    if piece.after <= reached.revision { reached.max(piece.end()) } else { reached }
+}
