@@ -3,12 +3,11 @@
 use crate::taken::Taken;
 use crate::{expiry, stored};
 use ansible_protocol::{Failure, Fault};
-use etcd_host::mounts::is_mount_point;
 use etcd_host::process::file_id;
 use etcd_host::space::nearest;
 use etcd_snapshots::disk;
 use etcd_snapshots::part::{Part, sweep};
-use etcd_snapshots::stores;
+use etcd_snapshots::stores::{self, check_mounted};
 use etcd_variables::Place;
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
@@ -67,20 +66,6 @@ pub(crate) fn check(dir: &Path, anywhere: bool) -> Result<(), Failure> {
     let existing = nearest(dir);
     let usable = if existing.is_dir() { access(existing, AccessFlags::W_OK) } else { Err(Errno::ENOTDIR) };
     usable.map_err(|error| Failure::io(format_args!("copy to {}", dir.display()), io::Error::from(error)))
-}
-
-/// Fails unless something is mounted on the directory.
-fn check_mounted(dir: &Path) -> Result<(), Failure> {
-    let name = dir.display();
-    let mounted = is_mount_point(dir).map_err(|error| Failure::io(format_args!("copy to {name}"), error))?;
-    if !mounted {
-        let msg = format!(
-            "nothing is mounted on {name}: mount it, or use {{path: {name}, anywhere: true}} if copies belong on \
-                 this disk"
-        );
-        return Err(Failure::new(Fault::Io, msg));
-    }
-    Ok(())
 }
 
 fn transfer(from: &Path, mut to: &File) -> io::Result<()> {

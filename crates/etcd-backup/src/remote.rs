@@ -4,7 +4,7 @@ use crate::config::Config;
 use crate::taken::Taken;
 use ansible_protocol::Failure;
 use etcd_host::programs::quoted;
-use etcd_snapshots::stores::ssh::call;
+use etcd_snapshots::stores::ssh::{call, receiving};
 use std::fs::File;
 use std::path::Path;
 use std::process::Stdio;
@@ -31,12 +31,8 @@ pub(crate) fn copy(
     // This member's temporary files there belong to killed runs.
     let part = format!(".{}{PART}", config.member);
     let old = stem(name).map_or_else(String::new, |stem| format!("rm -f .{stem}-????????T??????Z-*.db*{part};"));
-    let receive = format!(
-        "set -e; umask 077; mkdir -p {place}; cd {place}; {old} p=.{name}{part}; cat >\"$p\"; \
-         sum=$(sha256sum <\"$p\"); if [ \"${{sum%% *}}\" != {sha256} ]; then rm -f \"$p\"; echo the copy differs, its \
-         SHA-256 is \"$sum\" >&2; exit 1; fi; sync \"$p\" 2>/dev/null || sync; mv -f \"$p\" {name}; \
-         sync . 2>/dev/null || sync; ls -1"
-    );
+    let receive = receiving(&format!(".{name}{part}"), name, sha256);
+    let receive = format!("set -e; umask 077; mkdir -p {place}; cd {place}; {old} {receive}; ls -1");
     let failed = |error: &dyn std::fmt::Display| Failure::io(format_args!("copy to {host}:{}", dir.display()), error);
     let file = File::open(taken.path).map_err(|error| failed(&error))?;
     let listing = call(taken.until, host, &receive, file.into()).map_err(|error| failed(&error))?;

@@ -6,6 +6,8 @@ mod bucket;
 mod copy_to;
 /// The keys for object stores.
 mod credentials;
+/// Directories on this host and on others.
+mod directory;
 /// Finds snapshots by their names.
 mod index;
 /// Lists buckets.
@@ -29,9 +31,11 @@ use ansible_protocol::{Context, Failure, Outcome};
 pub use bucket::Client;
 pub use copy_to::read_destinations;
 pub use credentials::Credentials;
-pub use pack::{Digest, check_recipients, digest, fingerprint, pack};
+pub use directory::{check_mounted, in_directory, over_ssh};
+pub use pack::{Digest, check_recipients, digest, fingerprint, pack, pack_stream};
 use serde::Deserialize;
 use std::path::PathBuf;
+pub use unpack::{Unpacking, layers};
 
 /// The parameters, with a variant for each `state`.
 #[derive(Debug, Deserialize)]

@@ -3,20 +3,18 @@
 use super::bucket::Client;
 use super::copy_to::destinations;
 use super::credentials::Credentials;
-use super::ssh;
+use super::directory::{Listing, in_directory, over_ssh};
 use crate::origin;
 use ansible_protocol::Failure;
 use etcd_facts::backup::{Index, Indexed};
 use etcd_history::Lineage;
 use etcd_host::datadir;
-use etcd_host::files::{existing, recorded};
+use etcd_host::files::recorded;
 use etcd_host::kubernetes::MemberPod;
-use etcd_host::programs::quoted;
 use etcd_variables::Place;
 use serde::Deserialize;
 use serde_json::Value;
-use std::path::{Path, PathBuf};
-use std::process::Stdio;
+use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 /// The parameters.
@@ -31,9 +29,6 @@ pub struct Request {
     wal_dir: Option<PathBuf>,
     status_file: Option<PathBuf>,
 }
-
-/// The names and sizes of files, each with whether it is behind a delete marker.
-type Listing = Result<Vec<(String, u64, bool)>, Failure>;
 
 impl Request {
     pub(super) fn on_host(&self) -> Result<Index, Failure> {
@@ -135,29 +130,6 @@ fn indexed(cluster: &str, parent: &str, name: &str, size: u64) -> Option<Indexed
         destination: None,
         deleted: false,
     })
-}
-
-fn in_directory(path: &Path) -> Listing {
-    let entries = existing(std::fs::read_dir(path))
-        .map_err(|error| Failure::io(format_args!("list {}", path.display()), error))?;
-    let file = |entry: std::fs::DirEntry| {
-        Some((
-            entry.file_name().into_string().ok()?,
-            entry.metadata().ok().filter(std::fs::Metadata::is_file)?.len(),
-            false,
-        ))
-    };
-    Ok(entries.into_iter().flatten().flatten().filter_map(file).collect())
-}
-
-fn over_ssh(host: &str, path: &Path, until: Instant) -> Listing {
-    let script = format!("d={}; [ ! -e \"$d\" ] || LC_ALL=C ls -ln \"$d/\"", quoted(&path.to_string_lossy()));
-    let listed = ssh::call(until, host, &script, Stdio::null())
-        .map_err(|error| Failure::io(format_args!("list {host}:{}", path.display()), error))?;
-    let file = |line: &str| {
-        Some((line.split_whitespace().next_back()?.to_owned(), line.split_whitespace().nth(4)?.parse().ok()?, false))
-    };
-    Ok(listed.lines().filter_map(file).collect())
 }
 
 #[cfg(test)]

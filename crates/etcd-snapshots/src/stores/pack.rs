@@ -125,6 +125,19 @@ pub fn check_recipients(packing: &Packing) -> Result<(), String> {
 /// Those of reading and writing; also if the file has another content by now.
 pub fn pack(path: &Path, sha256: &str, packing: &Packing, output: &mut dyn Write) -> io::Result<Digest> {
     let mut input = BufReader::with_capacity(BUFFER, Hashing::new(File::open(path)?));
+    let packed = pack_stream(&mut input, packing, output)?;
+    if input.into_inner().digest().sha256 != sha256 {
+        return Err(io::Error::other(format!("{} has changed since it was verified; check that disk", path.display())));
+    }
+    Ok(packed)
+}
+
+/// The same for any input.
+///
+/// # Errors
+///
+/// Those of reading and writing.
+pub fn pack_stream(mut input: impl Read, packing: &Packing, output: &mut dyn Write) -> io::Result<Digest> {
     let mut output = BufWriter::with_capacity(BUFFER, Hashing::new(output));
     let mut compress = |output: &mut dyn Write| {
         if !packing.compresses {
@@ -142,9 +155,6 @@ pub fn pack(path: &Path, sha256: &str, packing: &Packing, output: &mut dyn Write
             compress(&mut encrypted)?;
             encrypted.finish()?;
         }
-    }
-    if input.into_inner().digest().sha256 != sha256 {
-        return Err(io::Error::other(format!("{} has changed since it was verified; check that disk", path.display())));
     }
     Ok(output.into_inner().map_err(io::IntoInnerError::into_error)?.digest())
 }

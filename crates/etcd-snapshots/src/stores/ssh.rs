@@ -15,13 +15,11 @@ pub fn call(until: Instant, host: &str, script: &str, input: Stdio) -> Result<St
 }
 
 /// The same, with the output going elsewhere.
-pub(super) fn call_into(
-    until: Instant,
-    host: &str,
-    script: &str,
-    input: Stdio,
-    output: Stdio,
-) -> Result<String, Failure> {
+///
+/// # Errors
+///
+/// Like [`call`].
+pub fn call_into(until: Instant, host: &str, script: &str, input: Stdio, output: Stdio) -> Result<String, Failure> {
     let left = until.saturating_duration_since(Instant::now()).as_secs().max(1);
     let seconds = left.to_string();
     let mut command = Command::new("timeout");
@@ -40,6 +38,16 @@ pub(super) fn call_into(
         (said, code) => said.lines().join("; ") + &next_step(host, said, code).unwrap_or_default(),
     };
     Err(Failure::new(Fault::Io, said))
+}
+
+/// A script that saves its input as `part` in the working directory, compares its SHA-256, and renames it. Neither name needs quotes.
+#[must_use]
+pub fn receiving(part: &str, name: &str, sha256: &str) -> String {
+    format!(
+        "p={part}; cat >\"$p\"; sum=$(sha256sum <\"$p\"); if [ \"${{sum%% *}}\" != {sha256} ]; then rm -f \"$p\"; \
+         echo the copy differs, its SHA-256 is \"$sum\" >&2; exit 1; fi; sync \"$p\" 2>/dev/null || sync; \
+         mv -f \"$p\" {name}; sync . 2>/dev/null || sync"
+    )
 }
 
 /// What to do about a failure of ssh itself. It follows the message of ssh.

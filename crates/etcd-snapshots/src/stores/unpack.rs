@@ -98,15 +98,49 @@ impl Request {
 
     fn unpack(&self, input: impl Read) -> Result<Outcome, Failure> {
         let origin = self.origin.as_ref().unwrap_or(&self.src);
-        let directory = files::parent(&self.dest);
+        let Self { max_size, without_hash, .. } = *self;
+        let unpacking = Unpacking { origin, identity: self.identity.as_ref(), max_size, without_hash };
+        let (part, found) = unpacking.beside(&self.dest, input)?;
+        let changed = !digest(&self.dest).is_ok_and(|present| present.sha256 == found.sha256);
+        if changed {
+            disk::check_file(&self.dest)?;
+            part.replace(&self.dest).map_err(|error| files::unwritten(&self.dest, error))?;
+        }
+        let contents = &found.contents;
+        Ok(Outcome::new(changed).with("snapshot", json!({ "path": self.dest, "size": found.size, "sha256": found.sha256, "revision": contents.revision, "total_keys": contents.total_keys })))
+    }
+}
+
+/// How to unpack a snapshot.
+#[derive(Debug)]
+pub struct Unpacking<'a> {
+    /// What to call it in messages.
+    pub origin: &'a str,
+    /// The private keys of age.
+    pub identity: Option<&'a SecretString>,
+    /// At how many bytes to stop.
+    pub max_size: u64,
+    /// Whether to accept a copy of a member's database.
+    pub without_hash: bool,
+}
+
+impl Unpacking<'_> {
+    /// Unpacks it to a temporary file in the directory of `dest`, and verifies that.
+    ///
+    /// # Errors
+    ///
+    /// Refuses a damaged one; kind `io` if the file cannot be written.
+    pub fn beside(&self, dest: &Path, input: impl Read) -> Result<(Part, database::Snapshot), Failure> {
+        let origin = self.origin;
+        let directory = files::parent(dest);
         let unwritable =
             |error: io::Error| Failure::io(format_args!("unpack {origin} into {}", directory.display()), error);
         let unreadable = |cause: String| refused!(InvalidSnapshot; "cannot unpack {origin}: {cause}");
         disk::make_dir(directory, 0o700)?;
         sweep(directory);
-        let part = Part::create(directory, &self.dest.file_name().unwrap_or_default().to_string_lossy())
-            .map_err(unwritable)?;
-        let mut input = layers(Box::new(input), self.identity.as_ref()).map_err(unreadable)?;
+        let part =
+            Part::create(directory, &dest.file_name().unwrap_or_default().to_string_lossy()).map_err(unwritable)?;
+        let mut input = layers(Box::new(input), self.identity).map_err(unreadable)?;
         let (mut output, mut buffer, mut size) = (BufWriter::with_capacity(BUFFER, part.file()), vec![0; BUFFER], 0);
         loop {
             let count = input.read(&mut buffer).map_err(|error| unreadable(damaged(&error)))?;
@@ -125,13 +159,7 @@ impl Request {
         output.flush().and_then(|()| part.complete(0o600)).map_err(unwritable)?;
         drop(output);
         let found = database::verify_as(part.path(), origin, self.without_hash)?;
-        let changed = !digest(&self.dest).is_ok_and(|present| present.sha256 == found.sha256);
-        if changed {
-            disk::check_file(&self.dest)?;
-            part.replace(&self.dest).map_err(unwritable)?;
-        }
-        let contents = &found.contents;
-        Ok(Outcome::new(changed).with("snapshot", json!({ "path": self.dest, "size": found.size, "sha256": found.sha256, "revision": contents.revision, "total_keys": contents.total_keys })))
+        Ok((part, found))
     }
 }
 
@@ -140,7 +168,11 @@ fn damaged(error: &dyn std::fmt::Display) -> String {
 }
 
 /// Removes encryption, and then compression.
-fn layers<'a>(input: Box<dyn Read + 'a>, identity: Option<&SecretString>) -> Result<Box<dyn Read + 'a>, String> {
+///
+/// # Errors
+///
+/// Why it cannot be read, and the next step.
+pub fn layers<'a>(input: Box<dyn Read + 'a>, identity: Option<&SecretString>) -> Result<Box<dyn Read + 'a>, String> {
     let (start, input) = peek(input)?;
     let (start, input) = if start == *b"age-" { peek(decrypt(input, identity)?)? } else { (start, input) };
     Ok(match start[..] {

@@ -57,7 +57,7 @@ impl Client {
         let (sender, mut receiver) = mpsc::channel(1);
         std::thread::scope(|scope| {
             let writer = scope.spawn(|| {
-                let mut parts = Parts { current: Vec::with_capacity(PART), sender };
+                let mut parts = Parts { current: Vec::new(), sender };
                 let digest = write(&mut parts)?;
                 parts.send().map(|()| digest)
             });

@@ -1,0 +1,11 @@
+//! The files of a recording: their format, where they are, and what is rebuilt from them. Nothing here connects to etcd.
+
+/// Reads the revisions of a timeline.
+mod recording;
+/// The format of segments.
+pub mod segment;
+/// The files of a recording in one place.
+mod store;
+
+pub use recording::Recording;
+pub use store::{DIRECTORY, Store, UNFINISHED};
