@@ -13,6 +13,8 @@ walked:
   etcd_backup_timeout: {value: 700}
   etcd_backup_window: {value: 2}
   etcd_drill_schedule: {value: 2198-01-01 UTC}
+  etcd_recording: {value: true, finding: the recorder}
+  etcd_recording_keep: {value: 36h}
   etcd_defrag_schedule: {value: 2198-01-01 UTC}
   etcd_defrag_percent: {value: 60}
   etcd_defrag_megabytes: {value: 200}

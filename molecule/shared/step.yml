@@ -5,7 +5,7 @@
 #   writer     a list of one host, with whose certificate a client writes meanwhile; no write may fail or be lost
 #   connects   the options with which that client connects instead
 #   pending    whether the run leaves changes to the next one by design, as -t etcd_conf does
-#   unscheduled  the jobs that the inventory names, and that the run leaves to etcd.yml: backup, drill, defrag, metrics
+#   unscheduled  the jobs that the inventory names, and that the run leaves to etcd.yml: backup, drill, recorder, defrag, metrics
 #   foreign    whether another installer has set up the members, and they have not been taken over
 #   unaudited  why there is nothing to audit after this green run
 - name: Start the writes

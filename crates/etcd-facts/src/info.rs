@@ -121,6 +121,9 @@ pub struct Backups {
     pub drilled_copies: BTreeMap<String, String>,
     /// The destinations of copies.
     pub destinations: Vec<crate::backup::Copied>,
+    /// The last status of the host's recorder.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorder: Option<crate::recorder::RecorderStatus>,
 }
 
 impl Backups {

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-/// A service of the collection that a timer starts on each member.
+/// A service of the collection that runs on each member, at times or always.
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(rename_all = "snake_case")]
 pub enum Job {
@@ -16,6 +16,22 @@ pub enum Job {
     Defrag,
     /// `etcd-metrics.timer`.
     Metrics,
+    /// `etcd-recorder.service`.
+    Recorder,
+}
+
+/// What starts the service of a job.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Activation {
+    /// A timer. The job's base installs the service, so that it can be started by hand.
+    Timer {
+        /// The template of the timer.
+        template: &'static str,
+        /// The variable with its `OnCalendar`. `None` if the template has one.
+        schedule: Option<&'static str>,
+    },
+    /// The service is enabled itself, and runs all the time.
+    Service,
 }
 
 /// The role that installs a job, besides role `etcd`.
@@ -34,7 +50,7 @@ pub enum JobRole {
 pub struct JobSpec {
     /// The name of its units, without `etcd-` and their type.
     pub name: &'static str,
-    /// What messages call one of its runs.
+    /// What messages call one of its runs, or the job if it runs all the time.
     pub noun: &'static str,
     /// Its role.
     pub role: JobRole,
@@ -42,11 +58,10 @@ pub struct JobSpec {
     pub is_default: bool,
     /// The variables that ask for it. `false` in the first one removes it.
     pub named_by: &'static [&'static str],
-    /// The variable with its `OnCalendar`. `None` if the template has one.
-    pub schedule: Option<&'static str>,
-    /// The job whose settings it reads: itself, or an earlier one. That job installs its service too, so that it can be started by hand.
+    /// The job whose settings it reads: itself, or an earlier one.
     pub base: Job,
-    /// The keys of its settings that have the value of a variable, with that variable.
+    /// The keys of its settings that have the value of a variable, with that variable. In the settings of another
+    /// job, a key is left out while it has the default.
     pub variables: &'static [(&'static str, &'static str)],
     /// The keys that describe the member, besides those of the connection.
     pub of_member: &'static [&'static str],
@@ -62,8 +77,8 @@ pub struct JobSpec {
     pub is_stoppable: bool,
     /// The template of its service, which gets the settings.
     pub service: &'static str,
-    /// The template of its timer.
-    pub timer: &'static str,
+    /// What starts that.
+    pub activation: Activation,
 }
 
 const METRICS_DIR: (&str, &str) = ("metrics_dir", "etcd_backup_metrics_dir");
@@ -73,8 +88,7 @@ const BACKUP: JobSpec = JobSpec {
     noun: "backup",
     role: JobRole::Backup,
     is_default: true,
-    named_by: &["etcd_backup_schedule", "etcd_backup_copy_to", "etcd_drill_schedule"],
-    schedule: Some("etcd_backup_schedule"),
+    named_by: &["etcd_backup_schedule", "etcd_backup_copy_to", "etcd_drill_schedule", "etcd_recording"],
     base: Job::Backup,
     variables: &[
         ("dir", "etcd_backup_dir"),
@@ -92,7 +106,10 @@ const BACKUP: JobSpec = JobSpec {
     metrics: "etcd_backup.prom",
     is_stoppable: true,
     service: include_str!("../templates/etcd-backup.service.j2"),
-    timer: include_str!("../templates/etcd-backup.timer.j2"),
+    activation: Activation::Timer {
+        template: include_str!("../templates/etcd-backup.timer.j2"),
+        schedule: Some("etcd_backup_schedule"),
+    },
 };
 
 const DRILL: JobSpec = JobSpec {
@@ -100,7 +117,6 @@ const DRILL: JobSpec = JobSpec {
     noun: "restore drill",
     is_default: false,
     named_by: &["etcd_drill_schedule"],
-    schedule: Some("etcd_drill_schedule"),
     variables: &[],
     records: &[
         "/var/lib/etcd-backup/drill.json",
@@ -109,7 +125,23 @@ const DRILL: JobSpec = JobSpec {
     ],
     metrics: "etcd_drill.prom",
     service: include_str!("../templates/etcd-drill.service.j2"),
-    timer: include_str!("../templates/etcd-drill.timer.j2"),
+    activation: Activation::Timer {
+        template: include_str!("../templates/etcd-drill.timer.j2"),
+        schedule: Some("etcd_drill_schedule"),
+    },
+    ..BACKUP
+};
+
+const RECORDER: JobSpec = JobSpec {
+    name: "recorder",
+    noun: "recorder",
+    is_default: false,
+    named_by: &["etcd_recording"],
+    variables: &[("recording_keep", "etcd_recording_keep")],
+    records: &["/var/lib/etcd-backup/recorder.json"],
+    metrics: "etcd_recorder.prom",
+    service: include_str!("../templates/etcd-recorder.service.j2"),
+    activation: Activation::Service,
     ..BACKUP
 };
 
@@ -119,7 +151,6 @@ const DEFRAG: JobSpec = JobSpec {
     role: JobRole::Maintain,
     is_default: false,
     named_by: &["etcd_defrag_schedule"],
-    schedule: Some("etcd_defrag_schedule"),
     base: Job::Defrag,
     variables: &[("unused_above", "etcd_defrag_percent"), ("unused_bytes", "etcd_defrag_megabytes"), METRICS_DIR],
     of_member: &[],
@@ -131,7 +162,10 @@ const DEFRAG: JobSpec = JobSpec {
     // etcd would go on defragmenting, while the next member takes its turn.
     is_stoppable: false,
     service: include_str!("../templates/etcd-defrag.service.j2"),
-    timer: include_str!("../templates/etcd-defrag.timer.j2"),
+    activation: Activation::Timer {
+        template: include_str!("../templates/etcd-defrag.timer.j2"),
+        schedule: Some("etcd_defrag_schedule"),
+    },
 };
 
 const METRICS: JobSpec = JobSpec {
@@ -140,7 +174,6 @@ const METRICS: JobSpec = JobSpec {
     role: JobRole::Monitor,
     is_default: true,
     named_by: &["etcd_monitoring"],
-    schedule: None,
     base: Job::Metrics,
     variables: &[("hash_interval", "etcd_monitor_hash_interval"), METRICS_DIR],
     of_member: &["cert_file", "authentication", "etcd", "data_dir", "wal_dir", "learners"],
@@ -150,12 +183,12 @@ const METRICS: JobSpec = JobSpec {
     metrics: "etcd_status.prom",
     is_stoppable: true,
     service: include_str!("../templates/etcd-metrics.service.j2"),
-    timer: include_str!("../templates/etcd-metrics.timer.j2"),
+    activation: Activation::Timer { template: include_str!("../templates/etcd-metrics.timer.j2"), schedule: None },
 };
 
 impl Job {
     /// All jobs, in the order in which they are installed.
-    pub const ALL: [Self; 4] = [Self::Backup, Self::Drill, Self::Defrag, Self::Metrics];
+    pub const ALL: [Self; 5] = [Self::Backup, Self::Drill, Self::Recorder, Self::Defrag, Self::Metrics];
 
     /// Its row.
     #[must_use]
@@ -163,6 +196,7 @@ impl Job {
         match self {
             Self::Backup => &BACKUP,
             Self::Drill => &DRILL,
+            Self::Recorder => &RECORDER,
             Self::Defrag => &DEFRAG,
             Self::Metrics => &METRICS,
         }
@@ -174,15 +208,42 @@ impl Job {
         self.spec().base == self
     }
 
-    /// The jobs that read its settings, itself first.
-    pub fn readers(self) -> impl Iterator<Item = Self> {
-        Self::ALL.into_iter().filter(move |job| job.spec().base == self)
+    /// Whether it runs all the time.
+    #[must_use]
+    pub fn is_service(self) -> bool {
+        self.spec().activation == Activation::Service
     }
 
-    /// Whether a host with these files has its timer, or had it.
+    /// The job with which its service, its results and its metrics come and go.
+    #[must_use]
+    pub fn owner(self) -> Self {
+        if self.is_service() { self } else { self.spec().base }
+    }
+
+    /// The jobs of which it is the [`Self::owner`].
+    pub fn owned(self) -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().filter(move |job| job.owner() == self)
+    }
+
+    /// The variable with its `OnCalendar`.
+    #[must_use]
+    pub fn schedule(self) -> Option<&'static str> {
+        match self.spec().activation {
+            Activation::Timer { schedule, .. } => schedule,
+            Activation::Service => None,
+        }
+    }
+
+    /// What messages call it.
+    #[must_use]
+    pub fn title(self) -> String {
+        format!("the {}{}", if self.is_service() { "" } else { "scheduled " }, self.spec().noun)
+    }
+
+    /// Whether a host with these files has it, or had it.
     #[must_use]
     pub fn is_among(self, files: &BTreeMap<PathBuf, String>) -> bool {
-        files.contains_key(&self.timer_file()) || self.is_base() && files.contains_key(&self.settings_file())
+        files.contains_key(&self.unit_file()) || self.is_base() && files.contains_key(&self.settings_file())
     }
 
     /// All variables that shape it.
@@ -196,10 +257,19 @@ impl Job {
         format!("etcd-{}.service", self.spec().name)
     }
 
-    /// The name of its timer.
+    /// The name of the unit that is enabled: its timer, or without one its service.
     #[must_use]
-    pub fn timer(self) -> String {
-        format!("etcd-{}.timer", self.spec().name)
+    pub fn unit(self) -> String {
+        if self.is_service() { self.service() } else { format!("etcd-{}.timer", self.spec().name) }
+    }
+
+    /// The template of [`Self::unit`].
+    #[must_use]
+    pub fn template(self) -> &'static str {
+        match self.spec().activation {
+            Activation::Timer { template, .. } => template,
+            Activation::Service => self.spec().service,
+        }
     }
 
     /// The file of its service.
@@ -208,10 +278,10 @@ impl Job {
         format!("/etc/systemd/system/{}", self.service()).into()
     }
 
-    /// The file of its timer.
+    /// The file of [`Self::unit`].
     #[must_use]
-    pub fn timer_file(self) -> PathBuf {
-        self.service_file().with_extension("timer")
+    pub fn unit_file(self) -> PathBuf {
+        self.service_file().with_file_name(self.unit())
     }
 
     /// The file with its settings.

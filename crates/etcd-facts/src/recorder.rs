@@ -1,9 +1,12 @@
 //! What the recorder of a host reports about itself. Times are as in [`crate::backup`].
 
+use ansible_protocol::clock;
 use serde::{Deserialize, Serialize};
 
 /// The file with its [`RecorderStatus`], beside the status of backups.
 pub const RECORDER_STATUS: &str = "recorder.json";
+/// Above this age, a status says nothing about the present.
+pub const STALE_SECONDS: u64 = 60;
 
 /// The state of a recorder. It rewrites this every few seconds.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
@@ -16,6 +19,9 @@ pub struct RecorderStatus {
     pub started_at: String,
     /// When it wrote this.
     pub updated_at: String,
+    /// Whether it has a watch on its member, which is no sign of a client.
+    #[serde(default)]
+    pub is_watching: bool,
     /// Whether it watches its member, and has a base to rebuild from.
     pub is_recording: bool,
     /// Whether it waits for its member to become a voter.
@@ -36,6 +42,15 @@ pub struct RecorderStatus {
     pub gaps: Vec<Gap>,
     /// The destinations of `etcd_backup_copy_to`.
     pub destinations: Vec<Shipped>,
+}
+
+impl RecorderStatus {
+    /// How many seconds old it is at this time of its host, in seconds since 1970.
+    #[must_use]
+    pub fn age(&self, now: i64) -> u64 {
+        let Some(written) = clock::read(&self.updated_at) else { return now.unsigned_abs() };
+        now.abs_diff(written.as_second())
+    }
 }
 
 /// Revisions that cannot be restored, by the nearest ones that can.

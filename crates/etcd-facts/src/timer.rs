@@ -9,7 +9,7 @@ use std::path::PathBuf;
 pub struct Timer {
     /// The job.
     pub job: Job,
-    /// Its timer.
+    /// Its timer, or its service if that runs all the time.
     pub timer: Unit,
     /// Its service, with the result of the last run since the host booted.
     pub service: Unit,
@@ -27,6 +27,8 @@ pub enum Obstacle<'a> {
     Unknown(&'a str),
     /// This unit is missing, masked or invalid.
     NotLoaded(&'a Unit),
+    /// The service has failed, and systemd is about to start it again.
+    Crashed,
     /// The timer is stopped.
     Inactive,
     /// The timer does not start at boot.
@@ -46,7 +48,9 @@ impl Timer {
             Obstacle::Unknown(error)
         } else if let Some(unit) = [timer, service].into_iter().find(|unit| unit.load_state != "loaded") {
             Obstacle::NotLoaded(unit)
-        } else if !timer.is_active() {
+        } else if timer.is_between_runs() && timer.result_failed() {
+            Obstacle::Crashed
+        } else if !timer.is_active() && !timer.is_restarting() {
             Obstacle::Inactive
         } else if timer.unit_file_state != "enabled" {
             Obstacle::Disabled

@@ -73,6 +73,12 @@ impl Unit {
         self.sub_state.starts_with("auto-restart")
     }
 
+    /// The same after an exit without a failure.
+    #[must_use]
+    pub fn is_restarting(&self) -> bool {
+        self.is_between_runs() && !self.result_failed()
+    }
+
     /// Whether the last run failed, and the unit is not active again.
     #[must_use]
     pub fn result_failed(&self) -> bool {

@@ -9,7 +9,7 @@ use serde_json::Value;
 /// The variables that name a proxy. Go sends requests between members, and those of some clients, through any of them.
 pub const PROXIES: &str = "http_proxy https_proxy all_proxy no_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY NO_PROXY";
 
-/// For backups and drills. systemd skips these if it lacks the capabilities, as in containers. There is no `PrivateTmp`, because snapshots
+/// For jobs with snapshots. systemd skips these if it lacks the capabilities, as in containers. There is no `PrivateTmp`, because snapshots
 /// in `/tmp` would be deleted with the service. What `ProtectSystem` mounts (`/usr`, `/boot`, `/etc`) looks like a mount point, but is
 /// read-only, so a copy to it fails instead of being mistaken for one on another disk.
 const RESTRICTIONS: &str = "\
@@ -39,7 +39,7 @@ pub(crate) const NAMES: &[&str] = &[
 
 fn source(name: &str) -> Option<&'static str> {
     let mut units =
-        Job::ALL.into_iter().flat_map(|job| [(job.service(), job.spec().service), (job.timer(), job.spec().timer)]);
+        Job::ALL.into_iter().flat_map(|job| [(job.service(), job.spec().service), (job.unit(), job.template())]);
     match name {
         "etcd.service" => Some(include_str!("../templates/etcd.service.j2")),
         "etcdctl.sh" => Some(include_str!("../templates/etcdctl.sh.j2")),
@@ -83,7 +83,7 @@ mod tests {
     #[test]
     fn all_templates_render() {
         let values = json!({ "name": "a-1", "cluster": "a", "sandbox": true, "tls": true, "peer_files": true, "authentication": true, "endpoints": "e", "schedule": "daily", "timeout": 1, "metrics_dir": "" });
-        for name in NAMES {
+        for name in NAMES.iter().chain(&["etcd-recorder.service"]) {
             let text = render(name, &values).unwrap();
             assert!(
                 text.starts_with("# Managed by quorum.etcd") && text.ends_with('\n') && !text.contains('{'),

@@ -1,4 +1,5 @@
-//! The timers among the files. They are enabled after their files are written, and disabled before those are removed.
+//! The timers and long-running services among the files. They are enabled after their files are written,
+//! and disabled before those are removed.
 
 use crate::params::WantedFile;
 use crate::steps::Step;
@@ -15,7 +16,8 @@ pub(crate) struct Plan {
     /// The timers to disable before the files change.
     disable: Vec<String>,
     /// The timers that systemd has to forget before they start. It would count from their last run, and start a drill or a
-    /// defragmentation at once on all members, outside of its window.
+    /// defragmentation at once on all members, outside of its window. A service stops first too, so that it does not
+    /// keep its old settings if the run is interrupted after the reload.
     unload: Vec<String>,
     /// What follows the changes of files: the systemctl command, and its unit, if any.
     actions: Vec<(&'static str, Option<String>)>,
@@ -75,7 +77,7 @@ pub(crate) fn plan(
     changed.extend(unchanged.into_iter().filter(|(name, _)| shown[*name].need_daemon_reload).map(|(_, path)| path));
     let is_absent = |unit: &&String| files.iter().any(|file| file.present.is_none() && file.path.ends_with(unit));
     for unit in units.iter().filter(is_absent) {
-        if shown[unit].is_enabled() || shown[unit].is_active() || dangling_link(unit).is_some() {
+        if shown[unit].is_enabled() || shown[unit].is_running() || dangling_link(unit).is_some() {
             plan.disable.push(unit.clone());
         }
     }
@@ -83,7 +85,7 @@ pub(crate) fn plan(
         plan.actions.push(("daemon-reload", None));
     }
     for unit in units.iter().filter(|unit| !is_absent(unit)) {
-        let active = shown[unit].is_active();
+        let active = shown[unit].is_active() || shown[unit].is_restarting();
         // `enabled-runtime` ends with the next boot.
         if !shown[unit].is_enabled() || shown[unit].unit_file_state == "enabled-runtime" {
             plan.actions.push(("enable", Some(unit.clone())));
@@ -96,9 +98,10 @@ pub(crate) fn plan(
     Ok(plan)
 }
 
-/// What enables a timer whose file was deleted by hand. `systemctl disable` needs that file.
-fn dangling_link(timer: &str) -> Option<PathBuf> {
-    Some(Path::new(UNITS).join("timers.target.wants").join(timer)).filter(|link| link.is_symlink() && !link.exists())
+/// What enables a unit whose file was deleted by hand. `systemctl disable` needs that file.
+fn dangling_link(unit: &str) -> Option<PathBuf> {
+    let links = ["timers.target.wants", "multi-user.target.wants"].map(|wants| Path::new(UNITS).join(wants).join(unit));
+    links.into_iter().find(|link| link.is_symlink() && !link.exists())
 }
 
 impl Plan {
@@ -117,7 +120,7 @@ impl Plan {
                 systemctl(&["disable", "--now", timer])?;
             }
             // Otherwise systemd would still list the service as failed.
-            systemctl(&["reset-failed", &timer.replace(".timer", ".*")])?;
+            systemctl(&["reset-failed", &Path::new(timer).with_extension("*").to_string_lossy()])?;
         }
         Ok(())
     }
@@ -203,6 +206,15 @@ mod tests {
     fn a_timer_that_is_enabled_until_the_next_boot_is_enabled_for_good() {
         let show = |_: &str| Ok(Unit { unit_file_state: "enabled-runtime".into(), ..shown(true, true, false) });
         assert_eq!(planned(false, &[], show), ["enable etcd-backup.timer"]);
+    }
+
+    #[test_case("success", &[]; "for new settings")]
+    #[test_case("exit-code", &["start etcd-recorder.service"]; "with a failure")]
+    fn a_service_has_just_exited(result: &str, wanted: &[&str]) {
+        let name = "etcd-recorder.service";
+        let unit = Unit { sub_state: "auto-restart".into(), result: result.into(), ..shown(true, false, false) };
+        let plan = super::plan(&[name.into()], &[], &[], |_| Ok([(name.into(), unit)].into()));
+        assert_eq!(plan.unwrap().descriptions(), wanted);
     }
 
     /// The previous run was interrupted after it had written the files.

@@ -87,7 +87,8 @@ fn of_job(job: Job) -> impl Iterator<Item = Known> {
     job.is_base()
         .then_some(settings)
         .into_iter()
-        .chain([commented(service, base), commented(job.timer_file(), Part::Job(job))])
+        .chain((!job.is_service()).then(|| commented(service, base)))
+        .chain([commented(job.unit_file(), Part::Job(job))])
 }
 
 static KNOWN: LazyLock<Vec<Known>> = LazyLock::new(|| {
@@ -200,6 +201,7 @@ impl Mark {
     fn by_name(path: &Path) -> Option<Self> {
         match (path.file_name()?.to_str()?, path.extension().and_then(|extension| extension.to_str())) {
             ("etcd.json", _) => Some(Self::Contains(r#""uid": "quorum-etcd""#)),
+            ("etcd_recorder.prom", _) => Some(Self::Contains(r#"etcd_recorder_recording{cluster=""#)),
             ("perf.prom", _) | (_, Some("json")) => None,
             (_, Some("prom")) => Some(Self::Metrics),
             (_, Some("yml")) => Some(Self::Target),

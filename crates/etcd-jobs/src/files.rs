@@ -11,7 +11,7 @@ use std::path::PathBuf;
 
 /// Those of a job that is installed. `text` is the content of its settings.
 pub(crate) fn present(job: Job, settings: &Settings, text: String, installed: &Installed) -> Result<FileSet, Failure> {
-    let mut set = FileSet { units: vec![job.timer()], reserved: metrics(job, &settings.keys), ..FileSet::default() };
+    let mut set = FileSet { units: vec![job.unit()], reserved: metrics(job, &settings.keys), ..FileSet::default() };
     let mut values = json!(settings.keys);
     values["schedule"] = json!(settings.schedule);
     // The limit of the service: three members, one after the other, and their waits.
@@ -25,13 +25,13 @@ pub(crate) fn present(job: Job, settings: &Settings, text: String, installed: &I
         for (directory, mode) in directories {
             add_directory(&mut set, directory, mode);
         }
-        // Old metrics would raise alerts for ever.
-        let former = metrics(job, &installed.settings(job).unwrap_or_default());
-        set.files.extend(former.into_iter().filter(|file| !set.reserved.contains(file)).map(File::absent));
-        set.files.push(File::text(job.settings_file(), text));
     }
-    let services = job.readers().map(|reader| (reader.service(), reader.service_file()));
-    for (unit, file) in services.chain([(job.timer(), job.timer_file())]) {
+    // Old metrics would raise alerts for ever.
+    let former = metrics(job, &installed.settings(job).unwrap_or_default());
+    set.files.extend(former.into_iter().filter(|file| !set.reserved.contains(file)).map(File::absent));
+    set.files.extend(job.is_base().then(|| File::text(job.settings_file(), text)));
+    let services = timed(job).map(|owned| (owned.service(), owned.service_file()));
+    for (unit, file) in services.chain([(job.unit(), job.unit_file())]) {
         set.files.push(File::text(file, render(&unit, &values).map_err(Failure::invalid_option)?));
     }
     Ok(set)
@@ -42,18 +42,24 @@ pub(crate) fn add_directory(set: &mut FileSet, path: Option<PathBuf>, mode: &str
     set.directories.extend(new.map(|path| Directory::new(path, "root", mode).preserved()));
 }
 
-/// Those of a job that is removed. Snapshots stay. The settings go last, because only they know where the metrics are.
+/// Those of a job that is removed. Snapshots and recordings stay.
+/// The settings go last, because only they know where the metrics are.
 pub(crate) fn absent(job: Job, installed: &Installed) -> FileSet {
     let mut paths = metrics(job, &installed.settings(job).unwrap_or_default());
-    paths.extend(job.readers().flat_map(|reader| reader.spec().records).map(PathBuf::from));
-    paths.push(job.timer_file());
-    paths.extend(job.readers().map(Job::service_file));
+    paths.extend(job.owned().flat_map(|owned| owned.spec().records).map(PathBuf::from));
+    paths.push(job.unit_file());
+    paths.extend(timed(job).map(Job::service_file));
     paths.extend(job.is_base().then(|| job.settings_file()));
     let files = paths.into_iter().map(File::absent).collect();
-    FileSet { files, units: vec![job.timer()], foreign_files: Policy::Keep, ..FileSet::default() }
+    FileSet { files, units: vec![job.unit()], foreign_files: Policy::Keep, ..FileSet::default() }
 }
 
-/// The files with the metrics of the jobs that read these settings.
+/// The jobs that it owns, and whose service a timer starts.
+fn timed(job: Job) -> impl Iterator<Item = Job> {
+    job.owned().filter(|owned| !owned.is_service())
+}
+
+/// The files with the metrics of the jobs that it owns.
 fn metrics(job: Job, keys: &Object) -> Vec<PathBuf> {
-    job.readers().filter_map(|reader| Some(path(keys, "metrics_dir")?.join(reader.spec().metrics))).collect()
+    job.owned().filter_map(|owned| Some(path(keys, "metrics_dir")?.join(owned.spec().metrics))).collect()
 }

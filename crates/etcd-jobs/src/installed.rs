@@ -1,7 +1,7 @@
 //! The jobs that a host has: their files, and the state of their units.
 
 use ansible_protocol::Object;
-use etcd_facts::{Job, PROGRAM, Timer};
+use etcd_facts::{DesiredJob, Job, PROGRAM, Presence, Timer};
 use etcd_host::mark;
 use etcd_host::systemd::{self, Unit};
 use serde::Deserialize;
@@ -17,7 +17,7 @@ impl Installed {
     /// Those of this host.
     #[must_use]
     pub fn read() -> Self {
-        let paths = Job::ALL.into_iter().flat_map(|job| [job.settings_file(), job.service_file(), job.timer_file()]);
+        let paths = Job::ALL.into_iter().flat_map(|job| [job.settings_file(), job.service_file(), job.unit_file()]);
         let ours = paths.filter(|path| mark::is_ours(path));
         Self(ours.filter_map(|path| Some((path.clone(), std::fs::read_to_string(path).ok()?))).collect())
     }
@@ -31,9 +31,18 @@ impl Installed {
         Self(inherited.0.clone().into_iter().chain(files).collect())
     }
 
-    /// Whether the job has a timer, or had one.
+    /// Whether the job is installed, or was.
     pub(crate) fn has(&self, job: Job) -> bool {
         job.is_among(&self.0)
+    }
+
+    /// Whether the job belongs on a host with these files.
+    pub(crate) fn gets(&self, desired: &DesiredJob) -> bool {
+        match desired.presence {
+            Presence::Present => true,
+            Presence::Absent => false,
+            Presence::AsInstalled => self.has(desired.job),
+        }
     }
 
     /// The settings of a job. `None` if they are missing or damaged.
@@ -47,7 +56,7 @@ impl Installed {
     }
 
     pub(crate) fn schedule(&self, job: Job) -> Option<&str> {
-        self.0.get(&job.timer_file())?.lines().find_map(|line| line.strip_prefix("OnCalendar="))
+        self.0.get(&job.unit_file())?.lines().find_map(|line| line.strip_prefix("OnCalendar="))
     }
 }
 
@@ -56,7 +65,7 @@ impl Installed {
 pub fn timers() -> Vec<Timer> {
     let installed = Installed::read();
     let jobs = Vec::from_iter(Job::ALL.into_iter().filter(|job| installed.has(*job) || is_masked(*job)));
-    let names = Vec::from_iter(jobs.iter().flat_map(|job| [job.timer(), job.service()]));
+    let names = Vec::from_iter(jobs.iter().flat_map(|job| [job.unit(), job.service()]));
     let shown = systemd::show_all(&Vec::from_iter(names.iter().map(String::as_str)));
     let show = |name: &str| match &shown {
         Ok(units) => units[name].clone(),
@@ -65,15 +74,15 @@ pub fn timers() -> Vec<Timer> {
     jobs.into_iter().map(|job| timer(job, show)).collect()
 }
 
-/// A mask has no mark, but the service beside it has.
+/// A mask has no mark, but the service of its base has.
 fn is_masked(job: Job) -> bool {
-    job.timer_file().is_symlink() && mark::is_ours(&job.service_file())
+    job.unit_file().is_symlink() && mark::is_ours(&job.spec().base.service_file())
 }
 
 fn timer(job: Job, show: impl Fn(&str) -> Unit) -> Timer {
     let missing = [PROGRAM.into(), job.settings_file()].into_iter().filter(|path| !path.exists());
     let missing = missing.map(|path| path.display().to_string()).collect();
-    let timer = show(&job.timer());
+    let timer = show(&job.unit());
     let mut overrides = timer.drop_in_paths.clone();
     overrides.retain(|path| std::fs::read_to_string(path).is_ok_and(|text| has_schedule(&text)));
     Timer { job, timer, service: show(&job.service()), missing, overrides }
@@ -97,7 +106,7 @@ mod tests {
 
     #[test]
     fn the_settings_of_a_joining_host_win_over_inherited_ones() {
-        let (settings, timer) = (Job::Backup.settings_file(), Job::Backup.timer_file());
+        let (settings, timer) = (Job::Backup.settings_file(), Job::Backup.unit_file());
         let own = Installed([(settings.clone(), r#"{"keep": 7}"#.into())].into());
         let inherited = Installed([(settings, r#"{"keep": 100}"#.into()), (timer, "OnCalendar=daily\n".into())].into());
         let known = own.or_inherited(&inherited);

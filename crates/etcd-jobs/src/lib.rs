@@ -15,9 +15,12 @@ mod modules;
 mod node_exporter;
 /// The comparison.
 mod plan;
+/// What the recorder needs beyond its row of the table.
+mod recorder;
 /// The settings of a job.
 mod settings;
 
 pub use installed::{Installed, timers};
 pub use modules::{CREDENTIALS, MetricsParams, Params, run, run_metrics};
 pub use plan::{Host, differences};
+pub use recorder::recorder_status;

@@ -1,12 +1,12 @@
 //! The work of the modules `etcd_jobs` and `etcd_metrics`.
 
 use crate::installed::Installed;
-use crate::node_exporter;
 use crate::plan::{Host, Plan, compare};
+use crate::{node_exporter, recorder};
 use ansible_protocol::{Context, Failure, Kind, Object, Opt, Outcome};
-use etcd_facts::{DesiredJob, Job, JobMember, JobRun, Jobs, Policy, Presence};
+use etcd_facts::{DesiredJob, Job, JobMember, JobRun, Jobs, Place, Policy, Presence};
 use etcd_host::facts::{self, Wanted};
-use etcd_host::systemd;
+use etcd_host::{mark, systemd};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
 use std::path::Path;
@@ -39,7 +39,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         return remove(&Job::ALL, context);
     };
     let host = Host {
-        has_other_installer: has_other_installer(&jobs.member)?,
+        has_other_installer: observe(&jobs.member)?.has_other_installer(),
         root_password: root_password.as_ref().map(ExposeSecret::expose_secret),
         credentials: credentials.as_ref().map(ExposeSecret::expose_secret),
         inherited,
@@ -57,8 +57,8 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             return Err(failure.with("changed", outcome.changed));
         }
         outcome.warn(format!(
-            "the scheduled {} of {} is not as the inventory has it: {}",
-            job.spec().noun,
+            "{} of {} is not as the inventory has it: {}",
+            job.title(),
             jobs.member.member,
             failure.cause.unwrap_or(failure.msg)
         ));
@@ -70,10 +70,41 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
 fn apply(jobs: &Jobs, job: Job, plan: Plan, context: &Context, outcome: &mut Outcome) -> Result<(), Failure> {
     let is_named = jobs.desired.iter().any(|desired| desired.job == job && desired.presence == Presence::Present);
     let exported = plan.metrics().filter(|_| job == Job::Metrics && is_named);
-    outcome.add(plan.apply(context)?);
+    let recording = plan.status_dir().filter(|_| job == Job::Recorder && !context.check_mode);
+    let settings = std::fs::read(job.settings_file()).ok();
+    let applied = plan.apply(context)?;
+    let has_changed = applied.changed;
+    outcome.add(applied);
+    if settings != std::fs::read(job.settings_file()).ok() {
+        restart_readers(job)?;
+    }
+    if let Some(directory) = recording
+        && runs(&jobs.member)?
+    {
+        match recorder::wait(&jobs.member.member, &directory) {
+            Ok(warning) => outcome.warnings.extend(warning),
+            Err(failure) if has_changed => return Err(failure),
+            // While a recorder is in trouble, the backup that follows is needed most.
+            Err(failure) => outcome.warn(failure.msg),
+        }
+    }
     let Some(file) = exported else { return Ok(()) };
     outcome.values.insert("path".into(), file.to_string_lossy().into());
     if context.check_mode { Ok(()) } else { node_exporter::export(jobs, &file) }
+}
+
+/// Restarts the services that run with the old settings of a job. They would notice by themselves, but until then
+/// their status would not show whether the new ones work.
+fn restart_readers(base: Job) -> Result<(), Failure> {
+    let readers = Job::ALL.into_iter().filter(|job| job.is_service() && job.spec().base == base);
+    let mut installed = readers.filter(|job| mark::is_ours(&job.unit_file()));
+    installed.try_for_each(|job| systemd::systemctl(&["try-restart", &job.unit()]).map(drop))
+}
+
+/// Whether the member has a process. A host may get its jobs before its member, or while that is down.
+fn runs(member: &JobMember) -> Result<bool, Failure> {
+    let processes = observe(member)?.processes;
+    Ok(processes.known().is_some_and(|all| all.iter().any(|process| process.place == Place::Here)))
 }
 
 fn remove(jobs: &[Job], context: &Context) -> Result<Outcome, Failure> {
@@ -84,14 +115,14 @@ fn remove(jobs: &[Job], context: &Context) -> Result<Outcome, Failure> {
     Ok(outcome)
 }
 
-fn has_other_installer(member: &JobMember) -> Result<bool, Failure> {
+fn observe(member: &JobMember) -> Result<etcd_facts::Host, Failure> {
     let paths = Wanted {
         data_dir: &member.data_dir,
         wal_dir: member.wal_dir.as_deref(),
         config_file: Path::new("/etc/etcd/etcd.conf"),
         runtime_dir: Path::new("/run/etcd"),
     };
-    Ok(facts::observe(&paths, &systemd::show("etcd")?).has_other_installer())
+    Ok(facts::observe(&paths, &systemd::show("etcd")?))
 }
 
 /// The parameters of `etcd_metrics`, which manages one of the jobs.

@@ -55,7 +55,7 @@ fn blocked(failure: Failure, jobs: &Jobs, job: Job) -> Difference {
 fn lost(desired: &DesiredJob, known: &Installed) -> Option<PathBuf> {
     let job = desired.job;
     let settings = known.settings(job).is_none().then(|| job.settings_file());
-    let timer = (job.spec().schedule.is_some() && known.schedule(job).is_none()).then(|| job.timer_file());
+    let timer = (job.schedule().is_some() && known.schedule(job).is_none()).then(|| job.unit_file());
     settings.or(timer).filter(|_| desired.presence == Presence::AsInstalled)
 }
 
@@ -66,17 +66,24 @@ pub(crate) fn compare(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Result<Plan, Fa
     let removed = jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent);
     let mut plans: Vec<_> = removed.map(|desired| (desired.job, Plan::removal(desired.job, &own))).collect();
     for desired in &jobs.desired {
-        let belongs = match desired.presence {
-            Presence::Present => true,
-            Presence::Absent => false,
-            Presence::AsInstalled => known.has(desired.job),
-        };
+        plans.extend(contradiction(desired).map(|failure| (desired.job, Err(failure))));
         let lacks_base = plans.iter().any(|(job, plan)| *job == desired.job.spec().base && plan.is_err());
-        if belongs && !lacks_base {
+        if known.gets(desired) && !lacks_base {
             plans.push((desired.job, Installation { jobs, desired, host, own: &own, known: &known }.plan()));
         }
     }
     plans
+}
+
+/// The problem of a job that the inventory turns on, and whose base it turns off.
+fn contradiction(desired: &DesiredJob) -> Option<Failure> {
+    let [own, base] = [desired.job, desired.job.spec().base].map(|job| job.spec().named_by[0]);
+    (desired.presence == Presence::Absent && *desired.variables.get(own)? == true).then(|| {
+        Failure::invalid_option(format!(
+            "{own} is true, but {base} is false, which removes {} too: give it a schedule, or set {own} to false",
+            desired.job.title()
+        ))
+    })
 }
 
 /// A job that belongs on the host.
@@ -98,7 +105,7 @@ impl Installation<'_> {
         let changes = files.changes();
         // These checks start programs and ask servers, which a run without changes does not wait for.
         if !changes.is_empty() || self.jobs.run == JobRun::OwnRole {
-            etcd_files::check_schedule(job.spec().schedule.unwrap_or_default(), &settings.schedule)?;
+            etcd_files::check_schedule(job.schedule().unwrap_or_default(), &settings.schedule)?;
             if job == Job::Backup && (is_named || !settings.changed.is_empty() || self.host.credentials.is_some()) {
                 warnings = backup::check(&settings, self.host.credentials, self.jobs.run)?;
             } else if job == Job::Metrics && is_named {
@@ -184,7 +191,7 @@ impl Plan {
         Ok(Self { job, settings: None, files, differences, warnings: Vec::new() })
     }
 
-    /// Writes or removes its files, and starts or stops its timer.
+    /// Writes or removes its files, and starts or stops its unit.
     pub(crate) fn apply(self, context: &Context) -> Result<Outcome, Failure> {
         let files = if self.settings.is_none() && !context.check_mode {
             // Until it ends, a service may write results that the comparison has not seen.
@@ -199,11 +206,16 @@ impl Plan {
     }
 
     fn stop(&self) -> Result<(), Failure> {
-        let stoppable = self.job.readers().filter(|job| job.spec().is_stoppable);
-        let units = stoppable.flat_map(|job| [(job.timer(), job.timer_file()), (job.service(), job.service_file())]);
+        let stoppable = self.job.owned().filter(|job| job.spec().is_stoppable);
+        let units = stoppable.flat_map(|job| [(job.unit(), job.unit_file()), (job.service(), job.service_file())]);
         units
             .filter(|(_, file)| mark::is_ours(file))
             .try_for_each(|(unit, _)| systemd::systemctl(&["stop", &unit]).map(drop))
+    }
+
+    /// The directory with its results. `None` if it is removed.
+    pub(crate) fn status_dir(&self) -> Option<PathBuf> {
+        path(&self.settings.as_ref()?.keys, "status_dir")
     }
 
     /// The file with its metrics.

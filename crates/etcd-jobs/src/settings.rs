@@ -3,7 +3,7 @@
 use crate::installed::Installed;
 use ansible_protocol::{Kind, Object};
 use etcd_facts::{DesiredJob, Job, JobRun, Jobs};
-use etcd_variables::{Unit, named, value_or_default};
+use etcd_variables::{Unit, Values, named, value_or_default, window};
 use serde_json::Value;
 use std::path::PathBuf;
 
@@ -29,17 +29,35 @@ impl Settings {
         settings.keys = serde_json::from_str(job.spec().constants).unwrap_or_default();
         settings.keys.insert("cluster".into(), jobs.cluster.clone().into());
         settings.keys.extend(jobs.member.keys(job, has_other_installer));
-        for (key, name) in job.spec().variables {
-            let value =
-                settings.choose(jobs.run, desired, name, present.get(*key).map(|value| as_variable(name, value)));
-            settings.keys.insert((*key).to_owned(), as_key(name, value));
+        for reader in
+            jobs.desired.iter().filter(|other| other.job.spec().base == job.spec().base && installed.gets(other))
+        {
+            let part = Self::of_variables(jobs.run, reader, &present);
+            settings.keys.extend(part.keys);
+            // The base writes the file for all that read it.
+            settings.changed.extend(part.changed.into_iter().filter(|_| job.is_base()));
+            settings.unlisted.extend(part.unlisted.into_iter().filter(|_| reader.job == job));
         }
-        if let Some(name) = job.spec().schedule {
+        if let Some(name) = job.schedule() {
             let schedule = settings.choose(jobs.run, desired, name, installed.schedule(job).map(Value::from));
             settings.schedule = schedule.as_str().unwrap_or_default().to_owned();
         }
         settings.keys.sort_keys();
         settings
+    }
+
+    /// The keys that have the variables of one job. `present` has the installed ones.
+    fn of_variables(run: JobRun, desired: &DesiredJob, present: &Object) -> Self {
+        let mut part = Self::default();
+        for (key, name) in desired.job.spec().variables {
+            let implied = (!desired.job.is_base()).then(|| value_or_default(&Object::new(), name));
+            let installed = present.get(*key).map(|value| as_variable(name, value)).or_else(|| implied.clone());
+            let value = part.choose(run, desired, name, installed);
+            if implied.as_ref() != Some(&value) {
+                part.keys.insert((*key).to_owned(), as_key(name, value));
+            }
+        }
+        part
     }
 
     /// The value of a variable, by the rules of [`JobRun`].
@@ -68,8 +86,16 @@ fn scale(name: &str) -> u64 {
     if named(name).is_some_and(|variable| variable.unit == Some(Unit::Megabytes)) { MEGABYTE } else { 1 }
 }
 
+/// Settings have a window in seconds.
+fn is_window(name: &str) -> bool {
+    named(name).is_some_and(|variable| variable.values == Values::Window)
+}
+
 /// An empty string stands for an unset key.
 fn as_key(name: &str, value: Value) -> Value {
+    if is_window(name) {
+        return value.as_str().and_then(|text| Unit::Seconds.count(text)).map_or(value, Value::from);
+    }
     match value.as_u64() {
         Some(number) => number.saturating_mul(scale(name)).into(),
         None if value.is_null() => "".into(),
@@ -79,6 +105,9 @@ fn as_key(name: &str, value: Value) -> Value {
 
 /// With ansible-core up to 2.18, earlier releases wrote numbers as strings.
 fn as_variable(name: &str, value: &Value) -> Value {
+    if let Some(seconds) = value.as_u64().filter(|_| is_window(name)) {
+        return window::written(seconds).into();
+    }
     let is_number = named(name).is_some_and(|variable| variable.option.kind == Kind::Int);
     match value.as_u64().or_else(|| value.as_str()?.parse().ok()).filter(|_| is_number) {
         Some(number) => (number / scale(name)).into(),
@@ -93,16 +122,19 @@ mod tests {
     use serde_json::json;
 
     fn backup(run: &str, variables: Value, installed: &str) -> Settings {
+        first(run, json!([{ "job": "backup", "presence": "present", "variables": variables }]), installed)
+    }
+
+    fn first(run: &str, desired: Value, installed: &str) -> Settings {
         let member = json!({
             "member": "new", "endpoints": ["https://new:2379"], "ca_cert": "a", "client_cert": "b", "client_key": "c",
             "authentication": true, "etcd": "etcd", "data_dir": "/data", "learners": [],
         });
-        let desired = json!([{ "job": "backup", "presence": "present", "variables": variables }]);
         let jobs =
             json!({ "cluster": "etcd", "member": member, "desired": desired, "run": run, "foreign_files": "refuse" });
         let jobs: Jobs = serde_json::from_value(jobs).unwrap();
         let files =
-            [(Job::Backup.settings_file(), installed.into()), (Job::Backup.timer_file(), "OnCalendar=daily\n".into())];
+            [(Job::Backup.settings_file(), installed.into()), (Job::Backup.unit_file(), "OnCalendar=daily\n".into())];
         Settings::of(&jobs, &jobs.desired[0], &Installed(files.into()), false)
     }
 
@@ -125,6 +157,25 @@ mod tests {
             json!([reset.keys["keep"], reset.keys["copy_to"], reset.schedule, reset.unlisted]),
             json!([24, [], "*-*-* *:17:00 UTC", []])
         );
+    }
+
+    fn recording(presence: &str, variables: Value, installed: &str) -> Settings {
+        let backup = json!({ "job": "backup", "presence": "present", "variables": {} });
+        let recorder = json!({ "job": "recorder", "presence": presence, "variables": variables });
+        first("cluster", json!([backup, recorder]), installed)
+    }
+
+    #[test]
+    fn only_a_recorder_with_another_window_adds_a_key() {
+        let (without, window) = (backup("cluster", json!({}), "{}").keys, json!({ "etcd_recording_keep": "36h" }));
+        let installed = r#"{"recording_keep": 7200}"#;
+        assert_eq!(recording("present", json!({}), "{}").keys, without);
+        assert_eq!(recording("as_installed", window.clone(), "{}").keys, without);
+        assert_eq!(recording("absent", window.clone(), installed).keys, without);
+        assert_eq!(recording("present", json!({}), installed).keys["recording_keep"], 7200);
+        let changed = recording("present", window, "{}");
+        assert_eq!(changed.keys["recording_keep"], 36 * 3600);
+        assert_eq!(changed.changed, ["etcd_recording_keep"]);
     }
 
     #[test]

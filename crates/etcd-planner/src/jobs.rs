@@ -97,9 +97,9 @@ pub(crate) fn unscheduled(cluster: &Cluster, observed: &BTreeMap<&str, Observed>
         if !with.is_empty() && !without.is_empty() {
             let hosts = listed(&Vec::from_iter(without.into_iter().map(|(host, _)| *host)));
             let (what, name, next) = (job.spec().noun, &cluster.name, naming(cluster, observed, job));
-            messages.push(format!(
-                "no {what} is scheduled on {hosts}, unlike on the other hosts of cluster {name}: {next}"
-            ));
+            let state = if job.is_service() { "installed" } else { "scheduled" };
+            messages
+                .push(format!("no {what} is {state} on {hosts}, unlike on the other hosts of cluster {name}: {next}"));
         }
     }
     messages
@@ -127,7 +127,7 @@ fn change(host: &str, job: Job, difference: &Difference) -> Option<Row> {
         Difference::Obsolete => ("remove", "the inventory turns it off".to_owned()),
         Difference::Unlisted(_) | Difference::Blocked { .. } => return None,
     };
-    Some(Row::new(host, format!("{verb} {}", job.timer()), why))
+    Some(Row::new(host, format!("{verb} {}", job.unit()), why))
 }
 
 /// Whether the comparison with the inventory has something to say about a job.
@@ -164,12 +164,16 @@ fn finding(cluster: &Cluster, run: &Command, job: Job, difference: &Difference, 
         Difference::Obsolete => format!("is installed, although the inventory turns it off: {run}"),
         Difference::Unlisted(values) => {
             let (values, own) = (values.join("; "), installing(cluster, job));
-            let also = if job == Job::Backup { ", without drills unless it names them" } else { "" };
+            let also = if job.spec().role == JobRole::Backup {
+                ", without drills or recording unless it names them"
+            } else {
+                ""
+            };
             format!(
                 "keeps values that the inventory lacks ({values}): add them to it, or apply the defaults{also}: {own}"
             )
         }
         Difference::Blocked { cause, .. } => format!("cannot be installed or updated: {cause}"),
     };
-    format!("the scheduled {} on {} {rest}", job.spec().noun, listed(hosts))
+    format!("{} on {} {rest}", job.title(), listed(hosts))
 }

@@ -5,8 +5,9 @@ use ansible_protocol::{ErrorKind, Object};
 use etcd_advice::{Code, Findings, Refusal, refusal};
 use etcd_cluster::membership::address;
 use etcd_config::version::Version;
+use etcd_facts::recorder::RecorderStatus;
 use etcd_facts::{
-    Cluster, Difference, EtcdProcess, Fact, Facts, Force, Job, Listed, Member, Mismatch, Place, Settings,
+    Cluster, Difference, EtcdProcess, Fact, Facts, Force, Job, Listed, Member, Mismatch, Place, Settings, Usage,
 };
 pub(crate) use etcd_facts::{Contents, Live, LiveMember, Log, Trouble};
 use itertools::Itertools;
@@ -121,6 +122,11 @@ impl Observed {
         job.is_among(&self.schedules) || self.timers.iter().flatten().any(|timer| timer.job == job)
     }
 
+    /// The last status of the host's recorder.
+    pub(crate) fn recorder(&self) -> Option<&RecorderStatus> {
+        self.backups.as_ref()?.recorder.as_ref()
+    }
+
     /// Whether the host has queried its cluster.
     pub(crate) fn looked(&self) -> bool {
         self.cluster.is_some() || self.cluster_error.is_some()
@@ -225,6 +231,12 @@ pub(crate) fn most_common<'a>(seen: &'a BTreeMap<&str, Observed>, founding: &str
     counts.into_iter().max_by_key(|(id, count)| (*count, *id == founding, *id)).map(|(id, _)| id)
 }
 
+/// The watchers of a cluster without the recorders of these hosts, each of which has one on its own member.
+pub(crate) fn client_watchers<'a>(usage: &Usage, hosts: impl Iterator<Item = &'a Observed>) -> u64 {
+    let recorders = hosts.filter(|facts| facts.serving).filter_map(Observed::recorder);
+    usage.watchers.saturating_sub(recorders.filter(|status| status.is_watching || status.is_recording).count() as u64)
+}
+
 /// The message about the clients of a cluster, unless `etcd_force` has `in_use`. `act` is the operation that they prevent, such as
 /// `remove it`.
 pub(crate) fn in_use(code: Code, cluster: &Cluster, seen: &BTreeMap<&str, Observed>, act: &str) -> Option<Refusal> {
@@ -242,7 +254,8 @@ pub(crate) fn in_use(code: Code, cluster: &Cluster, seen: &BTreeMap<&str, Observ
             "etcd runs on {host}, but the clients of cluster {name} are unknown ({reason}): correct that, or stop etcd first"
         )));
     };
-    let live = [(usage.leases.count as u64, "live lease"), (usage.watchers, "watcher"), (usage.writes, "recent write")];
+    let watchers = client_watchers(usage, seen.values());
+    let live = [(usage.leases.count as u64, "live lease"), (watchers, "watcher"), (usage.writes, "recent write")];
     let live = live.into_iter().filter(|(count, _)| *count > 0);
     let live: Vec<String> =
         live.map(|(count, what)| format!("{count} {what}{}", if count == 1 { "" } else { "s" })).collect();

@@ -14,6 +14,8 @@ mod fullness;
 mod needs;
 /// Static pods.
 mod pods;
+/// The recorders.
+mod recording;
 /// Units and timers.
 mod units;
 

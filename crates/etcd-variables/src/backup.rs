@@ -9,7 +9,7 @@ pub(crate) const ROLE: Role = Role {
     description: &["Installs a systemd timer on every member. At each of its times, one member of the cluster saves a verified snapshot.", "The parameters of role C(etcd) apply too."],
     variables: &[
         Variable::new("etcd_backup_dir", Kind::Path, &["The directory on each member for the snapshots that it takes."]).default(Default::Str("/var/backups/etcd")),
-        Variable::new("etcd_backup_schedule", Kind::Str, &["When to take a backup, in systemd's OnCalendar format. It must be the same moment on all members, so end it with C(UTC) or another time zone. Without one it is local time, which may differ between hosts, and which exists twice or not at all when clocks change. If it is set, role C(etcd) installs backups too. V(false) removes backups and drills, and keeps the snapshots."]).values(Values::Schedule).default(Default::Str("*-*-* *:17:00 UTC")),
+        Variable::new("etcd_backup_schedule", Kind::Str, &["When to take a backup, in systemd's OnCalendar format. It must be the same moment on all members, so end it with C(UTC) or another time zone. Without one it is local time, which may differ between hosts, and which exists twice or not at all when clocks change. If it is set, role C(etcd) installs backups too. V(false) removes backups, drills and the recorder, and keeps the snapshots."]).values(Values::Schedule).default(Default::Str("*-*-* *:17:00 UTC")),
         Variable::new("etcd_backup_keep", Kind::Int, &["How many snapshots of this cluster to keep in each directory. Older ones are deleted once the new one there is verified."]).default(Default::Int(24)),
         Variable::new("etcd_backup_keep_days", Kind::Int, &["For how many days to keep snapshots. A file is deleted only when neither setting keeps it."]).unit(Unit::Days),
         Variable::new("etcd_backup_copy_to", Kind::List(&Kind::Raw), &["Where to copy snapshots. A directory must be a mount point, unless it is given as {path, anywhere: true}. [USER@]HOST:/DIR is another host, which root's ssh must reach without prompts. s3://BUCKET/PREFIX is in an object store. As a mapping with C(path), each can have compression, encryption and its own retention. A backup that cannot be copied has failed. With a destination, role C(etcd) installs backups too."]).default(Default::Strs(&[])).values(Values::Destinations),
@@ -20,6 +20,14 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_backup_timeout", Kind::Int, &["Seconds that one member has to save, verify and copy a snapshot. After that it gives up, and another member takes the backup. It also limits how long the controller waits for a destination."]).default(Default::Int(600)).unit(Unit::Seconds).values(Values::AtLeast(1)),
         Variable::new("etcd_backup_window", Kind::Int, &["Seconds after a backup in which further runs count as the same backup, and do nothing, unless a destination has changed, or after a downgrade or a rollback. It must be shorter than the interval of the schedule, and longer than the difference between the members' clocks."]).default(Default::Int(300)).unit(Unit::Seconds).values(Values::AtLeast(1)),
         Variable::new("etcd_drill_schedule", Kind::Str, &["When each member restores its newest snapshot as a test, in systemd's OnCalendar format. Without it, only C(-t etcd_drill) does that. If it is set, role C(etcd) installs drills and backups too. V(false) removes the timer."]).values(Values::Schedule),
+        Variable::new("etcd_recording", Kind::Bool, &[
+            "With V(true), each voter records all changes of keys, so that a restore can go back to any second.",
+            "The recording is in C(etcd_backup_dir), and in each destination of C(etcd_backup_copy_to).",
+            "Role C(etcd) then installs the recorder and backups too. V(false) removes it, and keeps its files.",
+        ]),
+        Variable::new("etcd_recording_keep", Kind::Str, &[
+            "How far back the recording reaches: a number of days, or a duration such as V(36h) or V(2w).",
+        ]).default(Default::Str("7d")).values(Values::Window),
         Variable::new("etcd_fetch_dir", Kind::Path, &["The directory on the controller for fetched snapshots. By default C(files/backups) beside the inventory file, or C(DIRECTORY.files/backups) beside an inventory directory."]).values(Values::Reader),
     ],
 };

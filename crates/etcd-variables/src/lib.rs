@@ -20,6 +20,8 @@ mod unit;
 mod upgrade;
 /// Reading single values.
 mod value;
+/// Windows of time.
+pub mod window;
 
 use ansible_protocol::{Default, Kind, Object, Opt};
 pub use destination::{Bucket, Destination, Packing, Place};
@@ -83,6 +85,8 @@ pub enum Values {
     Version,
     /// An `OnCalendar` expression, or false.
     Schedule,
+    /// A [`window`].
+    Window,
     /// A list of [`Destination`].
     Destinations,
     /// What their reader accepts, whose message has more to say.

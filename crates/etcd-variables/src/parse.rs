@@ -2,7 +2,7 @@
 
 use crate::unit::whole;
 use crate::value::{full_path, plain, words};
-use crate::{Destination, Values, Variable, named};
+use crate::{Destination, Values, Variable, named, window};
 use ansible_protocol::{Kind, Object, boolean, nearest};
 use itertools::Itertools;
 use serde_json::Value;
@@ -55,6 +55,7 @@ impl Variable {
             (Values::Version, _) => {
                 version(word).ok_or_else(|| "a version such as 3.6.14, or a series such as 3.6".to_owned())
             }
+            (Values::Window, _) => Ok(window::written(window::seconds(word).ok_or(window::DESCRIBED)?).into()),
             (Values::Schedule, _) if word != "0" && boolean(&word.into()) == Some(false) => Ok(false.into()),
             (_, Kind::Bool) => boolean(&word.into()).map(Value::from).ok_or_else(|| "true or false".to_owned()),
             (_, Kind::Path) => full_path(&given).map(|_| given.into()).ok_or_else(|| "an absolute path".to_owned()),
@@ -175,6 +176,9 @@ mod tests {
     #[test_case("etcd_safeguard", json!("flase"), "true or false"; "misspelt boolean")]
     #[test_case("etcd_roles", json!({}), "is not a list"; "mapping for a list")]
     #[test_case("etcd_users", json!("app:secret"), "is not a list"; "string for a list of mappings")]
+    #[test_case("etcd_recording_keep", json!("6m"), "from 1h to 5y"; "a window of minutes")]
+    #[test_case("etcd_recording_keep", json!(3600), "a number of days"; "seconds for days")]
+    #[test_case("etcd_recording_keep", json!(0), "from 1h"; "no window")]
     fn invalid_values_are_reported(name: &str, value: Value, part: &str) {
         let problem = parse(name, &value).unwrap_err();
         assert!(problem.contains(part), "{problem}");
@@ -211,6 +215,10 @@ mod tests {
     #[test_case("etcd_users", json!(r#"[{"name": "a", "no_password": true}]"#), json!([{"name": "a", "no_password": true}]); "a list in JSON")]
     #[test_case("etcd_config_extra", json!(r#"{"enable-pprof": true}"#), json!({"enable-pprof": true}); "a mapping in JSON")]
     #[test_case("etcd_config_extra", json!({"quota-backend-bytes": "2G"}), json!({"quota-backend-bytes": 2u64 << 30}); "a key with a variable")]
+    #[test_case("etcd_recording_keep", json!(14), json!("14d"); "a window in days")]
+    #[test_case("etcd_recording_keep", json!(1.5), json!("36h"); "a part of a day")]
+    #[test_case("etcd_recording_keep", json!("36h"), json!("36h"); "a window in hours")]
+    #[test_case("etcd_recording_keep", json!("2 weeks"), json!("14d"); "a window in words")]
     fn notations(name: &str, value: Value, plain: Value) {
         assert_eq!(parse(name, &value), Ok(plain));
     }

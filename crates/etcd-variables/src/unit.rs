@@ -39,7 +39,8 @@ impl Unit {
     }
 
     /// How many of this unit the string is. `None` for another kind of unit, and for a duration that is no whole number of them.
-    pub(crate) fn count(self, text: &str) -> Option<u64> {
+    #[must_use]
+    pub fn count(self, text: &str) -> Option<u64> {
         let text = text.to_ascii_lowercase();
         whole(match self {
             Self::Bytes => bytes(&text, 1024.0)?.round(),

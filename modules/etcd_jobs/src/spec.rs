@@ -7,13 +7,14 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     summary: "Installs, updates and removes the scheduled jobs of a member",
     description: &[
         "The jobs are backups, restore drills, defragmentation and the export of metrics. Each has a timer, a service and settings.",
+        "The recorder is a service without a timer. If its member runs, the task waits until it records.",
         "A job that cannot be installed fails the task if the inventory was read for the job's own role. Otherwise it is a warning.",
     ],
     options: &[
         Opt::new(
             "state",
             Kind::Str,
-            &["With V(absent), all jobs are removed, with their results and metrics. Snapshots stay."],
+            &["With V(absent), all jobs are removed, with their results and metrics. Snapshots and recordings stay."],
         )
         .choices(&["present", "absent"])
         .default(Default::Str("present")),

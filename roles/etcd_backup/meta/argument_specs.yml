@@ -22,7 +22,7 @@ argument_specs:
             When to take a backup, in systemd's OnCalendar format. It must be the same moment on all members,
             so end it with C(UTC) or another time zone. Without one it is local time, which may differ between
             hosts, and which exists twice or not at all when clocks change. If it is set, role C(etcd) installs
-            backups too. V(false) removes backups and drills, and keeps the snapshots.
+            backups too. V(false) removes backups, drills and the recorder, and keeps the snapshots.
         type: str
         default: "*-*-* *:17:00 UTC"
       etcd_backup_keep:
@@ -95,6 +95,17 @@ argument_specs:
             it, only C(-t etcd_drill) does that. If it is set, role C(etcd) installs drills and backups too.
             V(false) removes the timer.
         type: str
+      etcd_recording:
+        description:
+          - With V(true), each voter records all changes of keys, so that a restore can go back to any second.
+          - The recording is in C(etcd_backup_dir), and in each destination of C(etcd_backup_copy_to).
+          - Role C(etcd) then installs the recorder and backups too. V(false) removes it, and keeps its files.
+        type: bool
+      etcd_recording_keep:
+        description:
+          - "How far back the recording reaches: a number of days, or a duration such as V(36h) or V(2w)."
+        type: str
+        default: 7d
       etcd_fetch_dir:
         description:
           - >

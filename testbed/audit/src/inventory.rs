@@ -53,6 +53,7 @@ pub(crate) struct Member {
     etcd_drill_schedule: Option<Value>,
     etcd_defrag_schedule: Option<Value>,
     etcd_monitoring: Option<Value>,
+    etcd_recording: Option<Value>,
     #[serde(rename = "etcd_backup_copy_to", default)]
     pub(crate) destinations: Vec<Value>,
     #[serde(rename = "etcd_backup_credentials", default)]
@@ -121,6 +122,11 @@ impl Member {
             ("defrag", self.etcd_defrag_schedule.as_ref()),
             ("metrics", self.etcd_monitoring.as_ref()),
         ]
+    }
+
+    /// Whether it turns the recorder on or off.
+    pub(crate) fn records(&self) -> Option<bool> {
+        if self.jobs_off().contains(&"backup") { Some(false) } else { self.etcd_recording.as_ref()?.as_bool() }
     }
 
     /// The jobs that it turns off.

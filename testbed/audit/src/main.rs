@@ -26,6 +26,8 @@ mod logins;
 mod members;
 /// Users, roles and permissions.
 mod permissions;
+/// The recorder.
+mod recorder;
 /// Scrape targets.
 mod targets;
 /// Scheduled services.
@@ -91,6 +93,7 @@ fn audit(bed: &Bed, cluster: &Cluster, pending: bool, unscheduled: &[String]) ->
         results.push(copies::check(bed, cluster, destination).with_context(|| format!("destination {destination}")));
     }
     results.push(writes::check(bed, cluster).context("writes"));
+    results.extend(on_each(cluster, "recorder", |member| recorder::check(bed, cluster, member, unscheduled)));
     if bed.is_pod(cluster.first()) {
         results.extend(on_each(cluster, "control plane", |member| control_plane::works(bed, member)));
     }

@@ -49,7 +49,8 @@ fn sections<'a>(sections: impl Iterator<Item = (&'a str, String)>) -> String {
 fn variables(role: &Role) -> String {
     let rows = role.variables.iter().map(|variable| {
         let option = &variable.option;
-        let kind = variable.unit.map_or(option.kind.name(), Unit::kind);
+        let unit = variable.unit.or((variable.values == etcd_variables::Values::Window).then_some(Unit::Days));
+        let kind = unit.map_or(option.kind.name(), Unit::kind);
         [format!("`{}`", option.name), kind.to_owned(), default(option), markdown(&option.doc.join(" "))]
     });
     table(["variable", "type", "default", "meaning"], rows)

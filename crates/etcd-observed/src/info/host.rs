@@ -201,6 +201,7 @@ fn backups(directory: &Path, config: &Path) -> Option<Backups> {
             .and_then(|drill| last(drill, "finished_at"))
             .max(chosen.map(|drill| drill.finished_at)),
         drilled_copies: recorded(&directory.join(DRILLED_COPIES)).unwrap_or_default(),
+        recorder: etcd_scheduled::recorder_status(directory),
         ..Backups::default()
     };
     let Some(backup) = recorded::<Status<Value>>(&directory.join("status.json")) else {

@@ -98,7 +98,7 @@ impl ClusterRemoval<'_> {
             add(Action::DeleteData, "delete the data", going.member_id.is_some());
         }
         if self.request.deletes() {
-            let timers = Job::ALL.into_iter().filter(|job| seen.has_job(*job)).map(Job::timer);
+            let timers = Job::ALL.into_iter().filter(|job| seen.has_job(*job)).map(Job::unit);
             let what = std::iter::once("delete the configuration".to_owned()).chain(timers).join(", ");
             add(Action::Clean, &what, seen.configured().is_some());
         }

@@ -2,6 +2,7 @@
 //! require of each other.
 
 use super::{ClusterStart, Scope};
+use crate::observed::client_watchers;
 use crate::openings;
 use ansible_protocol::listed;
 use etcd_advice::{Playbook, Refusal, refusal};
@@ -23,11 +24,12 @@ impl ClusterStart<'_> {
             |client: &Client| cluster.consumer_prefixes.iter().any(|prefix| client.prefix().starts_with(prefix));
         let mut clients: Vec<String> =
             usage.clients.iter().filter(|client| !has_user(client)).cloned().map(String::from).collect();
-        let is_active = usage.leases.count > 0 || usage.watchers > 0 || usage.writes > 0;
+        let watchers = client_watchers(usage, self.seen.values().chain(self.others.values()));
+        let is_active = usage.leases.count > 0 || watchers > 0 || usage.writes > 0;
         if clients.is_empty() && is_active && !cluster.has_users && cluster.consumer_prefixes.is_empty() {
             clients.push(format!(
                 "clients with {} leases, {} watchers and {} recent writes",
-                usage.leases.count, usage.watchers, usage.writes
+                usage.leases.count, watchers, usage.writes
             ));
         }
         let name = &cluster.name;

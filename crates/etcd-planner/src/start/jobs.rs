@@ -33,7 +33,7 @@ impl ClusterStart<'_> {
         let mut lost = BTreeSet::new();
         for (member, observed) in self.members_seen() {
             let is_named = |job: &Job| member.jobs_on.contains(job) || member.jobs_off.contains(job);
-            lost.extend(Job::ALL.into_iter().filter(|job| observed.has_job(*job) && !is_named(job)).map(Job::timer));
+            lost.extend(Job::ALL.into_iter().filter(|job| observed.has_job(*job) && !is_named(job)).map(Job::unit));
             for (_, difference) in &observed.job_differences {
                 if let Difference::Unlisted(values) = difference {
                     lost.extend(values.iter().cloned());
@@ -67,7 +67,7 @@ impl ClusterStart<'_> {
     pub(super) fn replacements(&self, observed: &Observed) -> BTreeMap<PathBuf, String> {
         let due = observed.job_differences.iter();
         let due = due.filter(|(_, found)| matches!(found, Difference::Missing | Difference::Outdated(_)));
-        let files: Vec<PathBuf> = due.flat_map(|(job, _)| [job.settings_file(), job.timer_file()]).collect();
+        let files: Vec<PathBuf> = due.flat_map(|(job, _)| [job.settings_file(), job.unit_file()]).collect();
         let intact = job_files(&self.seen).into_iter().filter(|(file, _)| files.contains(file));
         intact.map(|(file, (_, text))| (file.clone(), text.clone())).collect()
     }
@@ -76,8 +76,8 @@ impl ClusterStart<'_> {
     pub(super) fn joining_jobs(&self, member: &Member, observed: &Observed) -> Vec<Row> {
         let mut changes = jobs::changes(&member.host, observed);
         for job in self.inherited_jobs(member) {
-            if !jobs::differs(observed, job) && !observed.schedules.contains_key(&job.timer_file()) {
-                changes.push(Row::new(&member.host, format!("install {}", job.timer()), "the other members have it"));
+            if !jobs::differs(observed, job) && !observed.schedules.contains_key(&job.unit_file()) {
+                changes.push(Row::new(&member.host, format!("install {}", job.unit()), "the other members have it"));
             }
         }
         changes
@@ -86,13 +86,13 @@ impl ClusterStart<'_> {
     pub(super) fn inherited_jobs(&self, member: &Member) -> impl Iterator<Item = Job> {
         let files = self.inherited(member);
         Job::ALL.into_iter().filter(move |job| {
-            files.is_some_and(|files| files.contains_key(&job.timer_file())) && !member.jobs_off.contains(job)
+            files.is_some_and(|files| files.contains_key(&job.unit_file())) && !member.jobs_off.contains(job)
         })
     }
 }
 
 /// What a member gets after `etcd_clean` has removed its jobs.
 pub(super) fn recreated(member: &Member) -> Vec<Row> {
-    let row = |job: &Job| Row::new(&member.host, format!("install {}", job.timer()), "etcd_clean is true");
+    let row = |job: &Job| Row::new(&member.host, format!("install {}", job.unit()), "etcd_clean is true");
     member.jobs_on.iter().map(row).collect()
 }

@@ -43,7 +43,7 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
     }
     let lines = [&plan.summary[..], &plan.closing].concat();
     // These are not true if a host cannot apply the job.
-    let of_jobs = Job::ALL.map(|job| (job, Vec::from_iter(lines.iter().filter(|line| line.contains(&job.timer())))));
+    let of_jobs = Job::ALL.map(|job| (job, Vec::from_iter(lines.iter().filter(|line| line.contains(&job.unit())))));
     let mut tasks = plan.steps.tasks_with_table(context.check_mode);
     if plan.next_round.is_some() {
         tasks.push(Task::of_run(Action::NextRound));

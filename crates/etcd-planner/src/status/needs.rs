@@ -27,6 +27,7 @@ impl ClusterStatus<'_> {
         let mut needs = self.slow();
         needs.extend(crate::logins::findings(self.cluster, &self.seen));
         needs.extend(self.disks());
+        needs.extend(self.recording());
         let mut add = |urgency, messages: Vec<String>| {
             needs.extend(messages.into_iter().map(|message| Finding { urgency, message }));
         };

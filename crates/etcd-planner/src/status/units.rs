@@ -49,6 +49,10 @@ impl ClusterStatus<'_> {
                 }
                 format!("{} is {}", unit.name, unit.load_state)
             }
+            Obstacle::Crashed => {
+                next = format!("journalctl -u {} there has the reason; for a damaged file: {next}", timer.name);
+                format!("{} has failed (systemd: {})", timer.name, timer.result)
+            }
             Obstacle::Inactive => format!("{} is {}", timer.name, timer.active_state),
             Obstacle::Disabled => format!("{} does not start at boot", timer.name),
             Obstacle::Elapsed => {
@@ -57,7 +61,7 @@ impl ClusterStatus<'_> {
             }
             Obstacle::Missing(file) => format!("{file} is missing"),
         };
-        Some(format!("the scheduled {} on {host} will not run, because {cause}: {next}", job.spec().noun))
+        Some(format!("{} on {host} will not run, because {cause}: {next}", job.title()))
     }
 
     /// Drop-ins are not ours, so no run removes them. A timer that gets other times while it runs may start its job at once.
@@ -76,7 +80,7 @@ impl ClusterStatus<'_> {
     /// Members whose backups start at different times, so that none takes over for another.
     fn out_of_step(&self) -> Option<String> {
         let timers = self.seen.values().filter(|seen| !jobs::differs(seen, Job::Backup));
-        let is_same = timers.filter_map(|seen| seen.schedules.get(&Job::Backup.timer_file())).all_equal();
+        let is_same = timers.filter_map(|seen| seen.schedules.get(&Job::Backup.unit_file())).all_equal();
         (!is_same).then(|| {
             let next = jobs::naming(self.cluster, &self.seen, Job::Backup);
             format!("the members of cluster {} have different schedules for backups: {next}", self.cluster.name)
@@ -102,7 +106,7 @@ fn failed(host: &str, seen: &Observed, timer: &Timer) -> Option<String> {
     let reason = seen.backups.as_ref().and_then(|backups| backups.error_of(timer.job));
     let service = &timer.service;
     let unit = service.name.trim_end_matches(".service");
-    (service.active_state == "failed" && reason.is_none()).then(|| {
+    (service.active_state == "failed" && reason.is_none() && !timer.job.is_service()).then(|| {
         format!(
             "the last {} on {host} failed (systemd: {}): journalctl -u {unit} there has the reason, and systemctl start {unit} repeats it",
             timer.job.spec().noun,

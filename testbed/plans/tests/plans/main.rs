@@ -27,6 +27,7 @@ mod start;
 mod status;
 /// What the status finds on single members.
 mod status_members;
+mod status_recording;
 /// `state=upgrade`.
 mod upgrade;
 

@@ -182,6 +182,19 @@ fn a_cluster_in_use_is_not_removed() {
 }
 
 #[test]
+fn the_watches_of_recorders_are_no_clients() {
+    let mut scene = Scene::new(3, &[0, 1, 2]);
+    scene.usage = json!({ "leases": { "count": 0 }, "watchers": 3, "clients": [], "complete": true });
+    let mut arguments = scene.arguments().unwrap();
+    for facts in arguments["observed"].as_object_mut().unwrap().values_mut() {
+        facts["backups"]["recorder"] = crate::status_recording::recorder(&json!({ "is_recording": false }));
+    }
+    assert!(crate::run(arguments.clone()).is_ok());
+    arguments["observed"]["10.0.0.2"]["backups"]["recorder"]["is_watching"] = false.into();
+    assert!(crate::run(arguments).unwrap_err().msg.contains("is in use by 1 watcher:"));
+}
+
+#[test]
 fn a_running_cluster_with_unknown_clients_is_not_removed() {
     let mut scene = Scene::new(3, &[0, 1, 2]);
     scene.usage = json!({ "leases": { "count": 0 }, "clients": [], "complete": false });

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use test_case::test_case;
 
 /// A healthy cluster, with a release without known problems.
-fn healthy() -> Scene {
+pub(crate) fn healthy() -> Scene {
     Scene::new(&["3.6.17"; 3], "3.6").ask("state", "status")
 }
 
@@ -120,7 +120,7 @@ fn with_fact(host: usize, name: &str, value: Value) -> Vec<String> {
     messages(arguments)
 }
 
-fn messages(arguments: Value) -> Vec<String> {
+pub(crate) fn messages(arguments: Value) -> Vec<String> {
     let plan: Value = crate::run(arguments).unwrap().values.into();
     findings(&plan).iter().map(|(urgency, message)| format!("{urgency}: {message}")).collect()
 }

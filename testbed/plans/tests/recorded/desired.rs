@@ -20,11 +20,11 @@ fn the_scenario_knows_each_variable() {
     assert_eq!(&known ^ &all, BTreeSet::new());
 }
 
-#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "as_installed as_installed as_installed as_installed"; "none")]
-#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present as_installed as_installed present"; "named")]
-#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_defrag_schedule": "False" }), "present present absent as_installed"; "drills")]
-#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_backup_schedule": false }), "absent absent as_installed as_installed"; "off")]
-#[test_case("etcd_backup", json!({}), "present absent"; "own role")]
+#[test_case("etcd", json!({ "etcd_backup_keep": 3, "etcd_backup_copy_to": [] }), "as_installed as_installed as_installed as_installed as_installed"; "none")]
+#[test_case("etcd", json!({ "etcd_backup_copy_to": "/mnt", "etcd_monitoring": "yes" }), "present as_installed as_installed as_installed present"; "named")]
+#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_defrag_schedule": "False" }), "present present as_installed absent as_installed"; "drills")]
+#[test_case("etcd", json!({ "etcd_drill_schedule": "daily", "etcd_backup_schedule": false }), "absent absent absent as_installed as_installed"; "off")]
+#[test_case("etcd_backup", json!({}), "present absent absent"; "own role")]
 fn the_inventory_decides_about_jobs(role: &str, variables: Value, expected: &str) {
     let result = Run::on("healthy").set(variables).with(json!({ "role": role })).inventory().accepted();
     let desired = result["hosts"][FIRST]["jobs"]["desired"].as_array().unwrap();

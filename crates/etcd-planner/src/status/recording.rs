@@ -1,0 +1,128 @@
+//! What the recorders report. Whether they are installed and run is among the findings about units.
+
+use super::ClusterStatus;
+use crate::observed::Observed;
+use crate::report::{Finding, Urgency};
+use ansible_protocol::clock;
+use etcd_advice::Playbook;
+use etcd_facts::Job;
+use etcd_facts::recorder::{RecorderStatus, STALE_SECONDS, Shipped};
+use jiff::Timestamp;
+use std::collections::BTreeSet;
+
+/// By how many seconds a recorder may be behind its cluster.
+const LAG: u64 = 60;
+/// The same for a destination, at which a follower looks only once a minute.
+const COPY_LAG: u64 = 300;
+/// For how many seconds a gap is a warning. Nothing fills it, so it is a note afterwards.
+const RECENT: i64 = 86_400;
+const JOURNAL: &str = "journalctl -u etcd-recorder there";
+
+/// From one time to another.
+type Period = (Timestamp, Timestamp);
+
+impl ClusterStatus<'_> {
+    /// The findings about the recording.
+    pub(super) fn recording(&self) -> Vec<Finding> {
+        if self.cluster.turns_off(Job::Recorder) {
+            return Vec::new();
+        }
+        let running = self.seen.iter().filter(|(_, facts)| has_running_recorder(facts));
+        let messages = running.flat_map(|(host, facts)| self.of_recorder(host, facts));
+        messages.map(|message| Finding { urgency: Urgency::Warning, message }).chain(self.gaps()).collect()
+    }
+
+    fn of_recorder(&self, host: &str, facts: &Observed) -> Vec<String> {
+        let Some(status) = facts.recorder().filter(|status| status.age(facts.clock) <= STALE_SECONDS) else {
+            let since = facts.recorder().map_or("yet".to_owned(), |status| format!("since {}", status.updated_at));
+            return vec![format!(
+                "the recorder on {host} has written no status {since}, so it may not record: {JOURNAL} has the reason, \
+                 such as a disk that is full or hangs; then systemctl restart etcd-recorder"
+            )];
+        };
+        // A member that does not serve has a finding of its own.
+        let can_record = facts.serving && self.live.is_some() && !status.is_learner;
+        let mut messages = Vec::from_iter(self.behind(host, status).filter(|_| can_record));
+        messages.extend(status.destinations.iter().filter_map(|shipped| unshipped(host, shipped)));
+        if status.is_shortened {
+            let oldest = status.oldest.as_ref().map(|time| format!(", and begins at {time}")).unwrap_or_default();
+            messages.push(format!(
+                "the recording on {host} was shortened for lack of room{oldest}: free space in etcd_backup_dir, or \
+                 lower etcd_recording_keep and run {}",
+                crate::jobs::repairing(self.cluster, &self.seen, Job::Recorder)
+            ));
+        }
+        messages
+    }
+
+    fn behind(&self, host: &str, status: &RecorderStatus) -> Option<String> {
+        let problem = match &status.error {
+            Some(error) => {
+                let state = if status.is_recording { "has a problem" } else { "does not record" };
+                format!("{state} ({error}): it keeps trying, so correct the cause; {JOURNAL} has more")
+            }
+            None if status.lag_seconds <= LAG => return None,
+            None if status.is_recording => format!(
+                "is {} s behind its cluster: check the disk of etcd_backup_dir, and its member with {}",
+                status.lag_seconds,
+                Playbook::Status.run().limit(&self.cluster.name).tag("etcd_perf")
+            ),
+            None => format!("does not record yet: wait until it has saved a snapshot; {JOURNAL} has more"),
+        };
+        Some(format!("the recorder on {host} {problem}"))
+    }
+
+    /// The gaps that all members have. A host that has not answered may cover them.
+    fn gaps(&self) -> Option<Finding> {
+        let gaps = uncovered(&Vec::from_iter(self.seen.values().filter_map(Observed::recorder)));
+        let (from, to) = gaps.last().filter(|_| self.seen.len() == self.cluster.members.len())?;
+        let (name, now) = (&self.cluster.name, self.seen.values().map(|facts| facts.clock).max()?);
+        let earlier = if gaps.len() > 1 { format!(" (the last of {} gaps)", gaps.len()) } else { String::new() };
+        let message = format!(
+            "no member of cluster {name} has recorded the time between {from} and {to}{earlier}: journalctl -u \
+             etcd-recorder on them has the reason; to see what can be restored: {}",
+            Playbook::Backup.run().limit(name).tag("etcd_list")
+        );
+        Some(Finding { urgency: if now - to.as_second() < RECENT { Urgency::Warning } else { Urgency::Note }, message })
+    }
+}
+
+fn has_running_recorder(facts: &Observed) -> bool {
+    facts.timers.iter().flatten().any(|units| units.job == Job::Recorder && units.service.is_active())
+}
+
+fn unshipped(host: &str, Shipped { destination, lag_seconds, error, .. }: &Shipped) -> Option<String> {
+    match error {
+        Some(error) => Some(format!(
+            "the recorder on {host} cannot copy to {destination} ({error}): correct that, and it sends what is missing"
+        )),
+        None => (*lag_seconds > COPY_LAG).then(|| {
+            format!(
+                "the recording in {destination} is {lag_seconds} s behind that on {host}: check whether the \
+                 destination is slow or hangs; {JOURNAL} has more"
+            )
+        }),
+    }
+}
+
+/// The parts of their gaps that none of the recorders has.
+fn uncovered(recorders: &[&RecorderStatus]) -> BTreeSet<Period> {
+    let mut left: BTreeSet<Period> = recorders.iter().flat_map(|status| gaps(status)).collect();
+    for lacking in recorders.iter().filter_map(|status| lacking(status)) {
+        let both = itertools::iproduct!(&left, &lacking).map(|(one, other)| (one.0.max(other.0), one.1.min(other.1)));
+        left = both.filter(|(from, to)| from < to).collect();
+    }
+    left
+}
+
+fn gaps(status: &RecorderStatus) -> impl Iterator<Item = Period> {
+    status.gaps.iter().filter_map(|gap| clock::read(&gap.after).zip(clock::read(&gap.before)))
+}
+
+/// Its gaps, and the times before and after its recording. `None` if it has none.
+fn lacking(status: &RecorderStatus) -> Option<Vec<Period>> {
+    let oldest = clock::read(status.oldest.as_ref()?)?;
+    let newest = clock::read(&status.updated_at)?.as_second().saturating_sub_unsigned(status.lag_seconds);
+    let outside = [(Timestamp::MIN, oldest), (Timestamp::from_second(newest).ok()?, Timestamp::MAX)];
+    Some(gaps(status).chain(outside).collect())
+}
