@@ -10,6 +10,8 @@ mod local;
 mod pages;
 /// TCP and TLS.
 mod transport;
+/// A watch of all keys.
+pub mod watch;
 
 pub use crate::channel::AuthStatus;
 pub use etcd_facts::AuthState;
