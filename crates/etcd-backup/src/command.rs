@@ -14,12 +14,14 @@ pub(crate) enum What {
     Newest,
     /// Restore it on a scratch server, and compare.
     Drill,
+    /// Record every revision.
+    Record,
 }
 
 /// Reads the command line: the configuration file, and the task.
 pub(crate) fn parse(words: impl Iterator<Item = OsString>) -> Result<(PathBuf, What), clap::Error> {
     let matches = command().try_get_matches_from(std::iter::once(NAME.into()).chain(words))?;
-    let what = [("newest", What::Newest), ("drill", What::Drill)];
+    let what = [("newest", What::Newest), ("drill", What::Drill), ("record", What::Record)];
     let what = what.into_iter().find(|(name, _)| matches.get_flag(name)).map_or(What::Take, |(_, what)| what);
     Ok((matches.get_one::<PathBuf>("config").cloned().unwrap_or_default(), what))
 }
@@ -39,6 +41,10 @@ fn command() -> Command {
                 .help("The configuration, a JSON object"),
         )
         .arg(flag("newest", "Print the newest undamaged snapshot in dir, as JSON").conflicts_with("drill"))
+        .arg(
+            flag("record", "Record every revision of this member, until the configuration changes")
+                .conflicts_with_all(["newest", "drill"]),
+        )
         .arg(flag("drill", "Restore the newest snapshot in dir, serve it on loopback, compare, and clean up"))
 }
 

@@ -55,6 +55,8 @@ const OPTIONS: &[Opt] = &[
     Opt::new("window", Kind::Int, &[]).default(Default::Int(300)),
     // Seconds to wait for the leader, or for a sign of life from the member that takes the snapshot.
     Opt::new("grace", Kind::Int, &[]).default(Default::Int(30)),
+    // The window of the recorder, in seconds.
+    Opt::new("recording_keep", Kind::Int, &[]).default(Default::Int(7 * 24 * 60 * 60)),
 ];
 
 /// The table of the keys.
@@ -96,6 +98,7 @@ pub struct Config {
     pub(crate) timeout: Duration,
     pub(crate) window: Duration,
     pub(crate) grace: Duration,
+    pub(crate) recording_keep: Duration,
 }
 
 impl Config {
@@ -132,6 +135,7 @@ impl Config {
             Duration::from_secs(seconds.into())
         };
         let (timeout, window, grace) = (seconds("timeout"), seconds("window"), seconds("grace"));
+        let recording_keep = seconds("recording_keep");
         let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days"), tiers: [0; 4] };
         let items = given.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
         let (copy_to, unusable) = stores::read_destinations("copy_to", items);
@@ -176,6 +180,7 @@ impl Config {
             timeout,
             window,
             grace,
+            recording_keep,
         })
     }
 

@@ -12,7 +12,8 @@
 //! the leader does not claim. The decision ([`turn`]) is a pure function. Afterwards every member writes a status file and metrics
 //! ([`status`]).
 //!
-//! With `--drill` it takes no backup, but checks that the newest one on this host can be restored ([`drill`]).
+//! With `--drill` it takes no backup, but checks that the newest one on this host can be restored ([`drill`]). With `--record` it
+//! runs the recorder ([`record`]).
 //!
 //! The Ansible module `etcd_backup` starts the program's services, and reads their status ([`module`]).
 
@@ -38,6 +39,8 @@ mod expiry;
 mod keys;
 /// The work of the Ansible module.
 pub mod module;
+/// Runs the recorder.
+mod record;
 /// Copies to another host.
 mod remote;
 /// Where runs report their results.
@@ -90,6 +93,7 @@ fn execute(path: &Path, what: What) -> Result<String, Failed> {
         (What::Take, Err(failure)) => status::not_started(&Reports::salvage(path), failure),
         (What::Drill, Ok(config)) => drill::drill(&config),
         (What::Drill, Err(failure)) => drill::not_started(&Reports::salvage(path), failure),
+        (What::Record, config) => Ok(record::record(path, config)?),
         (What::Newest, config) => Ok(stored::newest(&config?)?),
     }
 }

@@ -3,6 +3,7 @@
 
 use ansible_protocol::Object;
 use etcd_facts::Job;
+use etcd_facts::recorder::RECORDER_STATUS;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
 
@@ -16,6 +17,7 @@ pub(crate) struct Reports {
     pub(crate) member: String,
     pub(crate) backup: Files,
     pub(crate) drill: Files,
+    pub(crate) recorder: Files,
 }
 
 /// The files for one kind of run.
@@ -38,6 +40,10 @@ impl Reports {
             backup: Files {
                 status: path("status_file", "status_dir", "status.json"),
                 metrics: path("metrics_file", "metrics_dir", Job::Backup.spec().metrics),
+            },
+            recorder: Files {
+                status: text("status_dir").map(|dir| Path::new(dir).join(RECORDER_STATUS)),
+                metrics: None,
             },
             drill: Files {
                 status: path("drill_status_file", "status_dir", "drill.json"),

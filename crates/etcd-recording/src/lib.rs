@@ -6,6 +6,9 @@ mod recording;
 pub mod segment;
 /// The files of a recording in one place.
 mod store;
+/// A segment that a recorder is writing.
+mod unfinished;
 
 pub use recording::Recording;
-pub use store::{DIRECTORY, Store, UNFINISHED};
+pub use store::{DIRECTORY, Store};
+pub use unfinished::{UNFINISHED, Unfinished};

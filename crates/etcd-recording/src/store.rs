@@ -1,6 +1,6 @@
 //! The files of a recording in one place: a directory, another host, or a bucket.
 
-use crate::segment::{Position, Reader};
+use crate::{UNFINISHED, Unfinished};
 use ansible_protocol::Failure;
 use etcd_history::recording::{Piece, Timeline};
 use etcd_host::files::existing;
@@ -11,15 +11,13 @@ use etcd_snapshots::stores::{Client, Credentials, check_mounted, in_directory, o
 use etcd_variables::{Bucket, Packing, Place};
 use std::collections::BTreeMap;
 use std::fs::File;
-use std::io::{self, Cursor, ErrorKind, Read, Seek};
+use std::io::{self, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::time::{Duration, Instant};
 
 /// The subdirectory of a place that has its recording.
 pub const DIRECTORY: &str = "recording";
-/// What follows the name of a segment while a recorder writes it.
-pub const UNFINISHED: &str = ".open";
 /// How many files one call deletes.
 const BATCH: usize = 200;
 
@@ -32,8 +30,8 @@ pub struct Store {
     pub timeout: Duration,
     /// Where files wait on their way to or from another host.
     pub scratch: PathBuf,
-    /// The unfinished segments as they were listed, by the names that they would have got then. They stay readable when they are finished.
-    unfinished: BTreeMap<String, (File, Position)>,
+    /// The unfinished segments as they were listed, by the names that they would have got then.
+    unfinished: BTreeMap<String, Unfinished>,
 }
 
 enum Access {
@@ -141,13 +139,9 @@ impl Store {
                 continue;
             };
             let Some(file) = existing(File::open(dir.join(name)))? else { continue };
-            let end = match Reader::new(&file).and_then(Reader::salvage) {
-                // Not even its header has reached the disk.
-                Err(error) if matches!(error.kind(), ErrorKind::UnexpectedEof | ErrorKind::InvalidData) => continue,
-                end => end?,
-            };
-            let piece = end.piece(start).named(&self.cluster, "");
-            self.unfinished.insert(piece.name.clone(), (file, end));
+            let Some(found) = Unfinished::read(file)? else { continue };
+            let piece = found.end.piece(start).named(&self.cluster, "");
+            self.unfinished.insert(piece.name.clone(), found);
             pieces.push(piece);
         }
         Ok(pieces)
@@ -167,8 +161,8 @@ impl Store {
     pub fn open(&mut self, piece: &Piece) -> Result<Box<dyn Read + '_>, Failure> {
         let (until, name) = (self.begin(), &piece.name);
         let failed = |error| Failure::io(format_args!("read {}/{name}", self.address), error);
-        if let Some((file, end)) = self.unfinished.get(name) {
-            return Ok(Box::new(rewound(file).map_err(failed)?.take(end.length).chain(Cursor::new(end.ending()))));
+        if let Some(found) = self.unfinished.get(name) {
+            return Ok(Box::new(found.finished().map_err(failed)?));
         }
         Ok(match &self.access {
             Access::Directory { path, .. } => Box::new(File::open(path.join(name)).map_err(failed)?),

@@ -3,6 +3,7 @@
 #[doc(hidden)] // Public for tests/live.
 pub mod bolt;
 mod census;
+pub mod changes;
 #[doc(hidden)] // Public for tests/live.
 pub mod contents;
 mod damage;

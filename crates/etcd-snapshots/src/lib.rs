@@ -4,6 +4,8 @@
 //! the member ([`choose`]) and of expired snapshots ([`etcd_history`]) is pure. A restored data directory gets its final name
 //! only after it is complete ([`restore`]).
 
+/// The users and roles of a running cluster.
+mod access;
 /// Chooses the member to save from.
 mod choose;
 /// Reads and verifies the database in a snapshot or a data directory.

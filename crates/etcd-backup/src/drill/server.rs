@@ -12,7 +12,7 @@ use etcd_cluster::connection::{Connection, Session};
 use etcd_host::beside::{self, Beside};
 use etcd_host::programs;
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
-use etcd_snapshots::database::{Access, Fingerprint, Permission};
+use etcd_snapshots::database::{Access, Fingerprint};
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -154,15 +154,7 @@ async fn ask(session: &Session, revision: i64) -> Result<Answer, Failure> {
 }
 
 async fn ask_access(client: &mut MemberClient) -> Result<Access, Failure> {
-    let mut access = Access::default();
-    for name in client.call("list the users", async |mut etcd| etcd.user_list().await).await?.users() {
-        let user = client.call("read a user", async |mut etcd| etcd.user_get(name).await).await?;
-        access.add_user(name, user.roles().to_vec());
-    }
-    for name in client.call("list the roles", async |mut etcd| etcd.role_list().await).await?.roles() {
-        let role = client.call("read a role", async |mut etcd| etcd.role_get(name).await).await?;
-        access.add_role(name, role.permissions().iter().map(Permission::from).collect());
-    }
+    let mut access = Access::ask(client).await?;
     // 3.4 reports this only without a login.
     client.log_out();
     access.enabled = client.auth_state().await? == AuthState::On;

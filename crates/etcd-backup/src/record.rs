@@ -1,0 +1,110 @@
+//! Runs the recorder, and writes its status. It ends when its configuration or its executable changes, and systemd starts it again.
+
+use crate::config::Config;
+use crate::copy::is_no_copy;
+use crate::reports::Reports;
+use crate::{NAME, status};
+use ansible_protocol::{Failure, clock};
+use etcd_cluster::connection::Connection;
+use etcd_facts::recorder::RecorderStatus;
+use etcd_host::process::file_id;
+use etcd_recorder::{Recorder, Secrets, Settings};
+use etcd_snapshots::stores::Credentials;
+use etcd_variables::Destination;
+use std::collections::BTreeSet;
+use std::io::Write;
+use std::path::{Path, PathBuf};
+use std::thread;
+use std::time::{Duration, Instant};
+
+/// How often the status is written while only its numbers change.
+const PERIOD: Duration = Duration::from_secs(5);
+
+/// The path of the configuration. The member's running endpoint may change while the file does not.
+struct ConfigFile(PathBuf);
+
+impl Secrets for ConfigFile {
+    fn connection(&self) -> Result<Connection, Failure> {
+        Config::read(&self.0)?.connection()
+    }
+
+    fn credentials(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure> {
+        let config = Config::read(&self.0)?;
+        match is_no_copy(&destination.place, &config.dir) {
+            Some(problem) => Err(Failure::invalid_option(problem)),
+            None => config.credentials_for(destination),
+        }
+    }
+}
+
+/// Returns why it has ended.
+///
+/// # Errors
+///
+/// If it cannot start. The status says so too.
+pub(crate) fn record(path: &Path, config: Result<Config, Failure>) -> Result<String, Failure> {
+    let started = config
+        .and_then(|config| Ok((Recorder::start(settings(&config), Box::new(ConfigFile(path.to_owned())))?, config)));
+    let (recorder, config) = started.inspect_err(|failure| not_started(&Reports::salvage(path), failure))?;
+    let (executable, mut content) = (std::env::current_exe().unwrap_or_default(), None);
+    let (mut written, mut logged) = (None::<(Instant, [bool; 3])>, BTreeSet::new());
+    while file_id(&executable) == file_id(Path::new("/proc/self/exe")) {
+        // Endpoints and passwords are read for each connection, so a change of the members leaves the watch alone.
+        let read = std::fs::read(path).ok();
+        if read != content
+            && Config::read(path).is_ok_and(|new| settings(&new) != settings(&config) || new.reports != config.reports)
+        {
+            return Ok(format!("{} has changed", path.display()));
+        }
+        content = read;
+        let status = recorder.status();
+        let (errors, flags) = (errors(&status), [status.is_watching, status.is_recording, status.is_learner]);
+        if errors != logged || written.is_none_or(|(at, known)| known != flags || at.elapsed() >= PERIOD) {
+            errors.difference(&logged).for_each(|error| log(error));
+            if errors.is_empty() && !logged.is_empty() {
+                log("no error remains");
+            }
+            write(&config.reports, &status);
+            (written, logged) = (Some((Instant::now(), flags)), errors);
+        }
+        thread::sleep(Duration::from_millis(200));
+    }
+    Ok(format!("{} was replaced", executable.display()))
+}
+
+fn settings(config: &Config) -> Settings {
+    let Config { cluster, member, dir, copy_to, recording_keep: keep, timeout, grace, .. } = config.clone();
+    Settings { cluster, member, dir, copy_to, keep, timeout, grace }
+}
+
+fn errors(status: &RecorderStatus) -> BTreeSet<String> {
+    status.destinations.iter().filter_map(|shipped| shipped.error.clone()).chain(status.error.clone()).collect()
+}
+
+fn not_started(reports: &Reports, failure: &Failure) {
+    let (Reports { cluster, member, .. }, now) = (reports.clone(), clock::now().to_string());
+    let error = Some(failure.msg.clone());
+    write(
+        reports,
+        &RecorderStatus {
+            cluster,
+            member,
+            started_at: now.clone(),
+            updated_at: now,
+            error,
+            ..RecorderStatus::default()
+        },
+    );
+}
+
+/// A status that cannot be written is no reason to stop recording.
+fn write(reports: &Reports, status: &RecorderStatus) {
+    if let Err(failure) = status::put(reports.recorder.status.as_deref(), &status::json(status)) {
+        log(&failure.msg);
+    }
+}
+
+fn log(line: &str) {
+    // The journal may be closed.
+    let _ = writeln!(std::io::stderr(), "{NAME}: {line}");
+}

@@ -1,0 +1,171 @@
+//! Takes bases: snapshots of the member, while the watch goes on.
+
+use crate::fill;
+use crate::housekeeping::{self, COMPRESSED};
+use crate::room::Room;
+use crate::spool::Change;
+use crate::state::{Current, DAY, Shared, TICK, Task};
+use ansible_protocol::Failure;
+use etcd_cluster::block_on;
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::snapshot::{self, Patience, Sink};
+use etcd_history::recording::{Kind, Piece, Point};
+use etcd_host::files::write_atomic;
+use etcd_recording::DIRECTORY;
+use etcd_recording::segment::Linker;
+use etcd_snapshots::database::{self, Access, Damage, changes};
+use etcd_snapshots::origin;
+use etcd_snapshots::part::Part;
+use itertools::Itertools;
+use jiff::{RoundMode, Timestamp, TimestampRound, Unit};
+use std::fs::File;
+use std::io::Write;
+use std::thread;
+use std::time::{Duration, Instant};
+
+/// The file with what [`configuration`] was before the last base.
+const CONFIGURATION: &str = ".configuration";
+/// A rebuild reads at most about this many bytes of changes, or four times the database.
+const TRAFFIC: u64 = 512 << 20;
+
+/// Looks whether a base is due: for each new watch, and then once in a while.
+pub(crate) fn run(shared: &Shared) {
+    let mut looked: Option<Instant> = None;
+    loop {
+        thread::sleep(TICK);
+        let (current, watching) = {
+            let state = shared.state();
+            (state.current.clone(), state.watching)
+        };
+        let Some((current, since)) = current.zip(watching) else { continue };
+        if looked.is_some_and(|at| at > since && at.elapsed() < 2 * shared.settings.grace) {
+            continue;
+        }
+        let began = Instant::now();
+        let taken = block_on(Box::pin(take_if_due(shared, &current)));
+        shared.report(Task::Base, &taken);
+        looked = taken.is_ok().then_some(began);
+        if taken.is_err() {
+            thread::sleep(
+                (4 * began.elapsed())
+                    .clamp(Duration::from_secs(2), shared.settings.timeout.max(Duration::from_secs(2))),
+            );
+        }
+    }
+}
+
+async fn take_if_due(shared: &Shared, current: &Current) -> Result<(), Failure> {
+    housekeeping::take_stock(shared)?;
+    let last = shared.state().stock.bases.get(&current.timeline).copied();
+    let (client, noted) = (shared.connect().await?, shared.dir.join(CONFIGURATION));
+    // A cluster with an alarm may not tell, and still needs its bases.
+    let configuration = configuration(&client).await.ok();
+    let is_changed = configuration.is_some() && configuration != std::fs::read_to_string(&noted).ok();
+    if !is_changed && last.is_some_and(|last| !is_outdated(shared, last)) {
+        return Ok(());
+    }
+    let current = &Current { lineage: origin::record(&client, false).await?.then(&current.lineage), ..current.clone() };
+    let saved = save(shared, &client).await?;
+    if is_confirmed(shared, current).await {
+        keep(shared, current, &saved, last.is_none())?;
+        write_atomic(&noted, configuration.unwrap_or_default().as_bytes(), None, 0o600)
+            .map_err(|error| shared.unwritable(error))?;
+    }
+    Ok(())
+}
+
+/// Whether a rebuild from this base has much to read, or the window needs another one to move on.
+fn is_outdated(shared: &Shared, last: Point) -> bool {
+    let (state, age) = (shared.state(), Timestamp::now().duration_since(last.time).unsigned_abs());
+    let is_busy = state.traffic > TRAFFIC.max(4 * state.database);
+    state.progress.revision > last.revision && (is_busy || age >= DAY.min(shared.settings.keep / 4))
+}
+
+/// Describes what a snapshot has and no event tells: the version, the members, and users and roles.
+async fn configuration(client: &MemberClient) -> Result<String, Failure> {
+    let (major, minor) = client.cluster_version().await?.series();
+    let members = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
+    let members =
+        members.members().iter().filter(|member| !member.is_learner()).map(|member| member.id()).sorted().join(" ");
+    let access = if (major, minor) < (3, 5) {
+        format!("{:?} {:?}", client.auth_state().await?, Access::ask(client).await?)
+    } else {
+        let status =
+            client.auth_status().await?.map_err(|status| client.refused("read the authentication status", &status))?;
+        format!("{} {}", status.enabled, status.revision)
+    };
+    Ok(format!("{major}.{minor}\n{members}\n{access}\n"))
+}
+
+/// A snapshot under a temporary name.
+struct Saved<'a> {
+    shared: &'a Shared,
+    part: Part,
+    /// When its first bytes arrived.
+    time: Timestamp,
+    size: u64,
+}
+
+impl Sink for Saved<'_> {
+    fn expect(&mut self, size: u64) -> Result<(), Failure> {
+        (self.time, self.size) = (Timestamp::now(), size);
+        // It is there twice while it is compressed.
+        Room::of(self.shared)?.check(2 * size)
+    }
+
+    fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+        self.part.file().write_all(bytes).map_err(|error| self.shared.unwritable(error))
+    }
+}
+
+async fn save<'a>(shared: &'a Shared, client: &MemberClient) -> Result<Saved<'a>, Failure> {
+    let part = Part::create(&shared.dir, DIRECTORY).map_err(|error| shared.unwritable(error))?;
+    let mut saved = Saved { shared, part, time: Timestamp::now(), size: 0 };
+    let patience =
+        Patience { deadline: (Instant::now() + shared.settings.timeout).into(), silence: Duration::from_secs(60) };
+    snapshot::stream(client, patience, &mut saved).await?;
+    Ok(saved)
+}
+
+/// Waits until the timeline has all revisions up to now. False if it has ended, because the snapshot may then have other data.
+async fn is_confirmed(shared: &Shared, current: &Current) -> bool {
+    let now = Instant::now();
+    loop {
+        tokio::time::sleep(TICK / 4).await;
+        let state = shared.state();
+        let goes_on = state.current.as_ref().is_some_and(|present| present.timeline == current.timeline);
+        if !goes_on || state.confirmed >= Some(now) {
+            return goes_on;
+        }
+    }
+}
+
+fn keep(shared: &Shared, current: &Current, saved: &Saved<'_>, is_first: bool) -> Result<(), Failure> {
+    let file = saved.part.file();
+    let revision =
+        database::read_revision(file).map_err(|damage| Failure::io("read the snapshot of the member", damage))?;
+    let tag = tag(file, revision, current.cluster_id).map_err(|damage| shared.unwritable(damage))?;
+    let time =
+        saved.time.round(TimestampRound::new().smallest(Unit::Second).mode(RoundMode::Ceil)).unwrap_or(saved.time);
+    if is_first {
+        fill::fill(shared, current, file, Point { revision, time })?;
+    }
+    let Current { lineage, timeline, .. } = current.clone();
+    let (name, size, path) = (String::new(), saved.size, saved.part.path());
+    let base = Piece { lineage, timeline, kind: Kind::Base, time, after: revision, last: revision, tag, name, size };
+    shared.store().put(base, &COMPRESSED, || File::open(path))?;
+    {
+        let mut state = shared.state();
+        (state.traffic, state.progress.bases) = (0, state.progress.bases + 1);
+    }
+    housekeeping::take_stock(shared).map(drop)
+}
+
+/// The tag of the last revision; 0 if that is compacted.
+fn tag(file: &File, revision: i64, cluster_id: u64) -> Result<u32, Damage> {
+    let mut linker = None::<Linker>;
+    changes::since(file, revision, |_, deletes, message| {
+        Change::read(deletes, message).map(|change| change.add_to(linker.get_or_insert_default()))
+    })?;
+    Ok(linker.map_or(0, |linker| linker.finish(cluster_id).tag))
+}

@@ -1,0 +1,206 @@
+//! Watches the member, and appends what arrives to a timeline.
+
+use crate::dating::Probe;
+use crate::questions::{self, Answer, Questions};
+use crate::spool::{Change, Spool, Stop};
+use crate::state::{Current, Shared, TICK, Task, new_timeline};
+use crate::tail::Tail;
+use ansible_protocol::{ErrorKind, Failure, Fault};
+use etcd_cluster::client::watch::{Arrived, Watch};
+use etcd_cluster::{block_on, polling};
+use etcd_history::Lineage;
+use etcd_recording::segment::{Link, Record};
+use etcd_snapshots::origin;
+use jiff::Timestamp;
+use std::collections::{HashSet, VecDeque};
+use std::convert::Infallible;
+use std::thread;
+use std::time::{Duration, Instant};
+use tokio::sync::mpsc::{self, Sender, UnboundedReceiver};
+
+/// How far a watch may be behind, in revisions and in bytes. For each 1,000 revisions that it sends, etcd reads all that a watch lacks,
+/// and writers wait meanwhile.
+const BACKLOG: (u64, u64) = (20_000, 32 << 20);
+/// How long a watch that is behind may be silent.
+const SILENCE: Duration = Duration::from_secs(60);
+/// How many leases are remembered, and may wait for their TTL.
+const LEASES: usize = 50_000;
+
+/// Connects again whenever a watch ends.
+pub(crate) fn run(shared: &Shared) {
+    let mut broken = None;
+    loop {
+        let ended = block_on(async {
+            match Box::pin(session(shared, broken.as_deref())).await {
+                Ok(()) => Ok(()),
+                Err(Stop::Failed(failure)) => Err(failure),
+                Err(Stop::Break) => {
+                    broken = shared.state().current.take().map(|current| current.timeline);
+                    Ok(())
+                }
+            }
+        });
+        shared.state().watching = None;
+        shared.report(Task::Watch, &ended);
+        // A login costs the member a tenth of a second.
+        let is_cheap =
+            ended.map_or_else(|failure| failure.kind == ErrorKind::Unreachable, |()| !shared.state().is_learner);
+        thread::sleep(if is_cheap { TICK } else { Duration::from_secs(2) });
+    }
+}
+
+/// One connection. It returns at once for a learner, which refuses watches. The timeline `broken` is known not to go on.
+async fn session(shared: &Shared, broken: Option<&str>) -> Result<(), Stop> {
+    let client = &shared.connect().await?;
+    let is_learner = client.is_learner().await?;
+    shared.state().is_learner = is_learner;
+    if is_learner {
+        return Ok(());
+    }
+    questions::status(shared, client).await?;
+    let lineage = origin::record(client, false).await?;
+    let tail = last_tail(shared, &lineage)?.filter(|tail| Some(tail.of.timeline.as_str()) != broken);
+    let probe = questions::probe(client).await?;
+    let tail = resume(tail, probe, &lineage)?;
+    let mut spool = Spool::open(shared, tail.clone())?;
+    // Otherwise it would confirm a revision that has not been compared yet.
+    spool.dating.ahead.extend(Some(probe).filter(|probe| probe.revision > tail.revision));
+    let watch = client.watch_all(tail.revision).await?;
+    shared.report(Task::Watch, &Ok(()));
+    {
+        let mut state = shared.state();
+        (state.current, state.watching, state.progress.revision) = (Some(tail.of), Some(Instant::now()), tail.revision);
+    }
+    let ((answers, answered), (leases, asked)) = (mpsc::unbounded_channel(), mpsc::channel(LEASES));
+    let questions = Questions { shared, client, answers };
+    let (known, notes) = (HashSet::new(), VecDeque::new());
+    let mut follower = Follower { shared, spool, leases, known, notes, heard: Instant::now() };
+    let stop = tokio::select! {
+        Err(stop) = follower.follow(watch, answered) => stop,
+        failure = questions.ask(asked) => failure.into(),
+    };
+    follower.publish()?;
+    Err(stop)
+}
+
+/// The end of the timeline that this process has written, or else of the last one of the cluster ID.
+fn last_tail(shared: &Shared, lineage: &Lineage) -> Result<Option<Tail>, Failure> {
+    let (mut store, current) = (shared.store(), shared.state().current.clone().map(|current| current.timeline));
+    let own = store.timelines()?.into_iter().filter(|timeline| timeline.lineage.id() == lineage.id());
+    Ok(own.max_by_key(|timeline| Some(&timeline.id) == current.as_ref()).and_then(|last| Tail::read(&mut store, &last)))
+}
+
+/// That end if a watch may start there, or the start of a new timeline. Its first base then closes the gap, unless that is compacted.
+fn resume(tail: Option<Tail>, probe: Probe, lineage: &Lineage) -> Result<Tail, Failure> {
+    let Probe { cluster_id, revision, asked, .. } = probe;
+    let fits = tail
+        .filter(|tail| tail.of.cluster_id == cluster_id && tail.revision <= revision && !is_far_behind(tail, probe));
+    if let Some(mut tail) = fits {
+        tail.of.lineage = lineage.then(&tail.of.lineage);
+        return Ok(tail);
+    }
+    let of = Current { cluster_id, lineage: lineage.clone(), timeline: new_timeline()? };
+    Ok(Tail { of, revision, link: Link::default(), quiet: asked, revision_size: 0 })
+}
+
+fn is_far_behind(tail: &Tail, probe: Probe) -> bool {
+    let limit = (BACKLOG.1 / tail.revision_size.max(1)).clamp(1000, BACKLOG.0);
+    probe.revision > tail.revision.saturating_add_unsigned(limit)
+}
+
+struct Follower<'a> {
+    shared: &'a Shared,
+    spool: Spool<'a>,
+    leases: Sender<i64>,
+    /// The leases that were asked for.
+    known: HashSet<i64>,
+    /// Hashes and leases that wait for their revisions.
+    notes: VecDeque<Record<'static>>,
+    /// When the watch last delivered, or had nothing to deliver.
+    heard: Instant,
+}
+
+impl Follower<'_> {
+    async fn follow(&mut self, mut watch: Watch, mut answers: UnboundedReceiver<Answer>) -> Result<Infallible, Stop> {
+        let mut tick = polling(TICK);
+        loop {
+            tokio::select! {
+                received = watch.receive() => {
+                    received?;
+                    self.heard = Instant::now();
+                    let now = Timestamp::now();
+                    while let Some(arrived) = watch.arrived()? {
+                        self.take(arrived, now)?;
+                    }
+                }
+                Some(answer) = answers.recv() => match answer {
+                    Answer::Probe(probe) => self.compare(probe)?,
+                    Answer::Note(note) => self.notes.push_back(note),
+                },
+                _ = tick.tick() => self.publish()?,
+            }
+        }
+    }
+
+    fn take(&mut self, arrived: Arrived, received: Timestamp) -> Result<(), Stop> {
+        match arrived {
+            Arrived::Event(event) => {
+                let change =
+                    Change::read(event.deletes, &event.message).map_err(|error| Failure::io("read an event", error))?;
+                self.ask_for(change.fields.lease);
+                self.spool.add(change.fields.mod_revision, &change, received)
+            }
+            Arrived::End(response) if response.compact_revision > 0 => Err(Stop::Break),
+            Arrived::End(response) if response.canceled => Err(ended(&response.cancel_reason)),
+            Arrived::End(_) => self.spool.commit(),
+        }
+    }
+
+    fn ask_for(&mut self, lease: i64) {
+        if lease != 0 && !self.known.contains(&lease) && self.leases.try_send(lease).is_ok() {
+            if self.known.len() == LEASES {
+                self.known.clear();
+            }
+            self.known.insert(lease);
+        }
+    }
+
+    fn compare(&mut self, probe: Probe) -> Result<(), Stop> {
+        if self.spool.dating.ahead.is_empty() {
+            self.heard = Instant::now();
+        }
+        if probe.cluster_id != self.spool.tail.of.cluster_id {
+            return Err(ended("the member belongs to another cluster now"));
+        } else if self.heard.elapsed() > SILENCE {
+            return Err(ended("the member has new revisions, and sends none"));
+        } else if self.spool.dating.ahead.len() > 1 && is_far_behind(&self.spool.tail, probe) {
+            return Err(Stop::Break);
+        }
+        self.spool.dating.ahead.push_back(probe);
+        Ok(())
+    }
+
+    /// Writes what waits, and tells the other threads.
+    fn publish(&mut self) -> Result<(), Failure> {
+        let (last, mut count) = (self.spool.tail.revision, 0);
+        if self.spool.is_between_revisions() {
+            count = self
+                .notes
+                .iter()
+                .take_while(|note| !matches!(note, Record::Hash { revision, .. } if *revision > last))
+                .count();
+            self.notes.drain(..count).try_for_each(|note| self.spool.write(note))?;
+            self.spool.note_quiet()?;
+        }
+        self.spool.flush()?;
+        let mut state = self.shared.state();
+        state.progress.revision = last;
+        state.progress.notes += count as u64;
+        state.confirmed = state.confirmed.max(self.spool.confirmed);
+        Ok(())
+    }
+}
+
+fn ended(cause: &str) -> Stop {
+    Failure::new(Fault::Io, format!("the watch has ended: {cause}")).into()
+}

@@ -1,0 +1,119 @@
+//! The recorder: writes every revision of its member to segments, and ships them to the destinations. It writes no key.
+//!
+//! Each task has a thread, so that a slow disk or store never holds up the watch. They share a little [`state`], and otherwise the
+//! files: whatever a kill leaves is what the next start expects.
+
+/// Takes bases.
+mod bases;
+/// When revisions happened.
+mod dating;
+/// Closes a gap with the changes in a base.
+mod fill;
+/// Watches the member.
+mod follow;
+/// Finishes segments, and deletes old files.
+mod housekeeping;
+/// What a watch does not deliver.
+mod questions;
+/// The space that must stay free.
+mod room;
+/// Brings the recording to a destination.
+mod shipping;
+/// The segment that is being written.
+mod spool;
+/// What the threads share.
+mod state;
+/// Where a timeline on this host ends.
+mod tail;
+
+use ansible_protocol::{Failure, Fault};
+use etcd_cluster::connection::Connection;
+use etcd_facts::recorder::RecorderStatus;
+use etcd_snapshots::stores::Credentials;
+use etcd_variables::Destination;
+use state::Shared;
+use std::fs::{File, TryLockError};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::thread;
+use std::time::Duration;
+
+/// What stays the same while a recorder runs.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Settings {
+    /// The cluster's name.
+    pub cluster: String,
+    /// The member's name.
+    pub member: String,
+    /// The directory of the member's snapshots.
+    pub dir: PathBuf,
+    /// The destinations.
+    pub copy_to: Vec<Destination>,
+    /// The window.
+    pub keep: Duration,
+    /// The time limit for saving or copying a base.
+    pub timeout: Duration,
+    /// How long backups wait for the leader. The slow rhythms of a recorder are multiples of it.
+    pub grace: Duration,
+}
+
+/// What is read again for each connection.
+pub trait Secrets: Send + Sync {
+    /// How to reach the cluster. The first endpoint is that of the member.
+    ///
+    /// # Errors
+    ///
+    /// If a file cannot be read.
+    fn connection(&self) -> Result<Connection, Failure>;
+
+    /// The keys that a destination may need.
+    ///
+    /// # Errors
+    ///
+    /// If a file cannot be read.
+    fn credentials(&self, destination: &Destination) -> Result<Vec<Credentials>, Failure>;
+}
+
+/// A recorder. Its threads end with the process.
+pub struct Recorder {
+    shared: Arc<Shared>,
+    _lock: File,
+}
+
+impl Recorder {
+    /// Starts to record, as soon as the member serves.
+    ///
+    /// # Errors
+    ///
+    /// If the directory cannot be used, or another recorder uses it.
+    pub fn start(settings: Settings, secrets: Box<dyn Secrets>) -> Result<Self, Failure> {
+        let shared = Arc::new(Shared::new(settings, secrets));
+        let lock = lock(&shared)?;
+        for task in [follow::run, bases::run, housekeeping::run] {
+            let shared = Arc::clone(&shared);
+            thread::spawn(move || task(&shared));
+        }
+        for index in 0..shared.settings.copy_to.len() {
+            let shared = Arc::clone(&shared);
+            thread::spawn(move || shipping::run(&shared, index));
+        }
+        Ok(Self { shared, _lock: lock })
+    }
+
+    /// Its state. This waits for no disk and no connection.
+    #[must_use]
+    pub fn status(&self) -> RecorderStatus {
+        self.shared.status()
+    }
+}
+
+fn lock(shared: &Shared) -> Result<File, Failure> {
+    shared.make_dir()?;
+    let file = File::create(shared.dir.join(".lock")).map_err(|error| shared.unwritable(error))?;
+    if let Err(TryLockError::WouldBlock) = file.try_lock() {
+        let msg =
+            format!("another recorder writes to {}: give each member its own etcd_backup_dir", shared.dir.display());
+        return Err(Failure::new(Fault::Io, msg));
+    }
+    Ok(file)
+}

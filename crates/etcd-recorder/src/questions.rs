@@ -1,0 +1,137 @@
+//! Asks the member for what a watch does not deliver. The loops end only with a failure, which ends the watch too.
+
+use crate::dating::Probe;
+use crate::state::{Shared, Task, patiently};
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_client::{GetOptions, ResponseHeader};
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::polling;
+use etcd_recording::segment::Record;
+use futures_util::{StreamExt, stream};
+use jiff::Timestamp;
+use std::convert::Infallible;
+use std::time::{Duration, Instant};
+use tokio::sync::mpsc::{Receiver, UnboundedSender};
+use tokio::time::sleep;
+
+/// A hash reads the whole database, and the member's writes may wait for it. The pause after it is this many times as long.
+const HASH_PAUSE: u32 = 500;
+const HOUR: Duration = Duration::from_secs(60 * 60);
+
+pub(crate) enum Answer {
+    Probe(Probe),
+    /// A lease or a hash.
+    Note(Record<'static>),
+}
+
+pub(crate) struct Questions<'a> {
+    pub(crate) shared: &'a Shared,
+    pub(crate) client: &'a MemberClient,
+    pub(crate) answers: UnboundedSender<Answer>,
+}
+
+impl Questions<'_> {
+    /// `leases` has the IDs whose TTL to ask for.
+    pub(crate) async fn ask(&self, leases: Receiver<i64>) -> Failure {
+        let Err(failure) = tokio::try_join!(self.statuses(), self.probes(), self.hashes(), self.ttls(leases));
+        failure
+    }
+
+    /// A member that stops waits for its watches, and only a new call shows that it does.
+    async fn statuses(&self) -> Result<Infallible, Failure> {
+        loop {
+            sleep(Duration::from_millis(500)).await;
+            status(self.shared, self.client).await?;
+        }
+    }
+
+    async fn probes(&self) -> Result<Infallible, Failure> {
+        let mut poll = polling(Duration::from_secs(1));
+        poll.reset();
+        loop {
+            poll.tick().await;
+            let probed = probe(self.client).await;
+            self.shared.report(Task::Watch, &probed);
+            match probed {
+                Ok(probe) => self.send(Answer::Probe(probe)),
+                // The watch outlasts an election.
+                Err(failure) if matches!(failure.kind, ErrorKind::NoLeader | ErrorKind::Timeout) => {}
+                Err(failure) => return Err(failure),
+            }
+        }
+    }
+
+    async fn hashes(&self) -> Result<Infallible, Failure> {
+        let shortest = self.shared.settings.grace / 3;
+        loop {
+            sleep(shortest).await;
+            let (recorded, hashed) = {
+                let state = self.shared.state();
+                (state.progress.revision, state.hashed)
+            };
+            if hashed.is_some_and(|(revision, next)| revision == recorded || Instant::now() < next) {
+                continue;
+            }
+            let began = Instant::now();
+            let answer =
+                patiently(self.client).call("read the hash of all keys", async |mut etcd| etcd.hash_kv(0).await).await;
+            self.shared.report(Task::Hash, &answer);
+            let revision = answer.as_ref().ok().and_then(|answer| answer.header()).map_or(0, ResponseHeader::revision);
+            // The first 20 ms are those of any call on a busy host.
+            let pause = (began.elapsed().saturating_sub(Duration::from_millis(20)) * HASH_PAUSE).min(HOUR);
+            self.shared.state().hashed = Some((revision, began + pause));
+            if let Ok(answer) = answer {
+                self.send(Answer::Note(Record::Hash {
+                    revision,
+                    compacted: answer.compact_version(),
+                    hash: answer.hash(),
+                }));
+            }
+        }
+    }
+
+    async fn ttls(&self, mut leases: Receiver<i64>) -> Result<(), Failure> {
+        stream::poll_fn(|context| leases.poll_recv(context)).for_each_concurrent(16, |id| self.ttl(id)).await;
+        Ok(())
+    }
+
+    /// A lease that has ended has no TTL. A rebuild has a fallback for it.
+    async fn ttl(&self, id: i64) {
+        for _ in 0..3 {
+            match patiently(self.client)
+                .call("read a lease", async |mut etcd| etcd.lease_time_to_live(id, None).await)
+                .await
+            {
+                Ok(lease) if lease.granted_ttl() > 0 => {
+                    return self.send(Answer::Note(Record::Lease { id, ttl: lease.granted_ttl() }));
+                }
+                Ok(_) => return,
+                Err(_) => sleep(Duration::from_secs(1)).await,
+            }
+        }
+    }
+
+    fn send(&self, answer: Answer) {
+        // The receiver ends together with these loops.
+        let _ = self.answers.send(answer);
+    }
+}
+
+/// Notes the member's role and size.
+pub(crate) async fn status(shared: &Shared, client: &MemberClient) -> Result<(), Failure> {
+    let status = patiently(client).call("read the status", async |mut etcd| etcd.status().await).await?;
+    let mut state = shared.state();
+    state.leads = status.header().is_some_and(|header| header.member_id() == status.leader());
+    state.database = status.db_size().unsigned_abs();
+    Ok(())
+}
+
+/// Reads the cluster's revision. Unlike a progress request, this is answered while the watch catches up, and not by a member that is cut off.
+pub(crate) async fn probe(client: &MemberClient) -> Result<Probe, Failure> {
+    let (began, asked, count) = (Instant::now(), Timestamp::now(), GetOptions::new().with_count_only());
+    let answer = patiently(client)
+        .call("read the revision", async |mut etcd| etcd.get("health", Some(count.clone())).await)
+        .await?;
+    let (cluster_id, revision) = answer.header().map_or((0, 0), |header| (header.cluster_id(), header.revision()));
+    Ok(Probe { cluster_id, revision, began, asked, answered: Timestamp::now() })
+}

@@ -1,0 +1,60 @@
+//! Brings the recording to a destination.
+//!
+//! There is no election. Each member makes sure that the destination has what it has: the leader at once, and the others after they have
+//! given the leader time. So they make up for its gaps and failures, and overlaps are harmless. Without changes, nobody makes a request.
+
+/// What a destination has of a timeline on this host.
+mod held;
+/// The recording in a destination.
+mod remote;
+/// One round of uploads.
+mod shipper;
+/// Parts of segments.
+mod slice;
+
+use crate::state::{Progress, Shared, TICK};
+use shipper::Shipper;
+use std::sync::Arc;
+use std::thread;
+use std::time::{Duration, Instant};
+
+/// The time between two uploads of the leader. With the upload itself, this much is lost together with all hosts.
+const PERIOD: Duration = Duration::from_secs(3);
+
+/// Makes rounds for the destination with this index, while it may lack something.
+pub(crate) fn run(shared: &Arc<Shared>, index: usize) {
+    let mut shipper = Shipper::new(shared, &shared.settings.copy_to[index]);
+    let (mut settled, mut owed, mut next) = (None, None::<(Instant, Progress)>, Instant::now());
+    loop {
+        thread::sleep(TICK);
+        let (progress, leads, is_watching) = {
+            let state = shared.state();
+            (state.progress, state.leads, state.watching.is_some())
+        };
+        if !leads {
+            shipper.forget();
+        }
+        if settled == Some(progress) && !shipper.is_busy() {
+            continue;
+        }
+        let (since, due) = *owed.get_or_insert((Instant::now(), progress));
+        shared.state().shipped[index].1 = Some(since);
+        // A member that is down may be the last one with its revisions.
+        let patience = if is_watching { 2 * shared.settings.grace } else { 2 * PERIOD };
+        let began = Instant::now();
+        if began < next || !leads && since.elapsed() < patience {
+            continue;
+        }
+        let round = shipper.round(progress, (!leads && is_watching).then_some(due.revision));
+        let (shipped, lacking) = &mut shared.state().shipped[index];
+        shipped.error = round.as_ref().err().or(shipper.base_failure()).map(|failure| failure.msg.clone());
+        next = began + PERIOD;
+        match round {
+            Ok(round) => {
+                shipped.revision = round.revision.unwrap_or(shipped.revision);
+                (settled, owed, *lacking) = (round.is_complete.then_some(progress), None, None);
+            }
+            Err(_) => next += (since.elapsed() / 10).min(shared.settings.grace),
+        }
+    }
+}

@@ -1,0 +1,124 @@
+//! What a destination has of a span on this host, and what to upload next. Pure.
+//!
+//! Equal revision numbers prove nothing: force-new-cluster, a restore by hand and a recreated cluster keep the cluster ID. The tags in
+//! names tell whether both have the same revisions.
+
+use etcd_history::recording::{Point, Span, Target, Timeline};
+use etcd_recording::segment::Link;
+
+/// How many files are compared to find where two timelines have parted.
+const COMPARED: usize = 30;
+/// Members begin to record within this many seconds. So little is not worth a second base.
+const TOGETHER: i64 = 60;
+
+/// Revisions that both have.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Held {
+    /// The timeline in the destination.
+    pub(super) timeline: String,
+    pub(super) from: Point,
+    pub(super) to: i64,
+    /// Whether other data follows there.
+    pub(super) has_parted: bool,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Step<'a> {
+    /// The destination has the end of the span there.
+    Done(&'a Held),
+    /// Upload what follows that.
+    Append(&'a Held),
+    /// Begin a timeline that has this revision.
+    Begin(i64),
+}
+
+/// Compares a timeline of the destination with a span of the same cluster ID. `tag` gives that of an own revision, or 0. With
+/// `is_latest`, the cluster had no revision after the span when the destination was listed.
+pub(super) fn held(remote: &Timeline, own: Span, is_latest: bool, tag: &mut impl FnMut(i64) -> u32) -> Vec<Held> {
+    let mut all = Vec::new();
+    for span in remote
+        .spans()
+        .into_iter()
+        .filter(|span| span.to.revision >= own.from.revision && span.from.revision <= own.to.revision)
+    {
+        let mut ends: Vec<(i64, u32)> = remote.pieces().iter().map(|piece| (piece.last, piece.tag)).collect();
+        ends.retain(|(last, tag)| *tag != 0 && [span, own].iter().all(|span| span.has(Target::Revision(*last))));
+        ends.sort_unstable();
+        let same = ends
+            .iter()
+            .rev()
+            .take(COMPARED)
+            .find(|(last, theirs)| !Link::of_tag(tag(*last)).contradicts(Link::of_tag(*theirs)));
+        let has_parted = same != ends.last() || is_latest && span.to.revision > own.to.revision;
+        let to = if has_parted { same.map(|(last, _)| *last) } else { Some(span.to.revision) };
+        all.extend(to.map(|to| Held { timeline: remote.id.clone(), from: span.from, to, has_parted }));
+    }
+    all
+}
+
+/// The next step towards having the revisions from `wanted.from` to `wanted.to`.
+pub(super) fn step(held: &[Held], wanted: Span) -> Step<'_> {
+    let first = held
+        .iter()
+        .map(|held| held.from)
+        .min()
+        .filter(|first| first.time.duration_since(wanted.from.time).as_secs() < TOGETHER);
+    let mut reached = wanted.from.revision.max(first.map_or(0, |first| first.revision));
+    loop {
+        let furthest = held.iter().filter(|held| (held.from.revision..=held.to).contains(&reached));
+        match furthest.max_by_key(|held| (held.to, !held.has_parted, &held.timeline)) {
+            Some(held) if held.to > reached => reached = held.to,
+            Some(held) if held.to >= wanted.to.revision => return Step::Done(held),
+            Some(held) if !held.has_parted => return Step::Append(held),
+            _ => return Step::Begin(reached),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use etcd_history::recording::Piece;
+
+    /// Revisions 10 to 30, whose tags are their numbers.
+    fn remote() -> Timeline {
+        let names = ["10-10-0000000a.db", "10-20-00000014.seg", "20-30-0000001e.seg"];
+        let pieces =
+            names.map(|end| Piece::read("a", &format!("a-aaaaaaaa-cccccccc-19700101T010000Z-{end}"), 0).unwrap());
+        Timeline::group(pieces).remove(0)
+    }
+
+    /// For a span whose data differs after the revision `same`.
+    fn next(from: i64, to: i64, same: i64, is_latest: bool) -> String {
+        let [from, to] = [from, to].map(|revision| Point { revision, time: jiff::Timestamp::UNIX_EPOCH });
+        let own = Span { from, to };
+        match step(
+            &held(&remote(), own, is_latest, &mut |revision| if revision <= same { revision as u32 } else { 1 }),
+            own,
+        ) {
+            Step::Done(_) => "done".to_owned(),
+            Step::Append(held) => format!("append {}", held.to),
+            Step::Begin(revision) => format!("begin {revision}"),
+        }
+    }
+
+    #[test]
+    fn the_same_data_is_continued() {
+        assert_eq!(next(15, 40, 40, true), "append 30");
+        assert_eq!(next(15, 30, 40, true), "done");
+        assert_eq!(next(15, 25, 40, false), "done");
+    }
+
+    #[test]
+    fn what_is_earlier_or_later_needs_a_base() {
+        assert_eq!(next(5, 40, 40, true), "begin 5");
+        assert_eq!(next(35, 40, 40, true), "begin 35");
+    }
+
+    #[test]
+    fn data_that_has_gone_back_gets_its_own_timeline() {
+        assert_eq!(next(15, 25, 22, true), "begin 20");
+        assert_eq!(next(15, 40, 22, true), "begin 20");
+        assert_eq!(next(15, 40, 0, true), "begin 15");
+    }
+}

@@ -1,0 +1,254 @@
+//! One round of uploads to a destination.
+
+use super::held::{Held, Step, held, step};
+use super::remote::Remote;
+use super::slice;
+use crate::state::{Progress, Shared, TICK, new_timeline};
+use ansible_protocol::Failure;
+use etcd_history::recording::{Piece, Span, Target, Timeline};
+use etcd_recording::Store;
+use etcd_variables::Destination;
+use jiff::Timestamp;
+use std::collections::{BTreeMap, HashMap};
+use std::panic::resume_unwind;
+use std::sync::Arc;
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+/// After this time the leader lists the destination again, and so replaces what was deleted there.
+const LISTING: Duration = Duration::from_secs(600);
+
+/// The result of a round.
+pub(super) struct Round {
+    /// The last revision of the present timeline that the destination has.
+    pub(super) revision: Option<i64>,
+    /// False if a follower has left the newest revisions to the leader.
+    pub(super) is_complete: bool,
+}
+
+pub(super) struct Shipper<'a> {
+    shared: &'a Arc<Shared>,
+    destination: &'a Destination,
+    local: Store,
+    remote: Option<Remote<'a>>,
+    /// The tags of own revisions, by timeline and revision.
+    tags: HashMap<(String, i64), u32>,
+    /// The uploaded parts of unfinished segments: by own timeline and first revision, and the timeline in the destination.
+    parts: BTreeMap<(String, i64, String), Vec<Piece>>,
+    /// The count of hashes and leases at the last upload.
+    notes: u64,
+    /// A base takes long, so segments do not wait for it.
+    base: Option<JoinHandle<Result<(), Failure>>>,
+    base_failure: Option<(Instant, Failure)>,
+}
+
+impl<'a> Shipper<'a> {
+    pub(super) fn new(shared: &'a Arc<Shared>, destination: &'a Destination) -> Self {
+        let (local, tags, parts) = (shared.store(), HashMap::new(), BTreeMap::new());
+        Self { shared, destination, local, remote: None, tags, parts, notes: 0, base: None, base_failure: None }
+    }
+
+    /// Forgets what the destination has, because another member writes there.
+    pub(super) fn forget(&mut self) {
+        self.remote = None;
+    }
+
+    /// Whether a base is on its way, or has to be tried again.
+    pub(super) fn is_busy(&self) -> bool {
+        self.base.is_some() || self.base_failure.is_some()
+    }
+
+    pub(super) fn base_failure(&self) -> Option<&Failure> {
+        self.base_failure.as_ref().map(|(_, failure)| failure)
+    }
+
+    /// Uploads what the destination lacks. A follower does that for its present timeline only if the revision `due` is missing.
+    pub(super) fn round(&mut self, progress: Progress, due: Option<i64>) -> Result<Round, Failure> {
+        if let Some(upload) = self.base.take_if(|upload| upload.is_finished()) {
+            let result = upload.join().unwrap_or_else(|panic| resume_unwind(panic));
+            (self.base_failure, self.remote) = (result.err().map(|failure| (Instant::now(), failure)), None);
+        }
+        let mut remote = match self.remote.take().filter(|remote| remote.listed.elapsed() < LISTING) {
+            Some(remote) => remote,
+            None => self.list()?,
+        };
+        let (current, confirmed) = {
+            let state = self.shared.state();
+            (state.current.clone(), state.confirmed)
+        };
+        let mut timelines = self.local.timelines()?;
+        let current = current.map(|current| current.timeline).unwrap_or_default();
+        timelines.sort_by_key(|timeline| timeline.id == current);
+        let (mut round, mut bases) = (Round { revision: None, is_complete: true }, Vec::new());
+        for own in &timelines {
+            for span in own.spans() {
+                let is_current = own.id == current && span.to.revision == own.end.revision;
+                let Some(wanted) = self.wanted(own, span, is_current) else { continue };
+                let is_latest = is_current && confirmed >= Some(remote.listed);
+                let (held, has_uploaded) =
+                    self.ship(&mut remote, own, (span, wanted), is_latest, due.filter(|_| is_current))?;
+                if is_current {
+                    round = Round { revision: Some(held.to), is_complete: held.to >= span.to.revision };
+                    if due.is_none()
+                        && !has_uploaded
+                        && self.notes != progress.notes
+                        && held.to == span.to.revision
+                        && !held.has_parted
+                    {
+                        self.append(&mut remote, own, &held)?;
+                    }
+                }
+                if has_uploaded || due.is_none() || self.base_failure.is_some() {
+                    bases.extend(next_base(&remote, own, &held));
+                }
+            }
+        }
+        self.start_base(bases.into_iter().next());
+        self.merge(&mut remote, &timelines)?;
+        (self.notes, self.remote) = (progress.notes, Some(remote));
+        Ok(round)
+    }
+
+    /// Lists the destination. If that is ahead of this host, the next probe tells whether it is ahead of the cluster too.
+    fn list(&mut self) -> Result<Remote<'a>, Failure> {
+        let remote = Remote::list(self.shared, self.destination)?;
+        if self.tags.len() > 10_000 {
+            self.tags.clear();
+        }
+        while remote.listed.elapsed() < self.shared.settings.grace && self.is_behind(&remote) {
+            thread::sleep(TICK);
+        }
+        Ok(remote)
+    }
+
+    fn is_behind(&self, remote: &Remote<'_>) -> bool {
+        let state = self.shared.state();
+        let id = state.current.as_ref().and_then(|current| current.lineage.id());
+        let is_unsure = state.watching.is_some() && state.confirmed < Some(remote.listed);
+        is_unsure && remote.pieces.iter().any(|piece| piece.lineage.id() == id && piece.last > state.progress.revision)
+    }
+
+    /// The part of a span that is in the window. The present state always is.
+    fn wanted(&self, own: &Timeline, span: Span, is_current: bool) -> Option<Span> {
+        let start = Timestamp::now().checked_sub(self.shared.settings.keep).unwrap_or(Timestamp::MIN);
+        let old =
+            own.pieces().iter().map(Piece::end).filter(|end| end.time <= start && end.revision <= span.to.revision);
+        (is_current || span.to.time > start).then(|| Span { from: old.fold(span.from, Ord::max), to: span.to })
+    }
+
+    /// Uploads the wanted part of a span. Returns where the destination has its end, and whether anything was missing.
+    fn ship(
+        &mut self,
+        remote: &mut Remote<'_>,
+        own: &Timeline,
+        (span, wanted): (Span, Span),
+        is_latest: bool,
+        due: Option<i64>,
+    ) -> Result<(Held, bool), Failure> {
+        let mut all = Vec::new();
+        for timeline in remote.timelines(&own.lineage) {
+            all.extend(held(&timeline, span, is_latest, &mut |revision| self.tag(own, revision)));
+        }
+        let mut has_uploaded = false;
+        loop {
+            let added = match step(&all, wanted) {
+                Step::Done(held) => return Ok((held.clone(), has_uploaded)),
+                Step::Append(held) if !has_uploaded && due.is_some_and(|due| held.to >= due) => {
+                    return Ok((held.clone(), false));
+                }
+                Step::Append(held) => self.append(remote, own, held)?,
+                Step::Begin(revision) => self.begin(remote, own, revision)?,
+            };
+            all.retain(|held| (&held.timeline, held.from) != (&added.timeline, added.from));
+            all.push(added);
+            has_uploaded = true;
+        }
+    }
+
+    /// Begins a timeline in the destination, and uploads it up to this revision.
+    fn begin(&mut self, remote: &mut Remote<'_>, own: &Timeline, revision: i64) -> Result<Held, Failure> {
+        let base =
+            own.base_for(Target::Revision(revision)).ok_or_else(|| self.shared.unwritable("a base is missing"))?;
+        let mut held = Held { timeline: new_timeline()?, from: base.end(), to: base.last, has_parted: false };
+        remote.put_base(base, &held.timeline)?;
+        while held.to < revision {
+            held = self.append(remote, own, &held)?;
+        }
+        Ok(held)
+    }
+
+    /// Uploads the rest of the segment that continues what is held: more revisions, or else the last hash and leases.
+    fn append(&mut self, remote: &mut Remote<'_>, own: &Timeline, held: &Held) -> Result<Held, Failure> {
+        let segment = segment_with(own, held.to).ok_or_else(|| self.shared.unwritable("a segment is missing"))?;
+        let stored = remote.put_segment(&mut self.local, segment, held.to, &held.timeline)?;
+        self.tags.insert((own.id.clone(), stored.last), stored.tag);
+        let key = (own.id.clone(), segment.after, held.timeline.clone());
+        if self.local.is_unfinished(segment) || self.parts.contains_key(&key) {
+            self.parts.entry(key).or_default().push(stored);
+        }
+        Ok(Held { to: segment.last, ..held.clone() })
+    }
+
+    /// Replaces the parts of each segment that is finished by one file. That also has the leases and hashes after the last part.
+    fn merge(&mut self, remote: &mut Remote<'_>, timelines: &[Timeline]) -> Result<(), Failure> {
+        for (key, parts) in self.parts.clone() {
+            let (own, after, timeline) = &key;
+            let segments = timelines.iter().filter(|timeline| timeline.id == *own).flat_map(Timeline::segments);
+            match segments.filter(|segment| segment.after == *after).max_by_key(|segment| segment.end()) {
+                Some(segment) if self.local.is_unfinished(segment) => continue,
+                Some(segment) if parts.iter().all(|part| part.last <= segment.last) => {
+                    let first = parts.iter().map(|part| part.after).min().unwrap_or(*after);
+                    let merged = remote.put_segment(&mut self.local, segment, first, timeline)?;
+                    remote.delete(&Vec::from_iter(parts.iter().filter(|part| part.name != merged.name)));
+                }
+                _ => {}
+            }
+            self.parts.remove(&key);
+        }
+        Ok(())
+    }
+
+    fn start_base(&mut self, next: Option<(Piece, String)>) {
+        let Some((base, timeline)) = next else {
+            self.base_failure = None;
+            return;
+        };
+        if self.base.is_none()
+            && self.base_failure.as_ref().is_none_or(|(at, _)| at.elapsed() > 2 * self.shared.settings.grace)
+        {
+            let (shared, destination) = (Arc::clone(self.shared), self.destination.clone());
+            self.base = Some(thread::spawn(move || Remote::list(&shared, &destination)?.put_base(&base, &timeline)));
+        }
+    }
+
+    /// That of an own revision; 0 if it is unknown.
+    fn tag(&mut self, own: &Timeline, revision: i64) -> u32 {
+        if let Some(piece) = own.pieces().iter().rfind(|piece| piece.last == revision && piece.tag != 0) {
+            return piece.tag;
+        }
+        *self.tags.entry((own.id.clone(), revision)).or_insert_with(|| {
+            segment_with(own, revision)
+                .and_then(|segment| slice::tag(&mut self.local, segment, revision).ok())
+                .unwrap_or(0)
+        })
+    }
+}
+
+/// The segment that reaches furthest from this revision.
+fn segment_with(own: &Timeline, revision: i64) -> Option<&Piece> {
+    own.segments()
+        .filter(|segment| (segment.after..=segment.last).contains(&revision))
+        .max_by_key(|segment| segment.end())
+}
+
+/// The first own base that is newer than those of the timeline in the destination, with that timeline.
+fn next_base(remote: &Remote<'_>, own: &Timeline, held: &Held) -> Option<(Piece, String)> {
+    let newest = remote
+        .pieces
+        .iter()
+        .filter(|piece| piece.is_base() && piece.timeline == held.timeline)
+        .map(Piece::end)
+        .max()?;
+    let base = own.bases().find(|base| base.end() > newest && base.last <= held.to && !held.has_parted)?;
+    Some((base.clone(), held.timeline.clone()))
+}
