@@ -5,6 +5,8 @@
 
 /// Facts about backups and restore drills.
 pub mod backup;
+/// What has happened to keys.
+pub mod changes;
 /// A live cluster as reported by its members.
 mod cluster;
 /// The applications that use a cluster.

@@ -1,5 +1,7 @@
 //! The files of a recording: their format, where they are, and what is rebuilt from them. Nothing here connects to etcd.
 
+/// What has happened to keys.
+pub mod changes;
 /// Reads the revisions of a timeline.
 mod recording;
 /// The format of segments.

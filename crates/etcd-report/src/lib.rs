@@ -1,5 +1,6 @@
 //! Tables, pages and bundles for people.
 
+pub mod changes;
 pub mod diagnose;
 pub mod page;
 pub mod status;

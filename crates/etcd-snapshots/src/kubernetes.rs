@@ -5,5 +5,6 @@ mod key;
 /// The metadata in values.
 mod object;
 
-pub(crate) use key::{Key, Root};
-pub(crate) use object::{Metadata, claimed_volume, is_encrypted};
+pub use key::{Key, Root, check_namespace};
+pub(crate) use object::claimed_volume;
+pub use object::{Metadata, is_encrypted};

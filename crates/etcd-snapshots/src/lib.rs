@@ -15,7 +15,7 @@ pub mod disk;
 /// The keys of files.
 mod keys;
 /// How Kubernetes stores objects.
-mod kubernetes;
+pub mod kubernetes;
 /// The facts in the database of a member.
 pub mod member;
 /// Where the data of a cluster or a snapshot came from.

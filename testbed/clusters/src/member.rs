@@ -282,7 +282,7 @@ impl Member {
     }
 
     /// Waits until its cluster has the member's version. The leader sets it after the cluster has begun to serve.
-    pub(crate) fn wait_cluster_version(&self) {
+    pub fn wait_cluster_version(&self) {
         let metric = format!("etcd_cluster_version{{cluster_version=\"{}", self.version().series());
         self.wait("learn the version of its cluster", || self.has_metric(&metric));
     }

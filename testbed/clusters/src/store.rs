@@ -8,6 +8,7 @@ use tempfile::TempDir;
 /// A store with the bucket `backups` in the region `home`. It ends when this is dropped, or with the thread that has started it.
 pub struct Store {
     server: Child,
+    command: Command,
     programs: PathBuf,
     endpoint: String,
     directory: TempDir,
@@ -44,9 +45,29 @@ impl Store {
             .env("STORE_SECRET", Self::SECRET);
         let server = command.stdin(Stdio::null()).spawn().expect("the store");
         let endpoint = format!("{}://127.0.0.1:{port}", if tls.is_some() { "https" } else { "http" });
-        let store = Self { server, programs, endpoint, directory };
+        let store = Self { server, command, programs, endpoint, directory };
         wait_for("the store", || store.directory.path().join("ready").exists());
         store
+    }
+
+    /// Kills it, and waits for its end.
+    pub fn kill(&mut self) {
+        let _ = self.server.kill().and_then(|()| self.server.wait());
+    }
+
+    /// Kills it if it runs, and starts it with the same objects and port.
+    ///
+    /// # Panics
+    ///
+    /// When it does not start.
+    pub fn restart(&mut self) {
+        self.kill();
+        self.server = self.command.spawn().expect("the store");
+        let mut list = self.client();
+        list.args(["lsf", "--retries=1", "--low-level-retries=1", "store:backups"]);
+        let address = self.endpoint.rsplit('/').next().unwrap_or_default();
+        wait_for("the port of the store", || std::net::TcpStream::connect(address).is_ok());
+        wait_for("the store", || list.output().is_ok_and(|output| output.status.success()));
     }
 
     /// Its URL.
@@ -88,7 +109,7 @@ impl Store {
 
 impl Drop for Store {
     fn drop(&mut self) {
-        let _ = self.server.kill().and_then(|()| self.server.wait());
+        self.kill();
     }
 }
 

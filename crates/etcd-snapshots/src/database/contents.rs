@@ -241,18 +241,25 @@ impl Record {
 
 /// The relevant fields of an `mvccpb.KeyValue`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct KeyValue<'a> {
-    pub(super) key: &'a [u8],
+pub struct KeyValue<'a> {
+    /// The key.
+    pub key: &'a [u8],
     /// 1 for the creation of the key. Each later change increments it.
-    pub(super) version: u64,
-    pub(super) create_revision: i64,
-    pub(super) value: &'a [u8],
+    pub version: u64,
+    /// The revision of its creation.
+    pub create_revision: i64,
+    /// The value.
+    pub value: &'a [u8],
     /// 0 for none.
-    pub(super) lease: i64,
+    pub lease: i64,
 }
 
 /// Parses the fields of the message.
-pub(super) fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
+///
+/// # Errors
+///
+/// If it is no such message.
+pub fn key_value(message: &[u8]) -> Result<KeyValue<'_>, Damage> {
     let strange = || Damage::structure("it has a record without a key and its value");
     let mut found = KeyValue::default();
     let mut rest = message;

@@ -1,6 +1,6 @@
 //! Reads the keys of a snapshot, as of its revision.
 
-use super::contents::{Record, key_value};
+use super::contents::{KeyValue, Record, key_value};
 use super::damage::Damage;
 use super::tree::Walk;
 use std::collections::BTreeMap;
@@ -41,6 +41,26 @@ pub(crate) fn read_parts(
     file: &File,
     select: impl for<'a> Fn(&[u8], &'a [u8]) -> Option<&'a [u8]>,
 ) -> Result<Keys, Damage> {
+    let mut keys = Keys::new();
+    walk_changes(file, |mod_revision, key, put| {
+        if let Some(put) = put
+            && let Some(value) = select(key, put.value)
+        {
+            let (create_revision, has_lease) = (put.create_revision, put.lease != 0);
+            keys.insert(key.to_vec(), Stored { value: value.to_vec(), create_revision, mod_revision, has_lease });
+        } else {
+            keys.remove(key);
+        }
+    })?;
+    Ok(keys)
+}
+
+/// Passes on each change that is not compacted, oldest first: its revision, its key, and `None` for a delete.
+///
+/// # Errors
+///
+/// Fails if the file is not a valid etcd database.
+pub fn walk_changes(file: &File, mut visit: impl FnMut(i64, &[u8], Option<&KeyValue<'_>>)) -> Result<(), Damage> {
     let bolt = super::verify::open(file)?;
     let mut walk = Walk::new(&bolt);
     let buckets = walk.buckets()?;
@@ -48,23 +68,12 @@ pub(crate) fn read_parts(
         .iter()
         .find(|bucket| bucket.name == b"key")
         .ok_or_else(|| Damage::structure("it has no keys of etcd"))?;
-    let mut keys = Keys::new();
     walk.entries(changes, &mut |name, message| {
         let (record, found) = (Record::of(name)?, key_value(message)?);
-        if let Some(value) = select(found.key, found.value).filter(|_| !record.deletes && !found.key.is_empty()) {
-            keys.insert(
-                found.key.to_vec(),
-                Stored {
-                    value: value.to_vec(),
-                    create_revision: found.create_revision,
-                    mod_revision: record.revision,
-                    has_lease: found.lease != 0,
-                },
-            );
-        } else {
-            keys.remove(found.key);
+        if !found.key.is_empty() {
+            visit(record.revision, found.key, (!record.deletes).then_some(&found));
         }
         Ok(())
     })?;
-    Ok(keys)
+    Ok(())
 }

@@ -3,6 +3,8 @@
 //! A built-in resource is one segment without a dot, except for `services/specs` and `services/endpoints`. A custom one
 //! is `GROUP/PLURAL`, and its group always has a dot.
 
+use ansible_protocol::Failure;
+
 /// Resources that are stored under another name: `SpecialDefaultResourcePrefixes` in `pkg/kubeapiserver`.
 const RENAMED: [(&str, &str); 6] = [
     ("controllers", "replicationcontrollers"),
@@ -15,26 +17,28 @@ const RENAMED: [(&str, &str); 6] = [
 
 /// The `--etcd-prefix` of an API server, with a slash at both ends.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Root(String);
+pub struct Root(String);
 
 /// The key of an object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Key<'a> {
+pub struct Key<'a> {
     /// The resource as it is stored, such as `services/specs`.
-    pub(crate) directory: &'a str,
-    pub(crate) namespace: Option<&'a str>,
-    pub(crate) name: &'a str,
+    pub directory: &'a str,
+    /// `None` for a cluster-scoped object.
+    pub namespace: Option<&'a str>,
+    /// The name of the object.
+    pub name: &'a str,
 }
 
 impl Root {
     /// An empty prefix stands for the API server's default.
-    pub(crate) fn new(prefix: &str) -> Self {
+    pub fn new(prefix: &str) -> Self {
         let segments = if prefix.is_empty() { "registry" } else { prefix }.split('/');
         Self(segments.filter(|segment| !segment.is_empty()).fold("/".into(), |path, segment| path + segment + "/"))
     }
 
     /// The roots among these keys. Each has the namespace `kube-system`, unless this etcd holds only its events.
-    pub(crate) fn find<'a>(keys: impl Iterator<Item = &'a [u8]>) -> Vec<Self> {
+    pub fn find<'a>(keys: impl Iterator<Item = &'a [u8]>) -> Vec<Self> {
         let (mut roots, mut has_events) = (Vec::new(), false);
         for key in keys {
             has_events |= key.starts_with(b"/registry/events/");
@@ -48,17 +52,18 @@ impl Root {
         roots
     }
 
-    pub(crate) fn as_str(&self) -> &str {
+    /// The prefix.
+    pub fn as_str(&self) -> &str {
         &self.0
     }
 
     /// The key with this path below the root.
-    pub(crate) fn join(&self, directory: &str, rest: &str) -> String {
+    pub fn join(&self, directory: &str, rest: &str) -> String {
         format!("{}{directory}/{rest}", self.0)
     }
 
     /// `None` if it is not the key of an object below this root.
-    pub(crate) fn parse<'a>(&self, key: &'a [u8]) -> Option<Key<'a>> {
+    pub fn parse<'a>(&self, key: &'a [u8]) -> Option<Key<'a>> {
         let (directory, rest) = self.split(key)?;
         let (namespace, name) = rest.split_once('/').map_or((None, rest), |(namespace, name)| (Some(namespace), name));
         (!name.is_empty() && !name.contains('/')).then_some(Key { directory, namespace, name })
@@ -83,15 +88,29 @@ impl Key<'_> {
     }
 
     /// The name of its `CustomResourceDefinition`, if the resource has a group.
-    pub(crate) fn definition(&self) -> Option<String> {
+    pub fn definition(&self) -> Option<String> {
         let (group, plural) = self.directory.split_once('/').filter(|(group, _)| group.contains('.'))?;
         Some(format!("{plural}.{group}"))
     }
 
     /// Whether it is this namespace, or in it.
-    pub(crate) fn belongs_to(&self, namespace: &str) -> bool {
+    pub fn belongs_to(&self, namespace: &str) -> bool {
         self.namespace.or((self.directory == "namespaces").then_some(self.name)) == Some(namespace)
     }
+}
+
+/// Checks the name of a namespace.
+///
+/// # Errors
+///
+/// If no namespace can have it.
+pub fn check_namespace(name: &str) -> Result<(), Failure> {
+    if name.is_empty() || !name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-')) {
+        return Err(Failure::invalid_option(format!(
+            "{name:?} is not the name of a namespace: name one, with lower-case letters, digits and hyphens"
+        )));
+    }
+    Ok(())
 }
 
 #[cfg(test)]

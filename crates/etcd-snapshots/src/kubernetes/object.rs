@@ -5,12 +5,12 @@ use serde_json::Value;
 
 /// What the garbage collector goes by.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Metadata {
+pub struct Metadata {
     pub(crate) uid: String,
     /// The UIDs of its owners.
-    pub(crate) owners: Vec<String>,
+    pub owners: Vec<String>,
     /// Whether its deletion has begun.
-    pub(crate) terminating: bool,
+    pub terminating: bool,
 }
 
 /// `runtime.Unknown`.
@@ -56,7 +56,7 @@ struct ClaimSpec {
 
 impl Metadata {
     /// `None` if the value is encrypted, or has another format.
-    pub(crate) fn read(value: &[u8]) -> Option<Self> {
+    pub fn read(value: &[u8]) -> Option<Self> {
         if let Some(Object { metadata: Some(metadata) }) = protobuf(value) {
             return Some(Self {
                 uid: metadata.uid,
@@ -83,7 +83,8 @@ pub(crate) fn claimed_volume(value: &[u8]) -> Option<String> {
     (!name.is_empty()).then_some(name)
 }
 
-pub(crate) fn is_encrypted(value: &[u8]) -> bool {
+/// Whether the API server has encrypted this value.
+pub fn is_encrypted(value: &[u8]) -> bool {
     value.starts_with(crate::server_keys::ENCRYPTED)
 }
 

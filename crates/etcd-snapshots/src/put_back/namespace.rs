@@ -8,7 +8,7 @@ mod order;
 use super::cluster::{Live, range_end};
 use crate::database::{Keys, Stored};
 use crate::keys::Difference;
-use crate::kubernetes::{Metadata, Root, claimed_volume};
+use crate::kubernetes::{Metadata, Root, check_namespace, claimed_volume};
 use ansible_protocol::{Failure, listed};
 use etcd_advice::{Setting, refused};
 
@@ -19,11 +19,7 @@ pub(super) struct Namespace<'a> {
 
 impl<'a> Namespace<'a> {
     pub(super) fn new(prefix: &str, name: &'a str) -> Result<Self, Failure> {
-        if name.is_empty() || !name.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-')) {
-            return Err(Failure::invalid_option(format!(
-                "{name:?} is not the name of a namespace: name one, with lower-case letters, digits and hyphens"
-            )));
-        }
+        check_namespace(name)?;
         Ok(Self { root: Root::new(prefix), name })
     }
 

@@ -1,0 +1,196 @@
+//! What has happened to keys, according to a recording. Times are milliseconds since 1970.
+
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+/// The longest pause within one deletion, in milliseconds.
+pub const PAUSE: i64 = 10_000;
+/// Further deletions of a group rank below all others, so that a queue does not fill the table.
+const PER_GROUP: usize = 4;
+/// The same for those with the same prefix or namespace.
+const PER_SCOPE: usize = 2;
+
+/// What to look for. Without a prefix and a namespace: the largest deletions.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Query {
+    /// The start of the keys. With a namespace, the `--etcd-prefix` of the API server.
+    pub prefix: String,
+    /// A namespace of Kubernetes.
+    pub namespace: Option<String>,
+    /// The start of the period.
+    pub since: Option<i64>,
+    /// Its end.
+    pub until: Option<i64>,
+    /// The number of rows.
+    pub limit: usize,
+    /// Whether rows have values.
+    pub show_values: bool,
+}
+
+/// The result of a [`Query`].
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Changes {
+    /// The newest changes of the keys, oldest first.
+    pub events: Vec<Event>,
+    /// The largest deletions, largest first.
+    pub deletions: Vec<Deletion>,
+    /// The number of rows beyond the limit.
+    pub left_out: u64,
+    /// The number of changes that have no row because they are routine.
+    pub routine: u64,
+}
+
+/// Two times between which something has happened.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Interval {
+    /// Not before this; 0 if that is not known.
+    pub earliest: i64,
+    /// Not after this.
+    pub latest: i64,
+}
+
+/// A put or a delete. Key and value are escaped, and shortened if they are long.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Event {
+    /// When it happened.
+    pub time: Interval,
+    /// Its revision.
+    pub revision: i64,
+    /// The key.
+    pub key: String,
+    /// The bytes of the value; `None` for a delete.
+    pub size: Option<usize>,
+    /// The value of a put, on request.
+    pub value: Option<String>,
+}
+
+/// Related keys that were deleted in one revision, or in quick succession.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Deletion {
+    /// When it began.
+    pub time: Interval,
+    /// When its last key was deleted.
+    pub ended: i64,
+    /// The last revision before it, which has all its keys.
+    pub before: i64,
+    /// Its last revision.
+    pub last: i64,
+    /// The number of its keys.
+    pub count: u64,
+    /// What to put back.
+    pub scope: Scope,
+    /// The directory or namespace by which its keys are related, escaped.
+    pub group: String,
+    /// Whether it may go on after the revisions that were read.
+    pub is_open: bool,
+}
+
+/// The keys of a deletion.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+#[serde(rename_all = "snake_case")]
+pub enum Scope {
+    /// Their common prefix, as far as a variable can hold it. It may be empty.
+    Prefix(String),
+    /// Objects of several resources in a namespace.
+    Objects(Namespace),
+    /// A namespace with its objects.
+    Namespace(Namespace),
+}
+
+/// A namespace of Kubernetes.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Namespace {
+    /// The `--etcd-prefix` of its API server, with a slash at both ends.
+    pub root: String,
+    /// Its name.
+    pub name: String,
+}
+
+impl Query {
+    /// Whether it asks for the largest deletions.
+    #[must_use]
+    pub fn is_for_deletions(&self) -> bool {
+        self.prefix.is_empty() && self.namespace.is_none()
+    }
+
+    /// Whether a part of the interval is in the period.
+    #[must_use]
+    pub fn overlaps(&self, time: Interval) -> bool {
+        self.since.is_none_or(|since| since <= time.latest) && self.until.is_none_or(|until| time.earliest <= until)
+    }
+}
+
+impl Changes {
+    /// Combines the results for ranges of revisions that do not overlap, oldest first.
+    #[must_use]
+    pub fn merge(parts: impl IntoIterator<Item = Self>, limit: usize) -> Self {
+        let mut all = Self::default();
+        for mut part in parts {
+            part.deletions.sort_by_key(|deletion| deletion.before);
+            for earlier in all.deletions.iter_mut().filter(|earlier| earlier.is_open) {
+                if let Some(index) = part.deletions.iter().position(|later| earlier.is_continued_by(later)) {
+                    earlier.extend(part.deletions.remove(index));
+                }
+            }
+            all.events.extend(part.events);
+            all.deletions.extend(part.deletions);
+            all.left_out += part.left_out;
+            all.routine += part.routine;
+        }
+        all.truncate(limit);
+        all
+    }
+
+    /// Keeps the newest events and the largest deletions, and counts the others.
+    pub fn truncate(&mut self, limit: usize) {
+        let older = self.events.len().saturating_sub(limit);
+        self.left_out += (older + self.deletions.len().saturating_sub(limit)) as u64;
+        self.events.drain(..older);
+        self.deletions.sort_by_key(Deletion::rank);
+        let (mut scopes, mut groups) = (BTreeMap::new(), BTreeMap::new());
+        let (first, further): (Vec<_>, Vec<_>) = self.deletions.drain(..).partition(|deletion| {
+            count(&mut scopes, &deletion.scope) <= PER_SCOPE && count(&mut groups, &deletion.group) <= PER_GROUP
+        });
+        self.deletions = first.into_iter().chain(further).take(limit).collect();
+        self.deletions.sort_by_key(Deletion::rank);
+    }
+}
+
+/// Counts one more, and returns how many there are.
+fn count<T: Clone + Ord>(counts: &mut BTreeMap<T, usize>, item: &T) -> usize {
+    *counts.entry(item.clone()).and_modify(|count| *count += 1).or_insert(1)
+}
+
+impl Deletion {
+    fn rank(&self) -> Reverse<(u64, i64, i64)> {
+        Reverse((self.count, self.ended, self.last))
+    }
+
+    fn is_continued_by(&self, later: &Self) -> bool {
+        let is_same = match (&self.scope, &later.scope) {
+            // One that was marked later may be another namespace with that name.
+            (Scope::Namespace(_) | Scope::Objects(_), Scope::Namespace(_)) => later.before < self.last,
+            (Scope::Objects(_), Scope::Objects(_)) => later.time.latest - self.ended <= PAUSE,
+            (Scope::Prefix(one), Scope::Prefix(other)) => {
+                later.time.latest - self.ended <= PAUSE
+                    && one.starts_with(&self.group)
+                    && other.starts_with(&self.group)
+            }
+            _ => false,
+        };
+        is_same && self.group == later.group && self.last < later.last
+    }
+
+    fn extend(&mut self, later: Self) {
+        if let (Scope::Prefix(prefix), Scope::Prefix(other)) = (&mut self.scope, &later.scope) {
+            let same = prefix.chars().zip(other.chars()).take_while(|(one, other)| one == other);
+            *prefix = same.map(|(character, _)| character).collect();
+        } else {
+            self.scope = later.scope;
+        }
+        self.before = self.before.min(later.before);
+        self.count += later.count;
+        (self.ended, self.last, self.is_open) = (later.ended, later.last, later.is_open);
+    }
+}

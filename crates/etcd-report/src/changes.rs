@@ -1,0 +1,126 @@
+//! The history of keys and the largest deletions, as tables.
+
+use crate::text::columns;
+use etcd_advice::Command;
+use etcd_facts::changes::{Changes, Deletion, Event, Interval, Query, Scope};
+use jiff::Timestamp;
+
+/// An interval of more milliseconds is shown with both ends.
+const WIDE: i64 = 3000;
+
+/// The table with its notes. `restore` runs the playbook of restores for this cluster.
+#[must_use]
+pub fn lines(changes: &Changes, query: &Query, restore: &Command) -> Vec<String> {
+    let mut lines = if query.is_for_deletions() { deletions(changes, restore) } else { events(changes, query) };
+    let times = changes.events.iter().map(|event| event.time);
+    if times.chain(changes.deletions.iter().map(|deletion| deletion.time)).any(is_wide) {
+        lines.push("A row with two times happened between them, and was recorded late. Its revision is exact.".into());
+    }
+    lines
+}
+
+/// The command that puts the keys back. `None` if no prefix selects them.
+#[must_use]
+pub fn undo(deletion: &Deletion, restore: &Command) -> Option<Command> {
+    let mut command = restore.clone().tag("etcd_keys");
+    match &deletion.scope {
+        Scope::Prefix(prefix) if prefix.is_empty() => return None,
+        Scope::Prefix(prefix) => command = command.set("etcd_restore_prefix", prefix),
+        Scope::Objects(namespace) | Scope::Namespace(namespace) => {
+            command = command.set("etcd_restore_namespace", &namespace.name);
+            if namespace.root != "/registry/" {
+                command = command.set("etcd_restore_prefix", &namespace.root);
+            }
+        }
+    }
+    Some(command.set("etcd_restore_revision", deletion.before))
+}
+
+fn events(changes: &Changes, query: &Query) -> Vec<String> {
+    let Changes { events, left_out, routine, .. } = changes;
+    let mut lines = Vec::new();
+    if events.is_empty() && *left_out == 0 {
+        lines.push("No change of these keys is recorded in this period.".into());
+    } else {
+        let rows = events
+            .iter()
+            .map(|event| (event_cells(event), event.value.as_ref().map(|value| format!("value: {value}"))));
+        lines = table(&["TIME", "REVISION", "CHANGE", "BYTES", "KEY"], rows);
+    }
+    let kind = if query.namespace.is_some() { "Events" } else { "keys in /quorum.etcd/" };
+    lines.extend((*left_out > 0).then(|| format!("Earlier changes that are left out: {left_out}.")));
+    lines.extend((*routine > 0).then(|| format!("Changes of {kind} that are left out: {routine}.")));
+    lines
+}
+
+fn event_cells(event: &Event) -> Vec<String> {
+    let (change, size) = event.size.map_or(("delete", "-".into()), |size| ("put", size.to_string()));
+    vec![time(event.time), event.revision.to_string(), change.into(), size, event.key.clone()]
+}
+
+fn deletions(changes: &Changes, restore: &Command) -> Vec<String> {
+    let Changes { deletions, left_out, routine, .. } = changes;
+    let mut lines = Vec::new();
+    if deletions.is_empty() && *left_out == 0 {
+        let except = if *routine > 0 { ", except for routine ones" } else { "" };
+        lines.push(format!("No deletion is recorded in this period{except}."));
+    } else {
+        let rows = deletions.iter().map(|deletion| (deletion_cells(deletion), Some(advice(deletion, restore))));
+        lines = table(&["TIME", "REVISIONS", "KEYS", "DELETED"], rows);
+    }
+    lines.extend((*left_out > 0).then(|| format!("Smaller or recurring deletions that are left out: {left_out}.")));
+    if *routine > 0 {
+        lines.push(format!(
+            "Deleted keys that are left out as routine: {routine} (with a lease, with an owner in Kubernetes, or in \
+             /quorum.etcd/). A prefix shows them."
+        ));
+    }
+    lines
+}
+
+fn deletion_cells(deletion: &Deletion) -> Vec<String> {
+    let (first, last) = (deletion.before + 1, deletion.last);
+    let revisions = if first == last { last.to_string() } else { format!("{first}-{last}") };
+    let what = match &deletion.scope {
+        Scope::Prefix(prefix) if prefix.is_empty() => "keys without a common printable prefix".into(),
+        Scope::Prefix(prefix) => format!("prefix {prefix}"),
+        Scope::Objects(namespace) => format!("objects in namespace {}", namespace.name),
+        Scope::Namespace(namespace) if deletion.is_open => format!("namespace {} (Terminating)", namespace.name),
+        Scope::Namespace(namespace) => format!("namespace {}", namespace.name),
+    };
+    vec![time(deletion.time), revisions, deletion.count.to_string(), what]
+}
+
+fn advice(deletion: &Deletion, restore: &Command) -> String {
+    match undo(deletion, restore) {
+        Some(command) => format!("undo: {command}"),
+        None => format!(
+            "undo, and lose all later changes of the cluster: {}",
+            restore.clone().set("etcd_restore_revision", deletion.before)
+        ),
+    }
+}
+
+/// Aligns the cells. A row may have a line of its own below it.
+fn table(headings: &[&str], rows: impl Iterator<Item = (Vec<String>, Option<String>)>) -> Vec<String> {
+    let headings = (headings.iter().map(ToString::to_string).collect(), None);
+    let (cells, details): (Vec<_>, Vec<_>) = std::iter::once(headings).chain(rows).unzip();
+    let rows = columns(&cells).into_iter().zip(details);
+    rows.flat_map(|(row, detail)| std::iter::once(row).chain(detail.map(|detail| format!("  {detail}")))).collect()
+}
+
+fn is_wide(time: Interval) -> bool {
+    time.earliest != 0 && time.latest.saturating_sub(time.earliest) > WIDE
+}
+
+fn time(time: Interval) -> String {
+    match time.earliest {
+        0 => format!("before {}", second(time.latest)),
+        earliest if is_wide(time) => format!("{} to {}", second(earliest), second(time.latest)),
+        _ => second(time.latest),
+    }
+}
+
+fn second(milliseconds: i64) -> String {
+    Timestamp::from_second(milliseconds.div_euclid(1000)).map_or_else(|_| "unknown".into(), |time| time.to_string())
+}
