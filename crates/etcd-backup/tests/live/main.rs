@@ -14,6 +14,8 @@ mod durable;
 mod killed;
 /// What is found in a directory.
 mod newest;
+/// The recorder, with one fault at a time.
+mod recorder;
 /// Who takes it.
 mod shared;
 /// Object stores, compression and encryption.

@@ -1,0 +1,135 @@
+//! What recorders bring to destinations.
+
+use super::*;
+use crate::stores::keys;
+use etcd_history::recording::Piece;
+use std::io::{self, Read, Write};
+use std::net::{Shutdown, TcpListener, TcpStream};
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
+use std::thread;
+
+/// Gives all members one directory as their destination.
+fn share(site: &Site, keep: u32) -> PathBuf {
+    let path = site.disks.path().join("shared");
+    site.configure_all(&json!({ "grace": 1, "recording_keep": keep, "copy_to": [{ "path": path, "anywhere": true }] }));
+    path
+}
+
+/// What is between the recorder and a store.
+#[derive(Default)]
+struct Gateway {
+    is_down: AtomicBool,
+    sent: AtomicUsize,
+}
+
+impl Gateway {
+    /// Returns its URL.
+    fn serve(self: Arc<Self>, store: &etcd_testbed::Store) -> String {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let (url, behind) =
+            (format!("http://{}", listener.local_addr().unwrap()), store.endpoint().replace("http://", ""));
+        thread::spawn(move || {
+            for mut client in listener.incoming().map(Result::unwrap) {
+                let mut server = TcpStream::connect(&behind).unwrap();
+                let (gateway, from, to) = (self.clone(), client.try_clone().unwrap(), server.try_clone().unwrap());
+                thread::spawn(move || gateway.forward(from, to));
+                thread::spawn(move || io::copy(&mut server, &mut client));
+            }
+        });
+        url
+    }
+
+    fn forward(&self, mut from: TcpStream, mut to: TcpStream) -> io::Result<()> {
+        let mut buffer = [0; 4096];
+        while let count @ 1.. = from.read(&mut buffer)? {
+            self.sent.fetch_add(count, SeqCst);
+            if self.is_down.load(SeqCst) {
+                break;
+            }
+            to.write_all(&buffer[..count])?;
+        }
+        to.shutdown(Shutdown::Both)
+    }
+}
+
+#[test]
+fn a_store_that_was_down_gets_all_and_an_idle_cluster_leaves_it_alone() {
+    let (site, store) = (&start(Version::V3_6, 1, Options::default()), etcd_testbed::Store::start("garage", None));
+    let (gateway, credentials) = (Arc::new(Gateway::default()), site.disk(0).join("keys.json"));
+    fs::write(&credentials, keys(etcd_testbed::Store::SECRET).to_string()).unwrap();
+    let bucket = json!({ "path": "s3://backups", "endpoint": gateway.clone().serve(&store), "region": "home" });
+    site.configure(0, &json!({ "grace": 1, "copy_to": [bucket], "credentials_file": credentials }));
+    gateway.is_down.store(true, SeqCst);
+    let _recorder = record(site, 0);
+    let [.., last] = ["/a", "/b", "/c"].map(|key| put(site, key));
+    wait_for("the error", || status(site, 0).destinations[0].error.is_some());
+    site.cluster.etcdctl(&["compact", &last.to_string()]);
+    gateway.is_down.store(false, SeqCst);
+    wait_for("the upload", || status(site, 0).destinations[0].revision == last);
+    let names = store.rclone(&["lsf", "store:backups/recording"]);
+    assert_eq!(spans(&Timeline::group(names.lines().map(|name| Piece::read("main", name, 0).unwrap()))), [(1, last)]);
+    // The last hash may still follow.
+    wait_for("several rounds without a request", || {
+        let before = gateway.sent.load(SeqCst);
+        thread::sleep(std::time::Duration::from_secs(7));
+        gateway.sent.load(SeqCst) == before
+    });
+}
+
+#[test]
+fn a_follower_continues_the_timeline_of_the_leader_and_replaces_lost_segments() {
+    let site = &start(Version::V3_5, 3, Options::default());
+    let shared = &share(site, 3600);
+    let first = record(site, site.cluster.leader());
+    reaches(shared, 1);
+    let _second = record(site, site.cluster.follower());
+    reaches(shared, put(site, "/a"));
+    reaches(shared, put(site, "/b"));
+    drop(first);
+    let timeline = timelines(shared).remove(0);
+    Store::local("main", shared)
+        .delete(&Vec::from_iter(timeline.segments().filter(|segment| segment.after == 1)))
+        .unwrap();
+    reaches(shared, put(site, "/c"));
+    assert_eq!(spans(&timelines(shared)), [(1, 4)]);
+    assert_eq!(count(shared, |record| matches!(record, Record::Put(_))), 3);
+}
+
+#[test]
+fn other_data_under_the_same_cluster_id_gets_its_own_timelines() {
+    let site = &start(Version::V3_6, 1, Options::default());
+    let (shared, member) = (&share(site, 3600), site.cluster.member(0));
+    let recorder = record(site, 0);
+    put(site, "/a");
+    reaches(shared, put(site, "/b"));
+    drop(recorder);
+    member.kill();
+    fs::remove_dir_all(member.data_dir()).unwrap();
+    member.start();
+    let [.., last] = ["/x", "/y"].map(|key| put(site, key));
+    let _recorder = spawn(site, 0);
+    wait_for("a second base", || spans(&timelines(shared)) == [(1, last), (last, last)]);
+    reaches(shared, put(site, "/z"));
+    for dir in [shared, &site.dir(0)] {
+        assert_eq!(spans(&timelines(dir)), [(1, 3), (3, 4)]);
+    }
+}
+
+#[test]
+fn small_segments_are_merged_and_old_ones_expire() {
+    let site = &start(Version::V3_6, 1, Options::default());
+    let shared = &share(site, 12);
+    let _recorder = record(site, 0);
+    let (mut seen, mut is_merged) = (Vec::<Piece>::new(), false);
+    wait_for("a merge, and the window to move", || {
+        reaches(shared, put(site, "/a"));
+        let now = Vec::from_iter(timelines(shared)[0].segments().cloned());
+        let mut gone = seen.iter().filter(|old| !now.contains(old));
+        is_merged |= gone.any(|old| now.iter().any(|new| new.after <= old.after && old.last < new.last));
+        seen.extend(now);
+        is_merged && [shared, &site.dir(0)].iter().all(|dir| spans(&timelines(dir))[0].0 > 1)
+    });
+    assert_eq!(spans(&timelines(shared)).len(), 1);
+}
