@@ -16,6 +16,7 @@ use etcd_recording::segment::Linker;
 use etcd_snapshots::database::{self, Access, Damage, changes};
 use etcd_snapshots::origin;
 use etcd_snapshots::part::Part;
+use etcd_snapshots::stores::fingerprint;
 use itertools::Itertools;
 use jiff::{RoundMode, Timestamp, TimestampRound, Unit};
 use std::fs::File;
@@ -59,7 +60,7 @@ async fn take_if_due(shared: &Shared, current: &Current) -> Result<(), Failure> 
     let last = shared.state().stock.bases.get(&current.timeline).copied();
     let (client, noted) = (shared.connect().await?, shared.dir.join(CONFIGURATION));
     // A cluster with an alarm may not tell, and still needs its bases.
-    let configuration = configuration(&client).await.ok();
+    let configuration = configuration(shared, &client).await.ok();
     let is_changed = configuration.is_some() && configuration != std::fs::read_to_string(&noted).ok();
     if !is_changed && last.is_some_and(|last| !is_outdated(shared, last)) {
         return Ok(());
@@ -81,8 +82,9 @@ fn is_outdated(shared: &Shared, last: Point) -> bool {
     state.progress.revision > last.revision && (is_busy || age >= DAY.min(shared.settings.keep / 4))
 }
 
-/// Describes what a snapshot has and no event tells: the version, the members, and users and roles.
-async fn configuration(client: &MemberClient) -> Result<String, Failure> {
+/// Describes what a snapshot has and no event tells: the version, the members, and users and roles. Also the destinations,
+/// because a new key of age has to suffice from now on.
+async fn configuration(shared: &Shared, client: &MemberClient) -> Result<String, Failure> {
     let (major, minor) = client.cluster_version().await?.series();
     let members = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
     let members =
@@ -94,7 +96,8 @@ async fn configuration(client: &MemberClient) -> Result<String, Failure> {
             client.auth_status().await?.map_err(|status| client.refused("read the authentication status", &status))?;
         format!("{} {}", status.enabled, status.revision)
     };
-    Ok(format!("{major}.{minor}\n{members}\n{access}\n"))
+    let destinations = shared.settings.copy_to.iter().map(fingerprint).join(" ");
+    Ok(format!("{major}.{minor}\n{members}\n{access}\n{destinations}\n"))
 }
 
 /// A snapshot under a temporary name.

@@ -10,6 +10,7 @@ use etcd_host::files::sync_dir;
 use etcd_recording::{UNFINISHED, Unfinished};
 use etcd_snapshots::{disk, part};
 use etcd_variables::Packing;
+use itertools::Itertools;
 use jiff::Timestamp;
 use std::fs::File;
 use std::io;
@@ -36,7 +37,8 @@ pub(crate) fn run(shared: &Shared) {
 /// Finishes the segments that nobody writes any more. The others are synced, if there is anything new.
 fn finish_all(shared: &Shared, syncs: bool) -> Result<(), Failure> {
     part::sweep(&shared.dir);
-    for name in disk::file_names(&shared.dir).map_err(|error| shared.unwritable(error))? {
+    // Oldest first, so that a power cut leaves no hole.
+    for name in disk::file_names(&shared.dir).map_err(|error| shared.unwritable(error))?.into_iter().sorted() {
         let start = name.strip_suffix(UNFINISHED).and_then(|name| Piece::read(&shared.settings.cluster, name, 0));
         if let Some(start) = start {
             finish(shared, start, syncs).map_err(|error| shared.unwritable(error))?;

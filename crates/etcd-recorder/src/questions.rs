@@ -14,8 +14,8 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep;
 
-/// A hash reads the whole database, and the member's writes may wait for it. The pause after it is this many times as long.
-const HASH_PAUSE: u32 = 500;
+/// A hash reads the whole database, and the member's writes may wait for it. So there is a pause of a second for this many bytes.
+const HASH_RATE: u64 = 1 << 20;
 const HOUR: Duration = Duration::from_secs(60 * 60);
 
 pub(crate) enum Answer {
@@ -62,27 +62,22 @@ impl Questions<'_> {
     }
 
     async fn hashes(&self) -> Result<Infallible, Failure> {
-        let shortest = self.shared.settings.grace / 3;
+        let mut hashed = 0;
         loop {
-            sleep(shortest).await;
-            let (recorded, hashed) = {
-                let state = self.shared.state();
-                (state.progress.revision, state.hashed)
-            };
-            if hashed.is_some_and(|(revision, next)| revision == recorded || Instant::now() < next) {
+            let pause = Duration::from_secs(self.shared.state().database / HASH_RATE);
+            sleep(pause.min(HOUR).max(self.shared.settings.grace / 3)).await;
+            if self.shared.state().progress.revision == hashed {
                 continue;
             }
-            let began = Instant::now();
             let answer =
                 patiently(self.client).call("read the hash of all keys", async |mut etcd| etcd.hash_kv(0).await).await;
-            self.shared.report(Task::Hash, &answer);
-            let revision = answer.as_ref().ok().and_then(|answer| answer.header()).map_or(0, ResponseHeader::revision);
-            // The first 20 ms are those of any call on a busy host.
-            let pause = (began.elapsed().saturating_sub(Duration::from_millis(20)) * HASH_PAUSE).min(HOUR);
-            self.shared.state().hashed = Some((revision, began + pause));
+            if !answer.as_ref().is_err_and(Failure::is_passing) {
+                self.shared.report(Task::Hash, &answer);
+            }
             if let Ok(answer) = answer {
+                hashed = answer.header().map_or(0, ResponseHeader::revision);
                 self.send(Answer::Note(Record::Hash {
-                    revision,
+                    revision: hashed,
                     compacted: answer.compact_version(),
                     hash: answer.hash(),
                 }));

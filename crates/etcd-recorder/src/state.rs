@@ -41,8 +41,6 @@ pub(crate) struct State {
     /// The last moment whose revisions are known to be all written.
     pub(crate) confirmed: Option<Instant>,
     pub(crate) progress: Progress,
-    /// The revision of the last hash, and when the next one may be asked for.
-    pub(crate) hashed: Option<(i64, Instant)>,
     /// The bytes of changes since the last base, or since the start.
     pub(crate) traffic: u64,
     /// Whether the member led when it last answered.

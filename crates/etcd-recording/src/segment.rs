@@ -1,4 +1,4 @@
-//! The format of segments, which `docs/reference/recording.md` describes.
+//! The format of segments, which `docs/reference/segments.md` describes.
 
 /// What identifies a revision.
 mod link;

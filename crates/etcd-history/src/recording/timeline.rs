@@ -95,7 +95,10 @@ impl Timeline {
     /// The segments to read for all that follows this revision, in order, up to the first missing one.
     #[must_use]
     pub fn chain(&self, mut after: i64) -> Vec<&Piece> {
-        let (mut chain, mut rest) = (Vec::new(), self.segments().peekable());
+        // What precedes a base may be encrypted for an earlier key.
+        let base = self.bases().rfind(|base| base.last == after).map(Piece::end);
+        let (mut chain, mut rest) =
+            (Vec::new(), self.segments().filter(|segment| Some(segment.end()) >= base).peekable());
         loop {
             let mut longest: Option<&Piece> = None;
             while let Some(segment) = rest.next_if(|segment| segment.after <= after) {
