@@ -44,6 +44,7 @@ sections:
       - refusals
       - overrides
       - files
+      - segments
       - sandbox
       - metrics
       - thresholds
