@@ -1,4 +1,4 @@
-//! Reads etcd's bbolt database. A snapshot file is such a database, followed by its SHA-256.
+//! Reads and writes etcd's bbolt database. A snapshot file is such a database, followed by its SHA-256.
 
 #[doc(hidden)] // Public for tests/live.
 pub mod bolt;
@@ -6,9 +6,12 @@ mod census;
 pub mod changes;
 #[doc(hidden)] // Public for tests/live.
 pub mod contents;
+mod crc;
 mod damage;
+pub mod draft;
 mod fingerprint;
 mod keys;
+mod load;
 #[cfg(test)]
 mod tests;
 #[doc(hidden)] // Public for tests/live.

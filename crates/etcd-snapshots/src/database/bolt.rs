@@ -11,9 +11,9 @@ use std::os::unix::fs::FileExt;
 /// The length of the header of a page: its ID, type, number of elements, and number of overflow pages.
 pub(super) const PAGE_HEADER: usize = 16;
 const META_LENGTH: usize = 64;
-const MAGIC: u32 = 0xED0C_DAED;
-const VERSION: u32 = 2;
-const META_PAGE: u16 = 0x04;
+pub(super) const MAGIC: u32 = 0xED0C_DAED;
+pub(super) const VERSION: u32 = 2;
+pub(super) const META_PAGE: u16 = 0x04;
 /// The exponents of possible page sizes, from 512 bytes to 64 KiB.
 const PAGE_SIZES: std::ops::RangeInclusive<u32> = 9..=16;
 
@@ -114,7 +114,7 @@ fn read_start(file: &File, offset: u64) -> Result<Option<[u8; PAGE_HEADER + META
 }
 
 /// The 64-bit FNV-1a hash.
-fn fnv(bytes: &[u8]) -> u64 {
+pub(super) fn fnv(bytes: &[u8]) -> u64 {
     bytes.iter().fold(0xCBF2_9CE4_8422_2325, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01B3))
 }
 

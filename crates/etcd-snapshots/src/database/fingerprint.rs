@@ -7,6 +7,7 @@
 
 use super::bolt::Bolt;
 use super::contents::{Compaction, Contents, Record, compaction, key_value};
+use super::crc::Crc;
 use super::damage::Damage;
 use super::tree::Walk;
 use etcd_client::PermissionType;
@@ -151,7 +152,7 @@ impl Access {
 type Visit<'v> = dyn FnMut(Record, &[u8], &[u8]) -> Result<(), Damage> + 'v;
 
 /// Visits all records in order.
-fn records(bolt: &Bolt<'_>, visit: &mut Visit<'_>) -> Result<(), Damage> {
+pub(super) fn records(bolt: &Bolt<'_>, visit: &mut Visit<'_>) -> Result<(), Damage> {
     let mut walk = Walk::new(bolt);
     let buckets = walk.buckets()?;
     let keys = buckets.iter().find(|bucket| bucket.name == b"key");
@@ -175,24 +176,20 @@ fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<u32
     let replaced = replaced(bolt, compacted, is_done, at_once)?;
     let (mut all, mut kept) = (Crc::default(), Crc::default());
     let (mut index, mut marked) = (0, false);
-    all.add(b"key");
-    kept.add(b"key");
     records(bolt, &mut |record, name, value| {
         let is_old = record.revision <= compacted;
         if !(record.deletes && record.revision == compacted) {
-            all.add(name);
-            all.add(value);
+            all.add(name, value);
         }
         if !is_old || !(record.deletes || replaced.get(index)) {
-            kept.add(name);
-            kept.add(value);
+            kept.add(name, value);
         }
         // After a restore with raised revisions, there is an empty record, which only the hash treats as a key.
         marked |= value.is_empty() && !record.deletes;
         index += u64::from(is_old);
         Ok(())
     })?;
-    Ok(if contents.total_keys > 0 || marked { Some(kept.0) } else { is_done.then_some(all.0) })
+    Ok(if contents.total_keys > 0 || marked { Some(kept.sum()) } else { is_done.then_some(all.sum()) })
 }
 
 /// Finds the records up to the compacted revision that a later record of the same key replaces. Records are numbered in order.
@@ -262,46 +259,5 @@ impl Bits {
     fn get(&self, index: u64) -> bool {
         let (word, bit) = Self::at(index);
         self.0.get(word).is_some_and(|word| word & bit != 0)
-    }
-}
-
-/// CRC-32C (Castagnoli), with the reversed polynomial.
-#[derive(Clone, Copy, Default)]
-struct Crc(u32);
-
-impl Crc {
-    const TABLE: [u32; 256] = {
-        let mut table = [0; 256];
-        let mut byte = 0;
-        while byte < 256 {
-            let (mut rest, mut bit) = (byte as u32, 0);
-            while bit < 8 {
-                rest = (rest >> 1) ^ if rest & 1 == 1 { 0x82F6_3B78 } else { 0 };
-                bit += 1;
-            }
-            table[byte] = rest;
-            byte += 1;
-        }
-        table
-    };
-
-    fn add(&mut self, bytes: &[u8]) {
-        self.0 = !bytes.iter().fold(!self.0, |sum, byte| {
-            let [low, ..] = sum.to_le_bytes();
-            (sum >> 8) ^ Self::TABLE[usize::from(low ^ byte)]
-        });
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_sum_is_castagnoli_s() {
-        let mut crc = Crc::default();
-        crc.add(b"1234");
-        crc.add(b"56789");
-        assert_eq!(crc.0, 0xE306_9283);
     }
 }

@@ -4,12 +4,12 @@
 use super::bolt::{Bolt, PAGE_HEADER, number16, number32, number64};
 use super::damage::Damage;
 
-const BRANCH: u16 = 0x01;
-const LEAF: u16 = 0x02;
-const BRANCH_ELEMENT: usize = 16;
+pub(super) const BRANCH: u16 = 0x01;
+pub(super) const LEAF: u16 = 0x02;
+pub(super) const BRANCH_ELEMENT: usize = 16;
 pub(super) const LEAF_ELEMENT: usize = 16;
 /// The flag of a leaf element whose value is a bucket.
-const BUCKET: u32 = 0x01;
+pub(super) const BUCKET: u32 = 0x01;
 /// The length of the bucket header: the root page ID and a sequence number. The page of a small inline bucket follows it.
 const BUCKET_HEADER: usize = 16;
 /// The maximum depth. Branches have at least two children, so etcd's databases are never this deep.
