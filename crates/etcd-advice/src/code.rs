@@ -296,6 +296,8 @@ codes! {
             "the restored member would not serve; `./etcd.yml -t etcd_config` writes the new address first";
         InvalidSnapshot: Conflict, "a snapshot in which a single bit is wrong",
             "it is verified before anything is changed; a copy of a member's `member/snap/db` has no digest, which `-e etcd_force=unhashed` accepts";
+        RecordingDiffers: Conflict, "a recording whose revisions do not have the hash that etcd reported",
+            "the restored keys would not be those of the cluster; the message names the last proved revision";
         InvalidSegment: Conflict, "a segment of a recording that is missing, truncated, damaged, or from another timeline",
             "it is named, and never skipped; `-t etcd_list` shows the other timelines";
         InvalidRestore: Conflict, "no `etcd_snapshot`, an invalid `etcd_restore_bump`, or several clusters in the run",

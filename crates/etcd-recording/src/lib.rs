@@ -2,6 +2,8 @@
 
 /// What has happened to keys.
 pub mod changes;
+/// Rebuilds the snapshot of a revision.
+pub mod rebuild;
 /// Reads the revisions of a timeline.
 mod recording;
 /// The format of segments.

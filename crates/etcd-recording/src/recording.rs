@@ -118,7 +118,7 @@ impl Recording {
     }
 
     /// Names the segment after this revision, if a later one shows that there was one.
-    fn missing(&self, after: i64) -> Option<Failure> {
+    pub(crate) fn missing(&self, after: i64) -> Option<Failure> {
         let next = self.timeline.segments().find(|segment| segment.after > after)?;
         Some(refused!(InvalidSegment; "the segment with revisions {} to {} of timeline {} is missing in {}; {}",
             after + 1, next.after, self.timeline.id, self.store.address(), next_step()))
@@ -183,11 +183,11 @@ fn find(store: &mut Store, id: &str) -> Result<Timeline, Failure> {
     found.ok_or_else(|| refused!(InvalidSegment; "{} has no timeline {id}; {}", store.address(), next_step()))
 }
 
-fn unusable(address: &str, cause: impl Display) -> Failure {
+pub(crate) fn unusable(address: &str, cause: impl Display) -> Failure {
     refused!(InvalidSegment; "cannot use {address}: {cause}; {}", next_step())
 }
 
-fn next_step() -> String {
+pub(crate) fn next_step() -> String {
     let list = Playbook::Backup.run().tag("etcd_list");
     format!(
         "choose an earlier target, or set etcd_restore_timeline to another timeline of those that this shows: {list}"

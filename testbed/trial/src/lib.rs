@@ -25,5 +25,7 @@ pub mod sequence;
 pub mod situation;
 /// Kills processes between two system calls.
 pub mod stepping;
+/// Writes a recording step by step.
+pub mod tape;
 /// Writes numbered keys until it is stopped.
 pub mod writer;

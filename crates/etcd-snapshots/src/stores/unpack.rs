@@ -11,6 +11,7 @@ use age::DecryptError;
 use ansible_protocol::{Context, Failure, Outcome, clock};
 use etcd_advice::refused;
 use etcd_host::files;
+use etcd_host::space::FileSystem;
 use etcd_variables::{Bucket, Place};
 use secrecy::{ExposeSecret, SecretString};
 use serde::Deserialize;
@@ -19,6 +20,9 @@ use std::fs::File;
 use std::io::{self, BufWriter, Cursor, Read, Write};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
+
+/// The unpacked size is unknown in advance, so room is checked for so many bytes at a time.
+const STEP: u64 = 4 << 20;
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
@@ -142,6 +146,7 @@ impl Unpacking<'_> {
             Part::create(directory, &dest.file_name().unwrap_or_default().to_string_lossy()).map_err(unwritable)?;
         let mut input = layers(Box::new(input), self.identity).map_err(unreadable)?;
         let (mut output, mut buffer, mut size) = (BufWriter::with_capacity(BUFFER, part.file()), vec![0; BUFFER], 0);
+        let mut allowed = 0;
         loop {
             let count = input.read(&mut buffer).map_err(|error| unreadable(damaged(&error)))?;
             size += count as u64;
@@ -153,6 +158,13 @@ impl Unpacking<'_> {
             }
             if count == 0 {
                 break;
+            }
+            if size > allowed {
+                let what = format!("the next part of {origin}");
+                // Only etcd's reserve has to stay free, but finding that is slow, and the usual one is never smaller.
+                disk::check_room(directory, STEP, &what, "")
+                    .or_else(|_| disk::check_room_with(directory, STEP, FileSystem::reserve_of_etcd, (&what, "")))?;
+                allowed += STEP;
             }
             output.write_all(&buffer[..count]).map_err(unwritable)?;
         }

@@ -21,4 +21,5 @@ mod etcd_service;
 mod etcd_snapshot;
 mod etcd_snapshots;
 mod etcd_usage;
+mod rebuild;
 mod trial;

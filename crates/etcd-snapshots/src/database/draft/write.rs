@@ -82,7 +82,8 @@ impl History {
                 b"key" => leases = self.write_keys(checked, &mut loader, &mut written)?,
                 b"lease" => {
                     walk.entries(bucket, &mut |_, message| leases.learn(message, true))?;
-                    written.unknown_leases = take(&mut leases).write(&mut self.grants, checked.revision, &mut loader)?;
+                    written.unknown_leases =
+                        take(&mut leases).write(&mut self.grants, checked.revision, &mut loader)?;
                 }
                 b"meta" => write_meta(&mut walk, bucket, checked.revision, &mut loader)?,
                 _ => walk.entries(bucket, &mut |key, value| Ok(loader.put(key, value)?))?,
