@@ -1,5 +1,5 @@
 //! The restore drill: restores the newest snapshot on this host to a scratch directory, serves it with a separate etcd on
-//! loopback, and compares what that returns with the snapshot.
+//! loopback, and compares what that returns with the snapshot. It does the same with the last revision of a recording.
 //!
 //! It does not contact the cluster, or change it.
 
@@ -7,6 +7,8 @@
 mod compare;
 /// The status after a drill.
 mod known;
+/// The drill of a recording.
+mod recorded;
 /// The scratch directory.
 mod scratch;
 /// The scratch server.
@@ -67,8 +69,24 @@ pub fn drill_file(config: &Config, path: &Path, origin: &str) -> Result<(String,
     Ok((summary(&drilled), drilled))
 }
 
-/// The message, and the record of the drill if there was one.
+/// The message, and the record of the drill if there was one. A failure of the snapshot does not hide one of the recording.
 fn attempt(config: &Config) -> Result<(String, Option<Drill>), Failed> {
+    let snapshot = newest_snapshot(config);
+    let recorded = recorded::drill(config).map_err(|failure| failure.context("the recording on this host"));
+    match (snapshot, recorded) {
+        (Ok((_, None)), Ok(Some((said, drilled)))) => Ok((said, Some(drilled))),
+        (Ok((first, Some(drilled))), Ok(Some((second, Drill { recorded_revision, .. })))) => {
+            Ok((format!("{first}. {second}"), Some(Drill { recorded_revision, ..drilled })))
+        }
+        (snapshot, Ok(_)) => snapshot,
+        (Ok(_), Err(failure)) => Err(failure.into()),
+        (Err(failed), Err(failure)) => {
+            Err(Failed { failure: Failure::joined(vec![*failed.failure, failure], |_| true).into(), ..failed })
+        }
+    }
+}
+
+fn newest_snapshot(config: &Config) -> Result<(String, Option<Drill>), Failed> {
     let found = stored::list(config)?;
     let damaged = found.damaged.join("; ");
     let failed = |msg: String| Failed { damaged: true, ..refused!(InvalidSnapshot; "{msg}").into() };
@@ -111,11 +129,20 @@ fn is_superseded(config: &Config, whole: &Snapshot) -> bool {
 
 /// Restores, serves, compares and cleans up. Returns the record. `taken_at` is empty if it is unknown.
 fn restore_and_compare(config: &Config, path: &Path, taken_at: &str) -> Result<Drill, Failure> {
+    restore_in(Scratch::create(&config.dir, owner(config)?)?, config, path, taken_at, Instant::now())
+}
+
+/// The same in a scratch directory that exists, for a drill that has started at `begin`.
+fn restore_in(
+    scratch: Scratch,
+    config: &Config,
+    path: &Path,
+    taken_at: &str,
+    begin: Instant,
+) -> Result<Drill, Failure> {
     let name = path.display();
-    let begin = Instant::now();
     let owner = owner(config)?;
     let expected = disk::read(path, Fingerprint::read)?;
-    let scratch = Scratch::create(&config.dir, owner)?;
     let compare = |found: &Fingerprint, what: &str| match &differences(&expected, found)[..] {
         [] => Ok(()),
         differences => Err(refused!(VerificationFailed;
@@ -146,6 +173,7 @@ fn restore_and_compare(config: &Config, path: &Path, taken_at: &str) -> Result<D
         restored_seconds,
         served_seconds,
         seconds: seconds(begin),
+        recorded_revision: None,
     })
 }
 

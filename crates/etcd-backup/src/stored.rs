@@ -54,7 +54,7 @@ fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
 
 /// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
 /// backup has another one.
-fn held(config: &Config) -> Option<Lineage> {
+pub(crate) fn held(config: &Config) -> Option<Lineage> {
     let member = space::configured(config.member_file.as_ref()?).filter(|member| member.name == config.member)?;
     let identity = datadir::observe(&member.data_dir, member.wal_dir.as_deref()).identity()?;
     Some(origin::of_cluster(identity.cluster_id))

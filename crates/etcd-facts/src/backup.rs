@@ -196,6 +196,10 @@ pub struct Drill {
     pub served_seconds: f64,
     /// The duration of the drill in seconds.
     pub seconds: f64,
+    /// The revision that was rebuilt from the host's recording, and passed too. On a host without a snapshot, the other
+    /// fields describe that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recorded_revision: Option<i64>,
 }
 
 /// The snapshots on a host, of all clusters that have the name of the host's cluster.

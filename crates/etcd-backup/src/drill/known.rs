@@ -123,6 +123,7 @@ mod tests {
             restored_seconds: 0.5,
             served_seconds: 1.0,
             seconds: 1.25,
+            recorded_revision: None,
         };
         let status = Status {
             destinations: Vec::new(),

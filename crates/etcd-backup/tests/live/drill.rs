@@ -2,6 +2,7 @@
 
 use super::{Site, wait};
 use etcd_testbed::{Options, Version, wait_for};
+use etcd_trial::tape::Tape;
 use serde_json::{Value, json};
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
@@ -83,6 +84,39 @@ fn every_version_serves_the_restored_data() {
                 "{metrics}"
             );
         }
+    }
+}
+
+#[tokio::test]
+async fn a_recording_is_drilled_and_a_bad_file_of_it_is_named() {
+    for version in Version::tested(&[Version::V3_6]) {
+        let site = Site::start(version, 1, Options::default());
+        site.configure_drill(&json!({ "user": "nobody" }));
+        let (mut tape, mut files) = (Tape::start(&site.cluster, &site.dir(0)).await.unwrap(), Vec::new());
+        for words in [&["put", "a", "1"][..], &["put", "b", "2"], &["del", "a"]] {
+            let base = tape.base(&site.cluster).unwrap();
+            site.cluster.etcdctl(words);
+            tape.follow().await.unwrap();
+            tape.hash(0).await.unwrap();
+            files.push((base, tape.cut().unwrap()));
+        }
+        let said = site.run(0, &["--drill"]).ok().to_owned();
+        assert!(said.contains("1 key at revision 4") && said.ends_with("etcd's hash of revision 4 matches"), "{said}");
+        assert_eq!(site.drilled()["last"]["path"], json!(site.dir(0).join("recording")));
+        site.run(0, &[]).ok();
+        site.run(0, &["--drill"]).ok();
+        let last = &site.drilled()["last"];
+        assert_eq!((&last["path"], &last["recorded_revision"]), (&json!(site.snapshots(0)[0]), &json!(4)));
+
+        for path in [&files[0].1, &files[2].0, &files[2].1] {
+            let whole = fs::read(path).unwrap();
+            fs::write(path, &whole[..whole.len() - 1]).unwrap();
+            assert!(site.run(0, &["--drill"]).failed().contains(path.to_str().unwrap()));
+            fs::write(path, whole).unwrap();
+        }
+        fs::remove_file(&files[1].1).unwrap();
+        assert!(site.run(0, &["--drill"]).failed().contains("revisions 3 to 3 of timeline 00000001 is missing"));
+        assert!(site.drilled()["last_run_success"] == false && !site.scratch().exists());
     }
 }
 

@@ -1,0 +1,78 @@
+//! The drill of this host's recording: reads all its segments, and restores its last revision like a snapshot.
+
+use super::scratch::Scratch;
+use super::{owner, restore_in, summary};
+use crate::config::Config;
+use crate::stored;
+use ansible_protocol::Failure;
+use etcd_advice::refused;
+use etcd_facts::backup::Drill;
+use etcd_history::recording::{Piece, Target, Timeline};
+use etcd_recording::rebuild::rebuild;
+use etcd_recording::{DIRECTORY, Recording, Store};
+use itertools::Itertools;
+use std::ops::ControlFlow;
+use std::time::Instant;
+
+/// Returns the message and the record. None if the host has no recording of the member's cluster.
+///
+/// # Errors
+///
+/// When a segment or the newest base is missing or damaged, or the restored data differs.
+pub(super) fn drill(config: &Config) -> Result<Option<(String, Drill)>, Failure> {
+    let listed = timelines(config)?;
+    attempt(config, &listed).or_else(|failure| {
+        // The recorder may have deleted an expired base with its segments meanwhile.
+        let now = timelines(config)?;
+        if bases(&listed).all(|base| bases(&now).contains(base)) { Err(failure) } else { attempt(config, &now) }
+    })
+}
+
+fn store(config: &Config) -> Store {
+    Store::local(&config.cluster, &config.dir)
+}
+
+fn bases(timelines: &[Timeline]) -> impl Iterator<Item = &Piece> {
+    timelines.iter().flat_map(Timeline::bases)
+}
+
+/// Those with the cluster ID of the member's data, or else of the newest one; oldest first.
+fn timelines(config: &Config) -> Result<Vec<Timeline>, Failure> {
+    let mut all = store(config).timelines()?;
+    let own = stored::held(config).or_else(|| all.last().map(|newest| newest.lineage.clone())).unwrap_or_default();
+    all.retain(|timeline| timeline.lineage.id() == own.id());
+    Ok(all)
+}
+
+fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Drill)>, Failure> {
+    let Some(newest) = timelines.last() else { return Ok(None) };
+    for piece in timelines.iter().flat_map(Timeline::pieces) {
+        stored::evict(&config.dir.join(DIRECTORY).join(&piece.name));
+    }
+    let (said, drilled) = restore_latest(config, newest)?;
+    for timeline in timelines {
+        let Some(first) = timeline.bases().next() else { continue };
+        let mut recording = Recording::open(store(config), &timeline.id, None)?;
+        recording.read(first.last, |_| Ok(ControlFlow::Continue(()))).map_err(|failure| {
+            failure.context(format_args!("revision {} passed, but not all earlier ones", drilled.revision))
+        })?;
+    }
+    Ok(Some((said, drilled)))
+}
+
+fn restore_latest(config: &Config, timeline: &Timeline) -> Result<(String, Drill), Failure> {
+    let (begin, scratch) = (Instant::now(), Scratch::create(&config.dir, owner(config)?)?);
+    let (mut recording, path) =
+        (Recording::open(store(config), &timeline.id, None)?, scratch.path().join("rebuilt.db"));
+    let newest_base = recording.timeline().base_for(Target::Latest).map(|base| base.name.clone());
+    let rebuilt = rebuild(&mut recording, Target::Latest, &path, u64::MAX)?;
+    if newest_base != Some(rebuilt.base) {
+        return Err(refused!(InvalidSnapshot; "{}", rebuilt.warnings.join("; ")));
+    }
+    let drilled = Drill {
+        path: store(config).address().to_owned(),
+        recorded_revision: Some(rebuilt.revision),
+        ..restore_in(scratch, config, &path, &format!("{:.0}", rebuilt.time), begin)?
+    };
+    Ok(([summary(&drilled), rebuilt.summary].into_iter().chain(rebuilt.warnings).join("; "), drilled))
+}
