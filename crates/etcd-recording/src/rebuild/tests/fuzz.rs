@@ -187,7 +187,8 @@ proptest! {
         let name = place.add(Kind::Segment, BASE, LAST, &seal(&frames));
         match place.rebuild(if by_time { Target::Time(time_of(revision)) } else { Target::Revision(revision) }) {
             Ok(rebuilt) => {
-                prop_assert!(if by_time { rebuilt.time <= time_of(revision) } else { rebuilt.revision == revision });
+                let fits = if by_time { rebuilt.time <= time_of(revision) } else { rebuilt.revision == revision };
+prop_assert!(fits, "{:?}", rebuilt);
                 prop_assert_eq!(place.new_keys(), model(&frames, rebuilt.revision));
                 prop_assert!(copy(&seal(&frames)).is_ok() || !rebuilt.warnings.is_empty());
             }
