@@ -4,6 +4,8 @@
 
 /// Stores that are busy, keep versions, or are replaced.
 mod buckets;
+/// Recordings under random faults.
+mod chaos;
 /// Copies: to directories, and to other hosts.
 mod copies;
 /// The restore drill.

@@ -1,5 +1,7 @@
 //! The recorder on its member's host, with one fault at a time.
 
+/// What has happened to keys.
+mod history;
 /// Destinations.
 mod shipping;
 
