@@ -49,7 +49,12 @@ fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Dr
     for piece in timelines.iter().flat_map(Timeline::pieces) {
         stored::evict(&config.dir.join(DIRECTORY).join(&piece.name));
     }
-    let (said, drilled) = restore_latest(config, newest)?;
+    // After a long interruption, the recorder writes the segments of a new timeline while it still takes the base.
+    let chosen = timelines.iter().rfind(|timeline| timeline.bases().next().is_some()).unwrap_or(newest);
+    let (mut said, drilled) = restore_latest(config, chosen)?;
+    if chosen.id != newest.id {
+        said = format!("{said}; the later timeline {} has no base yet", newest.id);
+    }
     for timeline in timelines {
         let Some(first) = timeline.bases().next() else { continue };
         let mut recording = Recording::open(store(config), &timeline.id, None)?;

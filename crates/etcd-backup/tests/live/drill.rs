@@ -104,7 +104,8 @@ async fn a_recording_is_drilled_and_a_bad_file_of_it_is_named() {
         assert!(said.contains("1 key at revision 4") && said.ends_with("etcd's hash of revision 4 matches"), "{said}");
         assert_eq!(site.drilled()["last"]["path"], json!(site.dir(0).join("recording")));
         site.run(0, &[]).ok();
-        site.run(0, &["--drill"]).ok();
+        fs::copy(&files[2].1, files[2].1.to_str().unwrap().replace("-00000001-", "-00000002-")).unwrap();
+        assert!(site.run(0, &["--drill"]).ok().ends_with("the later timeline 00000002 has no base yet"));
         let last = &site.drilled()["last"];
         assert_eq!((&last["path"], &last["recorded_revision"]), (&json!(site.snapshots(0)[0]), &json!(4)));
 
