@@ -7,6 +7,8 @@
 pub mod chance;
 /// Sequences of ordinary changes of a cluster.
 pub mod change;
+/// The time and the memory of commands.
+pub mod cost;
 /// Whether files outlast a power cut.
 pub mod durability;
 /// One member from a client's point of view.

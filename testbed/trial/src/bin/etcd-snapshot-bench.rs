@@ -1,17 +1,16 @@
 //! Measures saving and verifying a large snapshot in comparison with etcdctl and sha256sum, by turns, on one member on this host. Or
 //! creates a snapshot, for measurements of restores.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::Result;
 use clap::{Arg, ArgAction, Command, value_parser};
 use etcd_testbed::{Cluster, Options, Store, Version};
 use etcd_trial::chance::Chance;
+use etcd_trial::cost::{Cost, measure, median, megabytes, ours_of};
 use etcd_trial::executable::{arguments, path, succeed};
 use etcd_trial::filled::{bulk, pods, small};
-use serde_json::{Value, json};
+use serde_json::json;
 use std::fs;
 use std::path::Path;
-use std::process::Stdio;
-use std::time::Instant;
 
 fn main() -> Result<()> {
     let number = |name: &'static str, default: &'static str| {
@@ -135,39 +134,6 @@ fn remove(path: &Path) -> Result<()> {
     if path.exists() { Ok(fs::remove_file(path)?) } else { Ok(()) }
 }
 
-/// Seconds, and the maximum memory in kilobytes.
-#[derive(Clone, Copy, Debug)]
-struct Cost {
-    seconds: f64,
-    kilobytes: u64,
-}
-
-/// A call of the module with its arguments in a file, as Ansible does it.
-fn ours_of(dir: &Path, module: &str, arguments: &Value) -> Result<Cost> {
-    let file = dir.join("arguments.json");
-    fs::write(&file, arguments.to_string())?;
-    measure(std::process::Command::new(path()?).arg(module).arg(file))
-}
-
-/// The cost of a command, measured by `time`; it must succeed.
-fn measure(command: &std::process::Command) -> Result<Cost> {
-    let mut timed = std::process::Command::new("/usr/bin/time");
-    timed.args(["-q", "-f", "%M"]).arg(command.get_program()).args(command.get_args());
-    let begin = Instant::now();
-    let output = timed.stdin(Stdio::null()).output().context("run /usr/bin/time")?;
-    let seconds = begin.elapsed().as_secs_f64();
-    let (said, time) = (String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
-    ensure!(output.status.success(), "{command:?} failed: {said}{time}");
-    let kilobytes = time.lines().next_back().and_then(|line| line.trim().parse().ok());
-    Ok(Cost { seconds, kilobytes: kilobytes.with_context(|| format!("no number of kilobytes: {time}"))? })
-}
-
-fn median(costs: &[Cost]) -> f64 {
-    let mut seconds: Vec<f64> = costs.iter().map(|cost| cost.seconds).collect();
-    seconds.sort_by(f64::total_cmp);
-    seconds.get(seconds.len() / 2).copied().unwrap_or(f64::NAN)
-}
-
 #[expect(clippy::print_stdout, reason = "a command line tool")]
 fn heading(snapshot: &Path, runs: usize) -> Result<()> {
     let size = fs::metadata(snapshot)?.len();
@@ -177,10 +143,9 @@ fn heading(snapshot: &Path, runs: usize) -> Result<()> {
     Ok(())
 }
 
-#[expect(clippy::cast_precision_loss, reason = "kilobytes are few enough")]
 #[expect(clippy::print_stdout, reason = "a command line tool")]
 fn row(what: &str, ours: &[Cost], other: &str, theirs: &[Cost]) {
     let (our, their) = (median(ours), median(theirs));
-    let megabytes = ours.iter().map(|cost| cost.kilobytes).max().unwrap_or_default() as f64 / 1024.0;
+    let megabytes = megabytes(ours);
     println!("| {what} | {our:.2} s | {megabytes:.1} MB | {other} | {their:.2} s | {:.2} |", our / their);
 }

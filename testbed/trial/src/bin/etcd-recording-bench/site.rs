@@ -1,0 +1,144 @@
+//! Three members that sync their writes, a recorder for each, and a bucket behind a gateway that counts requests.
+
+use anyhow::{Context as _, Result, ensure};
+use etcd_facts::recorder::RecorderStatus;
+use etcd_history::recording::{Piece, Timeline};
+use etcd_testbed::{Cluster, Options, Store, Version, wait_for};
+use etcd_trial::executable;
+use serde_json::{Value, json};
+use std::io::{self, BufRead, BufReader, Read, Write};
+use std::net::{Shutdown, TcpListener, TcpStream};
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::{fs, thread};
+
+const NAME: &str = "bench";
+
+/// A cluster that syncs as in production. Its leader outlasts the deletion of a million keys.
+pub(crate) fn cluster(members: usize) -> Cluster {
+    let config = vec![("unsafe-no-fsync", "false".to_owned()), ("election-timeout", "5000".to_owned())];
+    Cluster::start(Version::V3_6, members, Options { config, ..Options::default() })
+}
+
+pub(crate) struct Site {
+    pub(crate) cluster: Cluster,
+    store: Store,
+    requests: Arc<AtomicU64>,
+    recorders: Vec<Child>,
+}
+
+impl Site {
+    /// Returns when all record, and the bucket has a base.
+    pub(crate) fn start() -> Result<Self> {
+        let (cluster, store) = (cluster(3), Store::start("minio", None));
+        let mut site = Self { cluster, store, requests: Arc::default(), recorders: Vec::new() };
+        let keys = site.cluster.directory().join("keys.json");
+        fs::write(&keys, json!([{ "access_key_id": Store::KEY_ID, "secret_access_key": Store::SECRET }]).to_string())?;
+        let recipient = Command::new("sh").args(["-c", "age-keygen | age-keygen -y"]).output()?;
+        ensure!(recipient.status.success(), "age-keygen failed: run testbed/setup tests");
+        let bucket = json!({
+            "path": "s3://backups", "endpoint": gateway(&site.store, site.requests.clone())?, "region": "home",
+            "recipients": [String::from_utf8(recipient.stdout)?.trim()],
+        });
+        for (index, member) in site.cluster.members().iter().enumerate() {
+            let dir = site.dir(index);
+            let config = json!({
+                "cluster": NAME, "member": member.name(), "endpoints": [member.client_url()],
+                "dir": dir.join("backups"), "status_dir": dir, "credentials_file": keys, "copy_to": [bucket],
+            });
+            fs::write(dir.join("backup.json"), config.to_string())?;
+            let mut command = Command::new("setpriv");
+            command.args(["--pdeathsig", "KILL"]).arg(executable::path()?);
+            command.args(["etcd-backup", "--record", "--config"]).arg(dir.join("backup.json"));
+            site.recorders.push(command.stdout(Stdio::null()).spawn()?);
+        }
+        site.settle()?;
+        Ok(site)
+    }
+
+    fn dir(&self, index: usize) -> PathBuf {
+        self.cluster.directory().join(self.cluster.member(index).name())
+    }
+
+    fn status(&self, index: usize) -> Option<RecorderStatus> {
+        serde_json::from_slice(&fs::read(self.dir(index).join("recorder.json")).ok()?).ok()
+    }
+
+    /// Waits until all recorders and the bucket have the last revision. A recorder that left a gap has saved work.
+    pub(crate) fn settle(&self) -> Result<()> {
+        let answer = self.cluster.etcdctl(&["get", "/", "--write-out=json", "--command-timeout=60s"]);
+        let revision = serde_json::from_str::<Value>(&answer)?["header"]["revision"].as_i64().context("a revision")?;
+        for index in 0..self.recorders.len() {
+            wait_for("a recorder", || self.status(index).is_some_and(|it| it.is_recording && it.revision >= revision));
+            ensure!(self.status(index).is_some_and(|status| status.gaps.is_empty()), "a recorder left a gap");
+        }
+        wait_for("the upload", || self.uploaded() >= revision);
+        Ok(())
+    }
+
+    /// The last revision that the files in the bucket lead to.
+    pub(crate) fn uploaded(&self) -> i64 {
+        let names = self.store.rclone(&["lsf", "store:backups/recording"]);
+        let timelines = Timeline::group(names.lines().filter_map(|name| Piece::read(NAME, name, 0)));
+        timelines.iter().flat_map(Timeline::spans).map(|span| span.to.revision).max().unwrap_or(0)
+    }
+
+    /// How many requests the recorders have sent to the store.
+    pub(crate) fn requests(&self) -> u64 {
+        self.requests.load(Ordering::Relaxed)
+    }
+
+    /// The most resident memory that any recorder has had.
+    pub(crate) fn peak_kilobytes(&self) -> Result<u64> {
+        self.recorders.iter().try_fold(0, |peak: u64, recorder| {
+            let status = fs::read_to_string(format!("/proc/{}/status", recorder.id()))?;
+            let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:")).context("a recorder has ended")?;
+            Ok(peak.max(line.trim_end_matches("kB").trim().parse()?))
+        })
+    }
+
+    /// For the bucket, this is the same as a power cut of all hosts.
+    pub(crate) fn kill_recorders(&mut self) {
+        for mut recorder in self.recorders.drain(..) {
+            let _ = recorder.kill().and_then(|()| recorder.wait());
+        }
+    }
+}
+
+impl Drop for Site {
+    fn drop(&mut self) {
+        self.kill_recorders();
+    }
+}
+
+/// Forwards to the store. Returns its URL.
+fn gateway(store: &Store, requests: Arc<AtomicU64>) -> Result<String> {
+    let (listener, behind) = (TcpListener::bind("127.0.0.1:0")?, store.endpoint().replace("http://", ""));
+    let url = format!("http://{}", listener.local_addr()?);
+    thread::spawn(move || {
+        for client in listener.incoming().flatten() {
+            let (behind, requests) = (behind.clone(), requests.clone());
+            thread::spawn(move || forward(&client, &TcpStream::connect(behind)?, &requests));
+        }
+    });
+    Ok(url)
+}
+
+fn forward(client: &TcpStream, mut server: &TcpStream, requests: &AtomicU64) -> io::Result<()> {
+    let (mut from, mut to) = (server.try_clone()?, client.try_clone()?);
+    [client, server].iter().try_for_each(|stream| stream.set_nodelay(true))?;
+    thread::spawn(move || io::copy(&mut from, &mut to).and_then(|_| to.shutdown(Shutdown::Both)));
+    let (mut input, mut head) = (BufReader::new(client), String::new());
+    while input.read_line(&mut head)? > 0 {
+        if head.ends_with("\r\n\r\n") {
+            requests.fetch_add(1, Ordering::Relaxed);
+            let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
+            server.write_all(head.as_bytes())?;
+            io::copy(&mut input.by_ref().take(length.unwrap_or(0)), &mut server)?;
+            head.clear();
+        }
+    }
+    server.shutdown(Shutdown::Both)
+}
