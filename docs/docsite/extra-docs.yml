@@ -17,6 +17,7 @@ sections:
       - hardened_hosts
       - backups
       - offsite
+      - recording
       - upgrades
       - jobs
       - maintenance

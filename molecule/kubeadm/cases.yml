@@ -2,6 +2,7 @@
 tools: . {{ shared }}/kubeadm.sh {{ bed }}
 restoring: [-e, "etcd_snapshot={{ bed_dir }}/saved.db", -e, etcd_force=in_use]
 watch: "{{ shared }}/watch {{ bed }}"
+late: -n late get namespace/late configmap/settings secret/token -o custom-columns=:.metadata.uid,:.data.value,:.status.phase
 encryption: /etc/kubernetes/encryption/config.yaml
 
 steps:
@@ -105,6 +106,34 @@ steps:
     args: "{{ restoring[:2] + ['-t', 'etcd_keys', '-e', 'etcd_restore_namespace=shop'] }}"
     foreign: true
     proves: "{{ tools }}; has saved"
+
+  - name: Static pods get a recording
+    set: {etcd_recording: true}
+    playbook: etcd-backup.yml
+    foreign: true
+
+  - name: A namespace that no snapshot has is deleted and compacted away; the command in the history puts it back
+    prepare: |
+      {{ tools }}
+      kubectl etcd-1 create namespace late
+      kubectl etcd-1 -n late create configmap settings --from-literal value=late
+      kubectl etcd-1 -n late create secret generic token --from-literal value=secret
+      kubectl etcd-1 {{ late }} >{{ bed_dir }}/late
+      kubectl etcd-1 delete namespace late --timeout 180s
+      etcdctl etcd-1 compact --physical "$(etcdctl etcd-1 get / -w json | jq .header.revision)"
+    playbook: etcd-restore.yml
+    args: [-t, etcd_history]
+    recap: 0
+    says: [namespace late]
+    foreign: true
+    proves: |
+      {{ tools }}
+      servers=$(all pgrep -x 'etcd|kube-apiserver')
+      undo=$(SETTINGS=ANSIBLE_CALLBACK_RESULT_FORMAT=json play etcd-restore.yml -t etcd_history 2>&1 |
+        grep -o '[.]/etcd-restore.yml [^"]*etcd_restore_namespace=late [^"]*')
+      play $undo 2>&1 | tee /dev/stderr | grep -c 'is rebuilt from timeline'
+      for node in "${nodes[@]}"; do kubectl $node {{ late }} | diff - {{ bed_dir }}/late; done
+      [[ $(all pgrep -x 'etcd|kube-apiserver') == "$servers" ]]
 
   - name: Prometheus and VictoriaMetrics watch the pods
     prepare: |

@@ -5,6 +5,7 @@ secret: 00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff
 bucket: s3://backups/site
 identity: [-e, "etcd_backup_identity={{ bed_dir }}/identity"]
 keys_back: [-t, etcd_keys, -e, etcd_restore_prefix=/app/, -e, "@{{ bed_dir }}/object.yml"]
+second: [-e, "@{{ bed_dir }}/second.yml"]
 same_keys: etcdctl etcd-2 get --prefix /app/ | cmp - {{ bed_dir }}/keys
 
 steps:
@@ -134,5 +135,57 @@ steps:
     pending: true
     proves: "{{ same_keys }}"
 
-  - name: The next run brings its backups back
+  - name: The next run brings its backups back, and starts a recording
+    set: {etcd_recording: true}
     says: [done - install etcd-backup.timer]
+
+  - name: The history shows a deletion, with the command that undoes it
+    prepare: |
+      cd {{ bed_dir }}
+      has_passed() { (($(date +%s) > $1)); }
+      etcdctl etcd-1 lease grant 3600 | cut -d' ' -f2 >lease
+      etcdctl etcd-1 put --lease "$(<lease)" /app/lock held
+      etcdctl etcd-1 put /app/late 'in no snapshot'
+      etcdctl etcd-1 get --prefix /app/ >keys
+      second=$(($(date +%s) + 4))
+      TZ=EAST-1 date -d @$second '+etcd_restore_time: %FT%T%:z' >second.yml
+      await has_passed $second
+      etcdctl etcd-1 del --prefix /app/ -w json | jq .header.revision >deleted
+    playbook: etcd-restore.yml
+    args: [-t, etcd_history]
+    recap: 0
+    says: [prefix /app/, -t etcd_keys -e etcd_restore_prefix=/app/ -e etcd_restore_revision=]
+    unaudited: its backup would be later than the deletion
+    proves: |
+      is_uploaded() {
+        {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_list 2>&1 | tr -s ' \n' ' ' |
+          grep " to $(<{{ bed_dir }}/deleted) [0-9a-f]* {{ bucket }}/recording"
+      }
+      await is_uploaded
+
+  - name: A second before it is fetched, and passes a drill from a member and from the bucket
+    playbook: etcd-backup.yml
+    args: "{{ ['-t', 'etcd_fetch,etcd_drill'] + second + identity }}"
+    says: ["restored {{ bucket }}/recording", "restored {{ addresses[0] }}:/var/backups/etcd/recording"]
+    unaudited: likewise
+    proves: |
+      on etcd-1 sh -c 'cat >/root/x.db; etcdutl snapshot restore /root/x.db --data-dir /root/x' \
+        <{{ bed_dir }}/files/backups/etcd-*-$(($(<{{ bed_dir }}/deleted) - 1)).db
+      all sh -c '! ls /var/backups/etcd/.quorum-restore-*'
+
+  - name: All is lost again, and the cluster returns to that second, with its lease
+    prepare: |
+      cd {{ bed_dir }}
+      for host in etcd-1 etcd-2 etcd-3; do {{ testbed }} replace {{ bed }} $host; done
+      rm -rf files connections/*
+      {{ shared }}/play {{ bed }} etcd.yml -t etcd_install,etcd_config
+    playbook: etcd-restore.yml
+    args: "{{ ['--skip-tags', 'etcd_pause'] + second + identity }}"
+    says: [the snapshot is rebuilt from timeline, "in {{ bucket }}/recording", 3 members with equal hashes]
+    omits: [AGE-SECRET-KEY, snapshot.db]
+    unscheduled: [backup, recorder]
+    pending: true
+    proves: |
+      {{ same_keys }}
+      (($(etcdctl etcd-1 get /app/late -w json | jq .header.revision) >= $(<{{ bed_dir }}/deleted) + 1000000000))
+      etcdctl etcd-1 lease timetolive --keys "$(<{{ bed_dir }}/lease)" | grep 'TTL(3600s).*/app/lock'

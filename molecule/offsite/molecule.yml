@@ -1,5 +1,6 @@
 ---
-# Encrypted backups in an object store on the fourth host: keys come back from there, and then the whole site. STORE is minio or garage.
+# Encrypted backups in an object store on the fourth host: keys come back from there, and then the whole site, from a snapshot
+# and from the recording. STORE is minio or garage.
 ansible:
   env:
     HOSTS: --count 4

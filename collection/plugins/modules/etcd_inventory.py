@@ -189,6 +189,7 @@ options:
       - >
         A snapshot file. C(named) is C(HOST:/FILE) with one of the C(hosts) of the inventory, or a path on
         this machine. A relative path starts at C(directory).
+      - Instead, C(time) or C(revision) names a target in a recording.
     type: dict
   earlier_file:
     description:

@@ -112,6 +112,10 @@ EXAMPLES = r"""
 """
 
 RETURN = r"""
+unavailable:
+  description: Always true. No key was written.
+  type: bool
+  returned: the cluster does not have O(revision)
 report:
   description: >
     Lines with the number of keys of each kind, and the first 50 of them. For O(namespace), notes on

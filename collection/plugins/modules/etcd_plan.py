@@ -33,6 +33,7 @@ options:
         choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged
         snapshot of each cluster.
       - V(usage_readers) chooses the members whose databases are read, and V(usage) reports what fills them.
+      - V(history) reports the changes that were read from recordings.
     type: str
     required: true
     choices:
@@ -58,6 +59,7 @@ options:
       - keys
       - usage_readers
       - usage
+      - history
   clusters:
     description:
       - The clusters, as M(quorum.etcd.etcd_inventory) returned them.
@@ -135,12 +137,14 @@ options:
       - >
         What the snapshot is for. A V(restore) may be meant to replace a cluster that was recreated empty;
         a V(drill) includes each destination. With O(state=catalogue).
+      - To V(compare) it with the running cluster, C(latest) leaves out the recording of that cluster.
     type: str
     default: read
     choices:
       - read
       - restore
       - drill
+      - compare
   cluster_id:
     description:
       - C(etcd_snapshot_cluster_id). With O(state=catalogue) and O(state=fetch).
@@ -157,6 +161,94 @@ options:
     type: list
     elements: str
     default: []
+  timeline:
+    description:
+      - C(etcd_restore_timeline). With O(state=catalogue).
+    type: str
+    default: ""
+  unavailable:
+    description:
+      - Why the cluster lacks the revision in O(file). With O(state=catalogue).
+    type: str
+    default: ""
+  inquiry:
+    description:
+      - The variables of C(-t etcd_history), for which O(state=catalogue) returns RV(scans) and RV(query).
+    type: dict
+    suboptions:
+      prefix:
+        description:
+          - C(etcd_restore_prefix).
+        type: str
+        default: ""
+      namespace:
+        description:
+          - C(etcd_restore_namespace).
+        type: str
+        default: ""
+      since:
+        description:
+          - C(etcd_history_since).
+        type: str
+        default: ""
+      until:
+        description:
+          - C(etcd_history_until).
+        type: str
+        default: ""
+      stray:
+        description:
+          - The words of C(-e) that belong to no variable.
+        type: str
+        default: ""
+      limit:
+        description:
+          - C(etcd_history_limit), or V(0) for its default.
+        type: int
+        default: 0
+      show_values:
+        description:
+          - C(etcd_restore_show_values).
+        type: bool
+        default: false
+  query:
+    description:
+      - RV(query). With O(state=history).
+    type: dict
+  scanned:
+    description:
+      - The C(changes) of each of RV(scans). With O(state=history).
+    type: list
+    elements: dict
+    default: []
+  identity_file:
+    description:
+      - C(etcd_backup_identity), if the scans used it. With O(state=history).
+    type: str
+    default: ""
+  rebuilt:
+    description:
+      - The C(recipe) of a rebuilt snapshot. With O(state=restore).
+    type: dict
+  target:
+    description:
+      - The time or the revision that it was rebuilt for. With O(state=restore).
+    type: str
+    default: ""
+  recorded_revision:
+    description:
+      - RV(recorded_revision). With O(state=restore).
+    type: int
+    default: 0
+  source_variable:
+    description:
+      - The variable whose value is O(snapshot). With O(state=recover).
+    type: str
+    default: etcd_snapshot
+    choices:
+      - etcd_snapshot
+      - etcd_restore_time
+      - etcd_restore_revision
   key_prefix:
     description:
       - C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it.
@@ -164,7 +256,7 @@ options:
     default: ""
   revision:
     description:
-      - The same for C(etcd_restore_revision).
+      - The same for C(etcd_restore_revision), unless the snapshot was O(rebuilt).
     type: int
   namespace:
     description:
@@ -538,7 +630,22 @@ unmanaged:
   returned: success
   elements: str
 chosen:
-  description: With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot.
+  description: >
+    With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot; or
+    of a timeline, with the C(selection) to read.
+  type: dict
+  returned: success
+recorded_revision:
+  description: With RV(chosen), the highest revision in the recordings of its history.
+  type: int
+  returned: success
+scans:
+  description: With O(inquiry), the parts of timelines that cover its period, like RV(chosen).
+  type: list
+  returned: success
+  elements: str
+query:
+  description: With O(inquiry), that option of M(quorum.etcd.etcd_storage).
   type: dict
   returned: success
 history:
@@ -896,6 +1003,7 @@ def main():
                     "keys",
                     "usage_readers",
                     "usage",
+                    "history",
                 ],
             },
             "clusters": {
@@ -948,7 +1056,7 @@ def main():
             "purpose": {
                 "type": "str",
                 "default": "read",
-                "choices": ["read", "restore", "drill"],
+                "choices": ["read", "restore", "drill", "compare"],
             },
             "cluster_id": {
                 "type": "str",
@@ -962,6 +1070,75 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "timeline": {
+                "type": "str",
+                "default": "",
+            },
+            "unavailable": {
+                "type": "str",
+                "default": "",
+            },
+            "inquiry": {
+                "type": "dict",
+                "options": {
+                    "prefix": {
+                        "type": "str",
+                        "default": "",
+                    },
+                    "namespace": {
+                        "type": "str",
+                        "default": "",
+                    },
+                    "since": {
+                        "type": "str",
+                        "default": "",
+                    },
+                    "until": {
+                        "type": "str",
+                        "default": "",
+                    },
+                    "stray": {
+                        "type": "str",
+                        "default": "",
+                    },
+                    "limit": {
+                        "type": "int",
+                        "default": 0,
+                    },
+                    "show_values": {
+                        "type": "bool",
+                        "default": False,
+                    },
+                },
+            },
+            "query": {
+                "type": "dict",
+            },
+            "scanned": {
+                "type": "list",
+                "elements": "dict",
+                "default": [],
+            },
+            "identity_file": {
+                "type": "str",
+                "default": "",
+            },
+            "rebuilt": {
+                "type": "dict",
+            },
+            "target": {
+                "type": "str",
+                "default": "",
+            },
+            "recorded_revision": {
+                "type": "int",
+                "default": 0,
+            },
+            "source_variable": {
+                "type": "str",
+                "default": "etcd_snapshot",
+                "choices": ["etcd_snapshot", "etcd_restore_time", "etcd_restore_revision"],
             },
             "key_prefix": {
                 "type": "str",

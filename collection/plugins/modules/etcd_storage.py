@@ -18,7 +18,9 @@ description:
 options:
   state:
     description:
-      - "V(listed): returns the snapshots in O(dirs), and in the directories and on the hosts of O(copy_to)."
+      - >
+        V(listed): returns the snapshots and recordings in O(dirs), and in the directories and on the hosts
+        of O(copy_to).
       - "V(buckets_listed): the same for the buckets of O(copy_to)."
       - "V(hashed): returns the size and the SHA-256 of the file O(src)."
       - >
@@ -27,6 +29,11 @@ options:
       - >
         V(unpacked): downloads O(src), decrypts it with age, decompresses it with zstd or gzip, each as far
         as it needs that, and verifies it. Only then it becomes O(dest).
+      - "V(gathered): replaces O(dest) with a tar archive of the files that O(selection) needs, as they are."
+      - "V(rebuilt): writes a snapshot of O(selection) to O(dest), from its place or from the archive O(src)."
+      - >
+        V(scanned): returns the changes in O(selection) likewise. O(dest) is a directory for temporary
+        files.
     type: str
     required: true
     choices:
@@ -35,6 +42,9 @@ options:
       - hashed
       - retrieved
       - unpacked
+      - gathered
+      - rebuilt
+      - scanned
   cluster:
     description:
       - The name of the cluster whose snapshots to list.
@@ -96,8 +106,16 @@ options:
     type: str
   origin:
     description:
-      - What to call O(src) in messages.
+      - What to call O(src) in messages. For an archive, the host that it comes from.
     type: str
+  selection:
+    description:
+      - A part of a recording, as M(quorum.etcd.etcd_plan) has chosen it.
+    type: dict
+  query:
+    description:
+      - Which changes to return, as M(quorum.etcd.etcd_plan) has returned it.
+    type: dict
   dest:
     description:
       - The snapshot to write, with mode V(0600). A snapshot there is replaced, but no other file.
@@ -132,7 +150,7 @@ attributes:
   diff_mode:
     support: none
 notes:
-  - In check mode, O(state=unpacked) reads nothing, and predicts a change.
+  - In check mode, the states that write O(dest) read nothing, and predict a change.
 author:
   - The quorum.etcd authors (@quorum-etcd)
 """
@@ -153,7 +171,7 @@ etcd:
     version is left; in C(other_names) the newest backup of each cluster ID under each other name; all
     C(destinations), and the C(problems) of places that could not be listed. On a host also the
     C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the path of the C(last)
-    backup.
+    backup. With a recording, a summary of each of its C(timelines).
   type: dict
   returned: O(state=listed) or O(state=buckets_listed)
 size:
@@ -164,6 +182,22 @@ sha256:
   description: Its SHA-256.
   type: str
   returned: O(state=hashed)
+rebuilt:
+  description: The C(revision) and C(time) that were reached, the C(proof), and a C(summary).
+  type: dict
+  returned: O(state=rebuilt)
+recipe:
+  description: The C(timeline), C(base) and C(revision) that give the same file again.
+  type: dict
+  returned: O(state=rebuilt)
+name:
+  description: The file name that a backup of that state would have.
+  type: str
+  returned: O(state=rebuilt)
+changes:
+  description: What O(query) has found, for M(quorum.etcd.etcd_plan).
+  type: dict
+  returned: O(state=scanned)
 snapshot:
   description: The C(path), C(size), C(sha256), C(revision) and C(total_keys) of O(dest).
   type: dict
@@ -179,7 +213,7 @@ def main():
             "state": {
                 "type": "str",
                 "required": True,
-                "choices": ["listed", "buckets_listed", "hashed", "retrieved", "unpacked"],
+                "choices": ["listed", "buckets_listed", "hashed", "retrieved", "unpacked", "gathered", "rebuilt", "scanned"],
             },
             "cluster": {
                 "type": "str",
@@ -235,6 +269,12 @@ def main():
             "origin": {
                 "type": "str",
             },
+            "selection": {
+                "type": "dict",
+            },
+            "query": {
+                "type": "dict",
+            },
             "dest": {
                 "type": "path",
             },
@@ -259,6 +299,9 @@ def main():
             ["state", "hashed", ["src"]],
             ["state", "retrieved", ["src", "dest"]],
             ["state", "unpacked", ["src", "dest"]],
+            ["state", "gathered", ["selection", "dest"]],
+            ["state", "rebuilt", ["selection", "dest"]],
+            ["state", "scanned", ["selection", "query", "dest"]],
         ],
         supports_check_mode=True,
     )

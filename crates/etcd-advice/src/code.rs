@@ -302,6 +302,8 @@ codes! {
             "it is named, and never skipped; `-t etcd_list` shows the other timelines";
         InvalidRestore: Conflict, "no `etcd_snapshot`, an invalid `etcd_restore_bump`, or several clusters in the run",
             "one snapshot restores one cluster";
+        NotRecorded: Conflict, "a time or a revision that no recording of the cluster has",
+            "the message names the nearest ones that can be restored, and missing segments";
         SnapshotTooNew: Conflict, "a snapshot from a newer etcd than one of the hosts has",
             "that etcd could not start with it";
         ForeignSnapshot: Conflict, "a snapshot of another cluster",

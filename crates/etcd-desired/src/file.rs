@@ -7,13 +7,17 @@ use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
 use serde::Deserialize;
+use serde_json::Value;
 use std::path::PathBuf;
 
 /// The first part of the name of temporary copies that a restore sends to each host.
 const SENT: &str = ".quorum-restore-";
+/// The variables that name a target in a recording.
+const TIME: &str = "etcd_restore_time";
+const REVISION: &str = "etcd_restore_revision";
 
 /// A snapshot, as the user specifies it.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Default, Deserialize)]
 pub(crate) struct Named {
     named: String,
     /// The hosts of the inventory.
@@ -23,6 +27,12 @@ pub(crate) struct Named {
     /// The words of `-e` that belong to no variable. Ansible splits `-e etcd_snapshot="DATE TIME"` at the space.
     #[serde(default)]
     stray: String,
+    /// `etcd_restore_time`, instead of a snapshot.
+    #[serde(default)]
+    time: String,
+    /// `etcd_restore_revision`, likewise.
+    #[serde(default)]
+    revision: Value,
 }
 
 /// A time in UTC unless it has an offset. A date stands for its end.
@@ -45,14 +55,45 @@ fn resembles_time(text: &str) -> bool {
     is_dated && !text.contains(":/") && !text.contains(".db") && Form::of(text).is_plain()
 }
 
-impl Named {
-    /// Refuses the first word of a time.
-    fn split(&self, variable: &str) -> Refusal {
-        let Self { named, stray, .. } = self;
-        let whole = [format!("{named}T{}", stray.replace(' ', "")), format!("{named}{stray}")];
-        let whole = whole.into_iter().find(|whole| time(whole).is_some());
-        refusal!(SnapshotLocation, "", option = Command::again().set(variable, whole.as_deref().unwrap_or("2026-01-02T09:00+01:00"));
+/// The time in a variable. `stray` has the words of `-e` that belong to no variable.
+///
+/// # Errors
+///
+/// If it is no time, or only the first word of one.
+pub fn time_in(variable: &str, text: &str, stray: &str) -> Result<Timestamp, Refusal> {
+    match time(text) {
+        Some(_) if !stray.is_empty() => Err(split(variable, text, stray)),
+        Some(time) => Ok(time),
+        None => Err(refusal!(SnapshotLocation, "";
+            "{text} in {variable} is not a time: write it as 2026-01-02T09:00:05 for UTC, or as \
+             2026-01-02T09:00:05.250+01:00")),
+    }
+}
+
+/// Refuses the first word of a time.
+fn split(variable: &str, named: &str, stray: &str) -> Refusal {
+    let whole = [format!("{named}T{}", stray.replace(' ', "")), format!("{named}{stray}")];
+    let whole = whole.into_iter().find(|whole| time(whole).is_some());
+    refusal!(SnapshotLocation, "", option = Command::again().set(variable, whole.as_deref().unwrap_or("2026-01-02T09:00+01:00"));
             "Ansible splits -e at spaces, so {variable} is only {named}, and {stray} belongs to no variable: write the time as one word, as in {option}")
+}
+
+impl Named {
+    /// The time or the revision to rebuild, if the user has named one. The table of variables checks a revision.
+    fn target(&self) -> Result<Option<String>, Refusal> {
+        let revision = etcd_variables::named(REVISION).and_then(|variable| variable.parse(&self.revision).ok());
+        let revision = revision.and_then(|revision| revision.as_u64());
+        let sources =
+            [("etcd_snapshot", !self.named.is_empty()), (TIME, !self.time.is_empty()), (REVISION, revision.is_some())];
+        let set: Vec<&str> = sources.into_iter().filter_map(|(name, is_set)| is_set.then_some(name)).collect();
+        if set.len() > 1 {
+            return Err(refusal!(InvalidRestore, "";
+                "{} are set, and a run needs exactly one source: set only one of them", set.join(" and ")));
+        }
+        if self.time.is_empty() {
+            return Ok(revision.map(|revision| revision.to_string()));
+        }
+        Ok(Some(time_in(TIME, &self.time, &self.stray)?.to_string()))
     }
 
     /// The location of the file that this variable names.
@@ -61,6 +102,9 @@ impl Named {
     ///
     /// Returns the problem, and a valid alternative.
     pub(crate) fn location(&self, variable: &str) -> Result<Location, Refusal> {
+        if let Some(target) = self.target()? {
+            return Ok(Location { host: String::new(), path: target.into(), form: Form::Recorded });
+        }
         let named = &self.named;
         if named.rsplit('/').next().is_some_and(|file| file.starts_with(SENT)) {
             return Err(refusal!(SnapshotLocation, "";
@@ -71,7 +115,9 @@ impl Named {
         let is_file = self.directory.join(named).exists();
         match until {
             _ if is_file => {}
-            Some(until) if !until.is_empty() && !self.stray.is_empty() => return Err(self.split(variable)),
+            Some(until) if !until.is_empty() && !self.stray.is_empty() => {
+                return Err(split(variable, named, &self.stray));
+            }
             Some(until) => return Ok(Location { host: String::new(), path: until.into(), form: Form::Time }),
             None if resembles_time(named) => {
                 return Err(refusal!(SnapshotLocation, "";
@@ -107,7 +153,7 @@ mod tests {
 
     fn location(named: &str) -> Result<Location, Refusal> {
         let hosts = ["10.0.0.1", "fe80::1", "etcd-1"].map(str::to_owned).to_vec();
-        Named { named: named.to_owned(), hosts, directory: "/home/me".into(), stray: String::new() }
+        Named { named: named.to_owned(), hosts, directory: "/home/me".into(), ..Named::default() }
             .location("etcd_snapshot")
     }
 
@@ -140,7 +186,13 @@ mod tests {
     #[test_case("2026-01-02T09:00", "-05:00", "etcd_snapshot=2026-01-02T09:00-05:00"; "the offset")]
     #[test_case("2026-01-02T09:00", "PM", "PM belongs to no variable"; "another word")]
     fn a_time_that_ansible_has_split_is_refused(named: &str, stray: &str, part: &str) {
-        let named = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into(), stray: stray.into() };
+        let named = Named {
+            named: named.into(),
+            hosts: Vec::new(),
+            directory: "/none".into(),
+            stray: stray.into(),
+            ..Named::default()
+        };
         let problem = named.location("etcd_snapshot").unwrap_err().message;
         assert!(problem.contains(part), "{problem}");
     }
@@ -159,7 +211,7 @@ mod tests {
     #[test_case("s3://b/x.db", "s3://b/x.db", Form::Packed; "an object")]
     #[test_case("x.db.gz", "/none/x.db.gz", Form::Packed; "gzip")]
     fn other_ways_to_name_a_snapshot(named: &str, path: &str, form: Form) {
-        let found = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into(), stray: String::new() }
+        let found = Named { named: named.into(), hosts: Vec::new(), directory: "/none".into(), ..Named::default() }
             .location("etcd_snapshot")
             .unwrap();
         assert_eq!(found, Location { host: String::new(), path: path.into(), form });

@@ -53,6 +53,7 @@ use archive::Archive;
 use etcd_advice::{Findings, Progress};
 use etcd_facts::File;
 use etcd_variables::{Read, named};
+pub use file::time_in;
 pub use identity::security::try_certificates;
 use identity::{Authorities, Inventory, environment};
 pub use options::TABLE;

@@ -45,7 +45,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("resolved", Kind::Dict, &["RV(unresolved) as C(asked), and as C(results) a list of pairs of a host and what M(quorum.etcd.etcd_resolve) returned there as C(etcd)."]),
         Opt::new("plain_peers", Kind::List(&Kind::Str), &["The hosts whose members keep a peer URL with http in this round of a move to TLS, as M(quorum.etcd.etcd_plan) returned them."]).default(Default::Strs(&[])),
         Opt::new("round", Kind::Int, &["The number of that round. After the first one, a refusal says that hosts have changed."]).default(Default::Int(0)),
-        Opt::new("file", Kind::Dict, &["A snapshot file. C(named) is C(HOST:/FILE) with one of the C(hosts) of the inventory, or a path on this machine. A relative path starts at C(directory)."]),
+        Opt::new("file", Kind::Dict, &["A snapshot file. C(named) is C(HOST:/FILE) with one of the C(hosts) of the inventory, or a path on this machine. A relative path starts at C(directory).", "Instead, C(time) or C(revision) names a target in a recording."]),
         Opt::new("earlier_file", Kind::Dict, &["The same for a snapshot to compare with."]),
     ],
     fragments: &[],

@@ -39,6 +39,7 @@ pub const TAGS: &[&str] = &[
     "etcd_drill",
     "etcd_env",
     "etcd_fetch",
+    "etcd_history",
     "etcd_install",
     "etcd_jobs",
     "etcd_keys",

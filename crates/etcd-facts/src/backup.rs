@@ -3,6 +3,7 @@
 //!
 //! Times are strings in UTC, such as `2026-01-02T03:04:05Z`, so they sort chronologically.
 
+use crate::timelines::{LastRestore, Summary};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -75,6 +76,12 @@ pub struct Index {
     /// The path of the cluster's last backup, as far as the host knows.
     #[serde(default)]
     pub last: Option<String>,
+    /// The timelines of the recordings in these places.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub timelines: Vec<Summary>,
+    /// The host's last restore.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_restore: Option<LastRestore>,
 }
 
 /// One of them.
@@ -112,6 +119,8 @@ pub enum Form {
     Packed,
     /// The newest one up to a time.
     Time,
+    /// One that is rebuilt from a recording.
+    Recorded,
 }
 
 impl Form {

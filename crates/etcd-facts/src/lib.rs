@@ -61,6 +61,8 @@ mod service;
 mod snapshot;
 /// The free space of a member.
 mod space;
+/// What can be restored from recordings.
+pub mod timelines;
 /// The units of installed jobs.
 mod timer;
 /// The state of a unit.

@@ -13,7 +13,7 @@ pub const MAX_BUMP: u64 = 1 << 60;
 pub struct Location {
     /// The host of the inventory; empty for the controller.
     pub host: String,
-    /// The path or the address; or the time, which is empty for the newest one.
+    /// The path or the address; or the time, which is empty for the newest one; or the revision.
     pub path: PathBuf,
     /// How the user has named it.
     #[serde(default, skip_serializing_if = "Form::is_plain")]

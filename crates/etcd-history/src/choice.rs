@@ -166,12 +166,12 @@ impl<T> Histories<T> {
         follows && !other.has(later) && first.entry.taken >= last.entry.taken
     }
 
-    /// Chooses a snapshot.
+    /// Chooses a history, whatever the time. Returns it with its earliest snapshot.
     ///
     /// # Errors
     ///
-    /// If there is none, or the user has to choose.
-    pub fn choose(&self, query: Query<'_>) -> Result<Choice<'_, T>, Undecided<'_, T>> {
+    /// If it has no snapshot, or the user has to choose.
+    pub fn history(&self, query: Query<'_>) -> Result<Choice<'_, T>, Undecided<'_, T>> {
         let tips = self.tips();
         let id = match (query.named.or(query.own), &tips[..]) {
             (_, []) => return Err(Undecided::Nothing),
@@ -187,6 +187,17 @@ impl<T> Histories<T> {
         if is_open && tips.iter().any(|tip| !self.lineage(tip.id()).meets(&lineage)) {
             return Err(Undecided::Several(self.including(tips, id)));
         }
+        Ok(Choice { snapshot: earliest, lineage })
+    }
+
+    /// Chooses a snapshot.
+    ///
+    /// # Errors
+    ///
+    /// If there is none, or the user has to choose.
+    pub fn choose(&self, query: Query<'_>) -> Result<Choice<'_, T>, Undecided<'_, T>> {
+        let Choice { snapshot: earliest, lineage } = self.history(query)?;
+        let id = lineage.id().unwrap_or_default();
         let snapshot = self.line(id).find(|saved| query.admits(saved)).ok_or(Undecided::TooEarly(earliest))?;
         if query.named.is_none() && snapshot.id() != id {
             let rivals = self.rivals(snapshot, &lineage, query);

@@ -22,7 +22,7 @@ pub struct Request {
     starts: bool,
     /// Without any, the hosts are only checked.
     tags: Vec<Tag>,
-    /// `etcd_snapshot`.
+    /// `etcd_snapshot`, or the target in a recording.
     snapshot: String,
 }
 
@@ -38,6 +38,7 @@ pub(crate) enum Action {
     PredictCopies,
     Run,
     List,
+    History,
     FetchNamed,
     DrillNamed,
     /// Find the newest backups on the members, and plan the following steps with them.
@@ -68,6 +69,7 @@ pub(crate) fn run(mut request: Request, context: &Context, findings: &mut Findin
             (Action::PredictCopies, takes && installs && context.check_mode),
             (Action::Run, takes),
             (Action::List, lists),
+            (Action::History, request.tags.contains(&Tag::EtcdHistory)),
             (Action::FetchNamed, fetches && is_named),
             (Action::DrillNamed, drills && is_named),
             (Action::Newest, (fetches || drills) && !is_named),

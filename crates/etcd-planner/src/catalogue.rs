@@ -1,22 +1,31 @@
-//! Plans `state=catalogue`: all snapshots of clusters in all places, and the one that `latest` or a time stands for.
+//! Plans `state=catalogue`: all snapshots and recordings of clusters in all places, and the one that `latest`, a time or
+//! a revision stands for.
 
 /// Chooses a snapshot, or refuses to.
 mod choosing;
 /// The copies that a drill restores.
 mod drills;
+/// What `-t etcd_history` reads and shows.
+pub(crate) mod history;
 /// The backups under other names.
 mod renamed;
+/// Chooses the timeline for a target, or refuses to.
+mod targets;
+/// The timelines of recordings, and their table.
+mod timelines;
 
 use crate::answers::Answers;
 use crate::status::size;
 use ansible_protocol::{Failure, Outcome, clock};
-use etcd_advice::{Command, Findings, refusal};
+use etcd_advice::{Command, Findings, Refusal, refusal};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Index, Indexed};
+use etcd_facts::timelines::Selection;
 use etcd_history::series::Entry;
 use etcd_history::{Histories, Lineage, Saved};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use timelines::Recorded;
 
 /// The request, with the facts.
 #[derive(Debug, Deserialize)]
@@ -33,19 +42,27 @@ pub struct Request {
     cluster_id: String,
     /// Whether the run has a private key.
     decrypts: bool,
+    /// `etcd_restore_timeline`.
+    timeline: String,
+    /// Why the cluster itself does not have the revision, if it was asked.
+    unavailable: String,
+    /// What `-t etcd_history` asks for.
+    inquiry: Option<history::Inquiry>,
 }
 
 /// What the snapshot is for.
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
 enum Purpose {
-    /// It is fetched, or keys are taken from it.
+    /// It is fetched.
     Read,
+    /// It is compared with the running cluster, as for putting keys back.
+    Compare,
     Restore,
     Drill,
 }
 
-/// A snapshot.
+/// A snapshot, or a part of a recording.
 #[derive(Debug, Deserialize, Serialize, PartialEq, Eq)]
 struct Location {
     /// Empty for the controller and for buckets.
@@ -56,6 +73,9 @@ struct Location {
     /// Whether the host has to get it from an SSH destination first.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     remote: bool,
+    /// What to read of a recording. Then the path is only for messages.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    selection: Option<Selection>,
 }
 
 impl Location {
@@ -63,44 +83,53 @@ impl Location {
         let (host, indexed) = found.item;
         let remote = is_remote(indexed);
         let form = if remote { Form::Packed } else { Form::of(&indexed.place) };
-        Self { host: host.to_owned(), path: indexed.place.clone(), form, remote }
+        Self { host: host.to_owned(), path: indexed.place.clone(), form, remote, selection: None }
     }
 }
 
 /// A snapshot with the host that has found it.
 type Found<'a> = Saved<(&'a str, &'a Indexed)>;
 
+/// The lines to show, and the other results.
+type Planned = (Vec<String>, Outcome);
+
+impl Request {
+    /// What the user has asked for, if that needs a single cluster.
+    fn for_one_cluster(&self) -> Option<&'static str> {
+        match &self.file {
+            Some(file) if file.form == Form::Recorded => Some("a time or a revision"),
+            Some(_) => Some("etcd_snapshot"),
+            None => self.inquiry.as_ref().map(|_| "-t etcd_history"),
+        }
+    }
+}
+
 pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome, Failure> {
     let mut outcome = Outcome::new(false);
     let mut table = Vec::new();
     let names: Vec<&str> = request.clusters.keys().map(String::as_str).collect();
-    if let ([first, _, ..], Some(_)) = (&names[..], &request.file) {
-        findings.problems.push(refusal!(InvalidRestore, names.join(","), option = Command::again().limit(first); "the run includes clusters {}, and etcd_snapshot applies to only one: select it, as with {option}", names.join(" and ")));
+    if let [first, _, ..] = names[..]
+        && let Some(what) = request.for_one_cluster()
+    {
+        findings.problems.push(refusal!(InvalidRestore, names.join(","), option = Command::again().limit(first);
+            "the run includes clusters {}, and {what} applies to only one: select it, as with {option}",
+            names.join(" and ")));
         findings.report()?;
     }
     for cluster in request.clusters.values() {
-        let catalogue = Catalogue::of(cluster, request);
-        match &request.file {
-            None => {
-                table.extend(catalogue.table().into_iter().chain(catalogue.other_names()));
-                findings
-                    .warnings
-                    .extend(catalogue.histories.newest().into_iter().filter_map(|one| catalogue.clock(one)));
+        let timelines = Recorded::all(cluster, request);
+        let catalogue = Catalogue::of(cluster, request, &timelines);
+        let planned = match (&request.inquiry, &request.file) {
+            (Some(inquiry), _) => catalogue.scans(request, inquiry, findings),
+            (None, None) => Ok(catalogue.list(findings)),
+            (None, Some(file)) => catalogue.source(request, file, findings),
+        };
+        match planned {
+            Ok((lines, values)) => {
+                table.extend(lines);
+                outcome = values;
             }
-            Some(file) if file.form != Form::Time => {}
-            Some(file) => match catalogue.choose(request, &file.path) {
-                Ok(chosen) => {
-                    table.extend(chosen.lines().into_iter().chain(catalogue.copies(&chosen)));
-                    findings.warnings.extend(catalogue.doubts(&chosen));
-                    let history = catalogue.histories.lineage(chosen.snapshot.id());
-                    outcome = outcome.with("chosen", Location::of(chosen.snapshot)).with("history", history.ids());
-                    if request.purpose == Purpose::Drill {
-                        let drills = catalogue.drills(&chosen, request.decrypts, findings);
-                        outcome = outcome.with("refusals", &drills.unproved).with_fields(drills);
-                    }
-                }
-                Err(refusal) => findings.problems.push(refusal),
-            },
+            Err(refusal) => findings.problems.push(refusal),
         }
         findings.warnings.extend(catalogue.unlisted.into_iter().chain(catalogue.unlisted_buckets));
     }
@@ -130,6 +159,10 @@ struct Catalogue<'a> {
     name: &'a str,
     /// Of the copies of a snapshot, the first is the easiest to get.
     histories: Histories<(&'a str, &'a Indexed)>,
+    /// The easiest to read comes first.
+    timelines: &'a [Recorded<'a>],
+    /// The histories of snapshots and recordings together, in which the ends of timelines count as snapshots.
+    combined: Histories<(&'a str, &'a Indexed)>,
     /// The answers of hosts and buckets.
     indexes: Vec<&'a Index>,
     /// The newest backups under other names, each with that name.
@@ -139,7 +172,7 @@ struct Catalogue<'a> {
 }
 
 impl<'a> Catalogue<'a> {
-    fn of(cluster: &'a Cluster, request: &'a Request) -> Self {
+    fn of(cluster: &'a Cluster, request: &'a Request, timelines: &'a [Recorded<'a>]) -> Self {
         let mut answers: Vec<(&str, &Index)> = Vec::new();
         let (mut unlisted, mut unlisted_buckets) = (BTreeSet::new(), Vec::new());
         for host in &cluster.hosts {
@@ -171,8 +204,46 @@ impl<'a> Catalogue<'a> {
         let known = indexes.iter().flat_map(|index| {
             [Lineage::of(&index.restored), Lineage::of_path(index.last.as_deref().unwrap_or_default())]
         });
-        let histories = Histories::new(snapshots.into_iter().filter_map(found), known.collect(), clock::now());
-        Self { name: &cluster.name, histories, indexes, others, unlisted, unlisted_buckets }
+        let known: Vec<Lineage> = known.chain(timelines.iter().map(|one| Lineage::of(&one.summary.lineage))).collect();
+        let all = snapshots.iter().copied().chain(timelines.iter().flat_map(Recorded::ends));
+        let combined = Histories::new(all.filter_map(found), known.clone(), clock::now());
+        let histories = Histories::new(snapshots.into_iter().filter_map(found), known, clock::now());
+        Self { name: &cluster.name, histories, timelines, combined, indexes, others, unlisted, unlisted_buckets }
+    }
+
+    fn list(&self, findings: &mut Findings) -> Planned {
+        findings.warnings.extend(self.histories.newest().into_iter().filter_map(|one| self.clock(one)));
+        ([self.table(), self.other_names(), self.recordings()].concat(), Outcome::new(false))
+    }
+
+    /// Chooses what `file` stands for, unless it is a file.
+    fn source(&self, request: &Request, file: &Location, findings: &mut Findings) -> Result<Planned, Refusal> {
+        let reach = match file.form {
+            Form::Plain | Form::Packed => return Ok((Vec::new(), Outcome::new(false))),
+            Form::Time if !file.path.is_empty() => None,
+            Form::Time => self.latest(request)?,
+            Form::Recorded => Some(self.reach(request, &file.path)?),
+        };
+        let (lines, location, history, snapshot) = if let Some(reach) = &reach {
+            findings.warnings.extend(self.left_out(&self.combined, &reach.lineage));
+            let snapshot = self.choose(request, "").ok().filter(|_| file.form == Form::Time);
+            (self.account(reach), reach.location(), self.histories.lineage(reach.recorded.id()), snapshot)
+        } else {
+            let chosen = self.choose(request, &file.path)?;
+            findings.warnings.extend(self.doubts(&chosen));
+            let lines = chosen.lines().into_iter().chain(self.copies(&chosen)).chain(self.later(&chosen)).collect();
+            (lines, Location::of(chosen.snapshot), self.histories.lineage(chosen.snapshot.id()), Some(chosen))
+        };
+        let mut outcome = Outcome::new(false).with("chosen", location).with("history", history.ids());
+        if request.purpose == Purpose::Drill {
+            let mut drills =
+                snapshot.map(|chosen| self.drills(&chosen, request.decrypts, findings)).unwrap_or_default();
+            if reach.is_some() || file.path.is_empty() {
+                self.add_recordings(&mut drills, reach.as_ref(), &history, request, findings);
+            }
+            outcome = outcome.with("refusals", &drills.unproved).with_fields(drills);
+        }
+        Ok((lines, outcome.with("recorded_revision", self.recorded_revision(&history))))
     }
 
     /// The cluster ID on the hosts: that of their data, or without any that of their last backup. During a restore, or if a host has

@@ -31,7 +31,7 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
     findings.problems.extend(refusals(request));
     findings.report()?;
     // `latest` and times are chosen by their history.
-    let is_chosen = request.file.as_ref().is_some_and(|file| file.form == Form::Time);
+    let is_chosen = request.file.as_ref().is_some_and(|file| matches!(file.form, Form::Time | Form::Recorded));
     let is_forced = request.clusters.values().any(|cluster| cluster.is_forced(Force::OtherCluster));
     Ok(Outcome::new(false).with("same_history", !is_chosen && !is_forced))
 }
@@ -51,8 +51,14 @@ fn refusals(request: &Request) -> Vec<Refusal> {
              Kubernetes: {namespace}"),
         );
     }
-    if request.snapshot.is_empty() == request.revision.is_none() {
-        refusals.push(refusal!(InvalidRestore, subject, snapshot = Command::again().set("etcd_snapshot", "latest"), revision = Command::again().set("etcd_restore_revision", "NUMBER"); "the keys need exactly one source: a snapshot, as with {snapshot}; or a revision that the cluster still has: {revision}"));
+    let has_target =
+        request.revision.is_some() || request.file.as_ref().is_some_and(|file| file.form == Form::Recorded);
+    if request.snapshot.is_empty() != has_target {
+        refusals.push(refusal!(InvalidRestore, subject, snapshot = Command::again().set("etcd_snapshot", "latest"),
+            revision = Command::again().set("etcd_restore_revision", "NUMBER"),
+            time = Command::again().set("etcd_restore_time", "TIME");
+            "the keys need exactly one source: a snapshot, as with {snapshot}; a revision that the cluster or its \
+             recording still has: {revision}; or a time in the recording: {time}"));
     }
     let mut members = request.clusters.values().flat_map(|cluster| &cluster.members);
     if let Some(member) = members.find(|member| member.safeguard).filter(|_| request.replaces) {

@@ -156,6 +156,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Monitor(request) => monitoring::run(&request, context, &mut findings)?,
         Params::Consumers(request) => consumers::run(&request, context, &mut findings)?,
         Params::Catalogue(request) => catalogue::run(&request, &mut findings)?,
+        Params::History(scanned) => catalogue::history::report(scanned),
         Params::Keys(request) => keys::run(&request, &mut findings)?,
         Params::Takeover(request) => takeover::run(&request, context, &mut findings)?,
         Params::Fetch(fetch) => {

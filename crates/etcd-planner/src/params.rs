@@ -63,6 +63,8 @@ pub enum Params {
     Takeover(takeover::Request),
     /// List snapshots, or choose one.
     Catalogue(catalogue::Request),
+    /// Show the changes that were read from recordings.
+    History(catalogue::history::Scanned),
     /// Check a request to put keys back.
     Keys(keys::Request),
 }
@@ -101,6 +103,7 @@ impl Params {
             | Self::Monitor(monitoring::Request { clusters, .. })
             | Self::Consumers(consumers::Request { clusters, .. })
             | Self::Catalogue(catalogue::Request { clusters, .. })
+            | Self::History(catalogue::history::Scanned { clusters, .. })
             | Self::Keys(keys::Request { clusters, .. })
             | Self::Fetch(Fetch { clusters, .. })
             | Self::Takeover(takeover::Request { clusters, .. }) => Some(clusters),

@@ -51,6 +51,8 @@ pub struct Request {
     from: String,
     /// The snapshot to restore. Empty if it is not set.
     snapshot: String,
+    /// The variable that has named it: a time or a revision stands for a snapshot too.
+    source_variable: String,
     /// Members that could not be started, by host.
     tried: BTreeMap<String, Tried>,
     /// The clusters whose logins an earlier pass has tried to repair.
@@ -223,11 +225,12 @@ impl Request {
         let first = names.first().copied().unwrap_or("etcd");
         if !self.snapshot.is_empty() && !self.from.is_empty() {
             return Some(refusal!(InvalidRecovery, first;
-                "etcd_snapshot restores a snapshot, and etcd_recover_from continues with the data of one member: set only one of them"));
+                "{} restores a snapshot, and etcd_recover_from continues with the data of one member: set only one of them",
+                self.source_variable));
         }
         if several && !self.snapshot.is_empty() {
             return Some(refusal!(InvalidRecovery, names.join(","),
-                restore = Playbook::Recover.run().limit(first).set("etcd_snapshot", &self.snapshot);
+                restore = Playbook::Recover.run().limit(first).set(&self.source_variable, &self.snapshot);
                 "the run includes clusters {}, and a snapshot can restore only one: select it with -l, as in {restore}",
                 names.join(" and ")));
         }

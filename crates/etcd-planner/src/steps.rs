@@ -15,6 +15,7 @@ pub(crate) enum Tag {
     EtcdBackupConf,
     EtcdBackupRun,
     EtcdList,
+    EtcdHistory,
     EtcdFetch,
     EtcdDrill,
     EtcdMetrics,

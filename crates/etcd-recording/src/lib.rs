@@ -8,6 +8,8 @@ pub mod rebuild;
 mod recording;
 /// The format of segments.
 pub mod segment;
+/// The work of the module `etcd_storage`.
+pub mod storage;
 /// The files of a recording in one place.
 mod store;
 /// A segment that a recorder is writing.

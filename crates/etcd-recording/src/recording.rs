@@ -47,6 +47,18 @@ impl Recording {
         &self.timeline
     }
 
+    /// Leaves out the other bases, if the timeline still has the one with this name.
+    pub(crate) fn prefer_base(&mut self, name: &str) {
+        let Some(base) = self.timeline.bases().find(|base| base.name == name) else { return };
+        if let Some(timeline) = Timeline::group(self.timeline.segments().chain([base]).cloned()).pop() {
+            self.timeline = timeline;
+        }
+    }
+
+    pub(crate) fn into_store(self) -> Store {
+        self.store
+    }
+
     /// The path or address of a file.
     #[must_use]
     pub fn address(&self, piece: &Piece) -> String {

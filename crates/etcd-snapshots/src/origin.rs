@@ -24,7 +24,7 @@ const HISTORY: &str = "history";
 /// The record of the last backup, which earlier releases wrote too.
 const LAST: &str = "last";
 /// Where role `etcd_restore` records the last restore of a host.
-const RESTORE_RECORD: &str = "/var/lib/etcd-restore/restore.json";
+pub(crate) const RESTORE_RECORD: &str = "/var/lib/etcd-restore/restore.json";
 
 /// What those keys and that record say about lineages.
 #[derive(Debug, Default, Deserialize)]

@@ -69,6 +69,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   run_once: true
 "#,
     returns: &[
+        Ret::new("unavailable", "bool", "Always true. No key was written.").when("the cluster does not have O(revision)"),
         Ret::new("report", "list", "Lines with the number of keys of each kind, and the first 50 of them. For O(namespace), notes on what the keys do not bring back."),
         Ret::new(
             "differences",

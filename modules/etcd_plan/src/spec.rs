@@ -2,6 +2,16 @@
 
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
+const INQUIRY: &[Opt] = &[
+    Opt::new("prefix", Kind::Str, &["C(etcd_restore_prefix)."]).default(Default::Str("")),
+    Opt::new("namespace", Kind::Str, &["C(etcd_restore_namespace)."]).default(Default::Str("")),
+    Opt::new("since", Kind::Str, &["C(etcd_history_since)."]).default(Default::Str("")),
+    Opt::new("until", Kind::Str, &["C(etcd_history_until)."]).default(Default::Str("")),
+    Opt::new("stray", Kind::Str, &["The words of C(-e) that belong to no variable."]).default(Default::Str("")),
+    Opt::new("limit", Kind::Int, &["C(etcd_history_limit), or V(0) for its default."]).default(Default::Int(0)),
+    Opt::new("show_values", Kind::Bool, &["C(etcd_restore_show_values)."]).default(Default::Bool(false)),
+];
+
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_plan",
     summary: "Plans what a run does to etcd clusters, and refuses what is not safe",
@@ -14,8 +24,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("state", Kind::Str, &[
             "What to plan: V(start), to bring members to their desired state; V(takeover), to take over members that another installer has set up; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(monitor), whether monitoring servers can be certified; V(jobs), the scheduled jobs of one role; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged snapshot of each cluster.",
             "V(usage_readers) chooses the members whose databases are read, and V(usage) reports what fills them.",
+            "V(history) reports the changes that were read from recordings.",
         ])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys", "usage_readers", "usage"])
+        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys", "usage_readers", "usage", "history"])
         .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -33,14 +44,36 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("round", Kind::Int, &["The C(number) of RV(next_round), in the round that it has asked for. With O(state=start)."]).default(Default::Int(0)),
         Opt::new("indexed", Kind::Dict, &["What M(quorum.etcd.etcd_storage) has listed on each host. With O(state=catalogue)."]).default(Default::EmptyDict),
         Opt::new("stored", Kind::Dict, &["What it has listed in buckets, for one host of each cluster. With O(state=catalogue)."]).default(Default::EmptyDict),
-        Opt::new("purpose", Kind::Str, &["What the snapshot is for. A V(restore) may be meant to replace a cluster that was recreated empty; a V(drill) includes each destination. With O(state=catalogue)."])
-            .choices(&["read", "restore", "drill"])
+        Opt::new("purpose", Kind::Str, &["What the snapshot is for. A V(restore) may be meant to replace a cluster that was recreated empty; a V(drill) includes each destination. With O(state=catalogue).",
+            "To V(compare) it with the running cluster, C(latest) leaves out the recording of that cluster."])
+            .choices(&["read", "restore", "drill", "compare"])
             .default(Default::Str("read")),
         Opt::new("cluster_id", Kind::Str, &["C(etcd_snapshot_cluster_id). With O(state=catalogue) and O(state=fetch)."]).default(Default::Str("")),
         Opt::new("decrypts", Kind::Bool, &["Whether the run has a private key for encrypted copies. With O(state=catalogue)."]).default(Default::Bool(false)),
         Opt::new("history", Kind::List(&Kind::Str), &["RV(history), if the snapshot was chosen. With O(state=restore)."]).default(Default::Strs(&[])),
+        Opt::new("timeline", Kind::Str, &["C(etcd_restore_timeline). With O(state=catalogue)."])
+            .default(Default::Str("")),
+        Opt::new("unavailable", Kind::Str, &["Why the cluster lacks the revision in O(file). With O(state=catalogue)."])
+            .default(Default::Str("")),
+        Opt::new("inquiry", Kind::Dict, &[
+            "The variables of C(-t etcd_history), for which O(state=catalogue) returns RV(scans) and RV(query).",
+        ])
+        .suboptions(INQUIRY),
+        Opt::new("query", Kind::Dict, &["RV(query). With O(state=history)."]),
+        Opt::new("scanned", Kind::List(&Kind::Dict), &["The C(changes) of each of RV(scans). With O(state=history)."])
+            .default(Default::Strs(&[])),
+        Opt::new("identity_file", Kind::Str, &["C(etcd_backup_identity), if the scans used it. With O(state=history)."])
+            .default(Default::Str("")),
+        Opt::new("rebuilt", Kind::Dict, &["The C(recipe) of a rebuilt snapshot. With O(state=restore)."]),
+        Opt::new("target", Kind::Str, &["The time or the revision that it was rebuilt for. With O(state=restore)."])
+            .default(Default::Str("")),
+        Opt::new("recorded_revision", Kind::Int, &["RV(recorded_revision). With O(state=restore)."])
+            .default(Default::Int(0)),
+        Opt::new("source_variable", Kind::Str, &["The variable whose value is O(snapshot). With O(state=recover)."])
+            .choices(&["etcd_snapshot", "etcd_restore_time", "etcd_restore_revision"])
+            .default(Default::Str("etcd_snapshot")),
         Opt::new("key_prefix", Kind::Str, &["C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it."]).default(Default::Str("")),
-        Opt::new("revision", Kind::Int, &["The same for C(etcd_restore_revision)."]),
+        Opt::new("revision", Kind::Int, &["The same for C(etcd_restore_revision), unless the snapshot was O(rebuilt)."]),
         Opt::new("namespace", Kind::Str, &["The same for C(etcd_restore_namespace)."]).default(Default::Str("")),
         Opt::new("replaces", Kind::Bool, &["Whether keys may be overwritten or deleted. With O(state=keys)."]).default(Default::Bool(false)),
         Opt::new("instances", Kind::Dict, &["The result of M(quorum.etcd.etcd_adopt) on each host. With O(state=takeover)."]).default(Default::EmptyDict),
@@ -166,7 +199,10 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     returns: &[
         Ret::new("next_round", "dict", "With O(state=start), while a cluster moves to TLS or its CA is rotated: the C(number) of the round that follows the steps, and the C(plain_peers) to read the inventory with. Otherwise null."),
         Ret::new("unmanaged", "list", "With O(state=backup) and O(state=maintain), the hosts whose members another installer has set up."),
-        Ret::new("chosen", "dict", "With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot."),
+        Ret::new("chosen", "dict", "With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot; or of a timeline, with the C(selection) to read."),
+        Ret::new("recorded_revision", "int", "With RV(chosen), the highest revision in the recordings of its history."),
+        Ret::new("scans", "list", "With O(inquiry), the parts of timelines that cover its period, like RV(chosen)."),
+        Ret::new("query", "dict", "With O(inquiry), that option of M(quorum.etcd.etcd_storage)."),
         Ret::new("history", "list", "With RV(chosen), its cluster ID and those that it was restored from."),
         Ret::new("drills", "list", "With RV(chosen) and O(purpose=drill), that snapshot and the newest copy in each destination, in the same format."),
         Ret::new("unproved", "list", "With RV(drills), a message for each destination that has no copy."),

@@ -3,6 +3,6 @@
 /// The option table and documentation.
 mod spec;
 
-use etcd_snapshots::stores;
+use etcd_recording::storage;
 
-ansible_protocol::module!(EtcdStorage, spec::SPEC, stores::Params, stores::run);
+ansible_protocol::module!(EtcdStorage, spec::SPEC, storage::Params, storage::run);

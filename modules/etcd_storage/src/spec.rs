@@ -15,13 +15,16 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     description: &["Reads what role P(quorum.etcd.etcd_backup#role) has stored. It needs no cluster, and changes nothing in a store."],
     options: &[
         Opt::new("state", Kind::Str, &[
-            "V(listed): returns the snapshots in O(dirs), and in the directories and on the hosts of O(copy_to).",
+            "V(listed): returns the snapshots and recordings in O(dirs), and in the directories and on the hosts of O(copy_to).",
             "V(buckets_listed): the same for the buckets of O(copy_to).",
             "V(hashed): returns the size and the SHA-256 of the file O(src).",
             "V(retrieved): copies O(src), which is C([USER@]HOST:/FILE), through ssh to O(dest), which it replaces, and returns the same.",
             "V(unpacked): downloads O(src), decrypts it with age, decompresses it with zstd or gzip, each as far as it needs that, and verifies it. Only then it becomes O(dest).",
+            "V(gathered): replaces O(dest) with a tar archive of the files that O(selection) needs, as they are.",
+            "V(rebuilt): writes a snapshot of O(selection) to O(dest), from its place or from the archive O(src).",
+            "V(scanned): returns the changes in O(selection) likewise. O(dest) is a directory for temporary files.",
         ])
-        .choices(&["listed", "buckets_listed", "hashed", "retrieved", "unpacked"])
+        .choices(&["listed", "buckets_listed", "hashed", "retrieved", "unpacked", "gathered", "rebuilt", "scanned"])
         .required(),
         Opt::new("cluster", Kind::Str, &["The name of the cluster whose snapshots to list."]).default(Default::Str("etcd")),
         Opt::new("dirs", Kind::List(&Kind::Path), &["Directories with snapshots."]).default(Default::Strs(&[])),
@@ -31,7 +34,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("copy_to", Kind::List(&Kind::Raw), &["The destinations, as in C(etcd_backup_copy_to)."]).default(Default::Strs(&[])),
         Opt::new("credentials", Kind::List(&Kind::Dict), &["The keys for their stores, as in C(etcd_backup_credentials)."]).default(Default::Strs(&[])).suboptions(CREDENTIALS),
         Opt::new("src", Kind::Str, &["A file, or C(s3://BUCKET/KEY) in a bucket of O(copy_to)."]),
-        Opt::new("origin", Kind::Str, &["What to call O(src) in messages."]),
+        Opt::new("origin", Kind::Str, &["What to call O(src) in messages. For an archive, the host that it comes from."]),
+        Opt::new("selection", Kind::Dict, &["A part of a recording, as M(quorum.etcd.etcd_plan) has chosen it."]),
+        Opt::new("query", Kind::Dict, &["Which changes to return, as M(quorum.etcd.etcd_plan) has returned it."]),
         Opt::new("dest", Kind::Path, &["The snapshot to write, with mode V(0600). A snapshot there is replaced, but no other file."]),
         Opt::new("identity", Kind::Str, &["The content of a file with private keys of age."]).no_log(),
         Opt::new("max_size", Kind::Int, &["At how many bytes the unpacking stops."]).default(Default::Int(137_438_953_472)),
@@ -39,10 +44,17 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("timeout", Kind::Int, &["Seconds for the listing of each place, until a download begins, and for each pause in it."]).default(Default::Int(120)),
     ],
     fragments: &[],
-    rules: &[Rule::RequiredIf("state", "hashed", &["src"]), Rule::RequiredIf("state", "retrieved", &["src", "dest"]), Rule::RequiredIf("state", "unpacked", &["src", "dest"])],
+    rules: &[
+        Rule::RequiredIf("state", "hashed", &["src"]),
+        Rule::RequiredIf("state", "retrieved", &["src", "dest"]),
+        Rule::RequiredIf("state", "unpacked", &["src", "dest"]),
+        Rule::RequiredIf("state", "gathered", &["selection", "dest"]),
+        Rule::RequiredIf("state", "rebuilt", &["selection", "dest"]),
+        Rule::RequiredIf("state", "scanned", &["selection", "query", "dest"]),
+    ],
     check_mode: Support::Full,
     diff_mode: Support::None,
-    notes: &["In check mode, O(state=unpacked) reads nothing, and predicts a change."],
+    notes: &["In check mode, the states that write O(dest) read nothing, and predict a change."],
     examples: r"
 - name: List the snapshots on each host
   quorum.etcd.etcd_storage:
@@ -51,9 +63,15 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
   register: listed
 ",
     returns: &[
-        Ret::new("etcd", "dict", "The C(snapshots), each with C(place), C(taken_at), C(revision), C(size), C(cluster_id), the IDs that this was C(restored_from), its C(destination), and whether it is C(deleted) there, so that only a version is left; in C(other_names) the newest backup of each cluster ID under each other name; all C(destinations), and the C(problems) of places that could not be listed. On a host also the C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the path of the C(last) backup.").when("O(state=listed) or O(state=buckets_listed)"),
+        Ret::new("etcd", "dict", "The C(snapshots), each with C(place), C(taken_at), C(revision), C(size), C(cluster_id), the IDs that this was C(restored_from), its C(destination), and whether it is C(deleted) there, so that only a version is left; in C(other_names) the newest backup of each cluster ID under each other name; all C(destinations), and the C(problems) of places that could not be listed. On a host also the C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the path of the C(last) backup. With a recording, a summary of each of its C(timelines).").when("O(state=listed) or O(state=buckets_listed)"),
         Ret::new("size", "int", "The size of O(src), in bytes.").when("O(state=hashed)"),
         Ret::new("sha256", "str", "Its SHA-256.").when("O(state=hashed)"),
+        Ret::new("rebuilt", "dict", "The C(revision) and C(time) that were reached, the C(proof), and a C(summary).")
+            .when("O(state=rebuilt)"),
+        Ret::new("recipe", "dict", "The C(timeline), C(base) and C(revision) that give the same file again.")
+            .when("O(state=rebuilt)"),
+        Ret::new("name", "str", "The file name that a backup of that state would have.").when("O(state=rebuilt)"),
+        Ret::new("changes", "dict", "What O(query) has found, for M(quorum.etcd.etcd_plan).").when("O(state=scanned)"),
         Ret::new("snapshot", "dict", "The C(path), C(size), C(sha256), C(revision) and C(total_keys) of O(dest).").when("O(state=unpacked), and not in check mode"),
     ],
 };

@@ -8,7 +8,7 @@
   vars:
     _etcd_role: etcd_backup
     _etcd_selects: true
-    _etcd_reads: "{{ _etcd_snapshot_names if _etcd_backup_is_named else {} }}"
+    _etcd_reads: "{{ _etcd_source_names if _etcd_backup_is_named else {} }}"
 
 - name: Backups of an etcd cluster
   vars:
@@ -25,7 +25,7 @@
         state: backup
         clusters: "{{ _etcd_inventory.clusters }}"
         tags: "{{ _etcd_inventory.tags }}"
-        snapshot: "{{ _etcd_parsed_snapshot }}"
+        snapshot: "{{ _etcd_source_value }}"
         read: {observed: _etcd_jobs_observed}
       delegate_to: localhost
       connection: local
@@ -48,4 +48,4 @@
     var: _etcd_backup_plan.steps
     verbosity: 2
   run_once: true
-  tags: [never, etcd_drill, etcd_fetch, etcd_list]
+  tags: [never, etcd_drill, etcd_fetch, etcd_history, etcd_list]

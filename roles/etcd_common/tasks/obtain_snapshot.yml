@@ -5,8 +5,15 @@
   ansible.builtin.import_tasks: ../../etcd_common/tasks/choose_snapshot.yml
   when: _etcd_chosen is not defined
 
+- name: Rebuild it from the recording
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/rebuild_snapshot.yml
+    apply:
+      tags: [always]
+  when: _etcd_source.selection is defined
+
 - name: Bring it to this machine
-  when: not _etcd_stays
+  when: not _etcd_stays and _etcd_source.selection is not defined
   run_once: true
   check_mode: false
   block:
@@ -40,11 +47,7 @@
         copy_to: "{{ _etcd_parsed_backup_copy_to }}"
         credentials: "{{ _etcd_credentials }}"
         timeout: "{{ _etcd_parsed_backup_timeout }}"
-        # The module reports a missing file. The lookup would print the value, which may be the key by mistake.
-        identity: >-
-          {{ lookup('ansible.builtin.file', [lookup('ansible.builtin.env', 'PWD'), etcd_backup_identity | expanduser] | path_join, errors='ignore')
-          | default(omit, true)
-          if etcd_backup_identity | default('') and _etcd_source.path is search('[.]age$') else omit }}
+        identity: "{{ _etcd_private_key | default(omit, true) if _etcd_source.path is search('[.]age$') else omit }}"
         max_size: "{{ _etcd_parsed_backup_max_size }}"
         without_hash: "{{ 'unhashed' in _etcd_member.forced }}"
       delegate_to: localhost
@@ -59,3 +62,4 @@
       host: "{{ _etcd_source.host if _etcd_stays else '' }}"
       path: "{{ _etcd_source.path if _etcd_stays else _etcd_unpacked.snapshot.path }}"
       origin: "{{ _etcd_origin }}"
+  when: _etcd_source.selection is not defined

@@ -5,7 +5,8 @@
     clusters: "{{ _etcd_inventory.clusters }}"
     hosts: "{{ ansible_play_hosts_all }}"
     from: "{{ _etcd_parsed_recover_from }}"
-    snapshot: "{{ _etcd_parsed_snapshot }}"
+    snapshot: "{{ _etcd_source_value }}"
+    source_variable: "{{ _etcd_source_variable }}"
     recovery: "{{ _etcd_recover_last | default(omit, true) }}"
     read: "{{ _etcd_recover_reads }}"
   delegate_to: localhost

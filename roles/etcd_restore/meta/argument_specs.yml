@@ -22,9 +22,9 @@ argument_specs:
       etcd_snapshot_cluster_id:
         description:
           - >
-            The cluster ID among whose snapshots V(latest) or a time chooses, as C(-t etcd_list) or etcdctl
-            shows it; those of IDs that it was restored from count too. By default the ID of the cluster on the
-            hosts. Set it for one run, because a restore changes the ID.
+            The cluster ID among whose snapshots and recordings V(latest), a time or a revision chooses, as
+            C(-t etcd_list) or etcdctl shows it; those of IDs that it was restored from count too. By default the ID
+            of the cluster on the hosts. Set it for one run, because a restore changes the ID.
         type: str
       etcd_safeguard:
         description:
@@ -36,25 +36,53 @@ argument_specs:
       etcd_restore_bump:
         description:
           - >
-            How far to raise revisions above the highest known one, of the snapshot, the cluster or an earlier
-            restore, so that clients never see a revision again with other data. With 0, they are not raised.
+            How far to raise revisions above the highest known one, of the snapshot, the recording, the cluster
+            or an earlier restore, so that clients never see a revision again with other data. With 0, they are
+            not raised.
         type: int
         default: 1000000000
       etcd_restore_prefix:
         description:
           - >
-            With C(-t etcd_keys), the prefix of the keys to put back into the running cluster. With
-            C(etcd_restore_namespace), the C(--etcd-prefix) of the API server, by default C(/registry).
+            With C(-t etcd_keys), the prefix of the keys to put back into the running cluster; with C(-t
+            etcd_history), to show. With C(etcd_restore_namespace), the C(--etcd-prefix) of the API server, by default
+            C(/registry).
         type: str
       etcd_restore_namespace:
         description:
-          - With C(-t etcd_keys), the namespace of Kubernetes to put back with its objects.
+          - >
+            With C(-t etcd_keys), the namespace of Kubernetes to put back with its objects; with C(-t
+            etcd_history), to show.
+        type: str
+      etcd_restore_time:
+        description:
+          - >
+            The time to go back to with the recording, instead of C(etcd_snapshot); in UTC unless it has an
+            offset.
+          - Also for C(-t etcd_keys), C(-t etcd_fetch), C(-t etcd_drill) and a recovery.
         type: str
       etcd_restore_revision:
         description:
+          - The same for a revision.
+          - C(-t etcd_keys) needs no recording for a revision that the cluster has not compacted yet.
+        type: int
+      etcd_restore_timeline:
+        description:
           - >
-            With C(-t etcd_keys), the revision of the cluster itself to take them from, instead of
-            C(etcd_snapshot).
+            The timeline of the recording to read, as C(-t etcd_list) shows it. By default the nearest suitable
+            one.
+        type: str
+      etcd_history_since:
+        description:
+          - "With C(-t etcd_history), the start of the period: a time, or an age such as V(90m) or V(2d)."
+        type: str
+      etcd_history_until:
+        description:
+          - The same for its end.
+        type: str
+      etcd_history_limit:
+        description:
+          - With C(-t etcd_history), how many rows to show. By default 50 changes, or 10 deletions.
         type: int
       etcd_restore_overwrite:
         description:
@@ -68,7 +96,7 @@ argument_specs:
         default: false
       etcd_restore_show_values:
         description:
-          - With C(-t etcd_keys), whether the difference shows values too. They may be secrets.
+          - With C(-t etcd_keys) and C(-t etcd_history), whether the run shows values too. They may be secrets.
         type: bool
         default: false
       etcd_restore_dir:

@@ -16,41 +16,54 @@
   register: _etcd_restore_request
 
 - name: Put keys back
+  module_defaults:
+    quorum.etcd.etcd_keys:
+      endpoints: "{{ _etcd_member.endpoints }}"
+      ca_cert: "{{ _etcd_member.ca_cert }}"
+      client_cert: "{{ _etcd_member.client_cert }}"
+      client_key: "{{ _etcd_member.client_key }}"
+      login_user: root
+      login_password: "{{ _etcd_parsed_root_password }}"
+      timeout: "{{ _etcd_parsed_timeout }}"
+      prefix: "{{ _etcd_parsed_restore_prefix }}"
+      namespace: "{{ _etcd_parsed_restore_namespace | default(omit, true) }}"
+      same_history: "{{ _etcd_restore_request.same_history }}"
+      quota: "{{ [_etcd_member.quota, 0] | max }}"
+      overwrite: "{{ _etcd_parsed_restore_overwrite }}"
+      delete: "{{ _etcd_parsed_restore_delete }}"
+      show_values: "{{ _etcd_parsed_restore_show_values }}"
+      without_hash: "{{ 'unhashed' in _etcd_member.forced }}"
   block:
+    - name: Compare the keys with the revision in the cluster, and write those that are missing
+      quorum.etcd.etcd_keys:
+        revision: "{{ _etcd_parsed_restore_revision }}"
+      when: _etcd_parsed_restore_revision is truthy and _etcd_parsed_restore_timeline is falsy
+      run_once: true
+      register: _etcd_restore_own
+      # The recording may have it.
+      failed_when: _etcd_restore_own is failed and _etcd_restore_own.unavailable is not defined
+
     - name: Bring the snapshot to a member
       ansible.builtin.include_tasks:
         file: ../../etcd_common/tasks/lend_snapshot.yml
         apply:
           tags: [always]
-      when: _etcd_restore_reads
+      vars:
+        _etcd_snapshot_purpose: compare
+        _etcd_unavailable: "{{ _etcd_restore_own.msg if _etcd_restore_own.unavailable is defined else '' }}"
+      when: _etcd_restore_own.report is not defined
 
     - name: Compare the keys, and write those that are missing
       quorum.etcd.etcd_keys:
-        endpoints: "{{ _etcd_member.endpoints }}"
-        ca_cert: "{{ _etcd_member.ca_cert }}"
-        client_cert: "{{ _etcd_member.client_cert }}"
-        client_key: "{{ _etcd_member.client_key }}"
-        login_user: root
-        login_password: "{{ _etcd_parsed_root_password }}"
-        timeout: "{{ _etcd_parsed_timeout }}"
-        prefix: "{{ _etcd_parsed_restore_prefix }}"
-        namespace: "{{ _etcd_parsed_restore_namespace | default(omit, true) }}"
-        path: "{{ _etcd_borrowed.path if _etcd_restore_reads else omit }}"
-        origin: "{{ _etcd_obtained.origin if _etcd_restore_reads else omit }}"
-        same_history: "{{ _etcd_restore_request.same_history }}"
-        revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"
-        quota: "{{ [_etcd_member.quota, 0] | max }}"
-        overwrite: "{{ _etcd_parsed_restore_overwrite }}"
-        delete: "{{ _etcd_parsed_restore_delete }}"
-        show_values: "{{ _etcd_parsed_restore_show_values }}"
-        without_hash: "{{ 'unhashed' in _etcd_member.forced }}"
-      when: inventory_hostname == (_etcd_borrowed.host if _etcd_restore_reads else _etcd_first)
+        path: "{{ _etcd_borrowed.path }}"
+        origin: "{{ _etcd_obtained.origin }}"
+      when: _etcd_restore_own.report is not defined and inventory_hostname == _etcd_borrowed.host
       register: _etcd_restore_put
 
     - name: Show the difference
       ansible.builtin.debug:
-        msg: "{{ _etcd_restore_put.report }}"
-      when: _etcd_restore_put is not skipped
+        msg: "{{ _etcd_restore_put.report | default(_etcd_restore_own.report) }}"
+      when: _etcd_restore_put is not skipped or _etcd_restore_own.report is defined and inventory_hostname == _etcd_first
   always:
     - name: Remove the copy of the snapshot
       quorum.etcd.etcd_send:

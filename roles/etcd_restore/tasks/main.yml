@@ -9,8 +9,16 @@
     public: true
   vars:
     _etcd_role: etcd_restore
-    _etcd_reads: "{{ _etcd_snapshot_names if _etcd_restore_reads else {} }}"
+    _etcd_reads: "{{ _etcd_source_names if _etcd_restore_reads else {} }}"
   tags: [always, etcd_safeguard]
+
+- name: Show what happened to keys
+  ansible.builtin.include_tasks:
+    file: ../../etcd_common/tasks/history.yml
+    apply:
+      tags: [always]
+  when: _etcd_restore_history
+  tags: [never, etcd_history]
 
 - name: Put keys back
   ansible.builtin.include_tasks:
@@ -28,7 +36,7 @@
   vars:
     _etcd_snapshot_purpose: restore
     _etcd_usable_on: "{{ groups.all + [''] }}"
-  when: _etcd_restore_is_obtained and not _etcd_restore_keys
+  when: _etcd_restore_is_obtained and _etcd_restore_whole
   tags: [always, etcd_safeguard]
 
 - name: Restore a cluster
@@ -36,7 +44,7 @@
     quorum.etcd.etcd_auth: "{{ _etcd_connection }}"
     quorum.etcd.etcd_info: "{{ _etcd_info_options }}"
     quorum.etcd.etcd_service: "{{ _etcd_service_options }}"
-  when: not _etcd_restore_keys
+  when: _etcd_restore_whole
   any_errors_fatal: true
   block:
     - name: Check what is safe

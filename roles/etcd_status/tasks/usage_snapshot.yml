@@ -9,6 +9,7 @@
     _etcd_located: "{{ _etcd_inventory[_etcd_status_which] }}"
     # The catalogue may be that of the other snapshot.
     _etcd_source: "{{ _etcd_catalogue.chosen if _etcd_located.form | default('') == 'time' else _etcd_located }}"
+    _etcd_snapshot_purpose: compare
     _etcd_usable_on: "{{ groups.all + [''] }}"
 
 - name: Read the snapshot

@@ -103,17 +103,24 @@ const REMOVE: &[Tag] = &[
     (&["etcd_pkg"], "removes the packages, if `etcd_rm_pkg` is true"),
 ];
 
+const HISTORY: Tag = (
+    &["etcd_history"],
+    "only if named: shows the largest deletions in the recording, or what happened to the keys of \
+     `etcd_restore_prefix` or `etcd_restore_namespace`; changes nothing",
+);
+
 const BACKUP: &[Tag] = &[
     (&["etcd_backup_conf"], "installs executable, `/etc/etcd/backup.json`, services and timers; takes no backup"),
     (&["etcd_backup_run"], "takes a backup now"),
-    (&["etcd_list"], "only if named: shows the snapshots on all members and in all destinations"),
+    (&["etcd_list"], "only if named: shows the snapshots and recordings on all members and in all destinations"),
+    HISTORY,
     (
         &["etcd_fetch"],
-        "only if named: fetches the newest undamaged snapshot of each cluster, or `etcd_snapshot`, and verifies it on the controller",
+        "only if named: fetches the newest undamaged snapshot of each cluster, or `etcd_snapshot`, `etcd_restore_time` or `etcd_restore_revision`, and verifies it on the controller",
     ),
     (
         &["etcd_drill"],
-        "only if named: restores the newest snapshot of each cluster to a scratch server on the host that has it; or `etcd_snapshot`, and with `latest` or a time also a copy from each destination",
+        "only if named: restores the newest snapshot of each cluster to a scratch server on the host that has it; or `etcd_snapshot`, `etcd_restore_time` or `etcd_restore_revision`, and unless that is a file also a copy from each destination",
     ),
 ];
 
@@ -126,6 +133,7 @@ const RESTORE: &[Tag] = &[
         &["etcd_keys"],
         "only if named: puts the keys of `etcd_restore_prefix` or `etcd_restore_namespace` back into the running cluster, instead of restoring it",
     ),
+    HISTORY,
 ];
 
 const RECOVER: &[Tag] = &[(&["etcd_pause"], "pauses for 3 seconds before the first change")];

@@ -89,7 +89,7 @@ impl Offsite {
             "credentials": keys(Store::SECRET), "identity": fs::read_to_string(self.path("identity")).unwrap(),
             "max_size": 1 << 30, "without_hash": false, "timeout": 60,
         });
-        etcd_snapshots::stores::run(serde_json::from_value(options).unwrap(), &Context::default())
+        etcd_recording::storage::run(serde_json::from_value(options).unwrap(), &Context::default())
     }
 
     /// Puts empty objects there with the names of a cluster's snapshots, one for each hour before 2020.

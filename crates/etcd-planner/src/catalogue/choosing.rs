@@ -5,7 +5,7 @@ use ansible_protocol::clock;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_facts::backup::Indexed;
 use etcd_history::series::Entry;
-use etcd_history::{Lineage, Query, Saved, Undecided};
+use etcd_history::{Histories, Lineage, Query, Saved, Undecided};
 
 /// The variable that chooses among histories.
 const VARIABLE: &str = "etcd_snapshot_cluster_id";
@@ -40,26 +40,54 @@ impl Chosen<'_> {
     }
 }
 
-fn choice(id: &str) -> Command {
+pub(super) fn choice(id: &str) -> Command {
     Command::again().set(VARIABLE, id)
 }
 
 impl<'a> Catalogue<'a> {
-    /// The newest one up to this time, or without one of all.
-    pub(super) fn choose(&'a self, request: &Request, until: &'a str) -> Result<Chosen<'a>, Refusal> {
-        let (name, list) = (self.name, Playbook::Backup.run().limit(self.name).tag("etcd_list"));
+    pub(super) fn list_command(&self) -> Command {
+        Playbook::Backup.run().limit(self.name).tag("etcd_list")
+    }
+
+    /// Refuses to say what is the newest while a bucket is unknown.
+    pub(super) fn check_listed(&self) -> Result<(), Refusal> {
+        let name = self.name;
         if !self.unlisted_buckets.is_empty() {
-            return Err(refusal!(NoBackup, name, list = list;
+            return Err(refusal!(NoBackup, name, list = self.list_command();
                 "the newest snapshot of cluster {name} is unknown ({}): correct that, or set etcd_snapshot to one of those that this shows: {list}",
                 self.unlisted_buckets.join("; ")));
         }
+        Ok(())
+    }
+
+    /// Puts the request to histories as a query, and words why they have no answer.
+    pub(super) fn ask<T>(
+        &'a self,
+        request: &Request,
+        until: &str,
+        decide: impl FnOnce(Query<'_>) -> Result<T, Undecided<'a, (&'a str, &'a Indexed)>>,
+    ) -> Result<T, Refusal> {
         let (own, given) = (self.own(), request.cluster_id.trim());
         let named = Lineage::named(given);
         // What is no ID has no snapshots, and the refusal lists the IDs that have.
         let named = named.id().or(Some(given).filter(|given| !given.is_empty()));
         let replaces = request.purpose == Purpose::Restore;
         let query = Query { own: own.as_deref(), named, until: clock::read(until), replaces };
-        let choice = self.histories.choose(query).map_err(|undecided| self.refusal(undecided, query, list))?;
+        decide(query).map_err(|undecided| self.refusal(undecided, query, self.list_command()))
+    }
+
+    /// The newest one up to this time, or without one of all.
+    pub(super) fn choose(&'a self, request: &Request, until: &'a str) -> Result<Chosen<'a>, Refusal> {
+        let name = self.name;
+        self.check_listed()?;
+        let choice = self.ask(request, until, |query| self.histories.choose(query)).map_err(|refusal| {
+            if refusal.code != Code::NoBackup || self.timelines.is_empty() {
+                return refusal;
+            }
+            let time = if until.is_empty() { "TIME" } else { until };
+            refusal
+                .or("to use the recording:", Command::again().set("etcd_snapshot", "").set("etcd_restore_time", time))
+        })?;
         let snapshot = choice.snapshot;
         self.check_reached(snapshot)?;
         if is_remote(snapshot.item.1) && request.purpose != Purpose::Drill {
@@ -160,16 +188,22 @@ impl<'a> Catalogue<'a> {
 
     /// What may make it the wrong one: a clock that disagrees, and the cluster IDs that were left out.
     pub(super) fn doubts(&self, chosen: &Chosen<'a>) -> Vec<String> {
+        let others = self.left_out(&self.histories, &chosen.lineage);
+        self.clock(chosen.snapshot).into_iter().chain(self.missed(chosen)).chain(others).collect()
+    }
+
+    /// Names the cluster IDs outside of the chosen history.
+    pub(super) fn left_out<T>(&self, histories: &Histories<T>, chosen: &Lineage) -> Vec<String> {
         // Only the hosts know whether the last restore was rolled back.
-        let mut others = if self.own().is_some() { self.histories.tips() } else { self.histories.newest() };
-        others.retain(|tip| !chosen.lineage.has(tip.id()));
+        let mut others = if self.own().is_some() { histories.tips() } else { histories.newest() };
+        others.retain(|tip| !chosen.has(tip.id()));
         let others = others.into_iter().map(|tip| {
             format!(
                 "the snapshots of another cluster with the name {} were left out: {}, last saved at {} at revision {}; to use those: {}",
                 self.name, self.described(tip.id()), tip.entry.taken, tip.entry.revision, choice(tip.id())
             )
         });
-        self.clock(chosen.snapshot).into_iter().chain(self.missed(chosen)).chain(others).collect()
+        others.collect()
     }
 
     /// Names a later backup of the history that the hosts have recorded, and that was not found.

@@ -1,15 +1,19 @@
 //! The copies that a drill restores. A member's own snapshot proves nothing about a destination, or about the private key.
 
 use super::choosing::Chosen;
-use super::{Catalogue, Location, address};
+use super::targets::Reach;
+use super::timelines::{Recorded, best};
+use super::{Catalogue, Location, Request, address};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_history::Lineage;
+use etcd_history::recording::Target;
 use serde::Serialize;
 use std::collections::BTreeSet;
 
 /// The plan of a drill.
-#[derive(Debug, Serialize)]
+#[derive(Debug, Default, Serialize)]
 pub(super) struct Drills {
-    /// The chosen snapshot, and the newest copy in each destination.
+    /// The chosen snapshot, and the newest copy in each destination; then the same for the recording.
     drills: Vec<Location>,
     /// The destinations without a copy. The run fails after the others.
     #[serde(serialize_with = "Refusal::serialize_messages")]
@@ -48,5 +52,46 @@ impl Catalogue<'_> {
             }
         }
         plan
+    }
+
+    /// Adds the chosen timeline, and one in each destination that has the target.
+    pub(super) fn add_recordings(
+        &self,
+        plan: &mut Drills,
+        reach: Option<&Reach<'_>>,
+        history: &Lineage,
+        request: &Request,
+        findings: &mut Findings,
+    ) {
+        plan.drills.extend(reach.map(Reach::location));
+        let recorded = self.timelines_of(history.id().unwrap_or_default());
+        if recorded.is_empty() || !request.timeline.is_empty() {
+            return;
+        }
+        let target = reach.map_or(Target::Latest, |reach| reach.target);
+        let destinations: BTreeSet<&String> = self.indexes.iter().flat_map(|index| &index.destinations).collect();
+        for destination in destinations {
+            let there: Vec<&Recorded<'_>> =
+                recorded.iter().copied().filter(|one| one.summary.place == *destination).collect();
+            let missing: Vec<String> = there.iter().flat_map(|one| one.missing()).collect();
+            match best(&there, target).first() {
+                Some(copy) if copy.summary.encrypted && !request.decrypts => findings.warnings.push(format!(
+                    "the drill does not prove the recording in {destination}, because it is encrypted: set \
+                     etcd_backup_identity to the file with the private key"
+                )),
+                Some(copy) => {
+                    let location = copy.location(copy.extent(target), None);
+                    plan.drills.extend((!plan.drills.contains(&location)).then_some(location));
+                }
+                None => findings.warnings.push(format!(
+                    "the drill does not prove the recording in {destination}, because no timeline there has its target"
+                )),
+            }
+            if !missing.is_empty() {
+                plan.unproved.push(refusal!(NotRecorded, self.name, list = self.list_command();
+                    "{}: find out what deletes files there; this shows what can still be restored: {list}",
+                    missing.join("; ")));
+            }
+        }
     }
 }

@@ -81,7 +81,7 @@ impl<'a> ClusterRecovery<'a> {
 
     pub(super) fn restore(&self) -> Command {
         let file = if self.request.snapshot.is_empty() { "FILE" } else { &self.request.snapshot };
-        Playbook::Restore.run().set("etcd_snapshot", file)
+        Playbook::Restore.run().set(&self.request.source_variable, file)
     }
 
     /// The owner of the host's data. `None` if there is no data.

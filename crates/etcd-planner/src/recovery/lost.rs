@@ -201,8 +201,9 @@ impl ClusterRecovery<'_> {
     fn restore_snapshot(&self, found: String, recovery: &mut Recovery) {
         recovery.found.push(found);
         recovery.intends.push(format!(
-            "cluster {}: restore the snapshot {} on all hosts; the current data is kept under another name",
-            self.cluster.name, self.request.snapshot
+            "cluster {}: restore {} on all hosts; the current data is kept under another name",
+            self.cluster.name,
+            self.request.source()
         ));
         recovery.restore.clone_from(&self.cluster.name);
     }
@@ -217,7 +218,7 @@ impl ClusterRecovery<'_> {
         ));
         let then = match (self.request.snapshot.as_str(), self.request.from.as_str()) {
             ("", "") => "without a quorum, report the options".to_owned(),
-            (snapshot, "") => format!("without a quorum, restore the snapshot {snapshot}"),
+            (_, "") => format!("without a quorum, restore {}", self.request.source()),
             (_, from) => {
                 format!("without a quorum, continue with the data of {from}, and let the others join it again")
             }

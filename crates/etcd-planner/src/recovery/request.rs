@@ -8,6 +8,14 @@ use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Request {
+    /// What a restore would restore, for messages.
+    pub(super) fn source(&self) -> String {
+        match self.source_variable.strip_prefix("etcd_restore_") {
+            Some(kind) => format!("the recording up to the {kind} {}", self.snapshot),
+            None => format!("the snapshot {}", self.snapshot),
+        }
+    }
+
     /// Whether the run is past its first pass.
     pub(crate) fn has_repaired(&self) -> bool {
         self.passes > 0
@@ -22,6 +30,7 @@ pub(super) struct Options {
     hosts: Vec<String>,
     from: String,
     snapshot: String,
+    source_variable: String,
     /// The results of `etcd_service` for members that were started.
     started: BTreeMap<String, Tried>,
     /// The results of `etcd_info` for clusters whose hashes were queried. They are the same on each host.
@@ -68,7 +77,8 @@ impl Last {
 
 impl From<Options> for Request {
     fn from(options: Options) -> Self {
-        let Options { clusters, observed, hosts, from, snapshot, started, compared, recovery } = options;
+        let Options { clusters, observed, hosts, from, snapshot, source_variable, started, compared, recovery } =
+            options;
         let (logins_tried, done) =
             recovery.as_ref().map(|last| (last.logins_tried.clone(), last.done.clone())).unwrap_or_default();
         // In the first pass, registered results come from an earlier play.
@@ -77,6 +87,6 @@ impl From<Options> for Request {
             .all()
             .map(|of| (of.item.cluster.clone(), Hashes::deserialize(&of.etcd["cluster"]["hashes"]).ok()))
             .collect();
-        Self { clusters, observed, from, snapshot, tried, logins_tried, hashes, hosts, passes, done }
+        Self { clusters, observed, from, snapshot, source_variable, tried, logins_tried, hashes, hosts, passes, done }
     }
 }

@@ -157,7 +157,8 @@ impl ClusterRecovery<'_> {
         }
         (!self.request.snapshot.is_empty()).then(|| {
             refusal!(HasQuorum, name, restore = self.restore(), recover = Playbook::Recover;
-                "cluster {name} has a quorum, led by {leader}, and needs no snapshot to recover: run {recover} without etcd_snapshot; to restore the snapshot anyway: {restore}")
+                "cluster {name} has a quorum, led by {leader}, and needs no snapshot to recover: run {recover} without {}; to restore the snapshot anyway: {restore}",
+                self.request.source_variable)
         })
     }
 

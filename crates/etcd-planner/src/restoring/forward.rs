@@ -77,6 +77,8 @@ impl ClusterRestore<'_> {
             sha256: snapshot.sha256.clone(),
             unhashed: !snapshot.sealed,
             restored_from: self.lineage(snapshot).ids().to_vec(),
+            rebuilt: self.request.rebuilt.clone(),
+            target: self.request.target.clone(),
             bump,
             revision: Some(revision),
             ..self.kept(host, begun).unwrap_or_else(|| fresh(host))
@@ -112,8 +114,10 @@ impl ClusterRestore<'_> {
         match (self.request.unverified(), self.interrupted()) {
             (None, _) => refusal!(InvalidRestore, self.name(), restore = Command::again().set("etcd_snapshot", "FILE"),
                 option = Command::again().set("etcd_snapshot", "HOST:/FILE"),
+                time = Command::again().set("etcd_restore_time", "TIME"),
                 rollback = Command::again().tag("etcd_rollback");
-                "etcd_snapshot is not set: use {restore} for a file on this machine, or {option} for one on a host of the inventory; to undo a restore: {rollback}"),
+                "etcd_snapshot is not set: use {restore} for a file on this machine, or {option} for one on a host of the inventory; \
+                 with a recording: {time}; to undo a restore: {rollback}"),
             (Some(unverified), None) => unverified,
             (Some(unverified), Some(note)) => {
                 let finish = format!("to finish the interrupted restore of cluster {}:", self.name());
@@ -123,11 +127,11 @@ impl ClusterRestore<'_> {
     }
 
     /// How far to raise revisions, so that clients never see the same revision with different data. Revisions that an
-    /// earlier restore has raised count too.
+    /// earlier restore has raised count too, and those that were recorded after the snapshot.
     fn bump(&self, snapshot: &Snapshot) -> u64 {
         let live = self.seen.values().filter_map(|seen| Some(seen.cluster.as_ref()?.usage.as_ref()?.revision));
         let noted = self.notes.values().filter_map(|note| note.revision);
-        let highest = live.chain(noted).max().unwrap_or(0).max(snapshot.revision);
+        let highest = live.chain(noted).fold(self.request.recorded_revision, i64::max).max(snapshot.revision);
         let wanted = self.wanted_bump().unwrap_or_default();
         let above = u64::try_from(highest.saturating_sub(snapshot.revision)).unwrap_or_default().saturating_add(wanted);
         if wanted == 0 { 0 } else { above.min(MAX_BUMP) }
@@ -178,6 +182,8 @@ impl ClusterRestore<'_> {
             sha256: snapshot.sha256.clone(),
             unhashed: !snapshot.sealed,
             restored_from: Vec::new(),
+            rebuilt: None,
+            target: String::new(),
             time: time.to_owned(),
             former: data.state,
             former_member_id: data.member_id,

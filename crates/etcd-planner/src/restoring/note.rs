@@ -2,6 +2,7 @@
 
 use crate::observed::Observed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_facts::timelines::Recipe;
 use etcd_facts::{Cluster, DataState, Force, Phase};
 use etcd_history::Lineage;
 use serde::{Deserialize, Serialize};
@@ -26,6 +27,11 @@ pub(crate) struct Note {
     /// The cluster ID of the snapshot and the earlier ones, as far as they are known.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) restored_from: Vec<String>,
+    /// What the snapshot was rebuilt from, and the time or the revision that the user has asked for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) rebuilt: Option<Recipe>,
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub(super) target: String,
     /// The start time, in the format that is used in the names of renamed data. A restore that replaces an interrupted
     /// one keeps the time of that, and its record of the previous data.
     pub(super) time: String,
@@ -63,6 +69,11 @@ impl Note {
 
     /// The options that finish the restore.
     pub(super) fn same_again(&self, cluster: &Cluster, seen: &BTreeMap<&str, Observed>) -> Command {
+        if let Some(Recipe { timeline, revision, .. }) = &self.rebuilt {
+            // A whole command, because the last one may have another source.
+            let restore = Playbook::Restore.run().limit(&cluster.name);
+            return restore.set("etcd_restore_revision", revision).set("etcd_restore_timeline", timeline);
+        }
         let command =
             Command::again().set("etcd_snapshot", self.moved(cluster, seen).as_ref().unwrap_or(&self.snapshot));
         if self.unhashed { command.force(Force::Unhashed) } else { command }

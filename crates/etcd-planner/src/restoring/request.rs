@@ -5,6 +5,7 @@ use crate::answers::Answers;
 use ansible_protocol::ErrorKind;
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::kubernetes::ControlPlane;
+use etcd_facts::timelines::Recipe;
 use etcd_facts::{Cluster, Force, Location};
 use serde::Deserialize;
 use serde_json::Value;
@@ -35,6 +36,11 @@ pub struct Request {
     key_prefix: String,
     namespace: String,
     revision: Option<i64>,
+    /// What the snapshot was rebuilt from, and for which time or revision.
+    pub(super) rebuilt: Option<Recipe>,
+    pub(super) target: String,
+    /// The highest revision in the recordings of the snapshot's history.
+    pub(super) recorded_revision: i64,
     /// The time of the run, in the format that is used in file names. Defaults to the current time.
     pub(super) time: Option<String>,
 }
@@ -73,7 +79,7 @@ impl Request {
 
     /// Whether variables of `-t etcd_keys` are set.
     pub(super) fn means_keys(&self) -> bool {
-        !self.key_prefix.is_empty() || !self.namespace.is_empty() || self.revision.is_some()
+        !self.key_prefix.is_empty() || !self.namespace.is_empty() || (self.revision.is_some() && self.rebuilt.is_none())
     }
 
     /// The verified snapshot. Messages use the path that the user has given.

@@ -90,6 +90,7 @@ impl Live {
                 _ => return client.refused(what, &status),
             };
             refused!(KeysNotFound; "cannot read revision {revision}, because the cluster {cause}")
+                .with("unavailable", true)
         })
     }
 }

@@ -13,7 +13,12 @@ pub fn read_destinations(option: &str, items: &[Value]) -> (Vec<Destination>, Ve
     (Destination::together(destinations), problems)
 }
 
-pub(super) fn destinations(copy_to: &[Value]) -> Result<Vec<Destination>, Failure> {
+/// The destinations of `etcd_backup_copy_to`.
+///
+/// # Errors
+///
+/// Kind `invalid_option`, with the first problem.
+pub fn destinations(copy_to: &[Value]) -> Result<Vec<Destination>, Failure> {
     let (destinations, problems) = read_destinations("etcd_backup_copy_to", copy_to);
     problems.first().map_or(Ok(destinations), |problem| Err(Failure::invalid_option(problem)))
 }

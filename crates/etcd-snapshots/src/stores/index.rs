@@ -14,33 +14,42 @@ use etcd_host::kubernetes::MemberPod;
 use etcd_variables::Place;
 use serde::Deserialize;
 use serde_json::Value;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 /// The parameters.
 #[derive(Debug, Deserialize)]
-pub struct Request {
-    cluster: String,
+pub struct Search {
+    /// The name of the cluster.
+    pub cluster: String,
     dirs: Vec<PathBuf>,
     copy_to: Vec<Value>,
-    credentials: Vec<Credentials>,
-    timeout: u64,
+    /// The keys for buckets.
+    pub credentials: Vec<Credentials>,
+    /// Seconds for each place.
+    pub timeout: u64,
     data_dir: Option<PathBuf>,
     wal_dir: Option<PathBuf>,
     status_file: Option<PathBuf>,
 }
 
-impl Request {
-    pub(super) fn on_host(&self) -> Result<Index, Failure> {
+impl Search {
+    /// What this host reaches, except in buckets; and the places that could be listed.
+    ///
+    /// # Errors
+    ///
+    /// For an invalid destination.
+    pub fn on_host(&self) -> Result<(Index, Vec<Place>), Failure> {
         let own = self.dirs.iter().map(|path| Place::Directory { path: path.clone(), anywhere: true });
         let places = own.chain(destinations(&self.copy_to)?.into_iter().map(|destination| destination.place));
-        let index = self.index(places, |place| match place {
+        let (index, listed) = self.index(places, |place| match place {
             Place::Directory { path, .. } => Some(in_directory(path)),
             Place::Host { host, path } => Some(over_ssh(host, path, self.until())),
             Place::Bucket(_) => None,
         });
         let restored = origin::last_restore().ids().to_vec();
-        Ok(Index { cluster_id: self.cluster_id(), restored, last: self.last_backup(), ..index })
+        let last_restore = recorded(Path::new(origin::RESTORE_RECORD));
+        Ok((Index { cluster_id: self.cluster_id(), restored, last: self.last_backup(), last_restore, ..index }, listed))
     }
 
     fn cluster_id(&self) -> Option<String> {
@@ -59,7 +68,12 @@ impl Request {
         status["last"]["path"].as_str().map(str::to_owned)
     }
 
-    pub(super) fn in_buckets(&self) -> Result<Index, Failure> {
+    /// The same for buckets.
+    ///
+    /// # Errors
+    ///
+    /// For an invalid destination.
+    pub fn in_buckets(&self) -> Result<(Index, Vec<Place>), Failure> {
         let places = destinations(&self.copy_to)?.into_iter().map(|destination| destination.place);
         Ok(self.index(places, |place| match place {
             Place::Bucket(bucket) => {
@@ -73,14 +87,19 @@ impl Request {
         Instant::now() + Duration::from_secs(self.timeout)
     }
 
-    fn index(&self, places: impl Iterator<Item = Place>, list: impl Fn(&Place) -> Option<Listing>) -> Index {
-        let mut index = Index::default();
+    fn index(
+        &self,
+        places: impl Iterator<Item = Place>,
+        list: impl Fn(&Place) -> Option<Listing>,
+    ) -> (Index, Vec<Place>) {
+        let (mut index, mut answered) = (Index::default(), Vec::new());
         for place in places {
             let parent = place.to_string();
             let is_own = matches!(&place, Place::Directory { path, .. } if self.dirs.contains(path));
             let (destination, listed) = ((!is_own).then(|| parent.clone()), index.snapshots.len());
             match list(&place) {
                 Some(Ok(files)) => {
+                    answered.push(place);
                     for (name, size, deleted) in files {
                         match indexed(&self.cluster, &parent, &name, size) {
                             Some(own) => index.snapshots.push(Indexed { deleted, ..own }),
@@ -94,7 +113,7 @@ impl Request {
             index.snapshots[listed..].iter_mut().for_each(|copy| copy.destination.clone_from(&destination));
             index.destinations.extend(destination);
         }
-        index
+        (index, answered)
     }
 }
 

@@ -21,7 +21,12 @@ pub struct Request {
 }
 
 impl Request {
-    pub(super) fn run(&self, context: &Context) -> Result<Outcome, Failure> {
+    /// Copies the file.
+    ///
+    /// # Errors
+    ///
+    /// Kind `io`, with the cause.
+    pub fn run(&self, context: &Context) -> Result<Outcome, Failure> {
         let (src, directory) = (&self.src, parent(&self.dest));
         let Some((host, path)) = src.split_once(":/") else {
             return Err(Failure::invalid_option(format!("src must be [USER@]HOST:/FILE, got {src}")));

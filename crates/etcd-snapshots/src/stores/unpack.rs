@@ -40,7 +40,12 @@ pub struct Request {
 }
 
 impl Request {
-    pub(super) fn run(&self, context: &Context) -> Result<Outcome, Failure> {
+    /// Unpacks and verifies the snapshot.
+    ///
+    /// # Errors
+    ///
+    /// If it cannot be read or written, or is damaged.
+    pub fn run(&self, context: &Context) -> Result<Outcome, Failure> {
         if context.check_mode {
             return Ok(Outcome::new(true));
         }

@@ -8,6 +8,13 @@ _etcd_snapshot_names:  # noqa: var-naming[no-role-prefix]
   stray: "{{ _raw_params | default('') | string }}"
   hosts: "{{ groups.all }}"
   directory: "{{ lookup('ansible.builtin.env', 'PWD') }}"
+# The same where a time or a revision in a recording can stand for a snapshot; the variable that is set, and its value.
+_etcd_source_names: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_snapshot_names | combine({'time': _etcd_parsed_restore_time | default('', true) | string, 'revision': _etcd_parsed_restore_revision}) }}
+_etcd_source_variable: >-  # noqa: var-naming[no-role-prefix]
+  {{ 'etcd_restore_time' if _etcd_parsed_restore_time else 'etcd_restore_revision' if _etcd_parsed_restore_revision else 'etcd_snapshot' }}
+_etcd_source_value: >-  # noqa: var-naming[no-role-prefix]
+  {{ (_etcd_parsed_restore_time or _etcd_parsed_restore_revision or _etcd_parsed_snapshot or '') | string }}
 # Where it is. A caller that obtains another snapshot overrides this.
 _etcd_located: "{{ _etcd_inventory.file }}"  # noqa: var-naming[no-role-prefix]
 # That snapshot, or the one that was chosen for its time, and its name for the user.
@@ -18,6 +25,14 @@ _etcd_origin: >-  # noqa: var-naming[no-role-prefix]
 _etcd_stays: "{{ _etcd_source.form | default('plain') == 'plain' and _etcd_source.host in _etcd_usable_on }}"  # noqa: var-naming[no-role-prefix]
 # Where lend_snapshot.yml puts it on a member.
 _etcd_lent: "{{ _etcd_parsed_backup_dir }}/.quorum-restore-lent.db"  # noqa: var-naming[no-role-prefix]
+# Where fetch_recording.yml puts the files of a recording: on their host, and on this machine.
+_etcd_gathered_there: "{{ _etcd_parsed_backup_dir }}/.quorum-restore-recording.tar"  # noqa: var-naming[no-role-prefix]
+_etcd_gathered_here: "{{ lookup('quorum.etcd.etcd_scratch') }}/recording.tar"  # noqa: var-naming[no-role-prefix]
+
+# The private key, only for tasks on this machine. They report a missing file: the lookup would print the value, which may be the key by mistake.
+_etcd_private_key: >-  # noqa: var-naming[no-role-prefix]
+  {{ lookup('ansible.builtin.file', [lookup('ansible.builtin.env', 'PWD'), etcd_backup_identity | expanduser] | path_join, errors='ignore')
+  if etcd_backup_identity | default('') else '' }}
 
 _etcd_credentials: >-  # noqa: var-naming[no-role-prefix]
   {{ (etcd_backup_credentials | from_yaml if etcd_backup_credentials | default([]) is string else etcd_backup_credentials | default([])) or [] }}

@@ -12,15 +12,16 @@ _etcd_variables: >-  # noqa: var-naming[no-role-prefix]
   etcd_cert_validity etcd_clean etcd_client_cert_file etcd_client_key_file etcd_cluster
   etcd_config_extra etcd_data etcd_defrag_megabytes etcd_defrag_percent etcd_defrag_schedule
   etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout etcd_fetch_dir etcd_firewall
-  etcd_force etcd_heartbeat_interval etcd_init etcd_install_method etcd_key_file
-  etcd_kubernetes_workers etcd_leader_prefer etcd_learner etcd_listen_address etcd_monitor_alerts
-  etcd_monitor_ca_file etcd_monitor_cert_file etcd_monitor_dir etcd_monitor_hash_interval etcd_monitor_interval
-  etcd_monitor_key_file etcd_monitor_runbook_url etcd_monitoring etcd_name etcd_node_exporter_port
-  etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file
-  etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds etcd_pki_dir
-  etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes etcd_recording
-  etcd_recording_keep etcd_recover_from etcd_restore_bump etcd_restore_delete etcd_restore_dir
-  etcd_restore_namespace etcd_restore_overwrite etcd_restore_prefix etcd_restore_revision etcd_restore_show_values
+  etcd_force etcd_heartbeat_interval etcd_history_limit etcd_history_since etcd_history_until
+  etcd_init etcd_install_method etcd_key_file etcd_kubernetes_workers etcd_leader_prefer
+  etcd_learner etcd_listen_address etcd_monitor_alerts etcd_monitor_ca_file etcd_monitor_cert_file
+  etcd_monitor_dir etcd_monitor_hash_interval etcd_monitor_interval etcd_monitor_key_file etcd_monitor_runbook_url
+  etcd_monitoring etcd_name etcd_node_exporter_port etcd_packages etcd_peer_address
+  etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file etcd_peer_port etcd_perf
+  etcd_perf_load etcd_perf_seconds etcd_pki_dir etcd_plain_clients etcd_port
+  etcd_preflight etcd_quota_backend_bytes etcd_recording etcd_recording_keep etcd_recover_from
+  etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_namespace etcd_restore_overwrite
+  etcd_restore_prefix etcd_restore_revision etcd_restore_show_values etcd_restore_time etcd_restore_timeline
   etcd_rm_data etcd_rm_pkg etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles
   etcd_safeguard etcd_sandbox etcd_seq etcd_snapshot etcd_snapshot_cluster_id
   etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir etcd_timeout
@@ -36,15 +37,16 @@ _etcd_play: >-  # noqa: var-naming[no-role-prefix]
   etcd_cert_validity etcd_clean etcd_client_cert_file etcd_client_key_file etcd_cluster
   etcd_config_extra etcd_data etcd_defrag_megabytes etcd_defrag_percent etcd_defrag_schedule
   etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout etcd_fetch_dir etcd_firewall
-  etcd_force etcd_heartbeat_interval etcd_init etcd_install_method etcd_key_file
-  etcd_kubernetes_workers etcd_leader_prefer etcd_learner etcd_listen_address etcd_monitor_alerts
-  etcd_monitor_ca_file etcd_monitor_cert_file etcd_monitor_dir etcd_monitor_hash_interval etcd_monitor_interval
-  etcd_monitor_key_file etcd_monitor_runbook_url etcd_monitoring etcd_name etcd_node_exporter_port
-  etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file
-  etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds etcd_pki_dir
-  etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes etcd_recording
-  etcd_recording_keep etcd_recover_from etcd_restore_bump etcd_restore_delete etcd_restore_dir
-  etcd_restore_namespace etcd_restore_overwrite etcd_restore_prefix etcd_restore_revision etcd_restore_show_values
+  etcd_force etcd_heartbeat_interval etcd_history_limit etcd_history_since etcd_history_until
+  etcd_init etcd_install_method etcd_key_file etcd_kubernetes_workers etcd_leader_prefer
+  etcd_learner etcd_listen_address etcd_monitor_alerts etcd_monitor_ca_file etcd_monitor_cert_file
+  etcd_monitor_dir etcd_monitor_hash_interval etcd_monitor_interval etcd_monitor_key_file etcd_monitor_runbook_url
+  etcd_monitoring etcd_name etcd_node_exporter_port etcd_packages etcd_peer_address
+  etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file etcd_peer_port etcd_perf
+  etcd_perf_load etcd_perf_seconds etcd_pki_dir etcd_plain_clients etcd_port
+  etcd_preflight etcd_quota_backend_bytes etcd_recording etcd_recording_keep etcd_recover_from
+  etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_namespace etcd_restore_overwrite
+  etcd_restore_prefix etcd_restore_revision etcd_restore_show_values etcd_restore_time etcd_restore_timeline
   etcd_rm_data etcd_rm_pkg etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles
   etcd_safeguard etcd_sandbox etcd_seq etcd_snapshot etcd_snapshot_cluster_id
   etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir etcd_timeout
@@ -74,6 +76,12 @@ _etcd_parsed_firewall: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_firewall | default(etcd_firewall) | default(false) }}
 _etcd_parsed_heartbeat_interval: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_heartbeat_interval | default(etcd_heartbeat_interval) | default(100) }}
+_etcd_parsed_history_limit: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_history_limit | default(etcd_history_limit) | default("") }}
+_etcd_parsed_history_since: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_history_since | default(etcd_history_since) | default("") }}
+_etcd_parsed_history_until: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_history_until | default(etcd_history_until) | default("") }}
 _etcd_parsed_learner: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_learner | default(etcd_learner) | default(false) }}
 _etcd_parsed_packages: >-  # noqa: var-naming[no-role-prefix]
@@ -104,6 +112,10 @@ _etcd_parsed_restore_revision: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_revision | default(etcd_restore_revision) | default("") }}
 _etcd_parsed_restore_show_values: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_show_values | default(etcd_restore_show_values) | default(false) }}
+_etcd_parsed_restore_time: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_time | default(etcd_restore_time) | default("") }}
+_etcd_parsed_restore_timeline: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_timeline | default(etcd_restore_timeline) | default("") }}
 _etcd_parsed_rm_snapshot_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_snapshot_dir | default(etcd_rm_snapshot_dir) | default("/var/backups/etcd") }}
 _etcd_parsed_roles: >-  # noqa: var-naming[no-role-prefix]

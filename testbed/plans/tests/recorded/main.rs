@@ -55,6 +55,7 @@ mod restore;
 mod run;
 /// The steps of `etcd.yml`.
 mod steps;
+mod timelines;
 /// `etcd-upgrade.yml`.
 mod upgrade;
 /// What fills a database.

@@ -1,0 +1,197 @@
+//! `-t etcd_history`: chooses the parts of timelines that cover a period, and plans `state=history`, which shows them.
+
+use super::targets::TIMELINE;
+use super::timelines::{Recorded, described_gaps, eras, moment};
+use super::{Catalogue, Planned, Request};
+use ansible_protocol::{Outcome, clock};
+use etcd_advice::{Findings, Playbook, Refusal, refusal};
+use etcd_facts::Cluster;
+use etcd_facts::changes::{Changes, Query};
+use etcd_facts::timelines::Extent;
+use etcd_history::recording::Span;
+use itertools::Itertools;
+use jiff::tz::TimeZone;
+use jiff::{SpanRelativeTo, Timestamp};
+use serde::Deserialize;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+const SINCE: &str = "etcd_history_since";
+const UNTIL: &str = "etcd_history_until";
+/// How many rows there are by default.
+const CHANGES: usize = 50;
+const DELETIONS: usize = 10;
+
+/// The user's variables.
+#[derive(Debug, Deserialize)]
+pub(super) struct Inquiry {
+    prefix: String,
+    namespace: String,
+    since: String,
+    until: String,
+    /// The words of `-e` that belong to no variable.
+    stray: String,
+    /// 0 for the default.
+    limit: usize,
+    show_values: bool,
+}
+
+impl Inquiry {
+    fn query(&self) -> Result<Query, Refusal> {
+        let (since, until) = (self.time(SINCE, &self.since)?, self.time(UNTIL, &self.until)?);
+        if let Some((since, until)) = since.zip(until).filter(|(since, until)| since > until) {
+            return Err(refusal!(InvalidRestore, ""; "{SINCE} is {since}, which is after {UNTIL}, {until}: swap them"));
+        }
+        let usual = if self.prefix.is_empty() && self.namespace.is_empty() { DELETIONS } else { CHANGES };
+        Ok(Query {
+            prefix: self.prefix.clone(),
+            namespace: Some(self.namespace.clone()).filter(|name| !name.is_empty()),
+            since: since.map(Timestamp::as_millisecond),
+            until: until.map(Timestamp::as_millisecond),
+            limit: if self.limit == 0 { usual } else { self.limit },
+            show_values: self.show_values,
+        })
+    }
+
+    /// A time or an age. The period includes all of a day.
+    fn time(&self, variable: &str, text: &str) -> Result<Option<Timestamp>, Refusal> {
+        if text.is_empty() {
+            return Ok(None);
+        }
+        if let Some(time) = ago(text) {
+            return Ok(Some(time));
+        }
+        let time = etcd_desired::time_in(variable, text, &self.stray)
+            .map_err(|refusal| Refusal { message: format!("{refusal}; or an age, such as 90m"), ..refusal })?;
+        let is_start = variable == SINCE && !text.contains(['T', 't', ' ']);
+        let midnight = time.to_zoned(TimeZone::UTC).start_of_day().ok().filter(|_| is_start);
+        Ok(Some(midnight.map_or(time, |midnight| midnight.timestamp())))
+    }
+}
+
+fn ago(text: &str) -> Option<Timestamp> {
+    // jiff would take 09:00:00 for nine hours.
+    let age = text.parse::<jiff::Span>().ok().filter(|_| !text.contains(':'))?;
+    clock::now().checked_sub(age.abs().to_duration(SpanRelativeTo::days_are_24_hours()).ok()?).ok()
+}
+
+/// Whether a span may have changes of the period. The times in names are whole seconds.
+fn overlaps(span: &Span, query: &Query) -> bool {
+    query.since.is_none_or(|since| since <= span.to.time.as_millisecond() + 1000)
+        && query.until.is_none_or(|until| until >= span.from.time.as_millisecond() - 1000)
+}
+
+/// Consecutive revisions of one timeline.
+struct Part<'a> {
+    recorded: &'a Recorded<'a>,
+    after: i64,
+    last: i64,
+}
+
+/// Each revision of these spans once, in order, from the easiest place that has it.
+fn cover<'a>(spans: &[(&'a Recorded<'a>, Span)]) -> Vec<Part<'a>> {
+    let (mut parts, mut reached) = (Vec::new(), 0);
+    loop {
+        let open = spans.iter().filter(|(_, span)| span.to.revision > span.from.revision.max(reached));
+        let next = open
+            .clone()
+            .min_by_key(|(one, span)| (span.from.revision.max(reached), one.effort(), Reverse(span.to.revision)));
+        let Some(&(recorded, span)) = next else { return parts };
+        let easier = open.filter(|(one, _)| one.effort() < recorded.effort());
+        let last = easier.map(|(_, span)| span.from.revision).fold(span.to.revision, i64::min);
+        parts.push(Part { recorded, after: span.from.revision.max(reached), last });
+        reached = last;
+    }
+}
+
+impl<'a> Catalogue<'a> {
+    pub(super) fn scans(
+        &'a self,
+        request: &Request,
+        inquiry: &Inquiry,
+        findings: &mut Findings,
+    ) -> Result<Planned, Refusal> {
+        let query = inquiry.query()?;
+        let (lineage, timelines) = self.eligible(request)?;
+        let all = timelines.iter().flat_map(|one| &one.spans);
+        if !all.clone().any(|span| overlaps(span, &query)) {
+            let ends = all.flat_map(|span| [span.from, span.to]).minmax_by_key(|point| point.time).into_option();
+            let ends = ends.map(|(from, to)| format!(", and goes from {} to {}", moment(from), moment(to)));
+            return Err(refusal!(NotRecorded, self.name, list = self.list_command();
+                "the recording of cluster {} has nothing of that period{}: change {SINCE} or {UNTIL}; this shows all \
+                 recordings: {list}", self.name, ends.unwrap_or_default()));
+        }
+        findings.warnings.extend(self.left_out(&self.combined, &lineage));
+        let mut parts = Vec::new();
+        for id in lineage.ids().iter().rev() {
+            let own = timelines.iter().copied().filter(|one| one.id() == id).collect();
+            parts.extend(parts_of(own, &query, &mut findings.warnings));
+        }
+        let (locked, parts): (Vec<_>, Vec<_>) =
+            parts.into_iter().partition(|part| part.recorded.summary.encrypted && !request.decrypts);
+        let locked = locked.iter().map(|part| {
+            refusal!(NotRecorded, self.name;
+                "{} are encrypted, and not shown: set etcd_backup_identity to the file with the private key",
+                part.described())
+        });
+        findings.refuse_if(parts.is_empty(), locked);
+        let scans = parts
+            .iter()
+            .map(|&Part { recorded, after, last }| recorded.location(Extent::Changes { after, last }, None));
+        let outcome = Outcome::new(false).with("scans", scans.collect_vec()).with("query", query);
+        Ok((parts.iter().map(Part::described).collect(), outcome))
+    }
+}
+
+impl Part<'_> {
+    fn described(&self) -> String {
+        format!("revisions {} to {} of {}", self.after + 1, self.last, self.recorded.described())
+    }
+}
+
+/// What to read of the timelines of one cluster ID.
+fn parts_of<'a>(timelines: Vec<&'a Recorded<'a>>, query: &Query, warnings: &mut Vec<String>) -> Vec<Part<'a>> {
+    let (mut parts, eras) = (Vec::new(), eras(timelines));
+    for (index, era) in eras.iter().enumerate() {
+        let spans = era.iter().flat_map(|one| one.spans.iter().map(|span| (*one, *span)));
+        let spans: Vec<_> = spans.filter(|(_, span)| overlaps(span, query)).collect();
+        warnings.extend(described_gaps(spans.iter().map(|(_, span)| *span)));
+        warnings.extend(era.iter().flat_map(|one| one.missing()));
+        let covering = cover(&spans);
+        warnings.extend(covering.iter().filter(|_| index + 1 < eras.len()).map(|part| {
+            format!("the data went back after {}: to restore one of those, set {TIMELINE} too", part.described())
+        }));
+        parts.extend(covering);
+    }
+    parts
+}
+
+/// The request of `state=history`.
+#[derive(Debug, Deserialize)]
+pub struct Scanned {
+    pub(crate) clusters: BTreeMap<String, Cluster>,
+    query: Query,
+    /// What each part has, oldest first.
+    #[serde(rename = "scanned")]
+    parts: Vec<Changes>,
+    /// The variables that a command needs to read the same recording.
+    cluster_id: String,
+    timeline: String,
+    identity_file: String,
+}
+
+pub(crate) fn report(scanned: Scanned) -> Outcome {
+    let Scanned { clusters, query, parts, cluster_id, timeline, identity_file } = scanned;
+    let mut restore = Playbook::Restore.run().limit(clusters.keys().join(","));
+    let variables =
+        [("etcd_snapshot_cluster_id", cluster_id), (TIMELINE, timeline), ("etcd_backup_identity", identity_file)];
+    for (name, value) in variables.into_iter().filter(|(_, value)| !value.is_empty()) {
+        restore = restore.set(name, value);
+    }
+    let changes = Changes::merge(parts, query.limit);
+    let mut table = etcd_report::changes::lines(&changes, &query, &restore);
+    if changes.left_out > 0 {
+        table.push(format!("to see others, raise etcd_history_limit, or set {SINCE} and {UNTIL}"));
+    }
+    Outcome::new(false).with("table", table)
+}

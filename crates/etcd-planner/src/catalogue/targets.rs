@@ -1,0 +1,288 @@
+//! Chooses the timeline for a time, a revision or `latest`, and words why there is none.
+
+use super::choosing::{Chosen, choice};
+use super::timelines::{Recorded, best, moment};
+use super::{Catalogue, Location, Purpose, Request, address};
+use ansible_protocol::clock;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_facts::Phase;
+use etcd_facts::timelines::{Extent, LastRestore, Recipe};
+use etcd_history::Lineage;
+use etcd_history::recording::{Point, Target};
+use etcd_history::series::Entry;
+use itertools::Itertools;
+
+const TIME: &str = "etcd_restore_time";
+const REVISION: &str = "etcd_restore_revision";
+pub(super) const TIMELINE: &str = "etcd_restore_timeline";
+/// By how many seconds the time in the name of a snapshot may be later than its revision.
+const SKEW: i64 = 60;
+
+/// The chosen timeline, and how far to follow it.
+pub(super) struct Reach<'a> {
+    pub(super) recorded: &'a Recorded<'a>,
+    pub(super) target: Target,
+    /// The cluster ID that it was chosen for, and the earlier ones.
+    pub(super) lineage: Lineage,
+    /// What an interrupted restore has made of the same target.
+    resumed: Option<&'a Recipe>,
+}
+
+impl Reach<'_> {
+    fn extent(&self) -> Extent {
+        self.resumed.map_or_else(|| self.recorded.extent(self.target), |recipe| Extent::Revision(recipe.revision))
+    }
+
+    pub(super) fn location(&self) -> Location {
+        self.recorded.location(self.extent(), self.resumed.map(|recipe| recipe.base.clone()))
+    }
+}
+
+fn described(target: Target) -> String {
+    match target {
+        Target::Latest => "the latest revision".to_owned(),
+        Target::Revision(revision) => format!("revision {revision}"),
+        Target::Time(time) => time.to_string(),
+    }
+}
+
+/// The options that replace the target with a revision. That is exact, while the times in names are whole seconds.
+fn instead(target: Target, revision: i64) -> Command {
+    let command = match target {
+        Target::Latest => Command::again().set("etcd_snapshot", ""),
+        Target::Time(_) => Command::again().set(TIME, ""),
+        Target::Revision(_) => Command::again(),
+    };
+    command.set(REVISION, revision)
+}
+
+/// Whether a timeline has a later state than a snapshot with its cluster ID.
+fn is_further(recorded: &Recorded<'_>, snapshot: &Entry) -> bool {
+    let end = recorded.summary.end;
+    let went_back = !snapshot.is_ahead(clock::now()) && snapshot.taken.duration_since(end.time).as_secs() > SKEW;
+    (end.revision > snapshot.revision && !went_back)
+        || recorded.abandons(Point { revision: snapshot.revision, time: snapshot.taken })
+}
+
+impl<'a> Catalogue<'a> {
+    /// The history that the request means, and its timelines; or the one timeline that it names.
+    pub(super) fn eligible(&'a self, request: &Request) -> Result<(Lineage, Vec<&'a Recorded<'a>>), Refusal> {
+        let (name, named) = (self.name, request.timeline.trim());
+        if !named.is_empty() {
+            let timelines: Vec<_> = self.timelines.iter().filter(|one| one.summary.timeline == named).collect();
+            let first = timelines.first().ok_or_else(|| {
+                refusal!(NotRecorded, name, list = self.list_command();
+                    "no recording of cluster {name} has the timeline {named} of {TIMELINE}{}; this shows all: {list}",
+                    self.unknown())
+            })?;
+            return Ok((self.histories.lineage(first.id()), timelines));
+        }
+        if self.timelines.iter().all(|one| one.spans.is_empty()) {
+            return Err(self.no_recording(request));
+        }
+        let lineage = self.ask(request, "", |query| self.combined.history(query))?.lineage;
+        let timelines = self.timelines.iter().filter(|one| lineage.has(one.id())).collect();
+        Ok((lineage, timelines))
+    }
+
+    fn no_recording(&self, request: &Request) -> Refusal {
+        let (name, unknown) = (self.name, self.unknown());
+        if !request.unavailable.is_empty() {
+            return refusal!(KeysNotFound, name; "{}; no recording was found{unknown}", request.unavailable);
+        }
+        let missing = self.timelines.iter().flat_map(Recorded::missing).map(|missing| missing + "; ").join("");
+        refusal!(NotRecorded, name, list = self.list_command(), converge = Playbook::Etcd;
+            "no recording of cluster {name} was found in etcd_backup_dir on its hosts, or in \
+             etcd_backup_copy_to{unknown}; {missing}this shows the snapshots that etcd_snapshot can name: {list}; to \
+             record from now on, set etcd_recording: true, and run {converge}")
+    }
+
+    /// The places that could not be listed, to follow a statement that something was not found.
+    fn unknown(&self) -> String {
+        let all = self.unlisted.iter().chain(&self.unlisted_buckets).join("; ");
+        if all.is_empty() { all } else { format!(" ({all})") }
+    }
+
+    /// Chooses for `etcd_restore_time` or `etcd_restore_revision`, as `etcd_inventory` has returned it.
+    pub(super) fn reach(&'a self, request: &Request, asked: &str) -> Result<Reach<'a>, Refusal> {
+        let target = asked.parse().ok().map(Target::Revision).or_else(|| clock::read(asked).map(Target::Time));
+        let target = target.ok_or_else(|| {
+            refusal!(InvalidRestore, self.name; "{asked} is neither a time nor a revision: set {TIME} or {REVISION}")
+        })?;
+        self.resumed(request, asked, target).map_or_else(|| self.having(request, target), Ok)
+    }
+
+    fn having(&'a self, request: &Request, target: Target) -> Result<Reach<'a>, Refusal> {
+        let (lineage, timelines) = self.eligible(request)?;
+        match pick(&lineage, &timelines, target) {
+            Some(recorded) => Ok(Reach { recorded, target, lineage, resumed: None }),
+            None => Err(self.out_of_reach(request, &lineage, &timelines, target)),
+        }
+    }
+
+    /// Chooses for `latest`. None if that is a snapshot.
+    pub(super) fn latest(&'a self, request: &Request) -> Result<Option<Reach<'a>>, Refusal> {
+        let target = Target::Latest;
+        if let Some(reach) = self.resumed(request, "", target) {
+            return Ok(Some(reach));
+        }
+        if !request.timeline.is_empty() {
+            let reach = self.having(request, target)?;
+            return self.check_complete(&[reach.recorded], reach.recorded).map(|()| Some(reach));
+        }
+        if self.timelines.is_empty() || self.unfinished(request).is_some_and(|restore| restore.rebuilt.is_none()) {
+            return Ok(None);
+        }
+        self.check_listed()?;
+        let chosen = self.ask(request, "", |query| self.combined.choose(query))?;
+        let id = chosen.snapshot.id();
+        // The recording of a running cluster ends with what that has now.
+        if request.purpose == Purpose::Compare && self.own().as_deref() == Some(id) {
+            return Ok(None);
+        }
+        let mut further = self.timelines_of(id);
+        further.retain(|one| self.histories.of(id).first().is_none_or(|newest| is_further(one, &newest.entry)));
+        let Some(&recorded) = best(&further, target).first() else { return Ok(None) };
+        self.check_complete(&further, recorded)?;
+        Ok(Some(Reach { recorded, target, lineage: chosen.lineage, resumed: None }))
+    }
+
+    /// Refuses to call a revision the latest one if later ones are behind a lost file.
+    fn check_complete(&self, all: &[&Recorded<'_>], chosen: &Recorded<'_>) -> Result<(), Refusal> {
+        let Some(last) = chosen.last() else { return Ok(()) };
+        let mut later = all.iter().filter(|one| one.summary.end.revision > last.revision);
+        let Some(broken) = later.find(|one| !all.iter().any(|other| other.supersedes(one))) else { return Ok(()) };
+        let refusal = refusal!(NotRecorded, self.name, option = instead(Target::Latest, last.revision);
+            "the recording of cluster {} ends with {}, but {}; to go as far as {}: {option}",
+            self.name, broken.summary.end, broken.missing().join(", and "), moment(last));
+        Err(match self.histories.of(chosen.id()).first().filter(|newest| newest.entry.revision > last.revision) {
+            Some(newest) => refusal.or(
+                &format!("for the snapshot at revision {}:", newest.entry.revision),
+                Command::again().set("etcd_snapshot", newest.entry.taken.to_string()),
+            ),
+            None => refusal,
+        })
+    }
+
+    /// The restore that this run would continue. Once members may start, that needs its data on all hosts, and no
+    /// backup since.
+    fn unfinished(&self, request: &Request) -> Option<&'a LastRestore> {
+        let mut hosts = self.indexes.iter().filter(|_| request.purpose == Purpose::Restore);
+        hosts.find_map(|index| {
+            let (restore, id) = (index.last_restore.as_ref()?, index.restored.first()?);
+            let is_intact = request.indexed.found.values().all(|host| Lineage::of(&host.cluster_id).has(id));
+            let is_starting = restore.phase == Phase::Starting && is_intact && self.histories.of(id).is_empty();
+            (restore.phase == Phase::Restoring || is_starting).then_some(restore)
+        })
+    }
+
+    /// The recording went on until the members stopped, so choosing again could give another snapshot.
+    fn resumed(&'a self, request: &Request, asked: &str, target: Target) -> Option<Reach<'a>> {
+        let restore = self.unfinished(request)?;
+        let recipe = restore.rebuilt.as_ref()?;
+        let reached = Target::Revision(recipe.revision);
+        let recorded = self.timelines.iter().find(|one| one.summary.timeline == recipe.timeline && one.has(reached))?;
+        let named = Lineage::named(request.cluster_id.trim());
+        let is_same = (restore.target == asked || target == reached)
+            && ["", &recipe.timeline].contains(&request.timeline.trim())
+            && named.id().is_none_or(|id| self.histories.lineage(id).has(recorded.id()));
+        let lineage = self.histories.lineage(recorded.id());
+        is_same.then_some(Reach { recorded, target: reached, lineage, resumed: Some(recipe) })
+    }
+
+    /// Refuses a target with the nearest ones on both sides, and with other cluster IDs that have it.
+    fn out_of_reach(
+        &self,
+        request: &Request,
+        lineage: &Lineage,
+        timelines: &[&Recorded<'_>],
+        target: Target,
+    ) -> Refusal {
+        let spans = timelines.iter().flat_map(|one| one.spans.iter().map(move |span| (*one, span)));
+        let ends = spans.clone().map(|(one, span)| (one, span.to)).filter(|(_, end)| target.admits(*end));
+        let starts = spans.map(|(one, span)| (one, span.from)).filter(|(_, start)| !target.admits(*start));
+        let before = ends.max_by_key(|(_, end)| position(target, *end));
+        let after = starts.min_by_key(|(_, start)| position(target, *start));
+        let side = match (before, after) {
+            (Some(_), Some(_)) => "in a gap of",
+            (Some(_), None) => "after the end of",
+            (None, Some(_)) => "before the start of",
+            (None, None) => "not in",
+        };
+        let whole = match request.timeline.trim() {
+            "" => format!("the recording of cluster {}", self.name),
+            named => format!("timeline {named}"),
+        };
+        let missing = timelines.iter().flat_map(|one| one.missing()).map(|missing| format!("; {missing}")).join("");
+        let mut refusal =
+            refusal!(NotRecorded, self.name; "{} is {side} {whole}{}{missing}", described(target), self.unknown());
+        for (side, nearest) in [("earlier", before), ("later", after)] {
+            let Some((one, point)) = nearest else { continue };
+            let mut option = instead(target, point.revision);
+            let picked = pick(lineage, timelines, Target::Revision(point.revision));
+            if picked.is_some_and(|picked| picked.id() != one.id() || picked.supersedes(one)) {
+                option = option.set(TIMELINE, &one.summary.timeline);
+            }
+            refusal = refusal.or(&format!("the nearest {side} state is {}:", moment(point)), option);
+        }
+        let others = self.timelines.iter().filter(|one| !lineage.has(one.id()) && one.has(target));
+        for id in others.map(Recorded::id).unique().filter(|_| request.timeline.is_empty()) {
+            refusal = refusal.or(&format!("the cluster ID {} has it:", self.described(id)), choice(id));
+        }
+        refusal.or("this shows all recordings and snapshots:", self.list_command())
+    }
+
+    /// What the run says about its choice, with the alternatives.
+    pub(super) fn account(&self, reach: &Reach<'_>) -> Vec<String> {
+        let Reach { recorded, target, .. } = *reach;
+        let end = recorded.last().filter(|_| target == Target::Latest);
+        let end = end.map_or_else(|| described(target), |end| format!("its end, {}", moment(end)));
+        let mut lines = vec![
+            format!("the snapshot is rebuilt from {}, up to {end}", recorded.described()),
+            format!("that is the recording of the cluster ID {}", self.described(recorded.id())),
+        ];
+        if reach.resumed.is_some() {
+            lines.push("the interrupted restore has chosen it".to_owned());
+            return lines;
+        }
+        let mut others = self.timelines_of(recorded.id());
+        others.retain(|one| one.has(target) && one.summary.timeline != recorded.summary.timeline);
+        for one in others.into_iter().unique_by(|one| (one.address(), recorded.supersedes(one))) {
+            let (option, place) = (Command::again().set(TIMELINE, &one.summary.timeline), one.address());
+            lines.push(if recorded.supersedes(one) || one.supersedes(recorded) {
+                format!("the data went back, and {place} has other data, up to {}: {option}", one.summary.end)
+            } else if target == Target::Latest {
+                format!("if a file is damaged, use {place}, up to {}: {option}", one.summary.end)
+            } else {
+                format!("if a file is damaged, use {place}: {option}")
+            });
+        }
+        if target == Target::Latest {
+            lines.push(format!("it includes any mistake up to then; {TIME} goes back to before one"));
+            let newest = self.histories.of(recorded.id()).first();
+            lines.extend(newest.map(|newest| format!("the newest snapshot is {}", address(newest))));
+        }
+        lines
+    }
+
+    /// Says that the recording has more than the chosen snapshot.
+    pub(super) fn later(&self, chosen: &Chosen<'_>) -> Option<String> {
+        let last = best(&self.timelines_of(chosen.snapshot.id()), Target::Latest).first()?.last()?;
+        (last.revision > chosen.snapshot.entry.revision).then(|| {
+            format!("the recording reaches {}; {TIME} instead of etcd_snapshot chooses a time in it", moment(last))
+        })
+    }
+}
+
+/// The timeline to read: of the nearest cluster ID in the history that has the target.
+fn pick<'a>(lineage: &Lineage, timelines: &[&'a Recorded<'a>], target: Target) -> Option<&'a Recorded<'a>> {
+    lineage.ids().iter().find_map(|id| {
+        let own: Vec<_> = timelines.iter().copied().filter(|one| one.id() == id).collect();
+        best(&own, target).first().copied()
+    })
+}
+
+/// Orders points in the terms of the target.
+fn position(target: Target, point: Point) -> impl Ord {
+    (matches!(target, Target::Time(_)).then_some(point.time), point)
+}

@@ -1,0 +1,218 @@
+//! The timelines of recordings in all places, which of them to prefer, and their table.
+
+use super::{Catalogue, Location, Request};
+use etcd_facts::Cluster;
+use etcd_facts::backup::{Form, Indexed};
+use etcd_facts::timelines::{Extent, Moment, Selection, Summary};
+use etcd_history::Lineage;
+use etcd_history::recording::{Point, Span, Target, gaps};
+use itertools::Itertools;
+use std::cmp::Reverse;
+
+/// A timeline with the host that has found it, which is empty for a bucket.
+pub(super) struct Recorded<'a> {
+    host: &'a str,
+    pub(super) summary: &'a Summary,
+    pub(super) spans: Vec<Span>,
+    /// The first and the last state that can be restored, as if they were snapshots.
+    ends: Vec<Indexed>,
+}
+
+fn point(Moment { revision, time }: Moment) -> Point {
+    Point { revision, time }
+}
+
+/// For messages.
+pub(super) fn moment(Point { revision, time }: Point) -> Moment {
+    Moment { revision, time }
+}
+
+impl<'a> Recorded<'a> {
+    /// Those of a cluster, the easiest to read first.
+    pub(super) fn all(cluster: &'a Cluster, request: &'a Request) -> Vec<Self> {
+        let mut all = Vec::new();
+        for host in &cluster.hosts {
+            for (finder, answers) in [(host.as_str(), &request.indexed), ("", &request.stored)] {
+                let timelines = answers.found.get(host).into_iter().flat_map(|index| &index.timelines);
+                all.extend(timelines.map(|summary| Self::new(finder, summary)));
+            }
+        }
+        all.sort_by_key(|one| (one.effort(), Reverse(one.summary.end.revision)));
+        // All members see the same files on a mount, and on another host.
+        all.into_iter().unique_by(|one| (&one.summary.timeline, &one.summary.place)).collect()
+    }
+
+    fn new(host: &'a str, summary: &'a Summary) -> Self {
+        let spans = summary.spans.iter().map(|[from, to]| Span { from: point(*from), to: point(*to) }).collect();
+        let new = Self { host, summary, spans, ends: Vec::new() };
+        let ends = new.first().into_iter().chain(new.last()).map(|end| Indexed {
+            place: new.path(),
+            taken_at: end.time.to_string(),
+            revision: end.revision,
+            size: 0,
+            cluster_id: new.id().to_owned(),
+            restored_from: summary.lineage.iter().skip(1).cloned().collect(),
+            destination: None,
+            deleted: false,
+        });
+        Self { ends: ends.collect(), ..new }
+    }
+
+    pub(super) fn ends(&self) -> impl Iterator<Item = (&str, &Indexed)> {
+        self.ends.iter().map(|end| (self.host, end))
+    }
+
+    /// Its cluster ID.
+    pub(super) fn id(&self) -> &str {
+        self.summary.lineage.first().map_or("", String::as_str)
+    }
+
+    pub(super) fn first(&self) -> Option<Point> {
+        self.spans.first().map(|span| span.from)
+    }
+
+    pub(super) fn last(&self) -> Option<Point> {
+        self.spans.last().map(|span| span.to)
+    }
+
+    pub(super) fn has(&self, target: Target) -> bool {
+        self.spans.iter().any(|span| span.has(target))
+    }
+
+    /// Less is easier to read.
+    pub(super) fn effort(&self) -> [bool; 4] {
+        [self.summary.encrypted, self.is_remote(), self.host.is_empty(), self.summary.is_copy]
+    }
+
+    fn is_remote(&self) -> bool {
+        !self.host.is_empty() && !self.summary.place.starts_with('/')
+    }
+
+    /// Whether it began after this point, with a lower revision. Then the data has gone back under one cluster ID, as
+    /// with an image of the disk, and the same revision may have other keys.
+    pub(super) fn abandons(&self, earlier: Point) -> bool {
+        self.first().is_some_and(|first| first.time > earlier.time && first.revision < earlier.revision)
+    }
+
+    pub(super) fn supersedes(&self, other: &Self) -> bool {
+        self.abandons(point(other.summary.end))
+    }
+
+    fn directory(&self) -> String {
+        format!("{}/recording", self.summary.place.trim_end_matches('/'))
+    }
+
+    fn path(&self) -> String {
+        format!("{}, timeline {}", self.directory(), self.summary.timeline)
+    }
+
+    /// Its directory, with the host.
+    pub(super) fn address(&self) -> String {
+        let directory = self.directory();
+        if directory.starts_with('/') { format!("{}:{directory}", self.host) } else { directory }
+    }
+
+    pub(super) fn described(&self) -> String {
+        format!("timeline {} in {}", self.summary.timeline, self.address())
+    }
+
+    /// `latest` is fixed here, so that the run restores what it has announced.
+    pub(super) fn extent(&self, target: Target) -> Extent {
+        match target {
+            Target::Latest => Extent::Revision(self.last().map_or(0, |last| last.revision)),
+            Target::Revision(revision) => Extent::Revision(revision),
+            Target::Time(time) => Extent::Time(time),
+        }
+    }
+
+    pub(super) fn location(&self, extent: Extent, base: Option<String>) -> Location {
+        let Summary { place, timeline, encrypted, .. } = self.summary.clone();
+        let selection = Some(Selection { place, timeline, encrypted, extent, base });
+        Location {
+            host: self.host.to_owned(),
+            path: self.path(),
+            form: Form::Recorded,
+            remote: self.is_remote(),
+            selection,
+        }
+    }
+
+    /// A sentence for each of its files that is lost.
+    pub(super) fn missing(&self) -> Vec<String> {
+        let timeline = self.described();
+        let segments =
+            self.summary.missing.iter().map(|[first, last]| {
+                format!("the segments with revisions {first} to {last} of {timeline} are missing")
+            });
+        segments.chain(self.spans.is_empty().then(|| format!("the base of {timeline} is missing"))).collect()
+    }
+}
+
+/// Of these timelines of one cluster ID, those that have the target with the same data. The first is the one to read.
+pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Vec<&'a Recorded<'a>> {
+    let having = timelines.iter().copied().filter(|one| one.has(target));
+    let mut best: Vec<_> = having.clone().filter(|one| !having.clone().any(|later| later.supersedes(one))).collect();
+    if target == Target::Latest {
+        best.sort_by_key(|one| Reverse(one.last().map(|last| last.revision)));
+    }
+    best
+}
+
+/// Splits the timelines of one cluster ID wherever its data has gone back, oldest first.
+pub(super) fn eras<'a>(mut timelines: Vec<&'a Recorded<'a>>) -> Vec<Vec<&'a Recorded<'a>>> {
+    timelines.sort_by_key(|one| one.first().map(|first| first.time));
+    let mut eras: Vec<Vec<&Recorded<'_>>> = Vec::new();
+    for one in timelines {
+        match eras.last_mut().filter(|era| !era.iter().any(|earlier| one.supersedes(earlier))) {
+            Some(era) => era.push(one),
+            None => eras.push(vec![one]),
+        }
+    }
+    eras
+}
+
+/// A sentence for each period that none of these spans has.
+pub(super) fn described_gaps(spans: impl IntoIterator<Item = Span>) -> impl Iterator<Item = String> {
+    gaps(spans)
+        .into_iter()
+        .map(|Span { from, to }| format!("gap: nothing can be restored between {} and {}", moment(from), moment(to)))
+}
+
+impl<'a> Catalogue<'a> {
+    pub(super) fn timelines_of(&self, id: &str) -> Vec<&'a Recorded<'a>> {
+        self.timelines.iter().filter(|one| one.id() == id).collect()
+    }
+
+    /// The highest revision that clients may have seen, in any branch of the history; 0 without a recording.
+    pub(super) fn recorded_revision(&self, history: &Lineage) -> i64 {
+        let related = self.timelines.iter().filter(|one| self.histories.lineage(one.id()).meets(history));
+        related.map(|one| one.summary.end.revision).max().unwrap_or(0)
+    }
+
+    /// A table for each cluster ID, oldest first.
+    pub(super) fn recordings(&self) -> Vec<String> {
+        let mut lines = Vec::new();
+        for id in self.timelines.iter().sorted_by_key(|one| one.summary.end.time).map(Recorded::id).unique() {
+            let own = if self.own().as_deref() == Some(id) { ", which the hosts have" } else { "" };
+            lines.push(format!("recording of the cluster ID {}{own}", self.described(id)));
+            lines.push(row(["FROM", "TO", "REVISIONS", "TIMELINE", "PLACE"]));
+            for (index, era) in eras(self.timelines_of(id)).into_iter().enumerate() {
+                lines.extend((index > 0).then(|| "the data went back, so that revisions repeat:".to_owned()));
+                lines.extend(era.iter().flat_map(|one| one.spans.iter().map(|span| span_row(one, span))));
+                lines.extend(described_gaps(era.iter().flat_map(|one| one.spans.clone())));
+                lines.extend(era.iter().flat_map(|one| one.missing()));
+            }
+        }
+        lines
+    }
+}
+
+fn span_row(one: &Recorded<'_>, Span { from, to }: &Span) -> String {
+    let revisions = format!("{} to {}", from.revision, to.revision);
+    let place = one.address() + if one.summary.encrypted { "  (encrypted)" } else { "" };
+    row([&from.time.to_string(), &to.time.to_string(), &revisions, &one.summary.timeline, &place])
+}
+
+fn row([from, to, revisions, timeline, place]: [&str; 5]) -> String {
+    format!("{from:<20}  {to:<20}  {revisions:<24}  {timeline:<8}  {place}")
+}

@@ -1,0 +1,54 @@
+//! Carries files of a recording from a host to the controller, in one tar archive, packed as they are stored.
+
+use crate::{DIRECTORY, Store};
+use ansible_protocol::Failure;
+use etcd_history::recording::Piece;
+use etcd_host::files::parent;
+use etcd_snapshots::disk;
+use etcd_snapshots::part::{Part, sweep};
+use std::fs::File;
+use std::io;
+use std::path::Path;
+use tar::{Archive, Builder, Header};
+
+/// Replaces `dest` with an archive of these files.
+pub(super) fn write(store: &mut Store, pieces: &[Piece], dest: &Path) -> Result<(), Failure> {
+    let directory = parent(dest);
+    disk::make_dir(directory, 0o700)?;
+    sweep(directory);
+    let size = pieces.iter().map(|piece| piece.size).sum();
+    let next = ", or set etcd_restore_timeline to a timeline in another place";
+    disk::check_room(directory, size, "a copy of the base and the segments", next)?;
+    let part = Part::create(directory, DIRECTORY).map_err(|error| unwritten(dest, error))?;
+    let mut archive = Builder::new(part.file());
+    for piece in pieces {
+        let appended = append(&mut archive, &piece.name, store.open(piece)?);
+        appended.map_err(|error| Failure::io(format_args!("copy {}/{}", store.address(), piece.name), error))?;
+    }
+    archive.into_inner().and_then(|_| part.complete(0o600)).map_err(|error| unwritten(dest, error))?;
+    part.replace(dest).map_err(|error| unwritten(dest, error))
+}
+
+fn unwritten(dest: &Path, error: io::Error) -> Failure {
+    Failure::io(format_args!("write to {}", parent(dest).display()), error)
+}
+
+fn append(archive: &mut Builder<&File>, name: &str, mut content: impl io::Read) -> io::Result<()> {
+    let mut header = Header::new_gnu();
+    header.set_mode(0o600);
+    let mut entry = archive.append_writer(&mut header, name)?;
+    io::copy(&mut content, &mut entry)?;
+    entry.finish()
+}
+
+/// Makes `place` a directory with the recording in the archive. It creates only regular files, and only there.
+pub(super) fn extract(archive: &Path, place: &Path) -> io::Result<()> {
+    let directory = place.join(DIRECTORY);
+    std::fs::create_dir(&directory)?;
+    for entry in Archive::new(File::open(archive)?).entries()? {
+        let mut entry = entry?;
+        let path = directory.join(entry.path()?.file_name().unwrap_or_default());
+        io::copy(&mut entry, &mut File::create(path)?)?;
+    }
+    Ok(())
+}

@@ -1,0 +1,41 @@
+//! Summarizes the timelines in the places of snapshots.
+
+use crate::Store;
+use ansible_protocol::Outcome;
+use etcd_facts::backup::Index;
+use etcd_facts::timelines::{Moment, Summary};
+use etcd_history::recording::{Piece, Point, Timeline};
+use etcd_snapshots::stores::Search;
+use etcd_variables::Place;
+use std::time::Duration;
+
+/// Adds the timelines in the places that have answered.
+pub(super) fn with_timelines(search: &Search, (mut index, places): (Index, Vec<Place>)) -> Outcome {
+    // The member's own directory comes last, so that a recording that goes on reaches furthest there.
+    for place in places.iter().rev() {
+        let store = Store::new(&search.cluster, place, &search.credentials, Duration::from_secs(search.timeout));
+        let is_copy = index.destinations.contains(&place.to_string());
+        match store.and_then(|mut store| store.timelines()) {
+            Ok(all) => index.timelines.extend(all.iter().map(|timeline| summary(timeline, place, is_copy))),
+            Err(failure) => index.problems.push(failure.msg),
+        }
+    }
+    Outcome::new(false).with("etcd", index)
+}
+
+fn summary(timeline: &Timeline, place: &Place, is_copy: bool) -> Summary {
+    Summary {
+        timeline: timeline.id.clone(),
+        place: place.to_string(),
+        is_copy,
+        encrypted: timeline.pieces().iter().any(Piece::is_encrypted),
+        lineage: timeline.lineage.ids().to_vec(),
+        spans: timeline.spans().iter().map(|span| [span.from, span.to].map(moment)).collect(),
+        missing: timeline.missing().iter().map(|range| [*range.start(), *range.end()]).collect(),
+        end: moment(timeline.end),
+    }
+}
+
+fn moment(Point { revision, time }: Point) -> Moment {
+    Moment { revision, time }
+}

@@ -1,0 +1,47 @@
+---
+# Adds the changes in `_etcd_source` to `_etcd_scanned`.
+- name: Read the changes on their host
+  quorum.etcd.etcd_storage:
+    state: scanned
+    cluster: "{{ _etcd_parsed_cluster }}"
+    selection: "{{ _etcd_source.selection }}"
+    copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+    timeout: "{{ _etcd_parsed_backup_timeout }}"
+    max_size: "{{ _etcd_parsed_backup_max_size }}"
+    query: "{{ _etcd_catalogue.query }}"
+    dest: "{{ _etcd_parsed_backup_dir }}"
+  delegate_to: "{{ _etcd_source.host or inventory_hostname }}"
+  run_once: true
+  when: _etcd_source.host != '' and not _etcd_source.selection.encrypted
+  register: _etcd_scanned_there  # noqa: var-naming[no-role-prefix]
+
+- name: Fetch an encrypted recording
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/fetch_recording.yml
+  when: _etcd_scanned_there is skipped
+
+- name: Read the changes on this machine
+  quorum.etcd.etcd_storage:
+    state: scanned
+    cluster: "{{ _etcd_parsed_cluster }}"
+    selection: "{{ _etcd_source.selection }}"
+    origin: "{{ _etcd_source.host }}"
+    timeout: "{{ _etcd_parsed_backup_timeout }}"
+    src: "{{ _etcd_gathered_here if _etcd_source.host else omit }}"
+    copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+    credentials: "{{ _etcd_credentials }}"
+    identity: "{{ _etcd_private_key | default(omit, true) if _etcd_source.selection.encrypted else omit }}"
+    max_size: "{{ _etcd_parsed_backup_max_size }}"
+    query: "{{ _etcd_catalogue.query }}"
+    dest: "{{ lookup('quorum.etcd.etcd_scratch') }}"
+  delegate_to: localhost
+  connection: local
+  become: false
+  run_once: true
+  when: _etcd_scanned_there is skipped
+  register: _etcd_scanned_here  # noqa: var-naming[no-role-prefix]
+
+- name: Note the changes
+  ansible.builtin.set_fact:
+    _etcd_scanned: >-  # noqa: var-naming[no-role-prefix]
+      {{ (_etcd_scanned if _etcd_scan_index else []) + [_etcd_scanned_there.changes | default(_etcd_scanned_here.changes)] }}
+  run_once: true

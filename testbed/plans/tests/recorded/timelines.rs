@@ -1,0 +1,243 @@
+//! Times and revisions in recordings: the choice of a timeline, drills, the history, and repeated restores.
+
+use crate::run::{Run, call, merged};
+use crate::verdict::{Verdict, says};
+use crate::{FIRST, SECOND};
+use ansible_protocol::{Failure, Outcome};
+use etcd_advice::Code;
+use etcd_plan::EtcdPlan;
+use serde_json::{Value, json};
+use test_case::test_case;
+
+const OLD: &str = "aaaaaaaa";
+const NEW: &str = "bbbbbbbb";
+
+fn moment((hour, revision): (u8, i64)) -> Value {
+    json!({ "revision": revision, "time": format!("2020-01-01T{hour:02}:00:00Z") })
+}
+
+/// A timeline of [`OLD`] on a member, between two hours with their revisions.
+fn local(id: &str, from: (u8, i64), to: (u8, i64)) -> Value {
+    json!({
+        "timeline": id, "place": "/b", "is_copy": false, "encrypted": false, "lineage": [OLD],
+        "spans": [[moment(from), moment(to)]], "missing": [], "end": moment(to),
+    })
+}
+
+fn stored(from: (u8, i64), to: (u8, i64)) -> Value {
+    merged(local("stored", from, to), &json!({ "place": "s3://b", "is_copy": true, "encrypted": true }))
+}
+
+/// What the first host and the bucket have, and the options of the plan.
+#[derive(Clone)]
+struct Site {
+    host: Value,
+    bucket: Value,
+    options: Value,
+}
+
+impl Site {
+    fn new(on_host: &[Value], in_bucket: &[Value]) -> Self {
+        Self {
+            host: json!({ "snapshots": [], "problems": [], "timelines": on_host }),
+            bucket: json!({ "snapshots": [], "problems": [], "timelines": in_bucket, "destinations": ["s3://b"] }),
+            options: json!({ "state": "catalogue" }),
+        }
+    }
+
+    fn usual() -> Self {
+        Self::new(&[local("early", (2, 20), (4, 40)), local("late", (6, 60), (9, 90))], &[stored((1, 10), (3, 30))])
+    }
+
+    fn host(&self, more: Value) -> Self {
+        Self { host: merged(self.host.clone(), &more), ..self.clone() }
+    }
+
+    fn snapshot(&self, at: (u8, i64)) -> Self {
+        let time = &moment(at)["time"];
+        let snapshot = json!({ "place": "/b/1.db", "taken_at": time, "revision": at.1, "size": 1, "cluster_id": OLD });
+        self.host(json!({ "snapshots": [snapshot] }))
+    }
+
+    fn with(&self, more: Value) -> Self {
+        Self { options: merged(self.options.clone(), &more), ..self.clone() }
+    }
+
+    fn plan(&self, source: Value) -> Result<Outcome, Failure> {
+        let file = json!({ "named": "", "hosts": [SECOND], "directory": "/" });
+        let file = source.is_object().then(|| merged(file, &source));
+        let inventory = Run::on("healthy").with(json!({ "file": file })).inventory()?.values;
+        let facts = json!({
+            "clusters": inventory["clusters"], "file": inventory["file"],
+            "indexed": { FIRST: { "etcd": self.host } }, "stored": { FIRST: { "etcd": self.bucket } },
+        });
+        call::<EtcdPlan>(merged(facts, &self.options))
+    }
+
+    fn selection(&self, source: Value) -> Value {
+        self.plan(source).accepted()["chosen"]["selection"].clone()
+    }
+
+    fn history(&self, inquiry: Value) -> Result<Outcome, Failure> {
+        self.with(json!({ "inquiry": inquiry })).plan(Value::Null)
+    }
+}
+
+fn latest() -> Value {
+    json!({ "named": "latest" })
+}
+
+fn revision(revision: i64) -> Value {
+    json!({ "revision": revision.to_string() })
+}
+
+fn time(time: &str) -> Value {
+    json!({ "time": format!("2020-01-01T{time}") })
+}
+
+#[test]
+fn the_list_has_periods_places_and_gaps() {
+    let table = &Site::usual().plan(Value::Null).accepted()["table"];
+    says(table, &["20 to 40", "192.0.2.11:/b/recording", "s3://b/recording", "between revision 40 at"]);
+}
+
+#[test]
+fn a_target_comes_from_the_easiest_place_unless_another_is_named() {
+    let site = Site::usual();
+    let plan = site.plan(time("03:30:00.25+01:00")).accepted();
+    assert_eq!(plan["chosen"]["selection"]["timeline"], "early");
+    assert_eq!(plan["chosen"]["selection"]["extent"]["time"], "2020-01-01T02:30:00.25Z");
+    assert_eq!(plan["recorded_revision"], 90);
+    says(&plan["table"], &["use s3://b/recording: -e etcd_restore_timeline=stored"]);
+    assert_eq!(site.selection(revision(15))["timeline"], "stored");
+    assert_eq!(site.with(json!({ "timeline": "stored" })).selection(revision(25))["timeline"], "stored");
+    site.with(json!({ "timeline": "typo" })).plan(revision(25)).refused(&[Code::NotRecorded], &["timeline typo"]);
+}
+
+#[test_case(revision(50), &["in a gap", "-e etcd_restore_revision=40", "-e etcd_restore_revision=60"])]
+#[test_case(time("05:00"), &["in a gap", "-e etcd_restore_time= -e etcd_restore_revision=40", "revision=60"])]
+#[test_case(revision(9), &["before the start", "-e etcd_restore_revision=10"])]
+#[test_case(time("09:00:01"), &["after the end", "revision 90 at 2020-01-01T09:00:00Z"])]
+fn a_target_outside_of_the_recording_is_refused_with_the_nearest_ones(source: Value, parts: &[&str]) {
+    Site::usual().plan(source).refused(&[Code::NotRecorded], parts);
+}
+
+#[test_case(json!({ "time": "noon" }), Code::SnapshotLocation, "is not a time")]
+#[test_case(json!({ "time": "2020-01-01", "stray": "03:00" }), Code::SnapshotLocation, "time=2020-01-01T03:00")]
+#[test_case(json!({ "time": "2020-01-01", "revision": 7 }), Code::InvalidRestore, "exactly one source")]
+#[test_case(json!({ "named": "latest", "revision": 7 }), Code::InvalidRestore, "etcd_snapshot and")]
+#[test_case(json!({ "named": "2020-01-01" }), Code::NoBackup, "-e etcd_restore_time=2020-01-01T23:59:59Z")]
+fn an_unusable_source_is_refused(source: Value, code: Code, part: &str) {
+    Site::usual().plan(source).refused(&[code], &[part]);
+}
+
+#[test]
+fn without_a_recording_a_target_is_refused() {
+    let site = Site::new(&[], &[]).snapshot((1, 10));
+    site.plan(revision(10)).refused(&[Code::NotRecorded], &["etcd_recording: true"]);
+    site.with(json!({ "unavailable": "compacted" })).plan(revision(10)).refused(&[Code::KeysNotFound], &["compacted"]);
+}
+
+#[test]
+fn latest_is_what_reaches_further() {
+    let site = Site::usual().host(json!({ "cluster_id": OLD }));
+    for further in [site.clone(), site.snapshot((8, 80))] {
+        assert_eq!(further.selection(latest())["extent"]["revision"], 90);
+    }
+    let for_keys = site.snapshot((8, 80)).with(json!({ "purpose": "compare" }));
+    for other in [site.snapshot((9, 90)), site.snapshot((12, 5)), for_keys] {
+        assert_eq!(other.plan(latest()).accepted()["chosen"]["path"], "/b/1.db");
+    }
+    assert_eq!(
+        site.snapshot((7, 70)).plan(json!({ "named": "2020-01-01T08" })).accepted()["chosen"]["path"],
+        "/b/1.db"
+    );
+}
+
+#[test]
+fn a_missing_segment_is_never_skipped() {
+    let broken = [merged(stored((1, 10), (3, 30)), &json!({ "missing": [[31, 35]], "end": moment((5, 50)) }))];
+    let (site, missing) = (Site::new(&[], &broken), "revisions 31 to 35 of timeline stored");
+    for source in [latest(), revision(40)] {
+        site.plan(source).refused(&[Code::NotRecorded], &[missing, "etcd_restore_revision=30"]);
+    }
+    says(&site.plan(Value::Null).accepted()["table"], &[missing]);
+    let drill = Site::new(&[local("whole", (1, 10), (5, 50))], &broken).with(json!({ "purpose": "drill" }));
+    says(&drill.plan(latest()).accepted()["unproved"], &[missing]);
+}
+
+#[test]
+fn after_data_went_back_the_later_timeline_counts() {
+    let site = Site::new(&[local("abandoned", (1, 10), (5, 50))], &[stored((6, 20), (7, 30))]);
+    assert_eq!(site.selection(latest())["timeline"], "stored");
+    assert_eq!(site.selection(revision(25))["timeline"], "stored");
+    assert_eq!(site.selection(time("02:30"))["timeline"], "abandoned");
+    says(&site.plan(revision(25)).accepted()["table"], &["other data", "etcd_restore_timeline=abandoned"]);
+}
+
+#[test]
+fn the_history_decides_among_cluster_ids() {
+    let restored = merged(local("new", (6, 1050), (7, 1060)), &json!({ "lineage": [NEW, OLD] }));
+    let site = Site::new(&[local("old", (1, 10), (5, 50)), restored.clone()], &[]);
+    assert_eq!(site.selection(latest())["timeline"], "new");
+    let again = site.host(json!({ "cluster_id": NEW })).plan(time("04:00")).accepted();
+    assert_eq!((&again["history"], &again["recorded_revision"]), (&json!([OLD]), &json!(1060)));
+    let rolled_back = site.host(json!({ "cluster_id": OLD }));
+    rolled_back.plan(time("06:30")).refused(&[Code::NotRecorded], &["-e etcd_snapshot_cluster_id=bbbbbbbb"]);
+    assert_eq!(rolled_back.with(json!({ "cluster_id": NEW })).selection(time("06:30"))["timeline"], "new");
+    site.host(json!({ "cluster_id": "cccccccc" })).plan(revision(20)).refused(&[Code::ForeignSnapshot], &[NEW]);
+    let sites = Site::new(&[merged(restored, &json!({ "lineage": [NEW] }))], &[stored((1, 10), (5, 50))]);
+    sites.plan(revision(20)).refused(&[Code::SeveralHistories], &[OLD, NEW]);
+}
+
+#[test]
+fn an_interrupted_restore_gets_the_same_snapshot_again() {
+    let site =
+        Site::usual().snapshot((7, 70)).host(json!({ "restored": [NEW, OLD] })).with(json!({ "purpose": "restore" }));
+    let recipe = json!({ "timeline": "late", "base": "it.db", "revision": 85 });
+    let interrupted = site.host(json!({ "last_restore": { "phase": "restoring", "rebuilt": recipe } }));
+    for source in [latest(), revision(85)] {
+        let selection = interrupted.selection(source);
+        assert_eq!((&selection["extent"]["revision"], &selection["base"]), (&json!(85), &json!("it.db")));
+    }
+    assert_eq!(interrupted.selection(revision(80))["extent"]["revision"], 80);
+    let lost_since = site.host(json!({ "last_restore": { "phase": "starting", "rebuilt": recipe } }));
+    assert_eq!(lost_since.selection(latest())["extent"]["revision"], 90);
+    let of_snapshot = site.host(json!({ "last_restore": { "phase": "restoring" } }));
+    assert_eq!(of_snapshot.plan(latest()).accepted()["chosen"]["path"], "/b/1.db");
+}
+
+#[test]
+fn a_restore_starts_above_the_recording_and_notes_its_recipe() {
+    let recipe = json!({ "timeline": "late", "base": "it.db", "revision": 2 });
+    let options = json!({ "revision": 2, "rebuilt": recipe, "recorded_revision": 5000 });
+    let plan = &Run::on("healthy").restore_with("good", options).accepted()["restore"];
+    assert_eq!((&plan["revision"], &plan["notes"][FIRST]["rebuilt"]), (&json!(1_000_005_000), &recipe));
+}
+
+#[test]
+fn a_drill_includes_the_recording_in_each_destination() {
+    let site = Site::usual().with(json!({ "purpose": "drill" }));
+    says(&site.plan(latest()).accepted()["warnings"], &["does not prove the recording in s3://b", "identity"]);
+    let plan = site.snapshot((7, 70)).with(json!({ "decrypts": true })).plan(latest()).accepted();
+    let paths: Vec<&Value> = plan["drills"].as_array().unwrap().iter().map(|drill| &drill["path"]).collect();
+    assert_eq!(paths, ["/b/1.db", "/b/recording, timeline late", "s3://b/recording, timeline stored"]);
+}
+
+#[test]
+fn the_history_reads_each_revision_once() {
+    let plan = Site::usual().with(json!({ "decrypts": true })).history(json!({ "since": "2020-01-01" })).accepted();
+    says(&plan["table"], &["11 to 20 of timeline stored", "21 to 40 of timeline early", "61 to 90 of timeline late"]);
+    says(&plan["warnings"], &["between revision 40 at"]);
+    let early = Site::usual().history(json!({ "until": "2020-01-01T05:00" })).accepted();
+    assert_eq!(early["scans"].as_array().unwrap().len(), 1);
+    says(&early["warnings"], &["11 to 20", "etcd_backup_identity"]);
+}
+
+#[test_case(json!({ "since": "2d" }), Code::NotRecorded, "nothing of that period")]
+#[test_case(json!({ "until": "2020-01-01T01:30" }), Code::NotRecorded, "etcd_backup_identity")]
+#[test_case(json!({ "since": "1h", "until": "2h" }), Code::InvalidRestore, "swap them")]
+#[test_case(json!({ "since": "09:00:00" }), Code::SnapshotLocation, "or an age")]
+fn a_period_that_cannot_be_shown_is_refused(inquiry: Value, code: Code, part: &str) {
+    Site::usual().history(inquiry).refused(&[code], &[part]);
+}
