@@ -36,7 +36,7 @@
   vars:
     _etcd_snapshot_purpose: restore
     _etcd_usable_on: "{{ groups.all + [''] }}"
-  when: _etcd_restore_is_obtained and _etcd_restore_whole
+  when: _etcd_restore_is_obtained
   tags: [always, etcd_safeguard]
 
 - name: Restore a cluster

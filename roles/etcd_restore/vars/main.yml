@@ -23,7 +23,7 @@ _etcd_restore_reads: "{{ _etcd_source_value != '' and not _etcd_restore_rollback
 # The plan that has chosen the snapshot, if the user has not named a file.
 _etcd_restore_choice: "{{ _etcd_catalogue if _etcd_restore_is_obtained and _etcd_inventory.file.form != 'packed' else {} }}"
 # The snapshot for messages; the host that has it as a plain file, empty for this machine; and its path.
-_etcd_restore_is_obtained: "{{ (_etcd_inventory.file or {}).form is defined }}"
+_etcd_restore_is_obtained: "{{ _etcd_restore_whole and (_etcd_inventory.file or {}).form is defined }}"
 _etcd_restore_named: "{{ _etcd_obtained.origin if _etcd_restore_is_obtained else _etcd_snapshot_names.named }}"
 _etcd_restore_file: "{{ _etcd_obtained if _etcd_restore_is_obtained else _etcd_inventory.file or {'host': '', 'path': ''} }}"
 # A unique name, so that no other file is ever replaced or removed.
