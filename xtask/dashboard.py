@@ -127,6 +127,11 @@ def build() -> model.Dashboard:
             number("Age of the last drill", "s", neutral, (f"time() - max(etcd_status_drill_timestamp_seconds{{{STATUS}}} > 0)", "")).no_value("never").span(6),
             number("Failed jobs", "none", zero_is_good, (f"max by (timer) (etcd_status_timer_failed{{{STATUS}}})", "{{timer}}")).span(6),
         ],
+        "Recording": [
+            graph("Recorders behind the cluster", "s", (f"max by (member) (etcd_status_recorder_lag_seconds{{{STATUS}}})", "{{member}}")),
+            graph("Copies behind the recorders", "s", (f"min by (destination) (etcd_status_recorder_copy_lag_seconds{{{STATUS}}})", "{{destination}}")),
+            graph("Time since the last gap", "s", (f"time() - max by (member) (etcd_status_recorder_unbroken_timestamp_seconds{{{STATUS}}})", "{{member}}")),
+        ],
         "Certificates": [
             number(
                 "Certificates expire in",

@@ -18,6 +18,7 @@ steps:
       etcd_monitor_interval: 3
       etcd_monitor_hash_interval: 1
       etcd_backup_copy_to: [{path: /srv/copies, anywhere: true}]
+      etcd_recording: true
       etcd_defrag_schedule: '2199-01-01'
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
 
@@ -42,9 +43,9 @@ steps:
     playbook: etcd-monitor.yml
     predicted: true
     says:
-      - "prometheus.service watches etcd: 6 targets are up, 42 alerts are loaded"
+      - "prometheus.service watches etcd: 6 targets are up, 47 alerts are loaded"
       - "victoria-metrics.service watches etcd: 6 targets are up"
-      - "vmalert.service watches etcd: 42 alerts are loaded"
+      - "vmalert.service watches etcd: 47 alerts are loaded"
     proves: on etcd-4 sed '/# BEGIN quorum/,/# END quorum/d' {{ config }} | cmp - {{ bed_dir }}/own-config
 
   - name: A copy of the controller's files with another CA is refused
@@ -68,6 +69,7 @@ steps:
     args: [-t, "all,etcd_drill"]
     proves: |
       all systemctl start etcd-defrag etcd-drill
+      await all grep -q '^etcd_recorder_recording.* 1$' /var/lib/prometheus/node-exporter/etcd_recorder.prom
       {{ complete }}
 
   - name: A rolling restart fires nothing

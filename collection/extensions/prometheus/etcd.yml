@@ -387,9 +387,53 @@ groups:
         labels:
           severity: "warning"
         annotations:
-          summary: "The timer etcd-{{ $labels.timer }} will not run on etcd member {{ $labels.member }}"
+          summary: "The job etcd-{{ $labels.timer }} will not run on etcd member {{ $labels.member }}"
           description: "To see why, and the command that repairs it: ansible-playbook -i hosts.yml quorum.etcd.etcd_status -l {{ $labels.cluster }}"
           runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcdtimerstopped"
+      - alert: EtcdRecorderFails
+        expr: "min by (cluster, member) (etcd_status_recorder_recording{cluster!=\"\"}) == 0 and on (cluster, member) etcd_status_serving{cluster!=\"\"} == 1"
+        for: 15m
+        labels:
+          severity: "warning"
+        annotations:
+          summary: "etcd member {{ $labels.member }} does not record its changes"
+          description: "To see why, and the next step: ansible-playbook -i hosts.yml quorum.etcd.etcd_status -l {{ $labels.cluster }}"
+          runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcdrecorderfails"
+      - alert: EtcdRecorderBehind
+        expr: "max by (cluster, member) (etcd_status_recorder_lag_seconds{cluster!=\"\"}) > 60 and on (cluster, member) etcd_status_recorder_recording{cluster!=\"\"} == 1"
+        for: 10m
+        labels:
+          severity: "warning"
+        annotations:
+          summary: "The recording on etcd member {{ $labels.member }} is {{ $value | humanizeDuration }} behind"
+          description: "To see why, and the next step: ansible-playbook -i hosts.yml quorum.etcd.etcd_status -l {{ $labels.cluster }}"
+          runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcdrecorderbehind"
+      - alert: EtcdRecordingCopyBehind
+        expr: "max by (cluster, destination) (etcd_status_recorder_copy_lag_seconds{cluster!=\"\"}) > 5 * 60"
+        for: 10m
+        labels:
+          severity: "warning"
+        annotations:
+          summary: "The recording of etcd cluster {{ $labels.cluster }} does not arrive in {{ $labels.destination }}"
+          description: "To see why, and the next step: ansible-playbook -i hosts.yml quorum.etcd.etcd_status -l {{ $labels.cluster }}"
+          runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcdrecordingcopybehind"
+      - alert: EtcdRecordingGap
+        expr: "(min by (cluster) (etcd_status_recorder_unbroken_timestamp_seconds{cluster!=\"\"}) > time() - 24 * 3600) > (max by (cluster) (etcd_status_recorder_gap_timestamp_seconds{cluster!=\"\"}) > 0)"
+        for: 10m
+        labels:
+          severity: "warning"
+        annotations:
+          summary: "The recording of etcd cluster {{ $labels.cluster }} has a gap on all members"
+          description: "To see which times can be restored: ansible-playbook -i hosts.yml quorum.etcd.etcd_backup -l {{ $labels.cluster }} -t etcd_list"
+          runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcdrecordinggap"
+      - alert: EtcdRecordingShortened
+        expr: "max by (cluster, member) (etcd_status_recorder_shortened{cluster!=\"\"}) == 1"
+        labels:
+          severity: "warning"
+        annotations:
+          summary: "etcd member {{ $labels.member }} has no room for all of etcd_recording_keep"
+          description: "To see how far back its recording reaches: ansible-playbook -i hosts.yml quorum.etcd.etcd_status -l {{ $labels.cluster }}"
+          runbook_url: "https://example.invalid/quorum.etcd/docs/collections/quorum/etcd/docsite/alerts.html#etcdrecordingshortened"
       - alert: EtcdReleaseInsecure
         expr: "max by (cluster) (etcd_status_advisories{cluster!=\"\"}) > 0"
         for: 1d

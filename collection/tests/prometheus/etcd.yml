@@ -539,3 +539,49 @@ tests:
           - {labels: '{alertname="EtcdBackupFails", severity="warning", cluster="main"}', value: 1}
           - {labels: '{alertname="EtcdDefragFails", severity="warning", cluster="main"}', value: 1}
           - {labels: '{alertname="EtcdDrillFails", severity="warning", cluster="main"}', value: 1}
+
+  - name: A recorder fails, and another one has lost its member
+    interval: 5m
+    input_series:
+      - {series: 'etcd_status_serving{cluster="main", member="main-1"}', values: 1x20}
+      - {series: 'etcd_status_recorder_recording{cluster="main", member="main-1"}', values: 1x10 0x10}
+      - {series: 'etcd_status_recorder_lag_seconds{cluster="main", member="main-1"}', values: 1x10 300+300x10}
+      - {series: 'etcd_status_serving{cluster="main", member="main-2"}', values: 1x10 0x10}
+      - {series: 'etcd_status_recorder_recording{cluster="main", member="main-2"}', values: 1x10 0x10}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 50m, exp_samples: []}
+      - expr: *firing
+        eval_time: 80m
+        exp_samples:
+          - {labels: '{alertname="EtcdRecorderFails", severity="warning", cluster="main"}', value: 1}
+
+  - name: A recorder and its destination fall behind, and its disk fills
+    interval: 5m
+    input_series:
+      - {series: 'etcd_status_recorder_recording{cluster="main", member="main-1"}', values: 1x20}
+      - {series: 'etcd_status_recorder_lag_seconds{cluster="main", member="main-1"}', values: 3x10 90x10}
+      - {series: 'etcd_status_recorder_copy_lag_seconds{cluster="main", member="main-1", destination="/mnt"}', values: 65x10 400+300x10}
+      - {series: 'etcd_status_recorder_shortened{cluster="main", member="main-1"}', values: 0x10 1x10}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 50m, exp_samples: []}
+      - expr: *firing
+        eval_time: 80m
+        exp_samples:
+          - {labels: '{alertname="EtcdRecorderBehind", severity="warning", cluster="main"}', value: 1}
+          - {labels: '{alertname="EtcdRecordingCopyBehind", severity="warning", cluster="main"}', value: 1}
+          - {labels: '{alertname="EtcdRecordingShortened", severity="warning", cluster="main"}', value: 1}
+
+  - name: Members have no gaps, then gaps at different times, and then at the same time
+    interval: 5m
+    input_series:
+      - {series: 'etcd_status_recorder_gap_timestamp_seconds{cluster="main", member="main-1"}', values: 0x4 100x5 3000x320}
+      - {series: 'etcd_status_recorder_unbroken_timestamp_seconds{cluster="main", member="main-1"}', values: 10x4 200x5 3200x320}
+      - {series: 'etcd_status_recorder_gap_timestamp_seconds{cluster="main", member="main-2"}', values: 0x4 300x5 3100x320}
+      - {series: 'etcd_status_recorder_unbroken_timestamp_seconds{cluster="main", member="main-2"}', values: 12x4 400x5 3250x320}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 50m, exp_samples: []}
+      - expr: *firing
+        eval_time: 80m
+        exp_samples:
+          - {labels: '{alertname="EtcdRecordingGap", severity="warning", cluster="main"}', value: 1}
+      - {expr: *firing, eval_time: 26h, exp_samples: []}

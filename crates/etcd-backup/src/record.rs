@@ -1,5 +1,8 @@
 //! Runs the recorder, and writes its status. It ends when its configuration or its executable changes, and systemd starts it again.
 
+/// The status as metrics.
+mod metrics;
+
 use crate::config::Config;
 use crate::copy::is_no_copy;
 use crate::reports::Reports;
@@ -99,7 +102,9 @@ fn not_started(reports: &Reports, failure: &Failure) {
 
 /// A status that cannot be written is no reason to stop recording.
 fn write(reports: &Reports, status: &RecorderStatus) {
-    if let Err(failure) = status::put(reports.recorder.status.as_deref(), &status::json(status)) {
+    let written = status::put(reports.recorder.status.as_deref(), &status::json(status));
+    let measured = status::put(reports.recorder.metrics.as_deref(), &metrics::metrics(status));
+    if let Err(failure) = written.and(measured) {
         log(&failure.msg);
     }
 }

@@ -43,7 +43,7 @@ impl Reports {
             },
             recorder: Files {
                 status: text("status_dir").map(|dir| Path::new(dir).join(RECORDER_STATUS)),
-                metrics: None,
+                metrics: text("metrics_dir").map(|directory| Path::new(directory).join(Job::Recorder.spec().metrics)),
             },
             drill: Files {
                 status: path("drill_status_file", "status_dir", "drill.json"),

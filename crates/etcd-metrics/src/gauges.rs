@@ -3,6 +3,7 @@
 use crate::memory::Memory;
 use crate::settings::Settings;
 use ansible_protocol::clock;
+use etcd_facts::recorder::STALE_SECONDS;
 use etcd_facts::{AlarmKind, AuthState, Backups, Facts, Job, Live};
 use etcd_host::exposition::{family, gauge};
 use etcd_host::space;
@@ -36,7 +37,13 @@ pub(crate) fn text(settings: &Settings, facts: &Facts, memory: &Memory) -> Strin
     file.certificates(settings);
     file.disks(facts);
     file.jobs(facts);
+    file.recorder(facts);
     file.text
+}
+
+/// In seconds since 1970; 0 without a time.
+fn seconds(time: Option<&String>) -> i64 {
+    time.and_then(|time| clock::read(time)).map_or(0, jiff::Timestamp::as_second)
 }
 
 struct File<'a> {
@@ -118,6 +125,26 @@ impl File<'_> {
         }
     }
 
+    fn recorder(&mut self, facts: &Facts) {
+        if facts.learner || !facts.timers.iter().flatten().any(|timer| timer.job == Job::Recorder) {
+            return;
+        }
+        let status = facts.backups.as_ref().and_then(|backups| backups.recorder.as_ref());
+        let records = status.is_some_and(|status| status.is_recording && status.age(facts.clock) <= STALE_SECONDS);
+        self.flag("recorder_recording", "Whether the host records the changes of keys.", records);
+        let Some(status) = status else { return };
+        let lag = status.lag_seconds.saturating_add(status.age(facts.clock));
+        self.one("recorder_lag_seconds", "How far its recording may be behind the cluster.", lag);
+        self.flag("recorder_shortened", "Whether that was shortened for lack of room.", status.is_shortened);
+        let copies = status.destinations.iter().map(|copy| (copy.destination.as_str(), copy.lag_seconds));
+        self.each("recorder_copy_lag_seconds", "How far the destination is behind the host.", "destination", copies);
+        let Some(oldest) = &status.oldest else { return };
+        let gap = status.gaps.last();
+        let (begun, ended) = (gap.map(|gap| &gap.after), gap.map_or(oldest, |gap| &gap.before));
+        self.one("recorder_gap_timestamp_seconds", "When its last gap began; 0 without any.", seconds(begun));
+        self.one("recorder_unbroken_timestamp_seconds", "Since when it has no gap.", seconds(Some(ended)));
+    }
+
     fn jobs(&mut self, facts: &Facts) {
         let none = Backups::default();
         let backups = facts.backups.as_ref().unwrap_or(&none);
@@ -133,19 +160,18 @@ impl File<'_> {
         };
         let failed = others.map(|job| (job.spec().name, u8::from(has_failed(job))));
         self.each("timer_failed", "Whether its last run has failed.", "timer", failed);
-        let seconds =
-            |time: &Option<String>| time.as_deref().and_then(clock::read).map_or(0, jiff::Timestamp::as_second);
         self.one(
             "backup_timestamp_seconds",
             "When the cluster's last backup was taken; 0 if never.",
-            seconds(&backups.taken_at),
+            seconds(backups.taken_at.as_ref()),
         );
         self.one(
             "drill_timestamp_seconds",
             "When a drill last succeeded on the host; 0 if never.",
-            seconds(&backups.drilled_at),
+            seconds(backups.drilled_at.as_ref()),
         );
-        let copies = backups.destinations.iter().map(|copied| (copied.destination.as_str(), seconds(&copied.taken_at)));
+        let copies =
+            backups.destinations.iter().map(|copied| (copied.destination.as_str(), seconds(copied.taken_at.as_ref())));
         self.each(
             "backup_copy_timestamp_seconds",
             "When the last backup was taken that has arrived there.",

@@ -396,8 +396,57 @@ etcd-status:
     expr: min by (cluster, member, timer) (etcd_status_timer_ready{@cluster}) == 0
     for: 1h
     severity: warning
-    summary: The timer etcd-{{ $labels.timer }} will not run on etcd member {{ $labels.member }}
+    summary: The job etcd-{{ $labels.timer }} will not run on etcd member {{ $labels.member }}
     description: 'To see why, and the command that repairs it: @run.etcd_status @limit'
+
+  - name: EtcdRecorderFails
+    # A member that is down has an alert of its own.
+    expr: >-
+      min by (cluster, member) (etcd_status_recorder_recording{@cluster}) == 0
+      and on (cluster, member) etcd_status_serving{@cluster} == 1
+    for: 15m
+    severity: warning
+    summary: etcd member {{ $labels.member }} does not record its changes
+    description: &recorder 'To see why, and the next step: @run.etcd_status @limit'
+
+  - name: EtcdRecorderBehind
+    expr: >-
+      max by (cluster, member) (etcd_status_recorder_lag_seconds{@cluster}) > @threshold
+      and on (cluster, member) etcd_status_recorder_recording{@cluster} == 1
+    threshold: 60
+    unit: seconds
+    for: 10m
+    severity: warning
+    summary: The recording on etcd member {{ $labels.member }} is {{ $value | humanizeDuration }} behind
+    description: *recorder
+
+  - name: EtcdRecordingCopyBehind
+    expr: max by (cluster, destination) (etcd_status_recorder_copy_lag_seconds{@cluster}) > @threshold * 60
+    # A follower looks only once a minute.
+    threshold: 5
+    unit: minutes
+    for: 10m
+    severity: warning
+    summary: The recording of etcd cluster {{ $labels.cluster }} does not arrive in {{ $labels.destination }}
+    description: *recorder
+
+  - name: EtcdRecordingGap
+    # The last gaps of all members overlap. Nothing fills a gap, so the alert ends by itself.
+    expr: >-
+      (min by (cluster) (etcd_status_recorder_unbroken_timestamp_seconds{@cluster}) > time() - @threshold * 3600)
+      > (max by (cluster) (etcd_status_recorder_gap_timestamp_seconds{@cluster}) > 0)
+    threshold: 24
+    unit: hours
+    for: 10m
+    severity: warning
+    summary: The recording of etcd cluster {{ $labels.cluster }} has a gap on all members
+    description: 'To see which times can be restored: @run.etcd_backup @limit -t etcd_list'
+
+  - name: EtcdRecordingShortened
+    expr: max by (cluster, member) (etcd_status_recorder_shortened{@cluster}) == 1
+    severity: warning
+    summary: etcd member {{ $labels.member }} has no room for all of etcd_recording_keep
+    description: 'To see how far back its recording reaches: @run.etcd_status @limit'
 
   - name: EtcdReleaseInsecure
     expr: max by (cluster) (etcd_status_advisories{@cluster}) > 0
