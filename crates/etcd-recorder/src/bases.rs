@@ -6,6 +6,7 @@ use crate::room::Room;
 use crate::spool::Change;
 use crate::state::{Current, DAY, Shared, TICK, Task};
 use ansible_protocol::Failure;
+use etcd_client::Member;
 use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::snapshot::{self, Patience, Sink};
@@ -87,8 +88,7 @@ fn is_outdated(shared: &Shared, last: Point) -> bool {
 async fn configuration(shared: &Shared, client: &MemberClient) -> Result<String, Failure> {
     let (major, minor) = client.cluster_version().await?.series();
     let members = client.call("list the members", async |mut etcd| etcd.member_list().await).await?;
-    let members =
-        members.members().iter().filter(|member| !member.is_learner()).map(|member| member.id()).sorted().join(" ");
+    let members = members.members().iter().filter(|member| !member.is_learner()).map(Member::id).sorted().join(" ");
     let access = if (major, minor) < (3, 5) {
         format!("{:?} {:?}", client.auth_state().await?, Access::ask(client).await?)
     } else {

@@ -84,11 +84,16 @@ impl<'a> Shipper<'a> {
             for span in own.spans() {
                 let is_current = own.id == current && span.to.revision == own.end.revision;
                 let Some(wanted) = self.wanted(own, span, is_current) else { continue };
+                if due.is_some() && self.is_young(span) {
+                    round.is_complete = false;
+                    continue;
+                }
                 let is_latest = is_current && confirmed >= Some(remote.listed);
                 let (held, has_uploaded) =
                     self.ship(&mut remote, own, (span, wanted), is_latest, due.filter(|_| is_current))?;
                 if is_current {
-                    round = Round { revision: Some(held.to), is_complete: held.to >= span.to.revision };
+                    round.revision = Some(held.to);
+                    round.is_complete &= held.to >= span.to.revision;
                     if due.is_none()
                         && !has_uploaded
                         && self.notes != progress.notes
@@ -126,6 +131,12 @@ impl<'a> Shipper<'a> {
         let id = state.current.as_ref().and_then(|current| current.lineage.id());
         let is_unsure = state.watching.is_some() && state.confirmed < Some(remote.listed);
         is_unsure && remote.pieces.iter().any(|piece| piece.lineage.id() == id && piece.last > state.progress.revision)
+    }
+
+    /// Whether the leader may still be uploading the base that it took when this span began, at a MiB a second.
+    fn is_young(&self, span: Span) -> bool {
+        let upload = Duration::from_secs(self.shared.state().database >> 20).min(self.shared.settings.timeout);
+        Timestamp::now().duration_since(span.from.time).unsigned_abs() < upload
     }
 
     /// The part of a span that is in the window. The present state always is.
