@@ -225,7 +225,7 @@ impl<'a> Catalogue<'a> {
             Form::Recorded => Some(self.reach(request, &file.path)?),
         };
         let (lines, location, history, snapshot) = if let Some(reach) = &reach {
-            findings.warnings.extend(self.left_out(&self.combined, &reach.lineage));
+            findings.warnings.extend(self.other_histories(request, &reach.lineage));
             let snapshot = self.choose(request, "").ok().filter(|_| file.form == Form::Time);
             (self.account(reach), reach.location(), self.histories.lineage(reach.recorded.id()), snapshot)
         } else {
@@ -253,9 +253,18 @@ impl<'a> Catalogue<'a> {
         if held.id().is_none() {
             let last = self.indexes.iter().filter_map(|index| index.last.as_deref()).map(Lineage::of_path);
             held = Lineage::of(last.filter_map(|last| last.id().map(str::to_owned)));
+            held = Lineage::of(self.recorded_since(&held)).then(&held);
         }
         let mut lineages = held.ids().iter().map(|id| self.histories.lineage(id));
         lineages.find(|lineage| held.ids().iter().all(|id| lineage.has(id)))?.id().map(str::to_owned)
+    }
+
+    /// The ID that the members have recorded last, if it was restored from that of their last backup, and ran after it.
+    fn recorded_since(&self, backed_up: &Lineage) -> Option<&str> {
+        let newest = self.timelines.iter().filter(|one| !one.summary.is_copy).max_by_key(|one| one.summary.end.time)?;
+        let mut backups = self.indexes.iter().filter_map(|index| Saved::of_path(index.last.as_deref()?));
+        let is_later = backups.all(|backup| backup.entry.taken < newest.summary.end.time);
+        (is_later && self.histories.lineage(newest.id()).meets(backed_up)).then(|| newest.id())
     }
 
     fn table(&self) -> Vec<String> {

@@ -121,7 +121,7 @@ impl<'a> Catalogue<'a> {
                 "the recording of cluster {} has nothing of that period{}: change {SINCE} or {UNTIL}; this shows all \
                  recordings: {list}", self.name, ends.unwrap_or_default()));
         }
-        findings.warnings.extend(self.left_out(&self.combined, &lineage));
+        findings.warnings.extend(self.other_histories(request, &lineage));
         let mut parts = Vec::new();
         for id in lineage.ids().iter().rev() {
             let own = timelines.iter().copied().filter(|one| one.id() == id).collect();

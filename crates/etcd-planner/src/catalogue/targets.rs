@@ -85,16 +85,27 @@ impl<'a> Catalogue<'a> {
         Ok((lineage, timelines))
     }
 
+    /// Names the cluster IDs that were left out, unless the user has chosen the timeline.
+    pub(super) fn other_histories(&self, request: &Request, chosen: &Lineage) -> Vec<String> {
+        if request.timeline.is_empty() { self.left_out(&self.combined, chosen) } else { Vec::new() }
+    }
+
     fn no_recording(&self, request: &Request) -> Refusal {
         let (name, unknown) = (self.name, self.unknown());
         if !request.unavailable.is_empty() {
             return refusal!(KeysNotFound, name; "{}; no recording was found{unknown}", request.unavailable);
         }
         let missing = self.timelines.iter().flat_map(Recorded::missing).map(|missing| missing + "; ").join("");
-        refusal!(NotRecorded, name, list = self.list_command(), converge = Playbook::Etcd;
+        let refusal = refusal!(NotRecorded, name, list = self.list_command(), converge = Playbook::Etcd;
             "no recording of cluster {name} was found in etcd_backup_dir on its hosts, or in \
              etcd_backup_copy_to{unknown}; {missing}this shows the snapshots that etcd_snapshot can name: {list}; to \
-             record from now on, set etcd_recording: true, and run {converge}")
+             record from now on, set etcd_recording: true, and run {converge}");
+        let is_revision = request.file.as_ref().is_some_and(|file| file.path.parse::<i64>().is_ok());
+        if is_revision && request.purpose == Purpose::Restore {
+            let keys = Command::again().tag("etcd_keys");
+            return refusal.or("to put only some keys back, from a revision that the cluster still has, add", keys);
+        }
+        refusal
     }
 
     /// The places that could not be listed, to follow a statement that something was not found.
@@ -144,7 +155,28 @@ impl<'a> Catalogue<'a> {
         further.retain(|one| self.histories.of(id).first().is_none_or(|newest| is_further(one, &newest.entry)));
         let Some(&recorded) = best(&further, target).first() else { return Ok(None) };
         self.check_complete(&further, recorded)?;
+        if request.purpose == Purpose::Restore {
+            self.check_highest(recorded)?;
+        }
         Ok(Some(Reach { recorded, target, lineage: chosen.lineage, resumed: None }))
+    }
+
+    /// Refuses to guess whether the data went back on purpose. A static pod that has lost its data starts an empty
+    /// cluster with the same ID, and that is recorded too.
+    fn check_highest(&self, chosen: &Recorded<'_>) -> Result<(), Refusal> {
+        let snapshot = self.histories.of(chosen.id()).first();
+        let snapshot = snapshot.map(|one| (one.entry.revision, Command::again().set("etcd_snapshot", address(one))));
+        let timelines = self
+            .timelines_of(chosen.id())
+            .into_iter()
+            .filter_map(|one| Some((one.last()?.revision, Command::again().set(TIMELINE, &one.summary.timeline))));
+        let higher = timelines.chain(snapshot).filter(|(revision, _)| *revision > chosen.summary.end.revision);
+        let Some((revision, option)) = higher.rev().max_by_key(|(revision, _)| *revision) else { return Ok(()) };
+        Err(refusal!(SeveralHistories, self.name, earlier = option,
+            later = Command::again().set(TIMELINE, &chosen.summary.timeline);
+            "the data of cluster {} was lost or went back after revision {revision}, and only you know which state is \
+             meant: for that revision: {earlier}; for what was recorded since, up to {}: {later}",
+            self.name, chosen.summary.end))
     }
 
     /// Refuses to call a revision the latest one if later ones are behind a lost file.

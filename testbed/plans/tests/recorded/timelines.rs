@@ -135,6 +135,7 @@ fn an_unusable_source_is_refused(source: Value, code: Code, part: &str) {
 fn without_a_recording_a_target_is_refused() {
     let site = Site::new(&[], &[]).snapshot((1, 10));
     site.plan(revision(10)).refused(&[Code::NotRecorded], &["etcd_recording: true"]);
+    site.with(json!({ "purpose": "restore" })).plan(revision(10)).refused(&[Code::NotRecorded], &["-t etcd_keys"]);
     site.with(json!({ "unavailable": "compacted" })).plan(revision(10)).refused(&[Code::KeysNotFound], &["compacted"]);
 }
 
@@ -176,10 +177,22 @@ fn after_data_went_back_the_later_timeline_counts() {
 }
 
 #[test]
+fn a_restore_does_not_take_an_emptied_cluster_for_the_latest_state() {
+    let (emptied, restore) = ([local("emptied", (6, 1), (7, 3))], json!({ "purpose": "restore" }));
+    let site = Site::new(&emptied, &[stored((1, 10), (5, 50))]).with(restore.clone());
+    site.plan(latest()).refused(&[Code::SeveralHistories], &["timeline=stored", "timeline=emptied"]);
+    assert_eq!(site.with(json!({ "timeline": "stored" })).selection(latest())["extent"]["revision"], 50);
+    let saved = Site::new(&emptied, &[]).snapshot((5, 50)).with(restore);
+    saved.plan(latest()).refused(&[Code::SeveralHistories], &["etcd_snapshot=192.0.2.11:/b/1.db"]);
+}
+
+#[test]
 fn the_history_decides_among_cluster_ids() {
     let restored = merged(local("new", (6, 1050), (7, 1060)), &json!({ "lineage": [NEW, OLD] }));
     let site = Site::new(&[local("old", (1, 10), (5, 50)), restored.clone()], &[]);
     assert_eq!(site.selection(latest())["timeline"], "new");
+    let without_data = site.host(json!({ "last": "/b/etcd-etcd-aaaaaaaa-20200101T040000Z-40.db" }));
+    assert_eq!(without_data.selection(latest())["timeline"], "new");
     let again = site.host(json!({ "cluster_id": NEW })).plan(time("04:00")).accepted();
     assert_eq!((&again["history"], &again["recorded_revision"]), (&json!([OLD]), &json!(1060)));
     let rolled_back = site.host(json!({ "cluster_id": OLD }));
