@@ -145,7 +145,7 @@ steps:
     says: [cannot be installed or updated, etcd_defrag_schedule is not a valid OnCalendar expression]
 
   - name: False removes the jobs, and keeps the snapshots
-    set: {etcd_backup_schedule: false, etcd_backup_copy_to: [], etcd_defrag_schedule: false}
+    set: {etcd_backup_schedule: false, etcd_recording: false, etcd_backup_copy_to: [], etcd_defrag_schedule: false}
     prepare: |
       on etcd-1 sh -c 'rm -f $0 && systemctl daemon-reload' {{ units }}/etcd-drill.timer
       on etcd-2 rm -f {{ units }}/etcd-defrag.timer

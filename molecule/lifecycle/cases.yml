@@ -172,13 +172,16 @@ steps:
     says: [of its database are unused]
     proves: for host in etcd-1 etcd-2 etcd-3; do own $host endpoint status --write-out=json | jq -e '.[0].Status.dbSize | numbers < 5000000'; done
 
-  - name: Timers follow a new port, and a host that joins gets them
+  - name: Jobs follow a new port, and a host that joins gets them
     prepare: |
-      {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_backup_conf -e '{etcd_backup_schedule: 2199-01-01 UTC, etcd_backup_window: 3s}'
+      {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_backup_conf \
+        -e '{etcd_backup_schedule: 2199-01-01 UTC, etcd_backup_window: 3s, etcd_recording: true, etcd_recording_keep: 36h}'
       members 1 2 3 4
     set: {etcd_port: 2479}
     args: [-e, etcd_init=existing]
-    proves: on etcd-4 grep OnCalendar=2199 /etc/systemd/system/etcd-backup.timer
+    proves: |
+      on etcd-4 grep OnCalendar=2199 /etc/systemd/system/etcd-backup.timer
+      on etcd-4 grep '"recording_keep": 129600' /etc/etcd/backup.json
 
   - name: They also follow a root password that a run for one host and one step changes
     set: {etcd_root_password: Third.Root}
@@ -202,7 +205,9 @@ steps:
     leaves: ['.']
     alters: [etcd-2 file /etc/etcd/server.key, etcd-3 process]
     # So the audit expects none of the old keys.
-    proves: rm {{ bed_dir }}/etcd.ledger
+    proves: |
+      rm {{ bed_dir }}/etcd.ledger
+      all sh -c '! systemctl is-active etcd-recorder && ls /var/backups/etcd/recording/*'
 
   - name: etcd_purge removes the cluster in spite of etcd_safeguard, and the hosts are as they were
     args: [-t, etcd_purge, -e, etcd_safeguard=true]
