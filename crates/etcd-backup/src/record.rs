@@ -60,6 +60,7 @@ pub(crate) fn record(path: &Path, config: Result<Config, Failure>) -> Result<Str
             return Ok(format!("{} has changed", path.display()));
         }
         content = read;
+        recorder.notices().iter().for_each(|notice| log(notice));
         let status = recorder.status();
         let (errors, flags) = (errors(&status), [status.is_watching, status.is_recording, status.is_learner]);
         if errors != logged || written.is_none_or(|(at, known)| known != flags || at.elapsed() >= PERIOD) {

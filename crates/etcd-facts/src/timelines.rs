@@ -21,6 +21,11 @@ pub struct Summary {
     pub spans: Vec<[Moment; 2]>,
     /// The first and the last revision of each run of missing segments.
     pub missing: Vec<[i64; 2]>,
+    /// The periods whose revisions have no exact times, in seconds since 1970.
+    #[serde(default)]
+    pub unwatched: Vec<[i64; 2]>,
+    /// Its last base.
+    pub base: Option<Moment>,
     /// Where its last file ends, even if that cannot be restored.
     pub end: Moment,
 }

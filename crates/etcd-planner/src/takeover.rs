@@ -146,7 +146,9 @@ fn members<'a, 'b>(request: &'a Request, status: &'b ClusterStatus<'a>) -> Resul
             continue;
         };
         for why in instance.obstacles().into_iter().filter(|_| !instance.managed) {
-            refuse(format!("{why}; status, diagnosis, backups and defragmentation work without a takeover"));
+            refuse(format!(
+                "{why}; status, diagnosis, backups, putting keys back and defragmentation work without a takeover"
+            ));
         }
         members.push((member, seen, instance));
     }

@@ -155,7 +155,18 @@ fn keep(shared: &Shared, current: &Current, saved: &Saved<'_>, is_first: bool) -
     }
     let Current { lineage, timeline, .. } = current.clone();
     let (name, size, path) = (String::new(), saved.size, saved.part.path());
-    let base = Piece { lineage, timeline, kind: Kind::Base, time, after: revision, last: revision, tag, name, size };
+    let base = Piece {
+        lineage,
+        timeline,
+        kind: Kind::Base,
+        time,
+        after: revision,
+        last: revision,
+        tag,
+        unwatched: None,
+        name,
+        size,
+    };
     shared.store().put(base, &COMPRESSED, || File::open(path))?;
     {
         let mut state = shared.state();

@@ -1,6 +1,7 @@
 //! Watches the member, and appends what arrives to a timeline.
 
 use crate::dating::Probe;
+use crate::leases::Leases;
 use crate::questions::{self, Answer, Questions};
 use crate::spool::{Change, Spool, Stop};
 use crate::state::{Current, Shared, TICK, Task, new_timeline};
@@ -12,30 +13,32 @@ use etcd_history::Lineage;
 use etcd_recording::segment::{Link, Record};
 use etcd_snapshots::origin;
 use jiff::Timestamp;
-use std::collections::{HashSet, VecDeque};
+use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::thread;
 use std::time::{Duration, Instant};
-use tokio::sync::mpsc::{self, Sender, UnboundedReceiver};
+use tokio::sync::mpsc::{self, UnboundedReceiver};
 
 /// How far a watch may be behind, in revisions and in bytes. For each 1,000 revisions that it sends, etcd reads all that a watch lacks,
 /// and writers wait meanwhile.
 const BACKLOG: (u64, u64) = (20_000, 32 << 20);
 /// How long a watch that is behind may be silent.
 const SILENCE: Duration = Duration::from_secs(60);
-/// How many leases are remembered, and may wait for their TTL.
-const LEASES: usize = 50_000;
+const BEHIND: &str = "catching up would hold up writers";
+
+/// A timeline that cannot go on, and why.
+type Broken = (String, &'static str);
 
 /// Connects again whenever a watch ends.
 pub(crate) fn run(shared: &Shared) {
     let mut broken = None;
     loop {
         let ended = block_on(async {
-            match Box::pin(session(shared, broken.as_deref())).await {
+            match Box::pin(session(shared, broken.as_ref())).await {
                 Ok(()) => Ok(()),
                 Err(Stop::Failed(failure)) => Err(failure),
-                Err(Stop::Break) => {
-                    broken = shared.state().current.take().map(|current| current.timeline);
+                Err(Stop::Break(cause)) => {
+                    broken = shared.state().current.take().map(|current| (current.timeline, cause));
                     Ok(())
                 }
             }
@@ -49,8 +52,8 @@ pub(crate) fn run(shared: &Shared) {
     }
 }
 
-/// One connection. It returns at once for a learner, which refuses watches. The timeline `broken` is known not to go on.
-async fn session(shared: &Shared, broken: Option<&str>) -> Result<(), Stop> {
+/// One connection. It returns at once for a learner, which refuses watches.
+async fn session(shared: &Shared, broken: Option<&Broken>) -> Result<(), Stop> {
     let client = &shared.connect().await?;
     let is_learner = client.is_learner().await?;
     shared.state().is_learner = is_learner;
@@ -59,22 +62,24 @@ async fn session(shared: &Shared, broken: Option<&str>) -> Result<(), Stop> {
     }
     questions::status(shared, client).await?;
     let lineage = origin::record(client, false).await?;
-    let tail = last_tail(shared, &lineage)?.filter(|tail| Some(tail.of.timeline.as_str()) != broken);
+    let tail = last_tail(shared, &lineage)?;
     let probe = questions::probe(client).await?;
-    let tail = resume(tail, probe, &lineage)?;
+    let ending = tail.as_ref().and_then(|tail| ending(tail, probe, broken));
+    let tail = resume(tail.filter(|_| ending.is_none()), probe, &lineage)?;
     let mut spool = Spool::open(shared, tail.clone())?;
+    shared.state().notices.extend(ending);
     // Otherwise it would confirm a revision that has not been compared yet.
     spool.dating.ahead.extend(Some(probe).filter(|probe| probe.revision > tail.revision));
+    spool.compares = !questions::is_compacted(client, tail.revision).await?;
     let watch = client.watch_all(tail.revision).await?;
     shared.report(Task::Watch, &Ok(()));
     {
         let mut state = shared.state();
         (state.current, state.watching, state.progress.revision) = (Some(tail.of), Some(Instant::now()), tail.revision);
     }
-    let ((answers, answered), (leases, asked)) = (mpsc::unbounded_channel(), mpsc::channel(LEASES));
+    let ((answers, answered), (leases, asked)) = (mpsc::unbounded_channel(), Leases::new());
     let questions = Questions { shared, client, answers };
-    let (known, notes) = (HashSet::new(), VecDeque::new());
-    let mut follower = Follower { shared, spool, leases, known, notes, heard: Instant::now() };
+    let mut follower = Follower { shared, spool, leases, notes: VecDeque::new(), heard: Instant::now() };
     let stop = tokio::select! {
         Err(stop) = follower.follow(watch, answered) => stop,
         failure = questions.ask(asked) => failure.into(),
@@ -90,12 +95,22 @@ fn last_tail(shared: &Shared, lineage: &Lineage) -> Result<Option<Tail>, Failure
     Ok(own.max_by_key(|timeline| Some(&timeline.id) == current.as_ref()).and_then(|last| Tail::read(&mut store, &last)))
 }
 
-/// That end if a watch may start there, or the start of a new timeline. Its first base then closes the gap, unless that is compacted.
+/// Says why the timeline cannot go on, if so.
+fn ending(tail: &Tail, probe: Probe, broken: Option<&Broken>) -> Option<String> {
+    let cause = match broken {
+        Some((timeline, cause)) if *timeline == tail.of.timeline => cause,
+        _ if tail.of.cluster_id != probe.cluster_id || tail.revision > probe.revision => "the member has other data",
+        _ if is_far_behind(tail, probe) => BEHIND,
+        _ => return None,
+    };
+    let (timeline, last, next) = (&tail.of.timeline, tail.revision, probe.revision);
+    Some(format!("timeline {timeline} stops at revision {last}, because {cause}; a new one begins at {next}"))
+}
+
+/// That end, or the start of a new timeline. Its first base then closes the gap, unless that is compacted.
 fn resume(tail: Option<Tail>, probe: Probe, lineage: &Lineage) -> Result<Tail, Failure> {
     let Probe { cluster_id, revision, asked, .. } = probe;
-    let fits = tail
-        .filter(|tail| tail.of.cluster_id == cluster_id && tail.revision <= revision && !is_far_behind(tail, probe));
-    if let Some(mut tail) = fits {
+    if let Some(mut tail) = tail {
         tail.of.lineage = lineage.then(&tail.of.lineage);
         return Ok(tail);
     }
@@ -111,9 +126,7 @@ fn is_far_behind(tail: &Tail, probe: Probe) -> bool {
 struct Follower<'a> {
     shared: &'a Shared,
     spool: Spool<'a>,
-    leases: Sender<i64>,
-    /// The leases that were asked for.
-    known: HashSet<i64>,
+    leases: Leases,
     /// Hashes and leases that wait for their revisions.
     notes: VecDeque<Record<'static>>,
     /// When the watch last delivered, or had nothing to deliver.
@@ -147,21 +160,14 @@ impl Follower<'_> {
             Arrived::Event(event) => {
                 let change =
                     Change::read(event.deletes, &event.message).map_err(|error| Failure::io("read an event", error))?;
-                self.ask_for(change.fields.lease);
+                self.leases.note(event.deletes, change.fields.lease);
                 self.spool.add(change.fields.mod_revision, &change, received)
             }
-            Arrived::End(response) if response.compact_revision > 0 => Err(Stop::Break),
+            Arrived::End(response) if response.compact_revision > 0 => {
+                Err(Stop::Break("etcd has compacted what follows"))
+            }
             Arrived::End(response) if response.canceled => Err(ended(&response.cancel_reason)),
             Arrived::End(_) => self.spool.commit(),
-        }
-    }
-
-    fn ask_for(&mut self, lease: i64) {
-        if lease != 0 && !self.known.contains(&lease) && self.leases.try_send(lease).is_ok() {
-            if self.known.len() == LEASES {
-                self.known.clear();
-            }
-            self.known.insert(lease);
         }
     }
 
@@ -174,7 +180,7 @@ impl Follower<'_> {
         } else if self.heard.elapsed() > SILENCE {
             return Err(ended("the member has new revisions, and sends none"));
         } else if self.spool.dating.ahead.len() > 1 && is_far_behind(&self.spool.tail, probe) {
-            return Err(Stop::Break);
+            return Err(Stop::Break(BEHIND));
         }
         self.spool.dating.ahead.push_back(probe);
         Ok(())
@@ -182,6 +188,7 @@ impl Follower<'_> {
 
     /// Writes what waits, and tells the other threads.
     fn publish(&mut self) -> Result<(), Failure> {
+        self.leases.refresh();
         let (last, mut count) = (self.spool.tail.revision, 0);
         if self.spool.is_between_revisions() {
             count = self

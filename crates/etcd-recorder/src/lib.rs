@@ -13,6 +13,8 @@ mod fill;
 mod follow;
 /// Finishes segments, and deletes old files.
 mod housekeeping;
+/// The leases whose TTL to ask for.
+mod leases;
 /// What a watch does not deliver.
 mod questions;
 /// The space that must stay free.
@@ -98,6 +100,12 @@ impl Recorder {
             thread::spawn(move || shipping::run(&shared, index));
         }
         Ok(Self { shared, _lock: lock })
+    }
+
+    /// What has happened since the last call that belongs in the journal.
+    #[must_use]
+    pub fn notices(&self) -> Vec<String> {
+        std::mem::take(&mut self.shared.state().notices)
     }
 
     /// Its state. This waits for no disk and no connection.

@@ -14,8 +14,6 @@ use std::time::{Duration, Instant};
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep;
 
-/// A hash reads the whole database, and the member's writes may wait for it. So there is a pause of a second for this many bytes.
-const HASH_RATE: u64 = 1 << 20;
 const HOUR: Duration = Duration::from_secs(60 * 60);
 
 pub(crate) enum Answer {
@@ -64,7 +62,8 @@ impl Questions<'_> {
     async fn hashes(&self) -> Result<Infallible, Failure> {
         let mut hashed = 0;
         loop {
-            let pause = Duration::from_secs(self.shared.state().database / HASH_RATE);
+            // A hash reads the whole database, and the member's writes wait for it. So large ones are hashed seldom.
+            let pause = Duration::from_secs((self.shared.state().database >> 20).pow(2) / 10);
             sleep(pause.min(HOUR).max(self.shared.settings.grace / 3)).await;
             if self.shared.state().progress.revision == hashed {
                 continue;
@@ -129,4 +128,13 @@ pub(crate) async fn probe(client: &MemberClient) -> Result<Probe, Failure> {
         .await?;
     let (cluster_id, revision) = answer.header().map_or((0, 0), |header| (header.cluster_id(), header.revision()));
     Ok(Probe { cluster_id, revision, began, asked, answered: Timestamp::now() })
+}
+
+/// Whether a compaction has reached this revision. It may then have lost some of its changes.
+pub(crate) async fn is_compacted(client: &MemberClient, revision: i64) -> Result<bool, Failure> {
+    let before = GetOptions::new().with_count_only().with_serializable().with_revision(revision - 1);
+    let answer = patiently(client)
+        .ask("read an earlier revision", async |mut etcd| etcd.get("health", Some(before.clone())).await)
+        .await?;
+    Ok(answer.is_err_and(|status| status.message().contains("has been compacted")))
 }

@@ -42,7 +42,7 @@ impl<'a> Change<'a> {
 #[derive(Debug)]
 pub(crate) enum Stop {
     /// What follows the timeline is lost, or belongs to other data.
-    Break,
+    Break(&'static str),
     Failed(Failure),
 }
 
@@ -60,6 +60,8 @@ pub(crate) struct Spool<'a> {
     pub(crate) dating: Dating,
     /// When the last probe began that it has caught up with.
     pub(crate) confirmed: Option<Instant>,
+    /// False if the last revision may arrive in part.
+    pub(crate) compares: bool,
     segment: Segment,
     /// The revision that is incomplete.
     begun: Option<(i64, Linker)>,
@@ -80,7 +82,7 @@ impl<'a> Spool<'a> {
         // More than writing needs, so that it does not start and stop all the time.
         room.check(4 * STRIDE)?;
         let (segment, dating) = (Segment::create(shared, &tail)?, Dating { earliest: tail.quiet, ahead: [].into() });
-        Ok(Self { shared, room, tail, dating, confirmed: None, segment, begun: None, allowance: 0 })
+        Ok(Self { shared, room, tail, dating, confirmed: None, compares: true, segment, begun: None, allowance: 0 })
     }
 
     /// Adds a change to its revision, and completes an earlier one.
@@ -93,7 +95,7 @@ impl<'a> Spool<'a> {
                 let (earliest, latest) = self.dating.next(received);
                 self.write(Record::Begin { revision, earliest, latest })?;
             } else if revision != self.tail.revision {
-                return Err(Stop::Break);
+                return Err(Stop::Break("the watch has skipped a revision"));
             }
         }
         change.add_to(&mut self.begun.get_or_insert_with(|| (revision, Linker::default())).1);
@@ -113,8 +115,10 @@ impl<'a> Spool<'a> {
         let link = linker.finish(self.tail.of.cluster_id);
         if revision > self.tail.revision {
             self.write(Record::Commit(link))?;
+        } else if !self.compares {
+            return Ok(());
         } else if link.contradicts(self.tail.link) {
-            return Err(Stop::Break);
+            return Err(Stop::Break("the member has other changes in its last revision"));
         }
         (self.tail.revision, self.tail.link) = (revision, link);
         Ok(())
@@ -180,6 +184,7 @@ impl Segment {
             after,
             last: after,
             tag: 0,
+            unwatched: None,
             name: String::new(),
             size: 0,
         };

@@ -11,7 +11,7 @@ use etcd_recording::{DIRECTORY, Store};
 use etcd_snapshots::disk;
 use itertools::Itertools;
 use jiff::Timestamp;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Display;
 use std::path::PathBuf;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -53,6 +53,9 @@ pub(crate) struct State {
     pub(crate) shortened: Option<Instant>,
     /// Each destination, and since when it may lack something.
     pub(crate) shipped: Vec<(Shipped, Option<Instant>)>,
+    /// The destinations in which deleting has failed.
+    pub(crate) undeletable: BTreeSet<String>,
+    pub(crate) notices: Vec<String>,
     errors: BTreeMap<Task, String>,
 }
 

@@ -55,7 +55,9 @@ impl Recording {
         }
     }
 
-    pub(crate) fn into_store(self) -> Store {
+    /// Its place.
+    #[must_use]
+    pub fn into_store(self) -> Store {
         self.store
     }
 

@@ -11,5 +11,5 @@ mod writer;
 
 pub use link::{KeyValue, Link, Linker};
 pub use reader::Reader;
-pub use record::{Header, Position, Record};
+pub use record::{Header, PROMPT, Position, Record};
 pub use writer::Writer;

@@ -9,7 +9,7 @@ use etcd_snapshots::disk;
 use etcd_snapshots::part::Part;
 use etcd_snapshots::stores::{Client, Credentials, check_mounted, in_directory, over_ssh, pack_stream, ssh};
 use etcd_variables::{Bucket, Packing, Place};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
 use std::io::{self, Read, Seek};
 use std::path::{Path, PathBuf};
@@ -32,6 +32,10 @@ pub struct Store {
     pub scratch: PathBuf,
     /// The unfinished segments as they were listed, by the names that they would have got then.
     unfinished: BTreeMap<String, Unfinished>,
+    /// The size and the first version of deleted and overwritten objects. Nothing of ours changes what a name stands for.
+    originals: BTreeMap<String, (u64, String)>,
+    /// Those that were read.
+    recovered: BTreeSet<String>,
 }
 
 enum Access {
@@ -70,7 +74,16 @@ impl Store {
 
     fn with(cluster: &str, place: &str, access: Access, timeout: Duration) -> Self {
         let (address, scratch) = (format!("{}/{DIRECTORY}", place.trim_end_matches('/')), std::env::temp_dir());
-        Self { cluster: cluster.to_owned(), address, access, timeout, scratch, unfinished: BTreeMap::new() }
+        Self {
+            cluster: cluster.to_owned(),
+            address,
+            access,
+            timeout,
+            scratch,
+            unfinished: BTreeMap::new(),
+            originals: BTreeMap::new(),
+            recovered: BTreeSet::new(),
+        }
     }
 
     /// The same for a copy of the files of this place, which messages then name.
@@ -124,8 +137,12 @@ impl Store {
                 in_directory(&path)?
             }
             Access::Host { host, path } => over_ssh(host, path, until)?,
-            Access::Bucket(client) if with_deleted => client.list()?,
-            Access::Bucket(client) => client.current()?.into_iter().map(|(name, size)| (name, size, false)).collect(),
+            Access::Bucket(client) => {
+                let mut sizes = client.current()?;
+                self.originals = if with_deleted { client.originals()? } else { BTreeMap::new() };
+                sizes.extend(self.originals.iter().map(|(name, (size, _))| (name.clone(), *size)));
+                sizes.into_iter().map(|(name, size)| (name, size, false)).collect()
+            }
         };
         pieces.extend(files.iter().filter_map(|(name, size, _)| Piece::read(&self.cluster, name, *size)));
         Ok(pieces)
@@ -174,8 +191,25 @@ impl Store {
                     .map_err(|failure| failed(io::Error::other(failure.msg)))?;
                 Box::new(rewound(file).map_err(failed)?)
             }
-            Access::Bucket(client) => Box::new(client.open_any(name)?),
+            Access::Bucket(client) => {
+                let original = self.originals.get(name).and_then(|(_, version)| client.open(name, Some(version)).ok());
+                // A recorder has deleted those without revisions itself.
+                if original.is_some() && (piece.is_base() || piece.after < piece.last) {
+                    self.recovered.insert(name.clone());
+                }
+                Box::new(original.map_or_else(|| client.open(name, None), Ok)?)
+            }
         })
+    }
+
+    /// A warning if files were read from earlier versions.
+    #[must_use]
+    pub fn recovered(&self) -> Option<String> {
+        let (first, count) = (self.recovered.first()?, self.recovered.len());
+        Some(format!(
+            "of the files in {} that were deleted or overwritten, such as {first}, the first version was read: {count} in all",
+            self.address
+        ))
     }
 
     /// Packs what `open` reads, which has at most `piece.size` bytes, and stores it under its name once it is complete.

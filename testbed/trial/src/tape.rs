@@ -134,7 +134,8 @@ impl Tape {
     fn store(&self, kind: Kind, after: i64, content: impl std::io::Read + Send) -> Result<PathBuf> {
         let lineage = Lineage::of([format!("{:016x}", self.header.cluster_id)]);
         let (timeline, time, last) = (TIMELINE.into(), Timestamp::now(), self.revision());
-        let piece = Piece { lineage, timeline, kind, time, after, last, tag: 0, name: String::new(), size: 0 };
+        let piece =
+            Piece { lineage, timeline, kind, time, after, last, tag: 0, unwatched: None, name: String::new(), size: 0 };
         let packing = Packing { compresses: true, recipients: Vec::new() };
         let piece = Store::local(CLUSTER, &self.dir).put(piece, &packing, || Ok(content))?;
         Ok(self.dir.join(DIRECTORY).join(piece.name))

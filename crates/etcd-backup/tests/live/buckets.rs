@@ -15,7 +15,7 @@ use std::time::Duration;
 use test_case::test_case;
 
 /// Sends a request that rclone does not, with the keys of the store.
-fn request(store: &Store, method: &str, path: &str, body: &str, header: &str) {
+pub(super) fn request(store: &Store, method: &str, path: &str, body: &str, header: &str) {
     let script = r#"curl --silent --show-error --fail-with-body --noproxy '*' --aws-sigv4 aws:amz:home:s3 --user "$1" --path-as-is \
         --request "$2" "$3" --data-binary "$4" --header "$5" --header "x-amz-content-sha256: $(printf %s "$4" | sha256sum | cut -c-64)" \
         --header "Content-MD5: $(printf %s "$4" | openssl md5 -binary | base64)" >&2"#;

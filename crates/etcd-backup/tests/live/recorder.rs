@@ -127,6 +127,21 @@ fn a_compaction_that_overtakes_it_is_a_gap() {
 }
 
 #[test]
+fn a_compaction_at_its_last_revision_is_no_gap() {
+    let site = &start(Version::V3_4, 1, Options::default());
+    let (recorder, dir) = (record(site, 0), &site.dir(0));
+    put(site, "/a");
+    site.cluster.etcdctl_reading("\ndel /a\nput /b 1\n\n\n", &["txn"]).unwrap();
+    reaches(dir, 3);
+    drop(recorder);
+    site.cluster.etcdctl(&["compact", "--physical", "3"]);
+    let last = put(site, "/c");
+    let _recorder = record(site, 0);
+    reaches(dir, last);
+    assert_eq!(spans(&timelines(dir)), [(1, 4)]);
+}
+
+#[test]
 fn a_long_backlog_comes_from_a_base_and_not_from_the_watch() {
     let site = &start(Version::V3_6, 1, Options::default());
     let (recorder, dir) = (record(site, 0), &site.dir(0));

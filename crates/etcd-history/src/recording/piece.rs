@@ -1,4 +1,4 @@
-//! The names of bases and segments: `CLUSTER-ID[-from-ID.ID]-TIMELINE-TIME-AFTER-LAST-TAG.db` or `.seg`, which may be packed.
+//! The names of bases and segments: `CLUSTER-ID[-from-ID.ID]-TIMELINE-TIME-AFTER-LAST-TAG[_FROM_TO].db` or `.seg`, which may be packed.
 
 use super::Point;
 use crate::Lineage;
@@ -33,6 +33,8 @@ pub struct Piece {
     pub last: i64,
     /// Tells that revision from another one with its number; 0 if it is unknown.
     pub tag: u32,
+    /// The period in which its recorder did not see revisions as they happened, so that their times are not exact.
+    pub unwatched: Option<[Timestamp; 2]>,
     /// The whole name.
     pub name: String,
     /// Its size as it is stored, in bytes.
@@ -47,6 +49,7 @@ impl Piece {
         let plain = plain.strip_suffix(".zst").unwrap_or(plain);
         let (stem, extension) = plain.strip_prefix(cluster)?.strip_prefix('-')?.rsplit_once('.')?;
         let [tag, last, after, time, timeline, label] = stem.rsplitn(6, '-').collect_array()?;
+        let (tag, unwatched) = tag.split_once('_').unwrap_or((tag, ""));
         let piece = Self {
             lineage: Lineage::of_label(label)?,
             timeline: timeline.to_owned(),
@@ -55,6 +58,7 @@ impl Piece {
             after: after.parse().ok()?,
             last: last.parse().ok()?,
             tag: u32::from_str_radix(tag, 16).ok()?,
+            unwatched: unwatched.split('_').filter_map(clock::read_compact).collect_array(),
             name: String::new(),
             size,
         };
@@ -71,7 +75,9 @@ impl Piece {
         let Self { timeline, after, last, tag, .. } = &self;
         let (label, time) = (self.lineage.label(), clock::compact(self.time));
         let extension = if self.is_base() { "db" } else { "seg" };
-        let name = format!("{cluster}-{label}-{timeline}-{time}-{after}-{last}-{tag:08x}.{extension}{suffix}");
+        let unwatched = self.unwatched.into_iter().flatten().map(|end| format!("_{}", clock::compact(end))).join("");
+        let name =
+            format!("{cluster}-{label}-{timeline}-{time}-{after}-{last}-{tag:08x}{unwatched}.{extension}{suffix}");
         Self { name, time: clock::read_compact(&time).unwrap_or(self.time), ..self }
     }
 

@@ -18,8 +18,19 @@ fn own() -> Lineage {
 /// Of a cluster that writes one revision a second.
 fn segment(after: i64, last: i64) -> Piece {
     let (timeline, name) = ("00000001".to_owned(), String::new());
-    Piece { lineage: own(), timeline, kind: Kind::Segment, time: at(last), after, last, tag: 7, name, size: 0 }
-        .named("pg-1", "")
+    Piece {
+        lineage: own(),
+        timeline,
+        kind: Kind::Segment,
+        time: at(last),
+        after,
+        last,
+        tag: 7,
+        unwatched: None,
+        name,
+        size: 0,
+    }
+    .named("pg-1", "")
 }
 
 fn base(revision: i64) -> Piece {
@@ -35,6 +46,9 @@ fn a_name_has_all_fields() {
     let name = "pg-1-aaaaaaaa-from-bbbbbbbb-00000001-20270115T080009Z-9-9-00000007.db.zst.age";
     assert_eq!(Piece::read("pg-1", name, 0), Some(base(9)));
     assert_eq!(Piece::read("pg", name, 0), None);
+    let late = Piece { unwatched: Some([at(1), at(8)]), ..segment(3, 9) }.named("pg-1", "");
+    assert!(late.name.ends_with("-00000007_20270115T080001Z_20270115T080008Z.seg"));
+    assert_eq!(Piece::read("pg-1", &late.name, 0), Some(late));
 }
 
 #[test_case("-3-9-", "-03-9-")]

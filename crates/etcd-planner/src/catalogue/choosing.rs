@@ -5,7 +5,7 @@ use ansible_protocol::clock;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_facts::backup::Indexed;
 use etcd_history::series::Entry;
-use etcd_history::{Histories, Lineage, Query, Saved, Undecided};
+use etcd_history::{Lineage, Query, Saved, Undecided};
 
 /// The variable that chooses among histories.
 const VARIABLE: &str = "etcd_snapshot_cluster_id";
@@ -54,7 +54,7 @@ impl<'a> Catalogue<'a> {
         let name = self.name;
         if !self.unlisted_buckets.is_empty() {
             return Err(refusal!(NoBackup, name, list = self.list_command();
-                "the newest snapshot of cluster {name} is unknown ({}): correct that, or set etcd_snapshot to one of those that this shows: {list}",
+                "the newest snapshot of cluster {name} is unknown ({}): correct that, or set etcd_snapshot, or with a recording etcd_restore_revision instead, to one of those that this shows: {list}",
                 self.unlisted_buckets.join("; ")));
         }
         Ok(())
@@ -188,14 +188,14 @@ impl<'a> Catalogue<'a> {
 
     /// What may make it the wrong one: a clock that disagrees, and the cluster IDs that were left out.
     pub(super) fn doubts(&self, chosen: &Chosen<'a>) -> Vec<String> {
-        let others = self.left_out(&self.histories, &chosen.lineage);
+        let others = self.left_out(&chosen.lineage);
         self.clock(chosen.snapshot).into_iter().chain(self.missed(chosen)).chain(others).collect()
     }
 
     /// Names the cluster IDs outside of the chosen history.
-    pub(super) fn left_out<T>(&self, histories: &Histories<T>, chosen: &Lineage) -> Vec<String> {
+    fn left_out(&self, chosen: &Lineage) -> Vec<String> {
         // Only the hosts know whether the last restore was rolled back.
-        let mut others = if self.own().is_some() { histories.tips() } else { histories.newest() };
+        let mut others = if self.own().is_some() { self.histories.tips() } else { self.histories.newest() };
         others.retain(|tip| !chosen.has(tip.id()));
         let others = others.into_iter().map(|tip| {
             format!(

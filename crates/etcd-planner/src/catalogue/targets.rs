@@ -87,7 +87,18 @@ impl<'a> Catalogue<'a> {
 
     /// Names the cluster IDs that were left out, unless the user has chosen the timeline.
     pub(super) fn other_histories(&self, request: &Request, chosen: &Lineage) -> Vec<String> {
-        if request.timeline.is_empty() { self.left_out(&self.combined, chosen) } else { Vec::new() }
+        let mut others = self.combined.newest();
+        others.retain(|newest| request.timeline.is_empty() && !chosen.has(newest.id()));
+        let sentences = others.into_iter().map(|newest| {
+            format!(
+                "the cluster ID {} was left out, which was saved up to revision {} at {}; to use that: {}",
+                self.described(newest.id()),
+                newest.entry.revision,
+                newest.entry.taken,
+                choice(newest.id())
+            )
+        });
+        sentences.collect()
     }
 
     fn no_recording(&self, request: &Request) -> Refusal {
@@ -125,10 +136,25 @@ impl<'a> Catalogue<'a> {
 
     fn having(&'a self, request: &Request, target: Target) -> Result<Reach<'a>, Refusal> {
         let (lineage, timelines) = self.eligible(request)?;
-        match pick(&lineage, &timelines, target) {
-            Some(recorded) => Ok(Reach { recorded, target, lineage, resumed: None }),
-            None => Err(self.out_of_reach(request, &lineage, &timelines, target)),
+        let recorded = pick(&lineage, &timelines, target)
+            .ok_or_else(|| self.out_of_reach(request, &lineage, &timelines, target))?;
+        if request.timeline.is_empty() && recorded.has_missed(target) {
+            self.check_served(recorded, target)?;
         }
+        Ok(Reach { recorded, target, lineage, resumed: None })
+    }
+
+    /// Refuses a time at which another cluster ID of the history has served. After a rollback, a timeline goes on as if its member had
+    /// only been down.
+    fn check_served(&self, chosen: &Recorded<'_>, target: Target) -> Result<(), Refusal> {
+        let lineage = self.histories.lineage(chosen.id());
+        let mut others =
+            self.timelines.iter().filter(|one| one.id() != chosen.id() && one.has(target) && !one.has_missed(target));
+        let Some(other) = others.find(|one| self.histories.lineage(one.id()).meets(&lineage)) else { return Ok(()) };
+        Err(refusal!(SeveralHistories, self.name, served = choice(other.id()),
+            before = Command::again().set(TIMELINE, &chosen.summary.timeline);
+            "at {}, the cluster ID {} was recorded, and {} was not: for the former: {served}; for the last state of the \
+             latter before that time: {before}", described(target), self.described(other.id()), chosen.id()))
     }
 
     /// Chooses for `latest`. None if that is a snapshot.
@@ -285,6 +311,8 @@ impl<'a> Catalogue<'a> {
                 format!("the data went back, and {place} has other data, up to {}: {option}", one.summary.end)
             } else if target == Target::Latest {
                 format!("if a file is damaged, use {place}, up to {}: {option}", one.summary.end)
+            } else if recorded.has_missed(target) && !one.has_missed(target) {
+                format!("its recorder was down at that time; {place} has exact times: {option}")
             } else {
                 format!("if a file is damaged, use {place}: {option}")
             });

@@ -79,6 +79,12 @@ impl<'a> Recorded<'a> {
         self.spans.iter().any(|span| span.has(target))
     }
 
+    /// Whether the target is a time at which its recorder or its member was down.
+    pub(super) fn has_missed(&self, target: Target) -> bool {
+        let Target::Time(time) = target else { return false };
+        self.summary.unwatched.iter().any(|[from, to]| (*from..=*to).contains(&time.as_second()))
+    }
+
     /// Less is easier to read.
     pub(super) fn effort(&self) -> [bool; 4] {
         [self.summary.encrypted, self.is_remote(), self.host.is_empty(), self.summary.is_copy]
@@ -88,10 +94,14 @@ impl<'a> Recorded<'a> {
         !self.host.is_empty() && !self.summary.place.starts_with('/')
     }
 
-    /// Whether it began after this point, with a lower revision. Then the data has gone back under one cluster ID, as
+    /// Whether it has a base after this point, with a lower revision. Then the data has gone back under one cluster ID, as
     /// with an image of the disk, and the same revision may have other keys.
     pub(super) fn abandons(&self, earlier: Point) -> bool {
-        self.first().is_some_and(|first| first.time > earlier.time && first.revision < earlier.revision)
+        // The survivor of force-new-cluster keeps its timeline, and takes a base.
+        let base = self.summary.base.filter(|_| self.summary.end.revision < earlier.revision).map(point);
+        let mut bases = self.first().into_iter().chain(base);
+        // The time of a base is rounded up, and that of a segment down.
+        bases.any(|base| base.time.duration_since(earlier.time).as_secs() > 2 && base.revision < earlier.revision)
     }
 
     pub(super) fn supersedes(&self, other: &Self) -> bool {
@@ -151,9 +161,14 @@ impl<'a> Recorded<'a> {
 /// Of these timelines of one cluster ID, those that have the target with the same data. The first is the one to read.
 pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Vec<&'a Recorded<'a>> {
     let having = timelines.iter().copied().filter(|one| one.has(target));
-    let mut best: Vec<_> = having.clone().filter(|one| !having.clone().any(|later| later.supersedes(one))).collect();
+    let mut best: Vec<_> = having
+        .clone()
+        .filter(|one| !having.clone().any(|later| later.supersedes(one) && !later.has_missed(target)))
+        .collect();
     if target == Target::Latest {
         best.sort_by_key(|one| Reverse(one.last().map(|last| last.revision)));
+    } else {
+        best.sort_by_key(|one| one.has_missed(target));
     }
     best
 }

@@ -79,7 +79,7 @@ impl ClusterRestore<'_> {
                 bare.push(*host);
             } else if seen.version.is_none() {
                 without.push(*host);
-            } else if seen.configured.is_none() {
+            } else if seen.configured.is_none() && seen.unmanaged().is_none() {
                 unconfigured.push(*host);
             }
         }

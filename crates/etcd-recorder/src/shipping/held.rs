@@ -18,6 +18,8 @@ pub(super) struct Held {
     pub(super) timeline: String,
     pub(super) from: Point,
     pub(super) to: i64,
+    /// Up to where that is known. Beyond it, a segment there reaches past the own span, so no name could be compared.
+    pub(super) proven: i64,
     /// Whether other data follows there.
     pub(super) has_parted: bool,
 }
@@ -51,7 +53,8 @@ pub(super) fn held(remote: &Timeline, own: Span, is_latest: bool, tag: &mut impl
             .find(|(last, theirs)| !Link::of_tag(tag(*last)).contradicts(Link::of_tag(*theirs)));
         let has_parted = same != ends.last() || is_latest && span.to.revision > own.to.revision;
         let to = if has_parted { same.map(|(last, _)| *last) } else { Some(span.to.revision) };
-        all.extend(to.map(|to| Held { timeline: remote.id.clone(), from: span.from, to, has_parted }));
+        let proven = to.filter(|to| *to <= own.to.revision).or(same.map(|(last, _)| *last)).unwrap_or(0);
+        all.extend(to.map(|to| Held { timeline: remote.id.clone(), from: span.from, to, proven, has_parted }));
     }
     all
 }
@@ -107,6 +110,12 @@ mod tests {
         assert_eq!(next(15, 40, 40, true), "append 30");
         assert_eq!(next(15, 30, 40, true), "done");
         assert_eq!(next(15, 25, 40, false), "done");
+    }
+
+    #[test]
+    fn a_span_within_one_segment_is_not_proven() {
+        let [from, to] = [22, 25].map(|revision| Point { revision, time: jiff::Timestamp::UNIX_EPOCH });
+        assert_eq!(held(&remote(), Span { from, to }, false, &mut |_| 1)[0].proven, 0);
     }
 
     #[test]

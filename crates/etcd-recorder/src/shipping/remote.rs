@@ -67,9 +67,14 @@ impl<'a> Remote<'a> {
         Ok(())
     }
 
-    /// A store may forbid this, and have rules of its own. Backups warn of that.
+    /// A store may forbid this, and have rules of its own. So only the journal tells, and only once.
     pub(super) fn delete(&mut self, old: &[&Piece]) {
-        let _ = self.store.delete(old);
+        if let Err(failure) = self.store.delete(old) {
+            let mut state = self.shared.state();
+            if state.undeletable.insert(self.store.address().to_owned()) {
+                state.notices.push(format!("{failure}; if the store forbids that, let its own rules delete old files"));
+            }
+        }
         let names: HashSet<&String> = old.iter().map(|piece| &piece.name).collect();
         self.pieces.retain(|piece| !names.contains(&piece.name));
     }

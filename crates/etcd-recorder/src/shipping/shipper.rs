@@ -15,9 +15,6 @@ use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
-/// After this time the leader lists the destination again, and so replaces what was deleted there.
-const LISTING: Duration = Duration::from_secs(600);
-
 /// The result of a round.
 pub(super) struct Round {
     /// The last revision of the present timeline that the destination has.
@@ -68,7 +65,9 @@ impl<'a> Shipper<'a> {
             let result = upload.join().unwrap_or_else(|panic| resume_unwind(panic));
             (self.base_failure, self.remote) = (result.err().map(|failure| (Instant::now(), failure)), None);
         }
-        let mut remote = match self.remote.take().filter(|remote| remote.listed.elapsed() < LISTING) {
+        // Listing again shows what was deleted there.
+        let period = 2 * self.shared.settings.grace;
+        let mut remote = match self.remote.take().filter(|remote| remote.listed.elapsed() < period) {
             Some(remote) => remote,
             None => self.list()?,
         };
@@ -180,7 +179,8 @@ impl<'a> Shipper<'a> {
     fn begin(&mut self, remote: &mut Remote<'_>, own: &Timeline, revision: i64) -> Result<Held, Failure> {
         let base =
             own.base_for(Target::Revision(revision)).ok_or_else(|| self.shared.unwritable("a base is missing"))?;
-        let mut held = Held { timeline: new_timeline()?, from: base.end(), to: base.last, has_parted: false };
+        let mut held =
+            Held { timeline: new_timeline()?, from: base.end(), to: base.last, proven: base.last, has_parted: false };
         remote.put_base(base, &held.timeline)?;
         while held.to < revision {
             held = self.append(remote, own, &held)?;
@@ -197,7 +197,7 @@ impl<'a> Shipper<'a> {
         if self.local.is_unfinished(segment) || self.parts.contains_key(&key) {
             self.parts.entry(key).or_default().push(stored);
         }
-        Ok(Held { to: segment.last, ..held.clone() })
+        Ok(Held { to: segment.last, proven: segment.last, ..held.clone() })
     }
 
     /// Replaces the parts of each segment that is finished by one file. That also has the leases and hashes after the last part.
@@ -260,6 +260,6 @@ fn next_base(remote: &Remote<'_>, own: &Timeline, held: &Held) -> Option<(Piece,
         .filter(|piece| piece.is_base() && piece.timeline == held.timeline)
         .map(Piece::end)
         .max()?;
-    let base = own.bases().find(|base| base.end() > newest && base.last <= held.to && !held.has_parted)?;
+    let base = own.bases().find(|base| base.end() > newest && base.last <= held.proven && !held.has_parted)?;
     Some((base.clone(), held.timeline.clone()))
 }

@@ -3,11 +3,9 @@
 //! A time ends at the first record that is later. Times can go backwards, because they come from the clocks of several
 //! members. A restore is meant to leave a mistake out, so it never includes a revision that is dated after the target.
 
+use crate::segment::PROMPT;
 use etcd_history::recording::{Point, Target};
-use jiff::{SignedDuration, Timestamp};
-
-/// A revision that was received within this time counts as written when it was received.
-const PROMPT: SignedDuration = SignedDuration::from_secs(3);
+use jiff::Timestamp;
 
 /// The state of a search.
 pub(super) struct Search {

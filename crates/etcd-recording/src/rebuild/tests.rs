@@ -73,7 +73,8 @@ impl Place {
     /// Returns the name.
     fn add(&self, kind: Kind, after: i64, last: i64, content: &[u8]) -> String {
         let (lineage, timeline, time) = (Lineage::of(["aaaaaaaa"]), TIMELINE.into(), time_of(last));
-        let piece = Piece { lineage, timeline, kind, time, after, last, tag: 0, name: String::new(), size: 0 };
+        let piece =
+            Piece { lineage, timeline, kind, time, after, last, tag: 0, unwatched: None, name: String::new(), size: 0 };
         let name = piece.named("main", "").name;
         fs::write(self.0.path().join(DIRECTORY).join(&name), content).unwrap();
         name
@@ -193,6 +194,24 @@ fn only_a_lease_without_a_ttl_is_reported(ttl: i64, count: usize) {
     place.add(Kind::Segment, BASE, 405, &segment(BASE, 405, 0xAB, &[Record::Lease { id: 0xAB, ttl }]));
     let warning = "the TTL of these leases was not recorded, so they come back with 60 s: 00000000000000ab";
     assert_eq!(place.rebuild(Target::Revision(403)).unwrap().warnings, vec![warning; count]);
+}
+
+#[test]
+fn a_lease_that_is_granted_again_has_the_ttl_of_the_target() {
+    let (place, lease) = (Place::new(), |ttl| Record::Lease { id: 7, ttl });
+    let revoked = [lease(10), begin(404), Record::Delete(b"/a"), Record::Commit(Link::default())];
+    place.add(Kind::Segment, BASE, 404, &segment(BASE, 403, 7, &revoked));
+    place.add(Kind::Segment, 404, 406, &segment(404, 406, 7, &[lease(9000)]));
+    for (revision, expected) in [(403, 10), (405, 9000)] {
+        place.rebuild(Target::Revision(revision)).unwrap();
+        let mut found = None;
+        let read = etcd_snapshots::database::changes::leases(&fs::File::open(place.dest()).unwrap(), |id, ttl| {
+            found = found.or((id == 7).then_some(ttl));
+            Ok(())
+        });
+        read.unwrap();
+        assert_eq!(found, Some(expected));
+    }
 }
 
 #[test]

@@ -31,8 +31,18 @@ fn bytes(header: &Header, last: i64) -> Vec<u8> {
 
 fn put(dir: &Path, after: i64, last: i64, bytes: &[u8]) -> Piece {
     let (lineage, timeline, time) = (Lineage::of(["aaaaaaaa"]), TIMELINE.into(), Timestamp::UNIX_EPOCH);
-    let piece =
-        Piece { lineage, timeline, kind: Kind::Segment, time, after, last, tag: 1, name: String::new(), size: 0 };
+    let piece = Piece {
+        lineage,
+        timeline,
+        kind: Kind::Segment,
+        time,
+        after,
+        last,
+        tag: 1,
+        unwatched: None,
+        name: String::new(),
+        size: 0,
+    };
     Store::local("main", dir).put(piece, &Packing::default(), || Ok(bytes)).unwrap()
 }
 

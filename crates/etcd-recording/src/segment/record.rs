@@ -2,7 +2,7 @@
 
 use super::Link;
 use etcd_history::recording::Piece;
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 
 /// The start of a segment. The version follows in one byte.
 pub(super) const MAGIC: &[u8] = b"quorum.etcd segment\n";
@@ -12,6 +12,9 @@ pub(super) const HEADER: u8 = b'S';
 pub(super) const END: u8 = b'E';
 /// The largest payload. No page of a database that we read is larger.
 pub(super) const LARGEST: u32 = 256 << 20;
+
+/// A revision that was received within this time counts as written when it was received.
+pub const PROMPT: SignedDuration = SignedDuration::from_secs(3);
 
 /// What a segment belongs to.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -73,6 +76,8 @@ pub struct Position {
     pub link: Link,
     /// The last time before it.
     pub time: Option<Timestamp>,
+    /// From the first to the last period before it that was longer than [`PROMPT`], and had no news of the cluster.
+    pub unwatched: Option<[Timestamp; 2]>,
     /// The bytes before it.
     pub length: u64,
     pub(super) checksum: u32,
@@ -81,11 +86,21 @@ pub struct Position {
 impl Position {
     pub(super) fn note(&mut self, record: Record<'_>) {
         match record {
-            Record::Begin { revision, latest, .. } => (self.revision, self.time) = (revision, Some(latest)),
+            Record::Begin { revision, earliest, latest } => {
+                self.revision = revision;
+                self.advance(earliest, latest);
+            }
             Record::Commit(link) => self.link = link,
-            Record::Quiet(time) => self.time = Some(time),
+            Record::Quiet(time) => self.advance(self.time.unwrap_or(time), time),
             Record::Put(_) | Record::Delete(_) | Record::Lease { .. } | Record::Hash { .. } => {}
         }
+    }
+
+    fn advance(&mut self, from: Timestamp, to: Timestamp) {
+        if to.duration_since(from) > PROMPT {
+            self.unwatched = Some([self.unwatched.map_or(from, |[first, _]| first), to]);
+        }
+        self.time = Some(to);
     }
 
     /// Adds a frame. Its checksum continues that of the previous one, so frames cannot be lost or swapped.
@@ -112,6 +127,7 @@ impl Position {
             time: self.time.unwrap_or(start.time),
             last: self.revision,
             tag: self.link.tag,
+            unwatched: self.unwatched,
             size: self.length,
             ..start
         }

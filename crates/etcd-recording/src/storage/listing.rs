@@ -7,6 +7,7 @@ use etcd_facts::timelines::{Moment, Summary};
 use etcd_history::recording::{Piece, Point, Timeline};
 use etcd_snapshots::stores::Search;
 use etcd_variables::Place;
+use jiff::Timestamp;
 use std::time::Duration;
 
 /// Adds the timelines in the places that have answered.
@@ -32,6 +33,11 @@ fn summary(timeline: &Timeline, place: &Place, is_copy: bool) -> Summary {
         lineage: timeline.lineage.ids().to_vec(),
         spans: timeline.spans().iter().map(|span| [span.from, span.to].map(moment)).collect(),
         missing: timeline.missing().iter().map(|range| [*range.start(), *range.end()]).collect(),
+        unwatched: timeline
+            .segments()
+            .filter_map(|segment| Some(segment.unwatched?.map(Timestamp::as_second)))
+            .collect(),
+        base: timeline.bases().next_back().map(|base| moment(base.end())),
         end: moment(timeline.end),
     }
 }

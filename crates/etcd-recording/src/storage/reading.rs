@@ -65,6 +65,7 @@ impl Request {
         let recipe = Recipe { timeline: timeline.id.clone(), base: rebuilt.base.clone(), revision: rebuilt.revision };
         let mut outcome = Outcome::new(true).with("name", series.name(rebuilt.time, rebuilt.revision));
         outcome.warnings.clone_from(&rebuilt.warnings);
+        outcome.warnings.extend(recording.into_store().recovered());
         Ok(outcome.with("recipe", recipe).with("rebuilt", rebuilt))
     }
 

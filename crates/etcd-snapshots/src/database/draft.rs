@@ -57,6 +57,8 @@ pub struct Draft {
     base_compacted: i64,
     /// The last committed one.
     revision: i64,
+    /// The last one that deletes a key, or that of the base.
+    deletion: i64,
     /// The number of records in the next revision.
     position: i64,
     added: Spool,
@@ -84,6 +86,7 @@ impl Draft {
             base_revision: revision,
             base_compacted,
             revision,
+            deletion: revision,
             position: 0,
             added: Spool::new(dir)?,
             grants: Grants::new(dir)?,
@@ -121,6 +124,7 @@ impl Draft {
 
     /// Adds the deletion of a key to the next revision.
     pub fn delete(&mut self, key: &[u8]) -> Result<(), Damage> {
+        self.deletion = self.next_revision()?;
         self.add(&tombstone(key), true)
     }
 
@@ -136,7 +140,7 @@ impl Draft {
 
     /// Notes the TTL that a lease was granted with.
     pub fn lease(&mut self, id: i64, ttl: i64) -> Result<(), Damage> {
-        Ok(self.grants.add(self.revision, id, ttl)?)
+        Ok(self.grants.add(self.deletion, id, ttl)?)
     }
 
     /// Whether it has all records that count in this hash. A later compaction may have removed some from the base.

@@ -109,18 +109,6 @@ impl Client {
         self.until = Instant::now() + time;
     }
 
-    /// The content of an object that is written only once, also if it was deleted and a version of it remains.
-    ///
-    /// # Errors
-    ///
-    /// Like [`Self::list`].
-    pub fn open_any(&self, name: &str) -> Result<impl Read + use<'_>, Failure> {
-        self.open(name, None).or_else(|failure| match self.earlier_versions(name).unwrap_or_default().last() {
-            Some(first) => self.open(name, Some(&first.version_id)),
-            None => Err(failure),
-        })
-    }
-
     pub(super) fn key(&self, name: &str) -> Key {
         Key::from(format!("{}/{name}", self.bucket.prefix))
     }
@@ -166,7 +154,11 @@ impl Client {
     }
 
     /// The content of an object, or of one of its versions, as it arrives.
-    pub(super) fn open(&self, name: &str, version: Option<&str>) -> Result<impl Read + use<'_>, Failure> {
+    ///
+    /// # Errors
+    ///
+    /// Like [`Self::list`].
+    pub fn open(&self, name: &str, version: Option<&str>) -> Result<impl Read + use<'_>, Failure> {
         let (key, options) =
             (self.key(name), GetOptions { version: version.map(str::to_owned), ..GetOptions::default() });
         let mut stream = self.call(&format!("read {name} in"), self.store.get_opts(&key, options))?.into_stream();

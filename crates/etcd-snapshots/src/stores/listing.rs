@@ -95,6 +95,19 @@ impl Client {
         Ok(objects.into_iter().map(|object| (object.key, object.size)).collect())
     }
 
+    /// The size and the ID of the first version of each object that was deleted or overwritten, if the keys may list those.
+    ///
+    /// # Errors
+    ///
+    /// Like [`Self::list`].
+    pub fn originals(&self) -> Result<BTreeMap<String, (u64, String)>, Failure> {
+        let mut originals = BTreeMap::new();
+        for version in self.objects(("versions", ""), "")?.into_iter().flatten().filter(|version| !version.is_latest) {
+            originals.insert(version.key, (version.size, version.version_id));
+        }
+        Ok(originals)
+    }
+
     /// The versions of an object that were deleted or overwritten, newest first.
     pub(super) fn earlier_versions(&self, name: &str) -> Result<Vec<Object>, Failure> {
         let mut versions = self.objects(("versions", ""), name)?.unwrap_or_default();

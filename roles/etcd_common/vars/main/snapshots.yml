@@ -23,8 +23,9 @@ _etcd_origin: >-  # noqa: var-naming[no-role-prefix]
   {{ (_etcd_source.host ~ ':' if _etcd_source.host and _etcd_source.remote is not defined else '') ~ _etcd_source.path }}
 # Whether obtain_snapshot.yml leaves it where it is. The caller names the hosts on which it can use a plain file.
 _etcd_stays: "{{ _etcd_source.form | default('plain') == 'plain' and _etcd_source.host in _etcd_usable_on }}"  # noqa: var-naming[no-role-prefix]
-# Where lend_snapshot.yml puts it on a member.
-_etcd_lent: "{{ _etcd_parsed_backup_dir }}/.quorum-restore-lent.db"  # noqa: var-naming[no-role-prefix]
+# Where lend_snapshot.yml puts it on a member. Another run may delete that file, but must not replace it.
+_etcd_lent: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_parsed_backup_dir }}/.quorum-restore-{{ lookup('quorum.etcd.etcd_scratch') | basename }}.db
 # Where fetch_recording.yml puts the files of a recording: on their host, and on this machine.
 _etcd_gathered_there: "{{ _etcd_parsed_backup_dir }}/.quorum-restore-recording.tar"  # noqa: var-naming[no-role-prefix]
 _etcd_gathered_here: "{{ lookup('quorum.etcd.etcd_scratch') }}/recording.tar"  # noqa: var-naming[no-role-prefix]

@@ -167,6 +167,35 @@ fn a_missing_segment_is_never_skipped() {
     says(&drill.plan(latest()).accepted()["unproved"], &[missing]);
 }
 
+/// Its recorder was down from 02:00 to 04:00.
+fn interrupted() -> Value {
+    merged(local("interrupted", (1, 10), (5, 51)), &json!({ "unwatched": [[1_577_844_000, 1_577_851_200]] }))
+}
+
+#[test]
+fn a_time_comes_from_a_recorder_that_was_up() {
+    let site = Site::new(&[interrupted(), local("steady", (1, 10), (5, 50))], &[]);
+    assert_eq!(site.selection(time("03:00"))["timeline"], "steady");
+    assert_eq!(site.selection(time("04:30"))["timeline"], "interrupted");
+    let survivor = merged(interrupted(), &json!({ "base": moment((4, 20)) }));
+    assert_eq!(Site::new(&[survivor], &[stored((1, 10), (3, 60))]).selection(time("02:30"))["timeline"], "stored");
+}
+
+#[test]
+fn a_time_before_a_rollback_belongs_to_the_restored_cluster() {
+    let restored = merged(local("new", (2, 1050), (4, 1060)), &json!({ "lineage": [NEW, OLD] }));
+    let site = Site::new(&[interrupted(), restored], &[]).host(json!({ "cluster_id": OLD }));
+    site.plan(time("03:00")).refused(&[Code::SeveralHistories], &["cluster_id=bbbbbbbb", "timeline=interrupted"]);
+    assert_eq!(site.with(json!({ "cluster_id": NEW })).selection(time("03:00"))["timeline"], "new");
+    assert_eq!(site.with(json!({ "timeline": "interrupted" })).selection(time("03:00"))["timeline"], "interrupted");
+}
+
+#[test]
+fn the_survivor_of_force_new_cluster_has_the_latest_state() {
+    let survivor = merged(local("survivor", (1, 10), (7, 45)), &json!({ "base": moment((6, 40)) }));
+    assert_eq!(Site::new(&[survivor], &[stored((1, 10), (5, 50))]).selection(latest())["timeline"], "survivor");
+}
+
 #[test]
 fn after_data_went_back_the_later_timeline_counts() {
     let site = Site::new(&[local("abandoned", (1, 10), (5, 50))], &[stored((6, 20), (7, 30))]);

@@ -1,14 +1,19 @@
 //! What recorders bring to destinations.
 
 use super::*;
-use crate::stores::keys;
-use etcd_history::recording::Piece;
+use crate::buckets::request;
+use crate::stores::{Offsite, keys};
+use etcd_history::recording::{Piece, Target};
+use etcd_recording::rebuild::rebuild;
+use etcd_snapshots::stores::Credentials;
+use etcd_variables::Destination;
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::SeqCst};
 use std::thread;
+use std::time::Duration;
 
 /// Gives all members one directory as their destination.
 fn share(site: &Site, keep: u32) -> PathBuf {
@@ -73,9 +78,33 @@ fn a_store_that_was_down_gets_all_and_an_idle_cluster_leaves_it_alone() {
     // The last hash may still follow.
     wait_for("several rounds without a request", || {
         let before = gateway.sent.load(SeqCst);
-        thread::sleep(std::time::Duration::from_secs(7));
+        thread::sleep(Duration::from_secs(7));
         gateway.sent.load(SeqCst) == before
     });
+}
+
+#[test]
+fn a_bucket_with_versions_gives_back_what_was_overwritten_or_deleted() {
+    let (offsite, keys) = (Offsite::start("minio", 0, false), keys(etcd_testbed::Store::SECRET));
+    offsite.store.rclone(&["backend", "versioning", "store:backups", "Enabled"]);
+    let (site, destination) = (&offsite.site, offsite.destination(&json!({})));
+    offsite.configure(std::slice::from_ref(&destination), &keys);
+    let recorder = record(site, 0);
+    let last = put(site, "/a");
+    wait_for("the upload", || status(site, 0).destinations[0].revision == last);
+    drop(recorder);
+    for name in offsite.objects() {
+        let (method, body) = if name.contains(".seg") { ("PUT", "junk") } else { ("DELETE", "") };
+        request(&offsite.store, method, &format!("backups/site/etcd/{name}"), body, "Content-Type: text/plain");
+    }
+    let (place, keys) =
+        (Destination::read(&destination).unwrap().place, Credentials::parse(keys.to_string().as_bytes()).unwrap());
+    let mut store = Store::new("main", &place, &keys, Duration::from_secs(60)).unwrap();
+    let (timeline, identity) =
+        (store.timelines().unwrap().remove(0), fs::read_to_string(offsite.path("identity")).unwrap());
+    let mut recording = Recording::open(store, &timeline.id, Some(identity.into())).unwrap();
+    assert_eq!(rebuild(&mut recording, Target::Latest, &offsite.path("rebuilt.db"), 1 << 30).unwrap().revision, last);
+    assert!(recording.into_store().recovered().unwrap().contains("deleted or overwritten"));
 }
 
 #[test]

@@ -17,7 +17,7 @@ pub const FALLBACK_TTL: i64 = 60;
 /// The longest TTL that etcd grants.
 const MAX_TTL: i64 = 9_000_000_000;
 
-/// All recorded TTLs, each with the revision after which it was recorded.
+/// All recorded TTLs, each with the last revision before it that deletes a key. No lease with keys has ended since that.
 pub(super) struct Grants(Spool);
 
 impl Grants {
@@ -66,7 +66,7 @@ impl Leases {
         revision: i64,
         loader: &mut Loader<'_>,
     ) -> Result<Vec<i64>, Damage> {
-        // A client may grant an ID again with another TTL, so what was recorded later only fills gaps.
+        // A client may grant an ID again with another TTL, so what was recorded after a later delete only fills gaps.
         grants.0.read(|name, message| self.learn(message, Record::of(name)?.revision <= revision))?;
         let mut unknown = Vec::new();
         for (name, ttl) in self.0 {
