@@ -4,6 +4,8 @@
 //! `testbed/campaign recording` runs the full size, by setting `RECORDING_SEED`. A seed repeats the choices, but not
 //! their timing.
 
+#![expect(clippy::expect_used, clippy::print_stdout, reason = "a failed run needs its faults and its revision")]
+
 /// Compares the recordings with what was read.
 mod check;
 /// The client that reads.
