@@ -40,8 +40,8 @@
   when: _etcd_scanned_there is skipped
   register: _etcd_scanned_here  # noqa: var-naming[no-role-prefix]
 
-- name: Note the changes
+- name: Note the changes  # noqa: var-naming[no-role-prefix]
   ansible.builtin.set_fact:
-    _etcd_scanned: >-  # noqa: var-naming[no-role-prefix]
+    _etcd_scanned: >-
       {{ (_etcd_scanned if _etcd_scan_index else []) + [_etcd_scanned_there.changes | default(_etcd_scanned_here.changes)] }}
   run_once: true
