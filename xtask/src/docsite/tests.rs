@@ -23,6 +23,10 @@ const INTERNAL_ROLE: &str = "etcd_common";
 /// How the names of metrics end.
 const METRICS: [&str; 8] = ["_fits", "_keys", "_seconds", "_success", "_bytes", "_revision", "_verified", "_info"];
 
+/// The file with the metrics of the recorder, and those of them that have no unit.
+const RECORDER: [&str; 4] =
+    ["etcd_recorder", "etcd_recorder_recording", "etcd_recorder_gaps", "etcd_recorder_shortened"];
+
 /// The words of a text that look like names of the collection's and do not exist.
 fn unknown(text: &str) -> Vec<String> {
     let mut known: BTreeSet<String> = TAGS.iter().map(|tag| (*tag).to_owned()).collect();
@@ -33,7 +37,7 @@ fn unknown(text: &str) -> Vec<String> {
     }
     let playbooks = files(&root().join("collection/playbooks"), "yml").unwrap();
     known.extend(playbooks.iter().map(|path| path.file_stem().unwrap().to_string_lossy().into_owned()));
-    known.extend(RULEBOOK.into_iter().chain(FACTS).chain([INTERNAL_ROLE]).map(ToOwned::to_owned));
+    known.extend(RULEBOOK.into_iter().chain(FACTS).chain(RECORDER).chain([INTERNAL_ROLE]).map(ToOwned::to_owned));
     let is_known = |name: &str| known.contains(name) || METRICS.iter().any(|end| name.ends_with(end));
     words(text).filter(|word| word.starts_with("etcd_") && !is_known(word)).map(ToOwned::to_owned).collect()
 }
