@@ -12,16 +12,19 @@ use std::time::Duration;
 
 /// Adds the timelines in the places that have answered.
 pub(super) fn with_timelines(search: &Search, (mut index, places): (Index, Vec<Place>)) -> Outcome {
+    let mut outcome = Outcome::new(false);
     // The member's own directory comes last, so that a recording that goes on reaches furthest there.
     for place in places.iter().rev() {
         let store = Store::new(&search.cluster, place, &search.credentials, Duration::from_secs(search.timeout));
         let is_copy = index.destinations.contains(&place.to_string());
         match store.and_then(|mut store| store.timelines()) {
             Ok(all) => index.timelines.extend(all.iter().map(|timeline| summary(timeline, place, is_copy))),
+            // Keys may be limited to the snapshots. No recorder works with those, and `latest` has to.
+            Err(failure) if failure.msg.contains("AccessDenied") => outcome.warn(failure.msg),
             Err(failure) => index.problems.push(failure.msg),
         }
     }
-    Outcome::new(false).with("etcd", index)
+    outcome.with("etcd", index)
 }
 
 fn summary(timeline: &Timeline, place: &Place, is_copy: bool) -> Summary {
