@@ -24,8 +24,9 @@ pub struct Summary {
     /// The periods whose revisions have no exact times, in seconds since 1970.
     #[serde(default)]
     pub unwatched: Vec<[i64; 2]>,
-    /// Its last base.
-    pub base: Option<Moment>,
+    /// For each base that follows such a period: the moment before that, and the base.
+    #[serde(default)]
+    pub resumptions: Vec<[Moment; 2]>,
     /// Where its last file ends, even if that cannot be restored.
     pub end: Moment,
 }

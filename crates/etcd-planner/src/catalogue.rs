@@ -5,6 +5,8 @@
 mod choosing;
 /// The copies that a drill restores.
 mod drills;
+/// Where the data of a cluster ID went back.
+mod eras;
 /// What `-t etcd_history` reads and shows.
 pub(crate) mod history;
 /// The backups under other names.

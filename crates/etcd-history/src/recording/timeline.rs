@@ -2,6 +2,7 @@
 
 use super::{Piece, Point, Span, Target};
 use crate::Lineage;
+use itertools::Itertools;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 
@@ -76,6 +77,19 @@ impl Timeline {
             reached = reached.max(segment.last);
         }
         missing
+    }
+
+    /// For each base that follows an interruption: the state before that, and the base. force-new-cluster leaves such a pair.
+    #[must_use]
+    pub fn resumptions(&self) -> Vec<Span> {
+        let stops = self.segments().filter_map(|one| Some(Point { revision: one.after, time: one.unwatched?[0] }));
+        let stops = stops.collect_vec();
+        let pairs = self.bases().tuple_windows().filter_map(|(earlier, base)| {
+            let from =
+                stops.iter().rfind(|stop| (earlier.end()..base.end()).contains(stop) && stop.time < base.time)?;
+            Some(Span { from: *from, to: base.end() })
+        });
+        pairs.collect()
     }
 
     /// The bases from which the target can be rebuilt, the nearest first.

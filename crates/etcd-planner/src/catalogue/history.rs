@@ -1,7 +1,8 @@
 //! `-t etcd_history`: chooses the parts of timelines that cover a period, and plans `state=history`, which shows them.
 
+use super::eras::eras;
 use super::targets::TIMELINE;
-use super::timelines::{Recorded, described_gaps, eras, moment};
+use super::timelines::{Recorded, described_gaps, moment};
 use super::{Catalogue, Planned, Request};
 use ansible_protocol::{Outcome, clock};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
@@ -124,8 +125,8 @@ impl<'a> Catalogue<'a> {
         findings.warnings.extend(self.other_histories(request, &lineage));
         let mut parts = Vec::new();
         for id in lineage.ids().iter().rev() {
-            let own = timelines.iter().copied().filter(|one| one.id() == id).collect();
-            parts.extend(parts_of(own, &query, &mut findings.warnings));
+            let own = timelines.iter().copied().filter(|one| one.id() == id).collect_vec();
+            parts.extend(parts_of(&own, &query, &mut findings.warnings));
         }
         let (locked, parts): (Vec<_>, Vec<_>) =
             parts.into_iter().partition(|part| part.recorded.summary.encrypted && !request.decrypts);
@@ -150,13 +151,12 @@ impl Part<'_> {
 }
 
 /// What to read of the timelines of one cluster ID.
-fn parts_of<'a>(timelines: Vec<&'a Recorded<'a>>, query: &Query, warnings: &mut Vec<String>) -> Vec<Part<'a>> {
+fn parts_of<'a>(timelines: &[&'a Recorded<'a>], query: &Query, warnings: &mut Vec<String>) -> Vec<Part<'a>> {
     let (mut parts, eras) = (Vec::new(), eras(timelines));
+    warnings.extend(timelines.iter().flat_map(|one| one.missing()));
     for (index, era) in eras.iter().enumerate() {
-        let spans = era.iter().flat_map(|one| one.spans.iter().map(|span| (*one, *span)));
-        let spans: Vec<_> = spans.filter(|(_, span)| overlaps(span, query)).collect();
+        let spans: Vec<_> = era.iter().copied().filter(|(_, span)| overlaps(span, query)).collect();
         warnings.extend(described_gaps(spans.iter().map(|(_, span)| *span)));
-        warnings.extend(era.iter().flat_map(|one| one.missing()));
         let covering = cover(&spans);
         warnings.extend(covering.iter().filter(|_| index + 1 < eras.len()).map(|part| {
             format!("the data went back after {}: to restore one of those, set {TIMELINE} too", part.described())

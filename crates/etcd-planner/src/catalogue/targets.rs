@@ -304,6 +304,12 @@ impl<'a> Catalogue<'a> {
             return lines;
         }
         let mut others = self.timelines_of(recorded.id());
+        if others.iter().any(|one| one.supersedes(recorded) && !one.has(target)) {
+            lines.push(format!(
+                "the data went back after {}, so the cluster may not have this state in its past",
+                recorded.summary.end
+            ));
+        }
         others.retain(|one| one.has(target) && one.summary.timeline != recorded.summary.timeline);
         for one in others.into_iter().unique_by(|one| (one.address(), recorded.supersedes(one))) {
             let (option, place) = (Command::again().set(TIMELINE, &one.summary.timeline), one.address());

@@ -1,5 +1,6 @@
 //! The timelines of recordings in all places, which of them to prefer, and their table.
 
+use super::eras::eras;
 use super::{Catalogue, Location, Request};
 use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Indexed};
@@ -20,6 +21,16 @@ pub(super) struct Recorded<'a> {
 
 fn point(Moment { revision, time }: Moment) -> Point {
     Point { revision, time }
+}
+
+fn span(&[from, to]: &[Moment; 2]) -> Span {
+    Span { from: point(from), to: point(to) }
+}
+
+/// Whether a base is later than this point, and has a lower revision.
+pub(super) fn goes_back(earlier: Point, base: Point) -> bool {
+    // The time of a base is rounded up, and that of a segment down.
+    base.time.duration_since(earlier.time).as_secs() > 2 && base.revision < earlier.revision
 }
 
 /// For messages.
@@ -43,7 +54,7 @@ impl<'a> Recorded<'a> {
     }
 
     fn new(host: &'a str, summary: &'a Summary) -> Self {
-        let spans = summary.spans.iter().map(|[from, to]| Span { from: point(*from), to: point(*to) }).collect();
+        let spans = summary.spans.iter().map(span).collect();
         let new = Self { host, summary, spans, ends: Vec::new() };
         let ends = new.first().into_iter().chain(new.last()).map(|end| Indexed {
             place: new.path(),
@@ -75,6 +86,11 @@ impl<'a> Recorded<'a> {
         self.spans.last().map(|span| span.to)
     }
 
+    /// Where its last file ends, even if that cannot be restored.
+    pub(super) fn end(&self) -> Point {
+        point(self.summary.end)
+    }
+
     pub(super) fn has(&self, target: Target) -> bool {
         self.spans.iter().any(|span| span.has(target))
     }
@@ -97,15 +113,16 @@ impl<'a> Recorded<'a> {
     /// Whether it has a base after this point, with a lower revision. Then the data has gone back under one cluster ID, as
     /// with an image of the disk, and the same revision may have other keys.
     pub(super) fn abandons(&self, earlier: Point) -> bool {
-        // The survivor of force-new-cluster keeps its timeline, and takes a base.
-        let base = self.summary.base.filter(|_| self.summary.end.revision < earlier.revision).map(point);
-        let mut bases = self.first().into_iter().chain(base);
-        // The time of a base is rounded up, and that of a segment down.
-        bases.any(|base| base.time.duration_since(earlier.time).as_secs() > 2 && base.revision < earlier.revision)
+        self.first().is_some_and(|first| goes_back(earlier, first)) || self.fork(earlier).is_some()
+    }
+
+    /// Where it has left the data of this point behind. The survivor of force-new-cluster keeps its timeline, and takes a base.
+    pub(super) fn fork(&self, earlier: Point) -> Option<Span> {
+        self.summary.resumptions.iter().map(span).find(|resumption| goes_back(earlier, resumption.to))
     }
 
     pub(super) fn supersedes(&self, other: &Self) -> bool {
-        self.abandons(point(other.summary.end))
+        self.abandons(other.end())
     }
 
     fn directory(&self) -> String {
@@ -173,19 +190,6 @@ pub(super) fn best<'a>(timelines: &[&'a Recorded<'a>], target: Target) -> Vec<&'
     best
 }
 
-/// Splits the timelines of one cluster ID wherever its data has gone back, oldest first.
-pub(super) fn eras<'a>(mut timelines: Vec<&'a Recorded<'a>>) -> Vec<Vec<&'a Recorded<'a>>> {
-    timelines.sort_by_key(|one| one.first().map(|first| first.time));
-    let mut eras: Vec<Vec<&Recorded<'_>>> = Vec::new();
-    for one in timelines {
-        match eras.last_mut().filter(|era| !era.iter().any(|earlier| one.supersedes(earlier))) {
-            Some(era) => era.push(one),
-            None => eras.push(vec![one]),
-        }
-    }
-    eras
-}
-
 /// A sentence for each period that none of these spans has.
 pub(super) fn described_gaps(spans: impl IntoIterator<Item = Span>) -> impl Iterator<Item = String> {
     gaps(spans)
@@ -211,12 +215,12 @@ impl<'a> Catalogue<'a> {
             let own = if self.own().as_deref() == Some(id) { ", which the hosts have" } else { "" };
             lines.push(format!("recording of the cluster ID {}{own}", self.described(id)));
             lines.push(row(["FROM", "TO", "REVISIONS", "TIMELINE", "PLACE"]));
-            for (index, era) in eras(self.timelines_of(id)).into_iter().enumerate() {
+            for (index, era) in eras(&self.timelines_of(id)).into_iter().enumerate() {
                 lines.extend((index > 0).then(|| "the data went back, so that revisions repeat:".to_owned()));
-                lines.extend(era.iter().flat_map(|one| one.spans.iter().map(|span| span_row(one, span))));
-                lines.extend(described_gaps(era.iter().flat_map(|one| one.spans.clone())));
-                lines.extend(era.iter().flat_map(|one| one.missing()));
+                lines.extend(era.iter().map(|(one, span)| span_row(one, span)));
+                lines.extend(described_gaps(era.iter().map(|(_, span)| *span)));
             }
+            lines.extend(self.timelines_of(id).into_iter().flat_map(Recorded::missing));
         }
         lines
     }

@@ -4,7 +4,7 @@ use crate::Store;
 use ansible_protocol::Outcome;
 use etcd_facts::backup::Index;
 use etcd_facts::timelines::{Moment, Summary};
-use etcd_history::recording::{Piece, Point, Timeline};
+use etcd_history::recording::{Piece, Point, Span, Timeline};
 use etcd_snapshots::stores::Search;
 use etcd_variables::Place;
 use jiff::Timestamp;
@@ -34,15 +34,19 @@ fn summary(timeline: &Timeline, place: &Place, is_copy: bool) -> Summary {
         is_copy,
         encrypted: timeline.pieces().iter().any(Piece::is_encrypted),
         lineage: timeline.lineage.ids().to_vec(),
-        spans: timeline.spans().iter().map(|span| [span.from, span.to].map(moment)).collect(),
+        spans: moments(&timeline.spans()),
         missing: timeline.missing().iter().map(|range| [*range.start(), *range.end()]).collect(),
         unwatched: timeline
             .segments()
             .filter_map(|segment| Some(segment.unwatched?.map(Timestamp::as_second)))
             .collect(),
-        base: timeline.bases().next_back().map(|base| moment(base.end())),
+        resumptions: moments(&timeline.resumptions()),
         end: moment(timeline.end),
     }
+}
+
+fn moments(spans: &[Span]) -> Vec<[Moment; 2]> {
+    spans.iter().map(|span| [span.from, span.to].map(moment)).collect()
 }
 
 fn moment(Point { revision, time }: Point) -> Moment {

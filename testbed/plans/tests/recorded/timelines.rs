@@ -177,7 +177,9 @@ fn a_time_comes_from_a_recorder_that_was_up() {
     let site = Site::new(&[interrupted(), local("steady", (1, 10), (5, 50))], &[]);
     assert_eq!(site.selection(time("03:00"))["timeline"], "steady");
     assert_eq!(site.selection(time("04:30"))["timeline"], "interrupted");
-    let survivor = merged(interrupted(), &json!({ "base": moment((4, 20)) }));
+    let named = site.with(json!({ "timeline": "interrupted" })).plan(time("03:00")).accepted();
+    says(&named["table"], &["has exact times: -e etcd_restore_timeline=steady"]);
+    let survivor = merged(interrupted(), &json!({ "resumptions": [[moment((2, 20)), moment((4, 20))]] }));
     assert_eq!(Site::new(&[survivor], &[stored((1, 10), (3, 60))]).selection(time("02:30"))["timeline"], "stored");
 }
 
@@ -192,8 +194,29 @@ fn a_time_before_a_rollback_belongs_to_the_restored_cluster() {
 
 #[test]
 fn the_survivor_of_force_new_cluster_has_the_latest_state() {
-    let survivor = merged(local("survivor", (1, 10), (7, 45)), &json!({ "base": moment((6, 40)) }));
+    let survivor =
+        merged(local("survivor", (1, 10), (7, 45)), &json!({ "resumptions": [[moment((4, 40)), moment((6, 40))]] }));
     assert_eq!(Site::new(&[survivor], &[stored((1, 10), (5, 50))]).selection(latest())["timeline"], "survivor");
+}
+
+#[test_case(45; "below the lost revisions")]
+#[test_case(70; "beyond them")]
+fn the_writes_that_force_new_cluster_has_lost_stand_apart(last: i64) {
+    let resumptions = json!({ "resumptions": [[moment((4, 40)), moment((6, 42))]] });
+    let survivor = merged(local("survivor", (1, 10), (7, last)), &resumptions);
+    let site = Site::new(&[survivor], &[stored((1, 10), (5, 50))]).with(json!({ "decrypts": true }));
+    let scans = site.history(json!({})).accepted()["scans"].clone();
+    let read = scans
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(|scan| json!([scan["selection"]["timeline"], scan["selection"]["extent"]["changes"]]));
+    let wanted = [("survivor", 10, 40), ("stored", 40, 50), ("survivor", 40, last)];
+    assert_eq!(Vec::from_iter(read), wanted.map(|(id, after, last)| json!([id, { "after": after, "last": last }])));
+    let table = site.plan(Value::Null).accepted()["table"].to_string();
+    let (before, after) = table.split_once("the data went back").unwrap();
+    assert!(before.contains("10 to 40") && after.contains(&format!("40 to {last}")), "{table}");
+    says(&site.plan(revision(48)).accepted()["table"], &["the data went back"]);
 }
 
 #[test]
