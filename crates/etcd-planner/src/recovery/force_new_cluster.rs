@@ -85,10 +85,9 @@ impl ClusterRecovery<'_> {
         let is_foreign = |member: &Member| remains.foreign.iter().any(|(other, _)| other.host == member.host);
         let log = remains.whole.iter().find(|(member, _)| member.host == from.host).map(|(_, seen)| seen.log());
         let mut others = Vec::new();
-        let was_made = |member: &Member, seen: &Observed| seen.was_made() || self.is_listed(remains, member);
-        for (member, seen) in self.members_seen().filter(|(member, _)| !is_foreign(member)) {
+        for (member, _) in self.members_seen().filter(|(member, _)| !is_foreign(member)) {
             // Skip hosts that never were members.
-            if !was_made(member, seen) || self.awaits_kubeadm(member) {
+            if !self.was_member(remains, member) || self.awaits_kubeadm(member) {
                 continue;
             }
             if member.host == from.host {

@@ -90,7 +90,7 @@ impl ClusterRecovery<'_> {
         if let Some(live) = self.listed(remains) {
             return live.members.iter().filter(|listed| !listed.is_learner).count();
         }
-        let votes = |member: &&Member| !member.learns && self.seen(member).is_none_or(Observed::was_made);
+        let votes = |member: &&Member| !member.learns && self.was_member(remains, member);
         // Lost hosts may have been removed from the inventory. Their members still count.
         let known = |listed: &Listed| {
             let at = |member: &Member| listed.peer_urls.iter().any(|url| same_url(url, &member.peer_url));
@@ -103,9 +103,14 @@ impl ClusterRecovery<'_> {
         (self.cluster.members.iter().filter(votes).count() + elsewhere).max(1)
     }
 
-    /// Whether a member without a leader lists this member.
-    pub(super) fn is_listed(&self, remains: &Remains<'_>, member: &Member) -> bool {
-        self.listed(remains).is_some_and(|live| live.by_url(&member.peer_url).is_some())
+    /// Whether the host may have had a member. Of one that was reinstalled, only the member lists of the others tell.
+    pub(super) fn was_member(&self, remains: &Remains<'_>, member: &Member) -> bool {
+        let mut saved = remains.whole.iter().flat_map(|(_, seen)| seen.listed()).flat_map(|listed| &listed.peer_urls);
+        self.seen(member).is_none_or(Observed::was_made)
+            || match self.listed(remains) {
+                Some(live) => live.by_url(&member.peer_url).is_some(),
+                None => saved.any(|url| same_url(url, &member.peer_url)),
+            }
     }
 
     /// Whether the member with this data is a voter.

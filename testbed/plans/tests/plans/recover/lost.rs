@@ -56,6 +56,15 @@ fn lost_hosts_count_after_their_removal_from_the_inventory() {
 }
 
 #[test]
+fn reinstalled_hosts_count_while_the_survivor_is_down() {
+    let reinstalled = Member { certificate: false, ..LOST };
+    let mut scene = Scene::new(&[TRIED, reinstalled, reinstalled]);
+    scene.has_lists = true;
+    scene.refused(&[Code::NoQuorum], &["has lost its quorum: of 3 members"]);
+    assert_eq!(hosts_of(&scene.ask("from", "10.0.0.1").plan(), "join"), json!(["10.0.0.2", "10.0.0.3"]));
+}
+
+#[test]
 fn etcd_recover_from_uses_force_new_cluster() {
     let scene = Scene::new(&[LOST, MEMBER, LOST]);
     scene.refused(

@@ -102,6 +102,8 @@ pub(crate) struct Scene {
     pub(crate) removed: usize,
     /// Whether the databases still have the members' old addresses.
     pub(crate) moved: bool,
+    /// Whether their member lists can be read in any case.
+    pub(crate) has_lists: bool,
 }
 
 impl Scene {
@@ -116,6 +118,7 @@ impl Scene {
             compares: true,
             removed: 0,
             moved: false,
+            has_lists: false,
         }
     }
 
@@ -222,7 +225,7 @@ impl Scene {
         let port = if self.moved { 3380 } else { 2380 };
         let listed = |index: usize| json!({ "id": Self::id(index), "name": "", "peer_urls": [format!("https://{}:{port}", self.host(index))] });
         let mut host = facts::clean(&self.host(index));
-        if self.removed > 0 || self.moved {
+        if self.removed > 0 || self.moved || self.has_lists {
             host["members"] =
                 json!({ "known": (0..self.members.len() + self.removed).map(listed).collect::<Vec<_>>() });
         }
