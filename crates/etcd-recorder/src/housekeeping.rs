@@ -91,6 +91,7 @@ pub(crate) fn take_stock(shared: &Shared) -> Result<Vec<Timeline>, Failure> {
         stock
             .bases
             .extend(timeline.bases().next_back().filter(|_| is_whole).map(|base| (timeline.id.clone(), base.end())));
+        stock.last = timeline.end.revision;
         stock.size += timeline.pieces().iter().map(|piece| piece.size).sum::<u64>();
         if timeline.lineage.meets(&lineage) {
             stock.oldest = spans.iter().map(|span| span.from.time).chain(stock.oldest).min();

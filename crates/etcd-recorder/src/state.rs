@@ -80,6 +80,8 @@ pub(crate) struct Progress {
 pub(crate) struct Stock {
     /// For each timeline whose end can be rebuilt, the revision and the time of its last base.
     pub(crate) bases: BTreeMap<String, Point>,
+    /// The revision with which the last timeline ends.
+    pub(crate) last: i64,
     pub(crate) oldest: Option<Timestamp>,
     pub(crate) size: u64,
     pub(crate) gaps: Vec<Gap>,
@@ -150,7 +152,7 @@ impl Shared {
             is_watching: state.watching.is_some(),
             is_learner: state.is_learner,
             error: Some(state.errors.values().unique().join("; ")).filter(|errors| !errors.is_empty()),
-            revision: state.progress.revision,
+            revision: if state.current.is_some() { state.progress.revision } else { state.stock.last },
             lag_seconds: state.confirmed.unwrap_or(self.started.0).elapsed().as_secs(),
             oldest: state.stock.oldest.map(|time| time.to_string()),
             size: state.stock.size,

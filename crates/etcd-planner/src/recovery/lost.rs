@@ -90,6 +90,7 @@ impl ClusterRecovery<'_> {
         let problems = self.force_problems(from, &remains, &unreachable);
         if problems.is_empty() {
             recovery.found.push(found);
+            recovery.found.extend(self.recorded().map(|(purpose, latest)| format!("{purpose} {latest}")));
             self.force_new_cluster(from, &remains, &unreachable, recovery);
         }
         problems
@@ -235,8 +236,19 @@ impl ClusterRecovery<'_> {
         } else {
             "bring these hosts back first if you can (a restore needs each host of the inventory); ".to_owned()
         };
-        refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
+        let refusal = refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
             recover_from = Playbook::Recover.run().set("etcd_recover_from", newest);
-            "{found}; {back}to restore a snapshot: {restore}; to continue with the data of {newest}, which may lack the newest writes: {recover_from}")
+            "{found}; {back}to restore a snapshot: {restore}; to continue with the data of {newest}, which may lack the newest writes: {recover_from}");
+        self.recorded().into_iter().fold(refusal, |refusal, (purpose, latest)| refusal.or(&purpose, latest))
+    }
+
+    /// The way to the writes that lost members have recorded. Nothing is listed for it, so that no store can hold up a recovery.
+    fn recorded(&self) -> Option<(String, Command)> {
+        self.seen.values().find_map(Observed::recorder)?;
+        let purpose = format!(
+            "the recording may have later writes than the remaining members, as {} shows; to restore all of it instead:",
+            Playbook::Backup.run().limit(&self.cluster.name).tag("etcd_list")
+        );
+        Some((purpose, Playbook::Recover.run().limit(&self.cluster.name).set("etcd_snapshot", "latest")))
     }
 }

@@ -131,7 +131,9 @@ impl ClusterRestore<'_> {
     fn bump(&self, snapshot: &Snapshot) -> u64 {
         let live = self.seen.values().filter_map(|seen| Some(seen.cluster.as_ref()?.usage.as_ref()?.revision));
         let noted = self.notes.values().filter_map(|note| note.revision);
-        let highest = live.chain(noted).fold(self.request.recorded_revision, i64::max).max(snapshot.revision);
+        let recorded = self.seen.values().filter_map(|seen| Some(seen.recorder()?.revision));
+        let highest =
+            live.chain(noted).chain(recorded).fold(self.request.recorded_revision, i64::max).max(snapshot.revision);
         let wanted = self.wanted_bump().unwrap_or_default();
         let above = u64::try_from(highest.saturating_sub(snapshot.revision)).unwrap_or_default().saturating_add(wanted);
         if wanted == 0 { 0 } else { above.min(MAX_BUMP) }
