@@ -17,10 +17,13 @@ mod pods;
 mod relocated;
 /// Members with another scheme than the inventory.
 mod schemes;
+/// The member that a package starts.
+mod standalone;
 
 pub(crate) use executable::other_release;
 pub(crate) use foreign::replaced;
 pub(crate) use schemes::is_http;
+pub(crate) use standalone::standalone;
 
 use crate::answers::Answers;
 use crate::observed::{Observed, members_seen};
@@ -64,7 +67,11 @@ struct HostCheck<'a> {
 
 /// Finds the problems of a cluster's hosts.
 pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<Refusal> {
-    let mut problems = Vec::new();
+    let unmanaged = checks(cluster, seen).filter(HostCheck::is_unmanaged);
+    let mut problems = Vec::from_iter(unmanaged.filter_map(|check| standalone(cluster, check.member, check.seen)));
+    if !problems.is_empty() {
+        return problems;
+    }
     let repairs_pods = purpose == Purpose::Repair && kubernetes::is_kubeadm(cluster, seen);
     for check in checks(cluster, seen) {
         if let Some(problem) = check.not_root() {

@@ -1,5 +1,6 @@
 //! Members whose address or peer port in the inventory differs from the one in their data.
 
+use crate::hosts::standalone;
 use crate::observed::{Observed, members_seen};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_cluster::membership::address;
@@ -51,6 +52,9 @@ impl<'a> Moved<'a> {
             return Some(refusal!(AddressChanged, name, converge = Playbook::Etcd.run().limit(name);
                 "the only member of cluster {name} was at {}, and the inventory puts it at {}: {converge} moves it there, with its data",
                 old_urls(seen).join(","), member.peer_url));
+        }
+        if let Some(refusal) = self.members.iter().find_map(|(member, seen)| standalone(self.cluster, member, seen)) {
+            return Some(refusal);
         }
         // Among equal ones, the first.
         let newest = self.with_data.iter().rev().max_by_key(|(_, seen)| seen.newness());

@@ -157,8 +157,8 @@ pub(crate) fn plan(
         let purpose = if starts { Purpose::Converge } else { Purpose::Configure };
         findings.problems.extend(hosts::problems(cluster, &planner.seen, purpose));
         let mut of_hosts = findings.problems.iter().skip(before);
-        if of_hosts.any(|problem| problem.code == Code::DirectoryChanged) {
-            // The members would seem to have lost their data.
+        if of_hosts.any(|problem| matches!(problem.code, Code::DirectoryChanged | Code::ForeignData)) {
+            // The members would seem to have lost their data, or to have moved.
             plan.refuses = true;
             continue;
         }

@@ -89,7 +89,7 @@ impl ClusterStart<'_> {
             let id = seen.data.member_id.as_deref()?;
             let other = owner(&member.host, id)?;
             Some(refusal!(ForeignData, member.host;
-                "{data_dir} of {host} holds the data of member {id}, which is that of {}, and two hosts cannot run the same member: correct etcd_address if it is wrong; if this data is a copy, {}",
+                "{data_dir} of {host} holds the data of member {id}, which is that of {}, and two hosts cannot run the same member: correct etcd_address if it is wrong; otherwise this data is a copy: {}",
                 other.host, seen.moving(&member.data_dir), data_dir = member.data_dir, host = member.host))
         };
         self.with_data().filter(|(member, _)| !self.is_swapped(member)).filter_map(copy).collect()

@@ -115,6 +115,22 @@ fn hosts_without_problems_are_accepted() {
     assert!(outcome.warnings.is_empty(), "{:?}", outcome.warnings);
 }
 
+#[test_case(true; "while it runs")]
+#[test_case(false; "after it was stopped")]
+fn the_default_member_of_a_package_is_not_taken_for_the_cluster(runs: bool) {
+    let observed = new_hosts(|seen| {
+        let mut process = packaged(0);
+        (process["place"], process["settings"]["known"]["name"]) = (json!("here"), json!("etcd-2"));
+        seen["data"] = holder(1, true)["data"].take();
+        seen["data"]["member_id"] = json!("8e9e05c52164694d");
+        seen["host"]["members"] = json!({ "known": [{ "id": "8e9e05c52164694d", "name": "etcd-2", "peer_urls": ["http://localhost:2380"] }] });
+        seen["host"]["processes"]["known"] = json!(Vec::from_iter(runs.then_some(process)));
+    });
+    let said = refused_without_starting(&observed).msg;
+    assert!(said.contains("systemctl disable --now etcd; mv /data/etcd /data/etcd.old"), "{said}");
+    assert!(!said.contains("etcd_takeover") && !said.contains("etcd_snapshot"), "{said}");
+}
+
 type Harm = fn(&mut Value);
 
 #[test_case(|seen| seen["host"]["uid"] = json!(1000), &[Code::NotRoot], &["10.0.0.2 was inspected as user 1000", "become: true"]; "not root")]

@@ -1,0 +1,22 @@
+//! The cluster of one member that etcd creates without settings, as when Debian's package is installed. The package names it after the
+//! host, so it can look like a member of an adopted cluster.
+
+use crate::observed::Observed;
+use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_facts::{Cluster, Member};
+
+/// The peer URL that etcd advertises by default.
+const PEER_URL: &str = "http://localhost:2380";
+
+/// Refuses its data where one of several members should have its own.
+pub(crate) fn standalone(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {
+    let is_default = matches!(seen.listed(), [only] if only.peer_urls == [PEER_URL]);
+    let Member { host, data_dir, .. } = member;
+    (is_default && cluster.members.len() > 1 && !seen.is_at(PEER_URL)).then(|| {
+        refusal!(ForeignData, host, adopt = Playbook::Adopt.run().limit(host);
+            "{data_dir} of {host} holds no member of cluster {}, but a single one at {PEER_URL}, as the package of etcd starts \
+             it: if its data is not needed, run there: systemctl disable --now etcd; mv {data_dir} {data_dir}.old; to keep \
+             it as a cluster of its own: {adopt}",
+            cluster.name)
+    })
+}
