@@ -8,7 +8,8 @@ sha256, what must arrive, by default that of the file; or state=absent. It goes 
 only root can read, so that it is on the host only once; there it is checked and made durable, and only then has it its name. One that
 is there already is not sent again.
 
-Other files of such names in its directory were left by runs that were cut off, and go.
+Other files of such names in its directory were left by runs that were cut off, and go. Runs that can overlap use
+`.quorum-restore-run-`, and such a file goes only when it is six hours old.
 """
 from __future__ import annotations
 
@@ -28,7 +29,10 @@ PART = 16 * 1024 * 1024
 PREFIXES = (".quorum-restore-", ".quorum-release-")
 
 # Each gets dest, its directory and its prefix, and then what the plugin says.
-SIFT = 'others() { for o in "$2/$3"*; do [ "$o" = "$1" ] || [ ! -f "$o" ] || echo "$o"; done; };'
+SIFT = """
+in_use() { case ${1##*/} in .quorum-restore-run-*) t=$(stat -c %Y "$1") || return 0; [ $(($(date +%s) - t)) -lt 21600 ];; *) false;; esac; };
+others() { for o in "$2/$3"*; do [ "$o" = "$1" ] || [ ! -f "$o" ] || in_use "$o" || echo "$o"; done; };
+"""
 LOOK = SIFT + 'if [ -f "$1" ]; then s=$(sha256sum <"$1") && echo "here ${s%% *}"; fi; others "$1" "$2" "$3"'
 SWEEP = SIFT + 'others "$1" "$2" "$3" | while read -r o; do rm -f "$o" || exit 1; done'
 REMOVE = 'rm -f "$1" || exit 1;' + SWEEP

@@ -23,11 +23,13 @@ _etcd_origin: >-  # noqa: var-naming[no-role-prefix]
   {{ (_etcd_source.host ~ ':' if _etcd_source.host and _etcd_source.remote is not defined else '') ~ _etcd_source.path }}
 # Whether obtain_snapshot.yml leaves it where it is. The caller names the hosts on which it can use a plain file.
 _etcd_stays: "{{ _etcd_source.form | default('plain') == 'plain' and _etcd_source.host in _etcd_usable_on }}"  # noqa: var-naming[no-role-prefix]
-# Where lend_snapshot.yml puts it on a member. Another run may delete that file, but must not replace it.
-_etcd_lent: >-  # noqa: var-naming[no-role-prefix]
-  {{ _etcd_parsed_backup_dir }}/.quorum-restore-{{ lookup('quorum.etcd.etcd_scratch') | basename }}.db
+# How the paths of this run's files on a member begin. Another run leaves them alone.
+_etcd_run_file: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_parsed_backup_dir }}/.quorum-restore-run-{{ lookup('quorum.etcd.etcd_scratch') | basename }}
+# Where lend_snapshot.yml puts the snapshot there.
+_etcd_lent: "{{ _etcd_run_file }}.db"  # noqa: var-naming[no-role-prefix]
 # Where fetch_recording.yml puts the files of a recording: on their host, and on this machine.
-_etcd_gathered_there: "{{ _etcd_parsed_backup_dir }}/.quorum-restore-recording.tar"  # noqa: var-naming[no-role-prefix]
+_etcd_gathered_there: "{{ _etcd_run_file }}.tar"  # noqa: var-naming[no-role-prefix]
 _etcd_gathered_here: "{{ lookup('quorum.etcd.etcd_scratch') }}/recording.tar"  # noqa: var-naming[no-role-prefix]
 
 # The private key, only for tasks on this machine. They report a missing file: the lookup would print the value, which may be the key by mistake.

@@ -121,6 +121,18 @@ def test_what_others_left_goes_and_nothing_else(host):
     assert not host.act(b"it", state="absent")["changed"]
 
 
+def test_the_file_of_a_run_that_may_go_on_stays(host):
+    host.dir.mkdir()
+    recent, old, own = (host.dir / f".quorum-restore-run-{name}" for name in ("a.db.part", "b.tar", "c.db"))
+    recent.touch()
+    old.touch()
+    os.utime(old, (0, 0))
+    assert host.act(b"it", dest=str(own))["changed"]
+    assert sorted(host.dir.iterdir()) == [recent, own]
+    assert host.act(b"it", dest=str(own), state="absent")["changed"]
+    assert list(host.dir.iterdir()) == [recent]
+
+
 def test_nothing_remains_of_what_failed(host):
     content = os.urandom(40 * MEBIBYTE)
     result = host.act(content, sha256="0" * 64)
