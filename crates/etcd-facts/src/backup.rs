@@ -5,7 +5,7 @@
 
 use crate::timelines::{LastRestore, Summary};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The file beside the status files that says when a copy from each destination last passed a drill on the host.
 pub const DRILLED_COPIES: &str = "drilled-copies.json";
@@ -79,6 +79,9 @@ pub struct Index {
     /// The timelines of the recordings in these places.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub timelines: Vec<Summary>,
+    /// The cluster IDs that were recorded under each other name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub other_recordings: BTreeMap<String, BTreeSet<String>>,
     /// The host's last restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_restore: Option<LastRestore>,

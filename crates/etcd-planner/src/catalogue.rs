@@ -131,7 +131,7 @@ pub(crate) fn run(request: &Request, findings: &mut Findings) -> Result<Outcome,
                 table.extend(lines);
                 outcome = values;
             }
-            Err(refusal) => findings.problems.push(refusal),
+            Err(refusal) => findings.problems.push(catalogue.or_renamed(refusal)),
         }
         findings.warnings.extend(catalogue.unlisted.into_iter().chain(catalogue.unlisted_buckets));
     }
@@ -215,7 +215,7 @@ impl<'a> Catalogue<'a> {
 
     fn list(&self, findings: &mut Findings) -> Planned {
         findings.warnings.extend(self.histories.newest().into_iter().filter_map(|one| self.clock(one)));
-        ([self.table(), self.other_names(), self.recordings()].concat(), Outcome::new(false))
+        ([self.table(), self.other_names(), self.recordings(), self.other_recordings()].concat(), Outcome::new(false))
     }
 
     /// Chooses what `file` stands for, unless it is a file.

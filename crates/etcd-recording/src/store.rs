@@ -36,6 +36,8 @@ pub struct Store {
     originals: BTreeMap<String, (u64, String)>,
     /// Those that were read.
     recovered: BTreeSet<String>,
+    /// The other names of the last listing.
+    others: Vec<String>,
 }
 
 enum Access {
@@ -83,6 +85,7 @@ impl Store {
             unfinished: BTreeMap::new(),
             originals: BTreeMap::new(),
             recovered: BTreeSet::new(),
+            others: Vec::new(),
         }
     }
 
@@ -125,6 +128,16 @@ impl Store {
         self.list().map(Timeline::group)
     }
 
+    /// The bases in the last listing that have another cluster name, each with that name.
+    pub(crate) fn other_bases(&self) -> impl Iterator<Item = (&str, Piece)> {
+        self.others.iter().filter_map(|name| Piece::read_any(name)).filter(|(_, piece)| piece.is_base())
+    }
+
+    /// Whether the last failure was that the keys lack a permission.
+    pub(crate) fn was_denied(&self) -> bool {
+        matches!(&self.access, Access::Bucket(client) if client.was_denied())
+    }
+
     fn listed(&mut self, with_deleted: bool) -> Result<Vec<Piece>, Failure> {
         let (until, mut pieces) = (self.begin(), Vec::new());
         let files = match &self.access {
@@ -144,7 +157,13 @@ impl Store {
                 sizes.into_iter().map(|(name, size)| (name, size, false)).collect()
             }
         };
-        pieces.extend(files.iter().filter_map(|(name, size, _)| Piece::read(&self.cluster, name, *size)));
+        self.others.clear();
+        for (name, size, _) in files {
+            match Piece::read(&self.cluster, &name, size) {
+                Some(piece) => pieces.push(piece),
+                None => self.others.push(name),
+            }
+        }
         Ok(pieces)
     }
 

@@ -69,6 +69,12 @@ impl Piece {
             .then_some(piece)
     }
 
+    /// Parses the name of any cluster's file. Also returns that cluster.
+    #[must_use]
+    pub fn read_any(name: &str) -> Option<(&str, Self)> {
+        name.match_indices('-').find_map(|(end, _)| Some((&name[..end], Self::read(&name[..end], name, 0)?)))
+    }
+
     /// The same with the name that its other fields give it. `suffix` is that of its packing.
     #[must_use]
     pub fn named(self, cluster: &str, suffix: &str) -> Self {

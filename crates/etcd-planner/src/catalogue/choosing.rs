@@ -54,7 +54,7 @@ impl<'a> Catalogue<'a> {
         let name = self.name;
         if !self.unlisted_buckets.is_empty() {
             return Err(refusal!(NoBackup, name, list = self.list_command();
-                "the newest snapshot of cluster {name} is unknown ({}): correct that, or set etcd_snapshot, or with a recording etcd_restore_revision instead, to one of those that this shows: {list}",
+                "the newest snapshot of cluster {name} is unknown ({}): correct that, or set etcd_snapshot to one of those that this shows: {list}",
                 self.unlisted_buckets.join("; ")));
         }
         Ok(())

@@ -123,6 +123,7 @@ impl<'a> Catalogue<'a> {
                  recordings: {list}", self.name, ends.unwrap_or_default()));
         }
         findings.warnings.extend(self.other_histories(request, &lineage));
+        findings.warnings.extend(self.other_recordings());
         let mut parts = Vec::new();
         for id in lineage.ids().iter().rev() {
             let own = timelines.iter().copied().filter(|one| one.id() == id).collect_vec();

@@ -1,13 +1,38 @@
-//! The backups that a cluster may have under an earlier name. They are named, and never chosen: two clusters can have one ID.
+//! The backups and recordings that a cluster may have under an earlier name. They are named, and never chosen: two clusters can have one ID.
 
 use super::{Catalogue, address, found};
-use etcd_advice::Playbook;
+use etcd_advice::{Code, Command, Playbook, Refusal};
+use itertools::Itertools;
 use std::collections::BTreeMap;
 
 /// How many names a message has, because many clusters may share a bucket.
 const MOST: usize = 5;
 
 impl Catalogue<'_> {
+    /// A sentence and its option for each other name with a recording of the cluster's history. If the hosts have no data, any may be meant.
+    fn renamings(&self) -> impl Iterator<Item = (String, Command)> {
+        let recorded = self.timelines.iter().map(|one| one.id().to_owned());
+        let own = self.own().into_iter().chain(recorded).map(|id| self.histories.lineage(&id)).collect_vec();
+        let whose = if own.is_empty() { "there is a recording" } else { "its history was also recorded" };
+        let all = self.indexes.iter().flat_map(|index| &index.other_recordings);
+        let related = all.filter(|(_, ids)| own.is_empty() || ids.iter().any(|id| own.iter().any(|own| own.has(id))));
+        related.map(|(name, _)| name).sorted().dedup().take(MOST).map(move |name| {
+            (format!("{whose} under the name {name}; to read that:"), Command::again().set("etcd_cluster", name))
+        })
+    }
+
+    pub(super) fn other_recordings(&self) -> Vec<String> {
+        self.renamings().map(|(sentence, option)| format!("{sentence} {option}")).collect()
+    }
+
+    /// Adds them to a refusal about something that was not found.
+    pub(super) fn or_renamed(&self, refusal: Refusal) -> Refusal {
+        let is_missing = matches!(refusal.code, Code::NotRecorded | Code::NoBackup | Code::KeysNotFound);
+        self.renamings()
+            .filter(|_| is_missing)
+            .fold(refusal, |refusal, (sentence, option)| refusal.or(&sentence, option))
+    }
+
     /// One sentence for each other name with an ID of the cluster's history. If its own name has no snapshot, any ID may be meant.
     pub(super) fn other_names(&self) -> Vec<String> {
         let history = self.own().map(|id| self.histories.lineage(&id)).unwrap_or_default();

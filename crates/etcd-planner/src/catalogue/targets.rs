@@ -170,7 +170,7 @@ impl<'a> Catalogue<'a> {
         if self.timelines.is_empty() || self.unfinished(request).is_some_and(|restore| restore.rebuilt.is_none()) {
             return Ok(None);
         }
-        self.check_listed()?;
+        self.check_listed().map_err(|refusal| self.or_reachable(request, refusal))?;
         let chosen = self.ask(request, "", |query| self.combined.choose(query))?;
         let id = chosen.snapshot.id();
         // The recording of a running cluster ends with what that has now.
@@ -185,6 +185,17 @@ impl<'a> Catalogue<'a> {
             self.check_highest(recorded)?;
         }
         Ok(Some(Reach { recorded, target, lineage: chosen.lineage, resumed: None }))
+    }
+
+    /// Adds the option for the end of the recordings that could be listed.
+    fn or_reachable(&'a self, request: &Request, refusal: Refusal) -> Refusal {
+        let Some(last) = self.having(request, Target::Latest).ok().and_then(|reach| reach.recorded.last()) else {
+            return refusal;
+        };
+        refusal.or(
+            &format!("the recording in the other places reaches {}:", moment(last)),
+            instead(Target::Latest, last.revision),
+        )
     }
 
     /// Refuses to guess whether the data went back on purpose. A static pod that has lost its data starts an empty

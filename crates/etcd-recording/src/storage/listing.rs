@@ -1,7 +1,7 @@
 //! Summarizes the timelines in the places of snapshots.
 
 use crate::Store;
-use ansible_protocol::Outcome;
+use ansible_protocol::{Failure, Outcome};
 use etcd_facts::backup::Index;
 use etcd_facts::timelines::{Moment, Summary};
 use etcd_history::recording::{Piece, Point, Span, Timeline};
@@ -15,16 +15,26 @@ pub(super) fn with_timelines(search: &Search, (mut index, places): (Index, Vec<P
     let mut outcome = Outcome::new(false);
     // The member's own directory comes last, so that a recording that goes on reaches furthest there.
     for place in places.iter().rev() {
-        let store = Store::new(&search.cluster, place, &search.credentials, Duration::from_secs(search.timeout));
-        let is_copy = index.destinations.contains(&place.to_string());
-        match store.and_then(|mut store| store.timelines()) {
-            Ok(all) => index.timelines.extend(all.iter().map(|timeline| summary(timeline, place, is_copy))),
-            // Keys may be limited to the snapshots. No recorder works with those, and `latest` has to.
-            Err(failure) if failure.msg.contains("AccessDenied") => outcome.warn(failure.msg),
-            Err(failure) => index.problems.push(failure.msg),
+        if let Err(failure) = add(search, place, &mut index, &mut outcome) {
+            index.problems.push(failure.msg);
         }
     }
     outcome.with("etcd", index)
+}
+
+fn add(search: &Search, place: &Place, index: &mut Index, outcome: &mut Outcome) -> Result<(), Failure> {
+    let mut store = Store::new(&search.cluster, place, &search.credentials, Duration::from_secs(search.timeout))?;
+    let is_copy = index.destinations.contains(&place.to_string());
+    match store.timelines() {
+        Ok(all) => index.timelines.extend(all.iter().map(|timeline| summary(timeline, place, is_copy))),
+        // Keys may be limited to the snapshots. No recorder works with those, and `latest` has to.
+        Err(failure) if store.was_denied() => outcome.warn(failure.msg),
+        Err(failure) => return Err(failure),
+    }
+    for (name, base) in store.other_bases() {
+        index.other_recordings.entry(name.to_owned()).or_default().extend(base.lineage.id().map(str::to_owned));
+    }
+    Ok(())
 }
 
 fn summary(timeline: &Timeline, place: &Place, is_copy: bool) -> Summary {

@@ -11,7 +11,7 @@ use object_store::{BackoffConfig, GetOptions, ObjectStore, ObjectStoreExt, Retry
 use secrecy::ExposeSecret;
 use std::error::Error;
 use std::io::{self, Read};
-use std::sync::atomic::AtomicBool;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 use tokio::runtime::Runtime;
 
@@ -30,6 +30,7 @@ pub struct Client {
     pub(super) bucket: Bucket,
     /// Whether the store has given an upload the ID of a version.
     pub(super) got_version: AtomicBool,
+    was_denied: AtomicBool,
     /// Some stores repeat it in their errors.
     access_key_id: Option<String>,
     /// When all calls must have ended.
@@ -98,6 +99,7 @@ impl Client {
             bucket: bucket.clone(),
             access_key_id: keys.map(|keys| keys.access_key_id.clone()).filter(|id| !id.is_empty()),
             got_version: AtomicBool::new(false),
+            was_denied: AtomicBool::new(false),
             transport,
             until,
             limit,
@@ -107,6 +109,11 @@ impl Client {
     /// Gives the following calls this much time.
     pub fn allow(&mut self, time: Duration) {
         self.until = Instant::now() + time;
+    }
+
+    /// Whether the store's last error was that the keys lack a permission.
+    pub fn was_denied(&self) -> bool {
+        self.was_denied.load(Ordering::Relaxed)
     }
 
     pub(super) fn key(&self, name: &str) -> Key {
@@ -174,6 +181,7 @@ impl Client {
     pub(super) fn cause(&self, error: &object_store::Error) -> String {
         let text = error.to_string();
         let element = |name: &str| Some(text.split_once(&format!("<{name}>"))?.1.split_once('<')?.0);
+        self.was_denied.store(element("Code") == Some("AccessDenied"), Ordering::Relaxed);
         let Some(code) = element("Code") else {
             let store = self.bucket.endpoint.as_deref().unwrap_or("the store");
             let cause: String = deepest(error).chars().take(300).collect();

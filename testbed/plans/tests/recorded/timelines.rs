@@ -306,3 +306,23 @@ fn the_history_reads_each_revision_once() {
 fn a_period_that_cannot_be_shown_is_refused(inquiry: Value, code: Code, part: &str) {
     Site::usual().history(inquiry).refused(&[code], &[part]);
 }
+
+#[test]
+fn the_recording_under_an_earlier_name_is_offered() {
+    let others = json!({ "other_recordings": { "before": [OLD], "neighbour": [NEW] } });
+    let (site, option) = (Site::usual().host(others.clone()), &["-e etcd_cluster=before"]);
+    site.plan(revision(5)).refused(&[Code::NotRecorded], option);
+    says(&site.history(json!({})).accepted()["warnings"], option);
+    let table = &site.plan(Value::Null).accepted()["table"];
+    says(table, option);
+    assert!(!table.to_string().contains("neighbour"), "{table}");
+    Site::new(&[], &[]).host(others).plan(latest()).refused(&[Code::NoBackup], &[option[0], "neighbour"]);
+}
+
+#[test]
+fn while_a_bucket_is_down_the_last_reachable_revision_is_offered() {
+    let mut site = Site::usual();
+    site.bucket["problems"] = json!(["cannot list s3://c"]);
+    site.plan(latest()).refused(&[Code::NoBackup], &["s3://c", "-e etcd_snapshot= -e etcd_restore_revision=90"]);
+    says(&site.plan(revision(90)).accepted()["warnings"], &["s3://c"]);
+}
