@@ -173,6 +173,17 @@ steps:
         <{{ bed_dir }}/files/backups/etcd-*-$(($(<{{ bed_dir }}/deleted) - 1)).db
       all sh -c '! ls /var/backups/etcd/.quorum-restore-*'
 
+  - name: The history names the damaged segments of the members, and reads the bucket instead
+    prepare: |
+      all systemctl restart etcd-recorder
+      await all sh -c 'test "$(ls /var/backups/etcd/recording/*.open | wc -l)" = 1 && ls /var/backups/etcd/recording/*.seg.zst'
+      all sh -c 'systemctl stop etcd-recorder; truncate --size 30 /var/backups/etcd/recording/*.seg.zst'
+    playbook: etcd-restore.yml
+    args: "{{ ['-t', 'etcd_history'] + identity }}"
+    recap: 0
+    says: ["cannot use {{ addresses[0] }}:/var/backups/etcd/recording/", "in {{ bucket }}/recording", prefix /app/]
+    unaudited: the recorders are stopped
+
   - name: All is lost again, and the cluster returns to that second, with its lease
     prepare: |
       cd {{ bed_dir }}

@@ -115,8 +115,7 @@ fn collect(
             }
             Record::Put(message) => {
                 let put = key_value(message).map_err(|_| {
-                    refused!(InvalidSegment; "revision {} of timeline {timeline} has a put that is not etcd's: choose \
-                        a period without it, or another timeline", current.number)
+                    refused!(InvalidSegment; "revision {} of timeline {timeline} has a put that is not etcd's", current.number)
                 })?;
                 collector.put(current, &put);
             }
@@ -134,5 +133,5 @@ fn collect(
 
 fn lacks(recording: &Recording, revision: i64) -> Failure {
     refused!(InvalidSegment; "timeline {} lacks the files for revision {revision}; they may have expired since they \
-        were listed: run this again", recording.timeline().id)
+        were listed", recording.timeline().id)
 }

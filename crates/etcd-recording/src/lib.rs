@@ -15,6 +15,6 @@ mod store;
 /// A segment that a recorder is writing.
 mod unfinished;
 
-pub use recording::Recording;
+pub use recording::{Recording, abridged};
 pub use store::{DIRECTORY, Store};
 pub use unfinished::{UNFINISHED, Unfinished};

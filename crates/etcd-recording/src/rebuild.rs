@@ -12,7 +12,7 @@ mod tests;
 pub use report::{Proof, Rebuilt};
 
 use crate::Recording;
-use crate::recording::{next_step, unusable};
+use crate::recording::unusable;
 use ansible_protocol::Failure;
 use collect::{Collected, collect};
 use etcd_advice::refused;
@@ -118,8 +118,8 @@ impl Attempt<'_> {
                 return Ok(Some(format!("only the base can be relied on: {difference}")));
             }
             return Err(refused!(RecordingDiffers;
-                "cannot rebuild revision {}: {difference}; the last proved revision before it is {proved}; {}",
-                checked.revision, next_step()));
+                "cannot rebuild revision {}: {difference}; the last proved revision before it is {proved}",
+                checked.revision));
         }
         Ok(None)
     }
@@ -149,6 +149,6 @@ fn not_recorded(recording: &Recording, target: Target) -> Failure {
     });
     let has = if spans.is_empty() { "no base".to_owned() } else { ranges.join(" and ") };
     refused!(InvalidSegment;
-        "cannot rebuild {wanted}: timeline {} has {has}; choose another target, or another etcd_restore_timeline",
+        "cannot rebuild {wanted}: timeline {} has {has}",
         timeline.id)
 }

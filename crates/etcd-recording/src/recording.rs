@@ -3,11 +3,12 @@
 use crate::Store;
 use crate::segment::{Header, Link, Reader, Record};
 use ansible_protocol::Failure;
-use etcd_advice::{Playbook, refused};
+use etcd_advice::refused;
 use etcd_history::recording::{Piece, Timeline};
 use etcd_snapshots::database::Snapshot;
 use etcd_snapshots::part::Part;
 use etcd_snapshots::stores::{Unpacking, layers};
+use itertools::Itertools;
 use secrecy::SecretString;
 use std::collections::VecDeque;
 use std::fmt::Display;
@@ -93,25 +94,15 @@ impl Recording {
         after: i64,
         mut visit: impl FnMut(Record<'_>) -> Result<ControlFlow<()>, Failure>,
     ) -> Result<(), Failure> {
-        let tag = self.timeline.bases().find(|base| base.last == after).map_or(0, |base| base.tag);
-        let mut cursor = Cursor { revision: after, link: Link::of_tag(tag) };
+        let mut cursor = self.cursor(after);
         let (mut chain, mut listed_at) = (self.chain(after), None);
         loop {
             let failure = match chain.pop_front() {
-                Some(segment) => {
-                    let address = self.address(&segment);
-                    match self.store.open(&segment) {
-                        Ok(input) => {
-                            let input = layers(input, self.identity.as_ref())
-                                .map_err(|cause| refused!(InvalidSegment; "cannot unpack {address}: {cause}"))?;
-                            match cursor.pass(input, &segment, &address, &mut visit)? {
-                                ControlFlow::Break(()) => return Ok(()),
-                                ControlFlow::Continue(()) => continue,
-                            }
-                        }
-                        Err(failure) => failure,
-                    }
-                }
+                Some(segment) => match self.pass(&segment, &mut cursor, &mut visit)? {
+                    Ok(ControlFlow::Break(())) => return Ok(()),
+                    Ok(ControlFlow::Continue(())) => continue,
+                    Err(failure) => failure,
+                },
                 None => match self.missing(cursor.revision) {
                     Some(failure) => failure,
                     None => return Ok(()),
@@ -127,15 +118,55 @@ impl Recording {
         }
     }
 
+    /// Passes on what is new in a segment. The inner error is that of opening it.
+    fn pass(
+        &mut self,
+        segment: &Piece,
+        cursor: &mut Cursor,
+        visit: &mut Visit<'_>,
+    ) -> Result<Result<ControlFlow<()>, Failure>, Failure> {
+        let address = self.address(segment);
+        let input = match self.store.open(segment) {
+            Ok(input) => layers(input, self.identity.as_ref()),
+            Err(failure) => return Ok(Err(failure)),
+        };
+        let input = input.map_err(|cause| refused!(InvalidSegment; "cannot unpack {address}: {cause}"))?;
+        cursor.pass(input, segment, &address, visit).map(Ok)
+    }
+
+    /// Reads all segments, and returns the names of those that are damaged or foreign, with the causes.
+    ///
+    /// # Errors
+    ///
+    /// If one cannot be opened.
+    pub fn damaged_segments(&mut self) -> Result<Vec<(String, Failure)>, Failure> {
+        let (mut damaged, mut previous) = (Vec::new(), None::<Cursor>);
+        for segment in Vec::from_iter(self.timeline.segments().cloned()) {
+            let continued = previous.take().filter(|cursor| cursor.revision == segment.after);
+            let mut cursor = continued.unwrap_or_else(|| self.cursor(segment.after));
+            match self.pass(&segment, &mut cursor, &mut |_| Ok(ControlFlow::Continue(()))) {
+                Ok(opened) => previous = Some(opened.map(|_| cursor)?),
+                Err(failure) => damaged.push((segment.name, failure)),
+            }
+        }
+        Ok(damaged)
+    }
+
+    fn cursor(&self, revision: i64) -> Cursor {
+        let tag = self.timeline.bases().find(|base| base.last == revision).map_or(0, |base| base.tag);
+        Cursor { revision, link: Link::of_tag(tag) }
+    }
+
     fn chain(&self, after: i64) -> VecDeque<Piece> {
         self.timeline.chain(after).into_iter().cloned().collect()
     }
 
     /// Names the segment after this revision, if a later one shows that there was one.
-    pub(crate) fn missing(&self, after: i64) -> Option<Failure> {
+    #[must_use]
+    pub fn missing(&self, after: i64) -> Option<Failure> {
         let next = self.timeline.segments().find(|segment| segment.after > after)?;
-        Some(refused!(InvalidSegment; "the segment with revisions {} to {} of timeline {} is missing in {}; {}",
-            after + 1, next.after, self.timeline.id, self.store.address(), next_step()))
+        Some(refused!(InvalidSegment; "the segment with revisions {} to {} of timeline {} is missing in {}",
+            after + 1, next.after, self.timeline.id, self.store.address()))
     }
 }
 
@@ -194,18 +225,18 @@ fn find(store: &mut Store, id: &str) -> Result<Timeline, Failure> {
         .into_iter()
         .filter(|timeline| timeline.id == id)
         .max_by_key(|timeline| timeline.pieces().len());
-    found.ok_or_else(|| refused!(InvalidSegment; "{} has no timeline {id}; {}", store.address(), next_step()))
+    found.ok_or_else(|| refused!(InvalidSegment; "{} has no timeline {id}", store.address()))
+}
+
+/// The first messages of many, and how many more there are.
+pub fn abridged(failures: &[Failure]) -> String {
+    const NAMED: usize = 5;
+    let more = (failures.len() > NAMED).then(|| format!("and {} more", failures.len() - NAMED));
+    failures.iter().take(NAMED).map(ToString::to_string).chain(more).join("; ")
 }
 
 pub(crate) fn unusable(address: &str, cause: impl Display) -> Failure {
-    refused!(InvalidSegment; "cannot use {address}: {cause}; {}", next_step())
-}
-
-pub(crate) fn next_step() -> String {
-    let list = Playbook::Backup.run().tag("etcd_list");
-    format!(
-        "choose an earlier target, or set etcd_restore_timeline to another timeline of those that this shows: {list}"
-    )
+    refused!(InvalidSegment; "cannot use {address}: {cause}")
 }
 
 #[cfg(test)]

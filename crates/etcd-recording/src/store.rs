@@ -30,6 +30,8 @@ pub struct Store {
     pub timeout: Duration,
     /// Where files wait on their way to or from another host.
     pub scratch: PathBuf,
+    /// The names of files that count as missing.
+    pub(crate) ignored: BTreeSet<String>,
     /// The unfinished segments as they were listed, by the names that they would have got then.
     unfinished: BTreeMap<String, Unfinished>,
     /// The size and the first version of deleted and overwritten objects. Nothing of ours changes what a name stands for.
@@ -86,13 +88,14 @@ impl Store {
             originals: BTreeMap::new(),
             recovered: BTreeSet::new(),
             others: Vec::new(),
+            ignored: BTreeSet::new(),
         }
     }
 
-    /// The same for a copy of the files of this place, which messages then name.
+    /// The same with this name of its place in messages.
     #[must_use]
-    pub fn copied_from(self, place: &str) -> Self {
-        Self::with(&self.cluster, place, self.access, self.timeout)
+    pub fn known_as(self, place: &str) -> Self {
+        Self { scratch: self.scratch, ..Self::with(&self.cluster, place, self.access, self.timeout) }
     }
 
     /// Its path or address.
@@ -107,16 +110,21 @@ impl Store {
     ///
     /// Kind `io` or `timeout`, with the place.
     pub fn list(&mut self) -> Result<Vec<Piece>, Failure> {
-        self.listed(true)
+        let (mut pieces, mut empty): (Vec<_>, Vec<_>) =
+            self.listed(true)?.into_iter().partition(|piece| piece.size > 0);
+        // An empty file counts as missing, unless nothing else would show that its revisions have existed.
+        empty.retain(|one| !pieces.iter().any(|other| other.timeline == one.timeline && other.last >= one.last));
+        pieces.append(&mut empty);
+        Ok(pieces)
     }
 
-    /// The same without deleted objects.
+    /// The same without deleted objects and empty files.
     ///
     /// # Errors
     ///
     /// Like [`Self::list`].
     pub fn current(&mut self) -> Result<Vec<Piece>, Failure> {
-        self.listed(false)
+        Ok(self.listed(false)?.into_iter().filter(|piece| piece.size > 0).collect())
     }
 
     /// What [`Self::list`] finds, by timeline.
@@ -160,6 +168,7 @@ impl Store {
         self.others.clear();
         for (name, size, _) in files {
             match Piece::read(&self.cluster, &name, size) {
+                Some(_) if self.ignored.contains(&name) => {}
                 Some(piece) => pieces.push(piece),
                 None => self.others.push(name),
             }

@@ -13,6 +13,7 @@
         selection: "{{ _etcd_source.selection }}"
         dest: "{{ _etcd_gathered_there }}"
         copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+        damaged: "{{ _etcd_damaged | default([]) }}"
         timeout: "{{ _etcd_parsed_backup_timeout }}"
       changed_when: false
       register: _etcd_gathered  # noqa: var-naming[no-role-prefix]

@@ -5,6 +5,7 @@
     state: buckets_listed
     cluster: "{{ _etcd_parsed_cluster }}"
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+    damaged: "{{ _etcd_damaged | default([]) }}"
     credentials: "{{ _etcd_credentials }}"
     timeout: "{{ _etcd_parsed_backup_timeout }}"
   delegate_to: localhost
@@ -23,6 +24,7 @@
     wal_dir: "{{ _etcd_member.wal_dir }}"
     dirs: "{{ [_etcd_parsed_backup_dir, _etcd_parsed_rm_snapshot_dir] | select | unique }}"
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
+    damaged: "{{ _etcd_damaged | default([]) }}"
     timeout: "{{ _etcd_parsed_backup_timeout }}"
   ignore_unreachable: true
   ignore_errors: true

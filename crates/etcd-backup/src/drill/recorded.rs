@@ -5,13 +5,13 @@ use super::{owner, restore_in, summary};
 use crate::config::Config;
 use crate::stored;
 use ansible_protocol::Failure;
-use etcd_advice::refused;
+use etcd_advice::{Code, Playbook, refused};
 use etcd_facts::backup::Drill;
 use etcd_history::recording::{Piece, Target, Timeline};
+use etcd_host::programs::quoted;
 use etcd_recording::rebuild::rebuild;
-use etcd_recording::{DIRECTORY, Recording, Store};
+use etcd_recording::{DIRECTORY, Recording, Store, abridged};
 use itertools::Itertools;
-use std::ops::ControlFlow;
 use std::time::Instant;
 
 /// Returns the message and the record. None if the host has no recording of the member's cluster.
@@ -51,18 +51,39 @@ fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Dr
     }
     // After a long interruption, the recorder writes the segments of a new timeline while it still takes the base.
     let chosen = timelines.iter().rfind(|timeline| timeline.bases().next().is_some()).unwrap_or(newest);
-    let (mut said, drilled) = restore_latest(config, chosen)?;
-    if chosen.id != newest.id {
-        said = format!("{said}; the later timeline {} has no base yet", newest.id);
-    }
-    for timeline in timelines {
-        let Some(first) = timeline.bases().next() else { continue };
+    let (restored, mut faults) = (restore_latest(config, chosen), Vec::new());
+    for timeline in timelines.iter().filter(|timeline| timeline.bases().next().is_some()) {
         let mut recording = Recording::open(store(config), &timeline.id, None)?;
-        recording.read(first.last, |_| Ok(ControlFlow::Continue(()))).map_err(|failure| {
-            failure.context(format_args!("revision {} passed, but not all earlier ones", drilled.revision))
-        })?;
+        faults.extend(recording.damaged_segments()?.into_iter().map(|(_, failure)| failure));
+        faults.extend(timeline.missing().iter().filter_map(|lost| recording.missing(lost.start() - 1)));
     }
-    Ok(Some((said, drilled)))
+    match restored {
+        Ok((_, drilled)) if !faults.is_empty() => Err(damaged(config, chosen, &faults)
+            .context(format_args!("revision {} passed, but not all earlier ones", drilled.revision))),
+        Ok((said, drilled)) if chosen.id != newest.id => {
+            Ok(Some((format!("{said}; the later timeline {} has no base yet", newest.id), drilled)))
+        }
+        Err(failure) if !faults.is_empty() || is_of_files(&failure) => {
+            faults.retain(|fault| fault.msg != failure.msg);
+            faults.insert(0, failure);
+            Err(damaged(config, chosen, &faults))
+        }
+        restored => restored.map(Some),
+    }
+}
+
+fn is_of_files(failure: &Failure) -> bool {
+    let codes = [Code::InvalidSegment, Code::InvalidSnapshot, Code::RecordingDiffers];
+    codes.iter().any(|code| failure.code == Some(code.to_string()))
+}
+
+fn damaged(config: &Config, timeline: &Timeline, faults: &[Failure]) -> Failure {
+    let store = store(config);
+    let [from, to] = [store.address(), &format!("{}.{}", store.address(), timeline.id)].map(quoted);
+    refused!(InvalidSegment, list = Playbook::Backup.run().tag("etcd_list");
+        "{}; check the disk; drills fail until those files have expired; if {list} shows that other places have the window, \
+         let this host begin a new recording: mv {from} {to}",
+        abridged(faults))
 }
 
 fn restore_latest(config: &Config, timeline: &Timeline) -> Result<(String, Drill), Failure> {

@@ -118,6 +118,12 @@ async fn a_recording_is_drilled_and_a_bad_file_of_it_is_named() {
         fs::remove_file(&files[1].1).unwrap();
         assert!(site.run(0, &["--drill"]).failed().contains("revisions 3 to 3 of timeline 00000001 is missing"));
         assert!(site.drilled()["last_run_success"] == false && !site.scratch().exists());
+
+        fs::write(&files[0].1, "junk").unwrap();
+        let said = site.run(0, &["--drill"]).failed().to_owned();
+        assert!(said.contains(files[0].1.to_str().unwrap()) && said.contains("revisions 3 to 3"), "{said}");
+        crate::stores::shell(said.split_once("begin a new recording: ").unwrap().1, &[]);
+        site.run(0, &["--drill"]).ok();
     }
 }
 

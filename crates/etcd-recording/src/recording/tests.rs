@@ -85,6 +85,7 @@ fn an_unfinished_segment_is_read_up_to_its_last_complete_revision() {
 
 #[test_case(None, "revisions 5 to 6 of timeline 00000001 is missing"; "missing")]
 #[test_case(Some(bytes(&header(4), 6)[..100].to_vec()), "-4-6-00000001.seg: it is truncated"; "truncated")]
+#[test_case(Some(Vec::new()), "revisions 5 to 6 of timeline 00000001 is missing"; "empty")]
 #[test_case(Some(bytes(&header(4), 5)), "-4-6-00000001.seg: it ends with revision 5"; "misnamed")]
 #[test_case(Some(bytes(&Header { cluster_id: 7, ..header(4) }, 6)), "-4-6-00000001.seg: it is foreign"; "other cluster")]
 #[test_case(Some(bytes(&Header { previous: link(9), ..header(4) }, 6)), "follows another revision 4"; "other data")]
@@ -97,4 +98,16 @@ fn a_bad_segment_is_named(content: Option<Vec<u8>>, said: &str) {
     }
     let failure = revisions(open(dir.path())).unwrap_err();
     assert!(failure.msg.contains(said), "{failure}");
+}
+
+#[test]
+fn all_damaged_segments_are_found_and_an_empty_last_one_is_among_them() {
+    let (dir, whole) = (tempfile::tempdir().unwrap(), bytes(&header(2), 4));
+    let truncated = put(dir.path(), 2, 4, &whole[..whole.len() - 1]);
+    put_good(dir.path(), 4, 5);
+    let foreign = put(dir.path(), 5, 6, &bytes(&Header { previous: link(9), ..header(5) }, 6));
+    put_good(dir.path(), 6, 7);
+    let empty = put(dir.path(), 7, 8, b"");
+    let found = open(dir.path()).damaged_segments().unwrap().into_iter().map(|(name, _)| name);
+    assert_eq!(Vec::from_iter(found), [truncated.name, foreign.name, empty.name]);
 }

@@ -24,6 +24,7 @@ pub(super) fn with_timelines(search: &Search, (mut index, places): (Index, Vec<P
 
 fn add(search: &Search, place: &Place, index: &mut Index, outcome: &mut Outcome) -> Result<(), Failure> {
     let mut store = Store::new(&search.cluster, place, &search.credentials, Duration::from_secs(search.timeout))?;
+    store.ignored.clone_from(&search.damaged);
     let is_copy = index.destinations.contains(&place.to_string());
     match store.timelines() {
         Ok(all) => index.timelines.extend(all.iter().map(|timeline| summary(timeline, place, is_copy))),

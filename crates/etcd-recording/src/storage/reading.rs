@@ -1,9 +1,9 @@
 //! The states that read a part of a timeline: `gathered`, `rebuilt` and `scanned`.
 
 use super::archive;
-use crate::{Recording, Store, changes, rebuild};
+use crate::{Recording, Store, abridged, changes, rebuild};
 use ansible_protocol::{Failure, Outcome};
-use etcd_advice::{Playbook, refused};
+use etcd_advice::{Code, Playbook, refused};
 use etcd_facts::changes::Query;
 use etcd_facts::timelines::{Extent, Recipe, Selection};
 use etcd_history::recording::{Piece, Target, Timeline};
@@ -15,6 +15,7 @@ use etcd_variables::Place;
 use secrecy::SecretString;
 use serde::Deserialize;
 use serde_json::Value;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 use tempfile::TempDir;
@@ -30,6 +31,7 @@ pub struct Request {
     origin: Option<String>,
     dest: PathBuf,
     query: Option<Query>,
+    damaged: BTreeSet<String>,
     copy_to: Vec<Value>,
     credentials: Vec<Credentials>,
     identity: Option<SecretString>,
@@ -59,7 +61,8 @@ impl Request {
     pub(super) fn rebuild(&self) -> Result<Outcome, Failure> {
         disk::check_file(&self.dest)?;
         let (mut recording, _extracted) = self.recording(parent(&self.dest))?;
-        let rebuilt = rebuild::rebuild(&mut recording, target(self.selection.extent), &self.dest, self.max_size)?;
+        let rebuilt = rebuild::rebuild(&mut recording, target(self.selection.extent), &self.dest, self.max_size)
+            .map_err(|failure| advised(failure, "choose an earlier target"))?;
         let timeline = recording.timeline();
         let series = Series::new("etcd", &format!("{}-{}", self.cluster, timeline.lineage.label()));
         let recipe = Recipe { timeline: timeline.id.clone(), base: rebuilt.base.clone(), revision: rebuilt.revision };
@@ -74,8 +77,27 @@ impl Request {
             return Err(Failure::invalid_option("state=scanned needs a query, and a selection of changes"));
         };
         let (mut recording, _extracted) = self.recording(&self.dest)?;
-        Ok(Outcome::new(false)
-            .with("changes", changes::scan(&mut recording, after, last, query, &self.dest, self.max_size)?))
+        match changes::scan(&mut recording, after, last, query, &self.dest, self.max_size) {
+            Ok(changes) => Ok(Outcome::new(false).with("changes", changes)),
+            Err(failure) if failure.code.is_none() => Err(failure),
+            Err(failure) => self
+                .damage(&mut recording)
+                .ok_or_else(|| advised(failure, "choose another period with etcd_history_since")),
+        }
+    }
+
+    /// Names the files that cannot be used, so that the run can plan without them. None if that is none, or all, as with a wrong key.
+    fn damage(&self, recording: &mut Recording) -> Option<Outcome> {
+        let mut damaged = recording.damaged_segments().ok()?;
+        for base in Vec::from_iter(recording.timeline().bases().cloned()) {
+            let failure = recording.unpack_base(&base, &self.dest.join("base.db"), self.max_size).err();
+            damaged.extend(failure.filter(|failure| failure.code.is_some()).map(|failure| (base.name, failure)));
+        }
+        let (names, failures): (Vec<_>, Vec<_>) = damaged.into_iter().unzip();
+        let mut outcome = Outcome::new(false).with("damaged", &names);
+        outcome
+            .warn(format!("{}; those revisions are read from another timeline, if one has them", abridged(&failures)));
+        (1..recording.timeline().pieces().len()).contains(&names.len()).then_some(outcome)
     }
 
     /// The timeline in its place, or in the archive; then also the directory that it is extracted to.
@@ -90,11 +112,13 @@ impl Request {
                 (Store::local(&self.cluster, extracted.path()), Some(extracted))
             }
         };
-        Ok((self.open(if extracted.is_some() { store.copied_from(&self.address()) } else { store })?, extracted))
+        Ok((self.open(store.known_as(&self.address()))?, extracted))
     }
 
-    fn open(&self, store: Store) -> Result<Recording, Failure> {
-        let mut recording = Recording::open(store, &self.selection.timeline, self.identity.clone())?;
+    fn open(&self, mut store: Store) -> Result<Recording, Failure> {
+        store.ignored.clone_from(&self.damaged);
+        let mut recording = Recording::open(store, &self.selection.timeline, self.identity.clone())
+            .map_err(|failure| advised(failure, "run this again"))?;
         if let Some(base) = &self.selection.base {
             recording.prefer_base(base);
         }
@@ -125,6 +149,18 @@ impl Request {
             .find(|place| place.to_string() == *address)
             .ok_or_else(|| Failure::invalid_option(format!("etcd_backup_copy_to has no destination {address}: add it")))
     }
+}
+
+/// Adds the next steps to a refusal of the files of a timeline.
+fn advised(failure: Failure, first: &str) -> Failure {
+    if ![Code::InvalidSegment, Code::RecordingDiffers].iter().any(|code| failure.code == Some(code.to_string())) {
+        return failure;
+    }
+    let list = Playbook::Backup.run().tag("etcd_list");
+    let msg = format!(
+        "{failure}; {first}, or set etcd_restore_timeline to another timeline of those that this shows: {list}"
+    );
+    Failure { msg, ..failure }
 }
 
 /// The state with which it ends.

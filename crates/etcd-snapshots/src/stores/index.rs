@@ -14,6 +14,7 @@ use etcd_host::kubernetes::MemberPod;
 use etcd_variables::Place;
 use serde::Deserialize;
 use serde_json::Value;
+use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -28,6 +29,8 @@ pub struct Search {
     pub credentials: Vec<Credentials>,
     /// Seconds for each place.
     pub timeout: u64,
+    /// The files of recordings to leave out.
+    pub damaged: BTreeSet<String>,
     data_dir: Option<PathBuf>,
     wal_dir: Option<PathBuf>,
     status_file: Option<PathBuf>,
