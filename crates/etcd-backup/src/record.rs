@@ -14,9 +14,12 @@ use etcd_host::process::file_id;
 use etcd_recorder::{Recorder, Secrets, Settings};
 use etcd_snapshots::stores::Credentials;
 use etcd_variables::Destination;
+use signal_hook::consts::SIGTERM;
 use std::collections::BTreeSet;
 use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -51,7 +54,15 @@ pub(crate) fn record(path: &Path, config: Result<Config, Failure>) -> Result<Str
     let (recorder, config) = started.inspect_err(|failure| not_started(&Reports::salvage(path), failure))?;
     let (executable, mut content) = (std::env::current_exe().unwrap_or_default(), None);
     let (mut written, mut logged) = (None::<(Instant, [bool; 3])>, BTreeSet::new());
+    let is_stopped = Arc::new(AtomicBool::new(false));
+    signal_hook::flag::register(SIGTERM, Arc::clone(&is_stopped))
+        .map_err(|error| Failure::io("handle SIGTERM", error))?;
     while file_id(&executable) == file_id(Path::new("/proc/self/exe")) {
+        if is_stopped.load(Ordering::Relaxed) {
+            recorder.finish();
+            write(&config.reports, &recorder.status());
+            return Ok("the recorder was stopped".to_owned());
+        }
         // Endpoints and passwords are read for each connection, so a change of the members leaves the watch alone.
         let read = std::fs::read(path).ok();
         if read != content

@@ -33,12 +33,15 @@ use etcd_cluster::connection::Connection;
 use etcd_facts::recorder::RecorderStatus;
 use etcd_snapshots::stores::Credentials;
 use etcd_variables::Destination;
-use state::Shared;
+use state::{Shared, TICK};
 use std::fs::{File, TryLockError};
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::thread;
-use std::time::Duration;
+use std::thread::{self, JoinHandle};
+use std::time::{Duration, Instant};
+
+/// How long a recorder that is stopped waits for its destinations.
+const LAST_UPLOAD: Duration = Duration::from_secs(5);
 
 /// What stays the same while a recorder runs.
 #[derive(Debug, PartialEq, Eq)]
@@ -79,6 +82,7 @@ pub trait Secrets: Send + Sync {
 /// A recorder. Its threads end with the process.
 pub struct Recorder {
     shared: Arc<Shared>,
+    shippers: Vec<JoinHandle<()>>,
     _lock: File,
 }
 
@@ -95,11 +99,23 @@ impl Recorder {
             let shared = Arc::clone(&shared);
             thread::spawn(move || task(&shared));
         }
+        let mut shippers = Vec::new();
         for index in 0..shared.settings.copy_to.len() {
             let shared = Arc::clone(&shared);
-            thread::spawn(move || shipping::run(&shared, index));
+            shippers.push(thread::spawn(move || shipping::run(&shared, index)));
         }
-        Ok(Self { shared, _lock: lock })
+        Ok(Self { shared, shippers, _lock: lock })
+    }
+
+    /// Gives each destination a last upload, for a few seconds at most.
+    pub fn finish(&self) {
+        // By then, the watch has written what it has received.
+        thread::sleep(2 * TICK);
+        let began = Instant::now();
+        self.shared.state().is_ending = true;
+        while began.elapsed() < LAST_UPLOAD && !self.shippers.iter().all(JoinHandle::is_finished) {
+            thread::sleep(TICK / 4);
+        }
     }
 
     /// What has happened since the last call that belongs in the journal.

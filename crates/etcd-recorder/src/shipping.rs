@@ -21,12 +21,14 @@ use std::time::{Duration, Instant};
 /// The time between two uploads of the leader. With the upload itself, this much is lost together with all hosts.
 const PERIOD: Duration = Duration::from_secs(3);
 
-/// Makes rounds for the destination with this index, while it may lack something.
+/// Makes rounds for the destination with this index, while it may lack something. The last one waits for nobody.
 pub(crate) fn run(shared: &Arc<Shared>, index: usize) {
     let mut shipper = Shipper::new(shared, &shared.settings.copy_to[index]);
     let (mut settled, mut owed, mut next) = (None, None::<(Instant, Progress)>, Instant::now());
-    loop {
+    let mut is_last = false;
+    while !is_last {
         thread::sleep(TICK);
+        is_last = shared.state().is_ending;
         let (progress, leads, is_watching) = {
             let state = shared.state();
             (state.progress, state.leads, state.watching.is_some())
@@ -42,9 +44,10 @@ pub(crate) fn run(shared: &Arc<Shared>, index: usize) {
         // A member that is down may be the last one with its revisions.
         let patience = if is_watching { 2 * shared.settings.grace } else { 2 * PERIOD };
         let began = Instant::now();
-        if began < next || !leads && since.elapsed() < patience {
+        if !is_last && (began < next || !leads && since.elapsed() < patience) {
             continue;
         }
+        let due = if is_last { progress } else { due };
         let round = shipper.round(progress, (!leads && is_watching).then_some(due.revision));
         let (shipped, lacking) = &mut shared.state().shipped[index];
         shipped.error = round.as_ref().err().or(shipper.base_failure()).map(|failure| failure.msg.clone());

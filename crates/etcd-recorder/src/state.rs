@@ -46,6 +46,8 @@ pub(crate) struct State {
     /// Whether the member led when it last answered.
     pub(crate) leads: bool,
     pub(crate) is_learner: bool,
+    /// Whether the process is about to end.
+    pub(crate) is_ending: bool,
     /// The size of the member's database.
     pub(crate) database: u64,
     pub(crate) stock: Stock,

@@ -7,6 +7,8 @@ use etcd_history::recording::{Piece, Target};
 use etcd_recording::rebuild::rebuild;
 use etcd_snapshots::stores::Credentials;
 use etcd_variables::Destination;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use std::io::{self, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
 use std::path::PathBuf;
@@ -161,4 +163,36 @@ fn small_segments_are_merged_and_old_ones_expire() {
         is_merged && [shared, &site.dir(0)].iter().all(|dir| spans(&timelines(dir))[0].0 > 1)
     });
     assert_eq!(spans(&timelines(shared)).len(), 1);
+}
+
+#[test]
+fn a_recorder_that_is_stopped_uploads_what_it_has() {
+    let site = &start(Version::V3_6, 3, Options::default());
+    let (shared, follower) = (&site.disks.path().join("shared"), site.cluster.follower());
+    site.configure(follower, &json!({ "grace": 300, "copy_to": [{ "path": shared, "anywhere": true }] }));
+    let mut recorder = record(site, follower);
+    let last = put(site, "/a");
+    reaches(&site.dir(follower), last);
+    kill(Pid::from_raw(recorder.0.id().cast_signed()), Signal::SIGTERM).unwrap();
+    assert!(recorder.0.wait().unwrap().success());
+    assert_eq!(spans(&timelines(shared)), [(1, last)]);
+
+    site.cluster.member(follower).kill();
+    let _recorder = spawn(site, follower);
+    wait_for("the last revision in the status, without the member", || status(site, follower).revision == last);
+}
+
+#[test]
+fn a_destination_gets_an_emptied_segment_and_a_lost_base_again() {
+    let site = &start(Version::V3_6, 1, Options::default());
+    let shared = &share(site, 3600);
+    let _recorder = record(site, 0);
+    reaches(shared, put(site, "/a"));
+    for is_base in [false, true] {
+        for piece in timelines(shared)[0].pieces().iter().filter(|piece| piece.is_base() == is_base) {
+            fs::write(shared.join("recording").join(&piece.name), "").unwrap();
+        }
+        let last = put(site, "/b");
+        wait_for("all revisions", || spans(&timelines(shared)) == [(1, last)]);
+    }
 }
