@@ -78,7 +78,8 @@ guest:
       {{ tools }}
       theirs | cmp - {{ pki }}/theirs
 
-  - name: And backups
+  - name: And backups, with a recording
+    set: {etcd_recording: true}
     playbook: etcd-backup.yml
     foreign: true
     proves: all systemctl start etcd-backup

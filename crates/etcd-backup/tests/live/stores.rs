@@ -54,6 +54,20 @@ impl Offsite {
         self.site.cluster.etcdctl(&["del", "--prefix", "/quorum.etcd/"]);
     }
 
+    /// Temporary keys of MinIO with this statement as their policy.
+    pub(super) fn limited_keys(&self, statement: &Value) -> Value {
+        let policy = json!({ "Version": "2012-10-17", "Statement": [statement] });
+        let script = format!(
+            "curl --silent --fail --noproxy '*' --aws-sigv4 aws:amz:home:sts --user {}:{} {}/ --data 'Action=AssumeRole&Version=2011-06-15' --data-urlencode 'Policy={policy}'",
+            Store::KEY_ID,
+            Store::SECRET,
+            self.store.endpoint()
+        );
+        let answer = shell(&script, &[]);
+        let element = |name: &str| answer.split_once(&format!("<{name}>")).unwrap().1.split_once('<').unwrap().0;
+        json!([{ "access_key_id": element("AccessKeyId"), "secret_access_key": element("SecretAccessKey"), "session_token": element("SessionToken") }])
+    }
+
     pub(super) fn objects(&self) -> Vec<String> {
         self.store
             .rclone(&["lsf", "--recursive", "--files-only", "store:backups/site/etcd"])
@@ -87,7 +101,7 @@ impl Offsite {
         let options = json!({
             "state": state, "src": src, "dest": self.path("unpacked.db"), "cluster": "main", "dirs": [], "copy_to": [self.destination(more)],
             "credentials": keys(Store::SECRET), "identity": fs::read_to_string(self.path("identity")).unwrap(),
-            "max_size": 1 << 30, "without_hash": false, "timeout": 60,
+            "max_size": 1 << 30, "without_hash": false, "timeout": 60, "damaged": [],
         });
         etcd_recording::storage::run(serde_json::from_value(options).unwrap(), &Context::default())
     }
@@ -245,16 +259,9 @@ fn a_store_with_its_own_ca_and_encryption() {
 #[test]
 fn a_proxy_the_bucket_in_the_host_name_and_keys_that_may_not_delete() {
     let offsite = Offsite::start("minio", 0, false);
-    let policy = json!({ "Version": "2012-10-17", "Statement": [{ "Effect": "Allow", "Action": ["s3:PutObject", "s3:ListBucket"], "Resource": ["arn:aws:s3:::*"] }] });
-    let script = format!(
-        "curl --silent --fail --noproxy '*' --aws-sigv4 aws:amz:home:sts --user {}:{} {}/ --data 'Action=AssumeRole&Version=2011-06-15' --data-urlencode 'Policy={policy}'",
-        Store::KEY_ID,
-        Store::SECRET,
-        offsite.store.endpoint()
+    let keys = offsite.limited_keys(
+        &json!({ "Effect": "Allow", "Action": ["s3:PutObject", "s3:ListBucket"], "Resource": ["arn:aws:s3:::*"] }),
     );
-    let answer = shell(&script, &[]);
-    let element = |name: &str| answer.split_once(&format!("<{name}>")).unwrap().1.split_once('<').unwrap().0;
-    let keys = json!([{ "access_key_id": element("AccessKeyId"), "secret_access_key": element("SecretAccessKey"), "session_token": element("SessionToken") }]);
     let destination = offsite.destination(&json!({ "endpoint": "http://store.invalid", "path_style": false, "proxy": offsite.store.endpoint(), "keep": 1 }));
     for warns in [false, true] {
         offsite.configure(std::slice::from_ref(&destination), &keys);

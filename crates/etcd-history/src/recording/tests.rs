@@ -108,3 +108,16 @@ proptest! {
         prop_assert!((200 - keep.cast_signed()..=200).all(|second| left.base_for(Target::Time(at(second))).is_some()));
     }
 }
+
+#[test]
+fn a_name_tells_its_cluster() {
+    assert_eq!(Piece::read_any(&base(9).name), Some(("pg-1", base(9))));
+    assert_eq!(Piece::read_any("etcd-pg-aaaaaaaa-20270115T080009Z-9.db"), None);
+}
+
+#[test]
+fn only_the_first_base_after_an_interruption_resumes() {
+    let late = Piece { unwatched: Some([at(5), at(6)]), ..segment(5, 12) };
+    let timelines = Timeline::group([base(1), segment(1, 5), base(3), late, base(7), base(11)]);
+    assert_eq!(revisions(&timelines[0].resumptions()), [(5, 7)]);
+}

@@ -2,9 +2,11 @@
 
 use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
-use crate::{FIRST, SECOND};
+use crate::{FIRST, SECOND, THIRD};
 use ansible_protocol::{Failure, Outcome};
 use etcd_advice::Code;
+use etcd_facts::Backups;
+use etcd_facts::recorder::RecorderStatus;
 use etcd_plan::EtcdPlan;
 use serde_json::{Value, json};
 use test_case::test_case;
@@ -325,4 +327,25 @@ fn while_a_bucket_is_down_the_last_reachable_revision_is_offered() {
     site.bucket["problems"] = json!(["cannot list s3://c"]);
     site.plan(latest()).refused(&[Code::NoBackup], &["s3://c", "-e etcd_snapshot= -e etcd_restore_revision=90"]);
     says(&site.plan(revision(90)).accepted()["warnings"], &["s3://c"]);
+}
+
+/// The hosts of a situation, with recorders that have reached revision 5000.
+fn with_recorders(situation: &str) -> Run {
+    let recorder = Some(RecorderStatus { revision: 5000, ..RecorderStatus::default() });
+    let backups = json!(Backups { recorder, ..Backups::default() });
+    Run::on(situation).edit(|_, facts| facts["backups"] = backups.clone())
+}
+
+#[test]
+fn a_restore_of_a_file_starts_above_what_the_hosts_have_recorded() {
+    let plan = with_recorders("stopped").restore_with("good", json!({})).accepted();
+    assert_eq!(plan["restore"]["revision"], 1_000_005_000);
+}
+
+#[test]
+fn a_recovery_offers_the_recording() {
+    with_recorders("no_quorum")
+        .without_ssh(THIRD)
+        .recover()
+        .refused(&[Code::NoQuorum], &["may have later writes", "-e etcd_snapshot=latest"]);
 }

@@ -196,3 +196,28 @@ fn a_destination_gets_an_emptied_segment_and_a_lost_base_again() {
         wait_for("all revisions", || spans(&timelines(shared)) == [(1, last)]);
     }
 }
+
+#[test]
+fn keys_that_list_only_snapshots_get_a_warning_and_another_name_is_noticed() {
+    let offsite = Offsite::start("minio", 0, false);
+    let (destination, all) = ([offsite.destination(&json!({}))], keys(etcd_testbed::Store::SECRET));
+    offsite.configure(&destination, &all);
+    let _recorder = record(&offsite.site, 0);
+    wait_for("the base", || !offsite.objects().is_empty());
+    let list = |keys: Value| {
+        let options = json!({
+            "state": "buckets_listed", "cluster": "renamed", "dirs": [], "damaged": [], "copy_to": destination,
+            "credentials": keys, "timeout": 60,
+        });
+        etcd_recording::storage::run(serde_json::from_value(options).unwrap(), &ansible_protocol::Context::default())
+            .unwrap()
+    };
+    let id = timelines(&offsite.site.dir(0))[0].lineage.label();
+    assert_eq!(list(all).values["etcd"]["other_recordings"], json!({ "main": [id] }));
+    let limited = list(offsite.limited_keys(&json!({
+        "Effect": "Allow", "Action": ["s3:ListBucket"], "Resource": ["arn:aws:s3:::*"],
+        "Condition": { "StringEquals": { "s3:prefix": "site/etcd/" } },
+    })));
+    assert_eq!(limited.values["etcd"]["problems"], json!([]));
+    assert!(limited.warnings.concat().contains("recording: AccessDenied"), "{:?}", limited.warnings);
+}
