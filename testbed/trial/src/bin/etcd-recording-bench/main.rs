@@ -13,7 +13,7 @@ use anyhow::Result;
 use clap::{Arg, ArgAction, Command, value_parser};
 use std::time::Duration;
 
-const PARTS: [&str; 5] = ["loss", "throughput", "memory", "rebuild", "idle"];
+const PARTS: [&str; 6] = ["loss", "throughput", "hash", "memory", "rebuild", "idle"];
 
 fn main() -> Result<()> {
     let matches = Command::new("etcd-recording-bench")
@@ -37,6 +37,7 @@ fn main() -> Result<()> {
         match part.as_str() {
             "loss" => runtime.block_on(recorders::loss(runs)),
             "throughput" => recorders::throughput(is_small, runs),
+            "hash" => recorders::hash(&runtime, size, runs),
             "memory" => recorders::memory(size),
             "rebuild" => runtime.block_on(rebuilding::compare(size, runs)),
             _ => recorders::idle(Duration::from_secs(if is_small { 18 } else { 180 })),

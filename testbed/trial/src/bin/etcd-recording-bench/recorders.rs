@@ -11,6 +11,7 @@ use etcd_trial::filled;
 use std::process::Command;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
+use tokio::runtime::Runtime;
 
 /// The age of the oldest acknowledged write that the bucket lacks.
 pub(crate) async fn loss(runs: u32) -> Result<()> {
@@ -55,6 +56,34 @@ pub(crate) fn throughput(is_small: bool, runs: u32) -> Result<()> {
 fn saturate(cluster: &Cluster, load: &str) -> Result<Cost> {
     let mut command = Command::new(Version::V3_6.executable("etcdctl"));
     measure(command.args(["check", "datascale", "--load", load, "--endpoints", &cluster.endpoints().join(",")]))
+}
+
+/// A ratio of throughputs hides that a member's writes wait for each hash.
+pub(crate) fn hash(runtime: &Runtime, keys: u32, runs: u32) -> Result<()> {
+    let cluster = cluster(1);
+    filled::small(&cluster, None, keys.into(), &mut Chance::new(1))?;
+    let (mut with, mut without) = (Duration::ZERO, Duration::ZERO);
+    for _ in 0..runs {
+        without = without.max(runtime.block_on(longest_write(&cluster, false))?);
+        with = with.max(runtime.block_on(longest_write(&cluster, true))?);
+    }
+    let size = cluster.member(0).metric("etcd_mvcc_db_total_size_in_bytes").context("no size")? / 1e6;
+    let what = format!("the longest write on a member that hashes {keys} keys in {size:.0} MB, against otherwise");
+    row(&what, &format!("{} ms against {} ms", with.as_millis(), without.as_millis()), "");
+    Ok(())
+}
+
+async fn longest_write(cluster: &Cluster, hashes: bool) -> Result<Duration> {
+    let mut client = Client::connect(cluster.endpoints(), None).await?;
+    let mut maintenance = client.maintenance_client();
+    let hash = tokio::spawn(async move { if hashes { maintenance.hash_kv(0).await.map(drop) } else { Ok(()) } });
+    let (end, mut longest) = (Instant::now() + Duration::from_secs(2), Duration::ZERO);
+    while !hash.is_finished() || Instant::now() < end {
+        let began = Instant::now();
+        client.put("/key", "value", None).await?;
+        longest = longest.max(began.elapsed());
+    }
+    Ok(hash.await?.map(|()| longest)?)
 }
 
 pub(crate) fn memory(keys: u32) -> Result<()> {
