@@ -106,7 +106,7 @@ options:
     type: str
   origin:
     description:
-      - What to call O(src) in messages. For an archive, the host that it comes from.
+      - What to call O(src) in messages. For a recording, the host that it comes from.
     type: str
   selection:
     description:
@@ -116,6 +116,12 @@ options:
     description:
       - Which changes to return, as M(quorum.etcd.etcd_plan) has returned it.
     type: dict
+  damaged:
+    description:
+      - The names of files of recordings that count as missing.
+    type: list
+    elements: str
+    default: []
   dest:
     description:
       - The snapshot to write, with mode V(0600). A snapshot there is replaced, but no other file.
@@ -171,7 +177,8 @@ etcd:
     version is left; in C(other_names) the newest backup of each cluster ID under each other name; all
     C(destinations), and the C(problems) of places that could not be listed. On a host also the
     C(cluster_id) of its data, the IDs of the cluster that it has last C(restored), and the path of the C(last)
-    backup. With a recording, a summary of each of its C(timelines).
+    backup. With a recording, a summary of each of its C(timelines), and in C(other_recordings) the cluster
+    IDs that were recorded under each other name.
   type: dict
   returned: O(state=listed) or O(state=buckets_listed)
 size:
@@ -198,6 +205,11 @@ changes:
   description: What O(query) has found, for M(quorum.etcd.etcd_plan).
   type: dict
   returned: O(state=scanned)
+damaged:
+  description: Instead of RV(changes), the names of the files that cannot be used.
+  type: list
+  returned: O(state=scanned)
+  elements: str
 snapshot:
   description: The C(path), C(size), C(sha256), C(revision) and C(total_keys) of O(dest).
   type: dict
@@ -274,6 +286,11 @@ def main():
             },
             "query": {
                 "type": "dict",
+            },
+            "damaged": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
             },
             "dest": {
                 "type": "path",
