@@ -67,8 +67,9 @@ struct HostCheck<'a> {
 
 /// Finds the problems of a cluster's hosts.
 pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpose: Purpose) -> Vec<Refusal> {
-    let unmanaged = checks(cluster, seen).filter(HostCheck::is_unmanaged);
-    let mut problems = Vec::from_iter(unmanaged.filter_map(|check| standalone(cluster, check.member, check.seen)));
+    let keeps_data = |check: &HostCheck<'_>| purpose.writes() && check.member.clean != Some(true);
+    let suspect = checks(cluster, seen).filter(|check| check.is_unmanaged() || keeps_data(check));
+    let mut problems = Vec::from_iter(suspect.filter_map(|check| standalone(cluster, check.member, check.seen)));
     if !problems.is_empty() {
         return problems;
     }

@@ -12,7 +12,7 @@ const PEER_URL: &str = "http://localhost:2380";
 pub(crate) fn standalone(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {
     let is_default = matches!(seen.listed(), [only] if only.peer_urls == [PEER_URL]);
     let Member { host, data_dir, .. } = member;
-    (is_default && cluster.members.len() > 1 && !seen.is_at(PEER_URL)).then(|| {
+    (is_default && cluster.members.len() > 1 && !seen.is_at(PEER_URL) && seen.pod().is_none()).then(|| {
         refusal!(ForeignData, host, adopt = Playbook::Adopt.run().limit(host);
             "{data_dir} of {host} holds no member of cluster {}, but a single one at {PEER_URL}, as the package of etcd starts \
              it: if its data is not needed, run there: systemctl disable --now etcd; mv {data_dir} {data_dir}.old; to keep \
