@@ -76,6 +76,10 @@ pub struct Deletion {
     pub before: i64,
     /// Its last revision.
     pub last: i64,
+    /// The revision that has created the newest of its keys; 0 if that is long ago.
+    pub created: i64,
+    /// Its timeline, if the revisions were used again since.
+    pub timeline: Option<String>,
     /// The number of its keys.
     pub count: u64,
     /// What to put back.
@@ -179,7 +183,8 @@ impl Deletion {
             }
             _ => false,
         };
-        is_same && self.group == later.group && self.last < later.last
+        let is_undone_with_it = later.created <= self.before || matches!(later.scope, Scope::Namespace(_));
+        is_same && is_undone_with_it && self.group == later.group && self.last < later.last
     }
 
     fn extend(&mut self, later: Self) {
@@ -190,6 +195,7 @@ impl Deletion {
             self.scope = later.scope;
         }
         self.before = self.before.min(later.before);
+        self.timeline = later.timeline;
         self.count += later.count;
         (self.ended, self.last, self.is_open) = (later.ended, later.last, later.is_open);
     }

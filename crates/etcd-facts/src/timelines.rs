@@ -55,6 +55,9 @@ pub struct Selection {
     pub extent: Extent,
     /// The base to start from, instead of the nearest one.
     pub base: Option<String>,
+    /// Whether the data went back after these changes, so that only the timeline tells their revisions from later ones.
+    #[serde(default)]
+    pub is_abandoned: bool,
 }
 
 /// A part of a timeline.

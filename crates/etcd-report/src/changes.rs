@@ -92,6 +92,8 @@ fn deletion_cells(deletion: &Deletion) -> Vec<String> {
 }
 
 fn advice(deletion: &Deletion, restore: &Command) -> String {
+    let restore =
+        &deletion.timeline.iter().fold(restore.clone(), |command, id| command.set("etcd_restore_timeline", id));
     match undo(deletion, restore) {
         Some(command) => format!("undo: {command}"),
         None => format!(

@@ -84,7 +84,8 @@ impl Piece {
         let unwatched = self.unwatched.into_iter().flatten().map(|end| format!("_{}", clock::compact(end))).join("");
         let name =
             format!("{cluster}-{label}-{timeline}-{time}-{after}-{last}-{tag:08x}{unwatched}.{extension}{suffix}");
-        Self { name, time: clock::read_compact(&time).unwrap_or(self.time), ..self }
+        let second = |time| clock::read_compact(&clock::compact(time)).unwrap_or(time);
+        Self { name, time: second(self.time), unwatched: self.unwatched.map(|ends| ends.map(second)), ..self }
     }
 
     /// Whether it is a snapshot.

@@ -3,7 +3,7 @@
 use super::eras::eras;
 use super::targets::TIMELINE;
 use super::timelines::{Recorded, described_gaps, moment};
-use super::{Catalogue, Planned, Request};
+use super::{Catalogue, Location, Planned, Request};
 use ansible_protocol::{Outcome, clock};
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
 use etcd_facts::Cluster;
@@ -87,6 +87,8 @@ struct Part<'a> {
     recorded: &'a Recorded<'a>,
     after: i64,
     last: i64,
+    /// Whether the data went back after them.
+    is_abandoned: bool,
 }
 
 /// Each revision of these spans once, in order, from the easiest place that has it.
@@ -100,7 +102,7 @@ fn cover<'a>(spans: &[(&'a Recorded<'a>, Span)]) -> Vec<Part<'a>> {
         let Some(&(recorded, span)) = next else { return parts };
         let easier = open.filter(|(one, _)| one.effort() < recorded.effort());
         let last = easier.map(|(_, span)| span.from.revision).fold(span.to.revision, i64::min);
-        parts.push(Part { recorded, after: span.from.revision.max(reached), last });
+        parts.push(Part { recorded, after: span.from.revision.max(reached), last, is_abandoned: false });
         reached = last;
     }
 }
@@ -137,15 +139,19 @@ impl<'a> Catalogue<'a> {
                 part.described())
         });
         findings.refuse_if(parts.is_empty(), locked);
-        let scans = parts
-            .iter()
-            .map(|&Part { recorded, after, last }| recorded.location(Extent::Changes { after, last }, None));
+        let scans = parts.iter().map(Part::location);
         let outcome = Outcome::new(false).with("scans", scans.collect_vec()).with("query", query);
         Ok((parts.iter().map(Part::described).collect(), outcome))
     }
 }
 
 impl Part<'_> {
+    fn location(&self) -> Location {
+        let mut location = self.recorded.location(Extent::Changes { after: self.after, last: self.last }, None);
+        location.selection.iter_mut().for_each(|selection| selection.is_abandoned = self.is_abandoned);
+        location
+    }
+
     fn described(&self) -> String {
         format!("revisions {} to {} of {}", self.after + 1, self.last, self.recorded.described())
     }
@@ -155,14 +161,18 @@ impl Part<'_> {
 fn parts_of<'a>(timelines: &[&'a Recorded<'a>], query: &Query, warnings: &mut Vec<String>) -> Vec<Part<'a>> {
     let (mut parts, eras) = (Vec::new(), eras(timelines));
     warnings.extend(timelines.iter().flat_map(|one| one.missing()));
-    for (index, era) in eras.iter().enumerate() {
+    for era in &eras {
         let spans: Vec<_> = era.iter().copied().filter(|(_, span)| overlaps(span, query)).collect();
         warnings.extend(described_gaps(spans.iter().map(|(_, span)| *span)));
-        let covering = cover(&spans);
-        warnings.extend(covering.iter().filter(|_| index + 1 < eras.len()).map(|part| {
+        parts.extend(cover(&spans));
+    }
+    for part in &mut parts {
+        part.is_abandoned = !eras
+            .last()
+            .is_some_and(|era| era.iter().any(|(one, _)| one.summary.timeline == part.recorded.summary.timeline));
+        warnings.extend(part.is_abandoned.then(|| {
             format!("the data went back after {}: to restore one of those, set {TIMELINE} too", part.described())
         }));
-        parts.extend(covering);
     }
     parts
 }

@@ -154,7 +154,7 @@ impl<'a> Recorded<'a> {
 
     pub(super) fn location(&self, extent: Extent, base: Option<String>) -> Location {
         let Summary { place, timeline, encrypted, .. } = self.summary.clone();
-        let selection = Some(Selection { place, timeline, encrypted, extent, base });
+        let selection = Some(Selection { place, timeline, encrypted, extent, base, is_abandoned: false });
         Location {
             host: self.host.to_owned(),
             path: self.path(),

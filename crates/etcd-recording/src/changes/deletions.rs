@@ -153,7 +153,7 @@ impl<'a> Deletions<'a> {
     }
 
     fn row(&self, group: &Group, tally: &Tally, is_open: bool) -> Option<Deletion> {
-        let Tally { first, last, count, .. } = *tally;
+        let Tally { first, last, count, created, .. } = *tally;
         if last.number <= self.after || !self.query.overlaps(Interval { latest: last.time.latest, ..first.time }) {
             return None;
         }
@@ -170,7 +170,18 @@ impl<'a> Deletions<'a> {
             }
         };
         let (time, ended) = (first.time, last.time.latest);
-        Some(Deletion { time, ended, before: first.number - 1, last: last.number, count, scope, group, is_open })
+        Some(Deletion {
+            time,
+            ended,
+            before: first.number - 1,
+            last: last.number,
+            created,
+            timeline: None,
+            count,
+            scope,
+            group,
+            is_open,
+        })
     }
 
     /// Whether all keys with this prefix are objects in the same namespace.

@@ -15,7 +15,7 @@ pub(super) struct Tally {
     pub(super) count: u64,
     pub(super) prefix: Vec<u8>,
     /// The revision that has created the newest of the keys.
-    created: i64,
+    pub(super) created: i64,
 }
 
 impl Tally {

@@ -251,3 +251,18 @@ fn the_table_of_a_namespace_has_its_objects_without_events() {
         ]
     );
 }
+
+#[test]
+fn a_key_that_is_younger_than_a_deletion_has_a_row_of_its_own_in_any_part() {
+    let mut script = Script::default();
+    for key in ["/app/a", "/app/b"] {
+        script.put(key, b"v");
+        script.delete(key);
+    }
+    for mut changes in [script.deletions(), script.deletions_in_parts(2), script.deletions_in_parts(3)] {
+        assert_eq!(Vec::from_iter(changes.deletions.iter().map(|row| row.before)), [3, 1]);
+        changes.deletions[1].timeline = Some("c0ffee00".into());
+        let table = lines(&changes, &query(""), &Playbook::Restore.run());
+        assert_eq!([2, 4].map(|row| table[row].contains("-e etcd_restore_timeline=c0ffee00")), [false, true]);
+    }
+}

@@ -78,7 +78,12 @@ impl Request {
         };
         let (mut recording, _extracted) = self.recording(&self.dest)?;
         match changes::scan(&mut recording, after, last, query, &self.dest, self.max_size) {
-            Ok(changes) => Ok(Outcome::new(false).with("changes", changes)),
+            Ok(mut changes) => {
+                for deletion in changes.deletions.iter_mut().filter(|_| self.selection.is_abandoned) {
+                    deletion.timeline = Some(self.selection.timeline.clone());
+                }
+                Ok(Outcome::new(false).with("changes", changes))
+            }
             Err(failure) if failure.code.is_none() => Err(failure),
             Err(failure) => self
                 .damage(&mut recording)
@@ -95,8 +100,10 @@ impl Request {
         }
         let (names, failures): (Vec<_>, Vec<_>) = damaged.into_iter().unzip();
         let mut outcome = Outcome::new(false).with("damaged", &names);
-        outcome
-            .warn(format!("{}; those revisions are read from another timeline, if one has them", abridged(&failures)));
+        outcome.warn(format!(
+            "{}; those files count as missing, and another timeline is read if it has their revisions",
+            abridged(&failures)
+        ));
         (1..recording.timeline().pieces().len()).contains(&names.len()).then_some(outcome)
     }
 

@@ -215,6 +215,7 @@ fn the_writes_that_force_new_cluster_has_lost_stand_apart(last: i64) {
         .map(|scan| json!([scan["selection"]["timeline"], scan["selection"]["extent"]["changes"]]));
     let wanted = [("survivor", 10, 40), ("stored", 40, 50), ("survivor", 40, last)];
     assert_eq!(Vec::from_iter(read), wanted.map(|(id, after, last)| json!([id, { "after": after, "last": last }])));
+    assert_eq!([0, 1, 2].map(|index| scans[index]["selection"]["is_abandoned"] == true), [false, true, false]);
     let table = site.plan(Value::Null).accepted()["table"].to_string();
     let (before, after) = table.split_once("the data went back").unwrap();
     assert!(before.contains("10 to 40") && after.contains(&format!("40 to {last}")), "{table}");
