@@ -50,6 +50,9 @@ impl ClusterRecovery<'_> {
                 return vec![problem];
             }
             self.bring_up(&remains, &idle, recovery);
+            if hopeless && !restores {
+                self.mention_recording(recovery);
+            }
             return vec![];
         }
         let unmounted: Vec<Refusal> = self.members_seen().filter_map(|(member, _)| self.unmounted(member)).collect();
@@ -90,7 +93,7 @@ impl ClusterRecovery<'_> {
         let problems = self.force_problems(from, &remains, &unreachable);
         if problems.is_empty() {
             recovery.found.push(found);
-            recovery.found.extend(self.recorded().map(|(purpose, latest)| format!("{purpose} {latest}")));
+            self.mention_recording(recovery);
             self.force_new_cluster(from, &remains, &unreachable, recovery);
         }
         problems
@@ -219,7 +222,9 @@ impl ClusterRecovery<'_> {
         ));
         let then = match (self.request.snapshot.as_str(), self.request.from.as_str()) {
             ("", "") => "without a quorum, report the options".to_owned(),
-            (_, "") => format!("without a quorum, restore {}", self.request.source()),
+            (_, "") => {
+                format!("without a quorum, restore {}, which is read and verified only then", self.request.source())
+            }
             (_, from) => {
                 format!("without a quorum, continue with the data of {from}, and let the others join it again")
             }
@@ -240,6 +245,10 @@ impl ClusterRecovery<'_> {
             recover_from = Playbook::Recover.run().set("etcd_recover_from", newest);
             "{found}; {back}to restore a snapshot: {restore}; to continue with the data of {newest}, which may lack the newest writes: {recover_from}");
         self.recorded().into_iter().fold(refusal, |refusal, (purpose, latest)| refusal.or(&purpose, latest))
+    }
+
+    fn mention_recording(&self, recovery: &mut Recovery) {
+        recovery.found.extend(self.recorded().map(|(purpose, latest)| format!("{purpose} {latest}")));
     }
 
     /// The way to the writes that lost members have recorded. Nothing is listed for it, so that no store can hold up a recovery.
