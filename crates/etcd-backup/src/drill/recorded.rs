@@ -5,7 +5,7 @@ use super::{owner, restore_in, summary};
 use crate::config::Config;
 use crate::stored;
 use ansible_protocol::Failure;
-use etcd_advice::{Code, Playbook, refused};
+use etcd_advice::{Code, refused};
 use etcd_facts::backup::Drill;
 use etcd_history::recording::{Piece, Target, Timeline};
 use etcd_host::programs::quoted;
@@ -14,7 +14,7 @@ use etcd_recording::{DIRECTORY, Recording, Store, abridged};
 use itertools::Itertools;
 use std::time::Instant;
 
-/// Returns the message and the record. None if the host has no recording of the member's cluster.
+/// Returns the message and the record. None if the host has no base of the member's cluster.
 ///
 /// # Errors
 ///
@@ -49,8 +49,8 @@ fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Dr
     for piece in timelines.iter().flat_map(Timeline::pieces) {
         stored::evict(&config.dir.join(DIRECTORY).join(&piece.name));
     }
-    // After a long interruption, the recorder writes the segments of a new timeline while it still takes the base.
-    let chosen = timelines.iter().rfind(|timeline| timeline.bases().next().is_some()).unwrap_or(newest);
+    // The recorder writes the segments of a new timeline while it still takes the base.
+    let Some(chosen) = timelines.iter().rfind(|timeline| timeline.bases().next().is_some()) else { return Ok(None) };
     let (restored, mut faults) = (restore_latest(config, chosen), Vec::new());
     for timeline in timelines.iter().filter(|timeline| timeline.bases().next().is_some()) {
         let mut recording = Recording::open(store(config), &timeline.id, None)?;
@@ -80,9 +80,9 @@ fn is_of_files(failure: &Failure) -> bool {
 fn damaged(config: &Config, timeline: &Timeline, faults: &[Failure]) -> Failure {
     let store = store(config);
     let [from, to] = [store.address(), &format!("{}.{}", store.address(), timeline.id)].map(quoted);
-    refused!(InvalidSegment, list = Playbook::Backup.run().tag("etcd_list");
-        "{}; check the disk; drills fail until those files have expired; if {list} shows that other places have the window, \
-         let this host begin a new recording: mv {from} {to}",
+    refused!(InvalidSegment;
+        "{}; check the disk; drills fail until those files have expired; to keep this host's files aside until you delete \
+         them, and begin a new recording: mv {from} {to}",
         abridged(faults))
 }
 

@@ -123,6 +123,10 @@ async fn a_recording_is_drilled_and_a_bad_file_of_it_is_named() {
         let said = site.run(0, &["--drill"]).failed().to_owned();
         assert!(said.contains(files[0].1.to_str().unwrap()) && said.contains("revisions 3 to 3"), "{said}");
         crate::stores::shell(said.split_once("begin a new recording: ").unwrap().1, &[]);
+        // A recorder begins with a segment.
+        let recording = site.dir(0).join("recording");
+        fs::create_dir(&recording).unwrap();
+        fs::copy(recording.with_extension("00000001").join(files[2].1.file_name().unwrap()), &files[2].1).unwrap();
         site.run(0, &["--drill"]).ok();
     }
 }
