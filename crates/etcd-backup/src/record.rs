@@ -60,7 +60,14 @@ pub(crate) fn record(path: &Path, config: Result<Config, Failure>) -> Result<Str
     while file_id(&executable) == file_id(Path::new("/proc/self/exe")) {
         if is_stopped.load(Ordering::Relaxed) {
             recorder.finish();
-            write(&config.reports, &recorder.status());
+            let status = recorder.status();
+            for shipped in status.destinations.iter().filter(|shipped| shipped.revision < status.revision) {
+                log(&format!(
+                    "{} may lack revisions up to {}, until a recorder runs again",
+                    shipped.destination, status.revision
+                ));
+            }
+            write(&config.reports, &status);
             return Ok("the recorder was stopped".to_owned());
         }
         // Endpoints and passwords are read for each connection, so a change of the members leaves the watch alone.

@@ -155,6 +155,7 @@ impl<'a> Shipper<'a> {
         is_latest: bool,
         due: Option<i64>,
     ) -> Result<(Held, bool), Failure> {
+        self.replace_base(remote, own, wanted)?;
         let mut all = Vec::new();
         for timeline in remote.timelines(&own.lineage) {
             all.extend(held(&timeline, span, is_latest, &mut |revision| self.tag(own, revision)));
@@ -175,6 +176,26 @@ impl<'a> Shipper<'a> {
         }
     }
 
+    /// Gives a base to a timeline in the destination that has lost its own. Its segments may have what no member has any more.
+    fn replace_base(&mut self, remote: &mut Remote<'_>, own: &Timeline, wanted: Span) -> Result<(), Failure> {
+        let Some(base) = own.base_for(Target::Revision(wanted.from.revision)) else { return Ok(()) };
+        for timeline in remote.timelines(&own.lineage).iter().filter(|timeline| timeline.bases().next().is_none()) {
+            let first = timeline
+                .chain(base.last)
+                .into_iter()
+                .find(|segment| segment.last >= wanted.from.revision && segment.tag != 0);
+            if first.is_some_and(|segment| segment.tag == self.tag(own, segment.last)) {
+                remote.put_base(base, &timeline.id)?;
+                self.notice(&format!("timeline {} had lost its bases, and got one again", timeline.id));
+            }
+        }
+        Ok(())
+    }
+
+    fn notice(&self, text: &str) {
+        self.shared.state().notices.push(format!("{}: {text}", self.destination.place));
+    }
+
     /// Begins a timeline in the destination, and uploads it up to this revision.
     fn begin(&mut self, remote: &mut Remote<'_>, own: &Timeline, revision: i64) -> Result<Held, Failure> {
         let base =
@@ -182,6 +203,7 @@ impl<'a> Shipper<'a> {
         let mut held =
             Held { timeline: new_timeline()?, from: base.end(), to: base.last, proven: base.last, has_parted: false };
         remote.put_base(base, &held.timeline)?;
+        self.notice(&format!("timeline {} begins at revision {}", held.timeline, base.last));
         while held.to < revision {
             held = self.append(remote, own, &held)?;
         }

@@ -194,6 +194,7 @@ fn a_destination_gets_an_emptied_segment_and_a_lost_base_again() {
         }
         let last = put(site, "/b");
         wait_for("all revisions", || spans(&timelines(shared)) == [(1, last)]);
+        assert_eq!(timelines(shared).len(), 1);
     }
 }
 
