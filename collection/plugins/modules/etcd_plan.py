@@ -215,6 +215,11 @@ options:
     description:
       - RV(query). With O(state=history).
     type: dict
+  renamed:
+    description:
+      - RV(renamed). With O(state=history).
+    type: bool
+    default: false
   scanned:
     description:
       - The C(changes) of each of RV(scans). With O(state=history).
@@ -634,6 +639,10 @@ chosen:
     With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot; or
     of a timeline, with the C(selection) to read.
   type: dict
+  returned: success
+renamed:
+  description: With RV(scans), whether the cluster was also recorded under another name.
+  type: bool
   returned: success
 recorded_revision:
   description: With RV(chosen), the highest revision in the recordings of its history.
@@ -1114,6 +1123,10 @@ def main():
             },
             "query": {
                 "type": "dict",
+            },
+            "renamed": {
+                "type": "bool",
+                "default": False,
             },
             "scanned": {
                 "type": "list",

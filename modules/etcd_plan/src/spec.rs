@@ -60,6 +60,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         ])
         .suboptions(INQUIRY),
         Opt::new("query", Kind::Dict, &["RV(query). With O(state=history)."]),
+        Opt::new("renamed", Kind::Bool, &["RV(renamed). With O(state=history)."]).default(Default::Bool(false)),
         Opt::new("scanned", Kind::List(&Kind::Dict), &["The C(changes) of each of RV(scans). With O(state=history)."])
             .default(Default::Strs(&[])),
         Opt::new("identity_file", Kind::Str, &["C(etcd_backup_identity), if the scans used it. With O(state=history)."])
@@ -200,6 +201,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("next_round", "dict", "With O(state=start), while a cluster moves to TLS or its CA is rotated: the C(number) of the round that follows the steps, and the C(plain_peers) to read the inventory with. Otherwise null."),
         Ret::new("unmanaged", "list", "With O(state=backup) and O(state=maintain), the hosts whose members another installer has set up."),
         Ret::new("chosen", "dict", "With O(state=catalogue) and a time in O(file), the C(host), C(path) and C(form) of the snapshot; or of a timeline, with the C(selection) to read."),
+        Ret::new("renamed", "bool", "With RV(scans), whether the cluster was also recorded under another name."),
         Ret::new("recorded_revision", "int", "With RV(chosen), the highest revision in the recordings of its history."),
         Ret::new("scans", "list", "With O(inquiry), the parts of timelines that cover its period, like RV(chosen)."),
         Ret::new("query", "dict", "With O(inquiry), that option of M(quorum.etcd.etcd_storage)."),

@@ -7,6 +7,7 @@
     state: history
     clusters: "{{ _etcd_inventory.clusters }}"
     query: "{{ _etcd_catalogue.query }}"
+    renamed: "{{ _etcd_catalogue.renamed }}"
     scanned: "{{ _etcd_scanned if _etcd_catalogue.scans else [] }}"
     cluster_id: "{{ _etcd_parsed_snapshot_cluster_id }}"
     timeline: "{{ _etcd_parsed_restore_timeline }}"

@@ -125,7 +125,9 @@ impl<'a> Catalogue<'a> {
                  recordings: {list}", self.name, ends.unwrap_or_default()));
         }
         findings.warnings.extend(self.other_histories(request, &lineage));
-        findings.warnings.extend(self.other_recordings());
+        let other_names = self.other_recordings();
+        let is_renamed = !other_names.is_empty();
+        findings.warnings.extend(other_names);
         let mut parts = Vec::new();
         for id in lineage.ids().iter().rev() {
             let own = timelines.iter().copied().filter(|one| one.id() == id).collect_vec();
@@ -140,7 +142,8 @@ impl<'a> Catalogue<'a> {
         });
         findings.refuse_if(parts.is_empty(), locked);
         let scans = parts.iter().map(Part::location);
-        let outcome = Outcome::new(false).with("scans", scans.collect_vec()).with("query", query);
+        let outcome =
+            Outcome::new(false).with("scans", scans.collect_vec()).with("query", query).with("renamed", is_renamed);
         Ok((parts.iter().map(Part::described).collect(), outcome))
     }
 }
@@ -189,11 +192,16 @@ pub struct Scanned {
     cluster_id: String,
     timeline: String,
     identity_file: String,
+    /// Whether the cluster was recorded under several names, so that this one may not be that of the inventory.
+    renamed: bool,
 }
 
 pub(crate) fn report(scanned: Scanned) -> Outcome {
-    let Scanned { clusters, query, parts, cluster_id, timeline, identity_file } = scanned;
+    let Scanned { clusters, query, parts, cluster_id, timeline, identity_file, renamed } = scanned;
     let mut restore = Playbook::Restore.run().limit(clusters.keys().join(","));
+    if renamed {
+        restore = restore.set("etcd_cluster", clusters.keys().join(","));
+    }
     let variables =
         [("etcd_snapshot_cluster_id", cluster_id), (TIMELINE, timeline), ("etcd_backup_identity", identity_file)];
     for (name, value) in variables.into_iter().filter(|(_, value)| !value.is_empty()) {

@@ -315,7 +315,17 @@ fn the_recording_under_an_earlier_name_is_offered() {
     let others = json!({ "other_recordings": { "before": [OLD], "neighbour": [NEW] } });
     let (site, option) = (Site::usual().host(others.clone()), &["-e etcd_cluster=before"]);
     site.plan(revision(5)).refused(&[Code::NotRecorded], option);
-    says(&site.history(json!({})).accepted()["warnings"], option);
+    let history = site.history(json!({})).accepted();
+    says(&history["warnings"], option);
+    let deletion = json!({
+        "time": { "earliest": 0, "latest": 1 }, "ended": 1, "before": 1, "last": 2, "created": 0, "count": 1,
+        "scope": { "prefix": "/a" }, "group": "/", "is_open": false,
+    });
+    let shown = call::<EtcdPlan>(json!({
+        "state": "history", "clusters": Run::on("healthy").inventory().accepted()["clusters"], "query": history["query"],
+        "renamed": history["renamed"], "scanned": [{ "events": [], "deletions": [deletion], "left_out": 0, "routine": 0 }],
+    }));
+    says(&shown.accepted()["table"], &["undo:", "-e etcd_cluster=etcd"]);
     let table = &site.plan(Value::Null).accepted()["table"];
     says(table, option);
     assert!(!table.to_string().contains("neighbour"), "{table}");
