@@ -140,6 +140,7 @@ impl<'a> Catalogue<'a> {
             .ok_or_else(|| self.out_of_reach(request, &lineage, &timelines, target))?;
         if request.timeline.is_empty() && recorded.has_missed(target) {
             self.check_served(recorded, target)?;
+            self.check_outage(recorded, target)?;
         }
         Ok(Reach { recorded, target, lineage, resumed: None })
     }
@@ -155,6 +156,19 @@ impl<'a> Catalogue<'a> {
             before = Command::again().set(TIMELINE, &chosen.summary.timeline);
             "at {}, the cluster ID {} was recorded, and {} was not: for the former: {served}; for the last state of the \
              latter before that time: {before}", described(target), self.described(other.id()), chosen.id()))
+    }
+
+    /// Refuses a time at which the survivor of force-new-cluster lacked revisions that the cluster had.
+    fn check_outage(&self, chosen: &Recorded<'_>, target: Target) -> Result<(), Refusal> {
+        let lost = self.timelines_of(chosen.id()).into_iter().filter_map(|one| Some((one, one.last()?)));
+        let lost = lost.filter(|(_, last)| chosen.fork(*last).is_some_and(|fork| fork.has(target)));
+        let Some((other, last)) = lost.rev().max_by_key(|(_, last)| last.revision) else { return Ok(()) };
+        Err(refusal!(SeveralHistories, self.name,
+            lost = instead(target, last.revision).set(TIMELINE, &other.summary.timeline),
+            kept = Command::again().set(TIMELINE, &chosen.summary.timeline);
+            "at {}, cluster {} was not recorded, and its data went back afterwards: for the last state before that, {}: {lost}; \
+             for the older one that it has continued with: {kept}",
+            described(target), self.name, moment(last)))
     }
 
     /// Chooses for `latest`. None if that is a snapshot.

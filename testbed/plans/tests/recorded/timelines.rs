@@ -182,7 +182,12 @@ fn a_time_comes_from_a_recorder_that_was_up() {
     let named = site.with(json!({ "timeline": "interrupted" })).plan(time("03:00")).accepted();
     says(&named["table"], &["has exact times: -e etcd_restore_timeline=steady"]);
     let survivor = merged(interrupted(), &json!({ "resumptions": [[moment((2, 20)), moment((4, 20))]] }));
-    assert_eq!(Site::new(&[survivor], &[stored((1, 10), (3, 60))]).selection(time("02:30"))["timeline"], "stored");
+    let recovered = Site::new(&[survivor], &[stored((1, 10), (3, 60))]);
+    assert_eq!(recovered.selection(time("02:30"))["timeline"], "stored");
+    recovered
+        .plan(time("03:30"))
+        .refused(&[Code::SeveralHistories], &["revision=60", "timeline=stored", "timeline=interrupted"]);
+    assert_eq!(recovered.selection(time("04:30"))["timeline"], "interrupted");
 }
 
 #[test]
