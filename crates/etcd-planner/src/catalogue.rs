@@ -243,6 +243,7 @@ impl<'a> Catalogue<'a> {
             if reach.is_some() || file.path.is_empty() {
                 self.add_recordings(&mut drills, reach.as_ref(), &history, request, findings);
             }
+            drills.put_in_order();
             outcome = outcome.with("refusals", &drills.unproved).with_fields(drills);
         }
         Ok((lines, outcome.with("recorded_revision", self.recorded_revision(&history))))

@@ -13,11 +13,18 @@ use std::collections::BTreeSet;
 /// The plan of a drill.
 #[derive(Debug, Default, Serialize)]
 pub(super) struct Drills {
-    /// The chosen snapshot, and the newest copy in each destination; then the same for the recording.
+    /// The chosen snapshot, and the newest copy in each destination; also the same for the recording.
     drills: Vec<Location>,
     /// The destinations without a copy. The run fails after the others.
     #[serde(serialize_with = "Refusal::serialize_messages")]
     pub(super) unproved: Vec<Refusal>,
+}
+
+impl Drills {
+    /// A snapshot that passes dates its destination in the status. So a recording that fails has to end the run before that.
+    pub(super) fn put_in_order(&mut self) {
+        self.drills.sort_by_key(|drill| drill.selection.is_none());
+    }
 }
 
 impl Catalogue<'_> {

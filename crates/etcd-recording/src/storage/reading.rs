@@ -62,7 +62,7 @@ impl Request {
         disk::check_file(&self.dest)?;
         let (mut recording, _extracted) = self.recording(parent(&self.dest))?;
         let rebuilt = rebuild::rebuild(&mut recording, target(self.selection.extent), &self.dest, self.max_size)
-            .map_err(|failure| advised(failure, "choose an earlier target"))?;
+            .map_err(|failure| advised(failure, &format!("{}choose an earlier target", self.repair())))?;
         let timeline = recording.timeline();
         let series = Series::new("etcd", &format!("{}-{}", self.cluster, timeline.lineage.label()));
         let recipe = Recipe { timeline: timeline.id.clone(), base: rebuilt.base.clone(), revision: rebuilt.revision };
@@ -130,6 +130,16 @@ impl Request {
             recording.prefer_base(base);
         }
         Ok(recording)
+    }
+
+    /// The advice for a damaged file in a destination.
+    fn repair(&self) -> &'static str {
+        let mut all = destinations(&self.copy_to).into_iter().flatten();
+        if all.any(|destination| destination.place.to_string() == self.selection.place) {
+            "if you move a damaged file away, a recorder that has its revisions uploads them after the next write; until then "
+        } else {
+            ""
+        }
     }
 
     /// The place as the user knows it.

@@ -221,7 +221,7 @@ fn decrypt<'a>(input: Box<dyn Read + 'a>, identity: Option<&SecretString>) -> Re
     match decrypted {
         Ok(decrypted) => Ok(Box::new(decrypted)),
         Err(DecryptError::NoMatchingKeys) => {
-            Err("it is encrypted for other keys than those in etcd_backup_identity: add your earlier keys to that file"
+            Err("it is encrypted for other keys than those in etcd_backup_identity: add the key that fits to that file"
                 .into())
         }
         Err(DecryptError::Io(error)) => Err(damaged(&error)),

@@ -294,7 +294,7 @@ fn a_drill_includes_the_recording_in_each_destination() {
     says(&site.plan(latest()).accepted()["warnings"], &["does not prove the recording in s3://b", "identity"]);
     let plan = site.snapshot((7, 70)).with(json!({ "decrypts": true })).plan(latest()).accepted();
     let paths: Vec<&Value> = plan["drills"].as_array().unwrap().iter().map(|drill| &drill["path"]).collect();
-    assert_eq!(paths, ["/b/1.db", "/b/recording, timeline late", "s3://b/recording, timeline stored"]);
+    assert_eq!(paths, ["/b/recording, timeline late", "s3://b/recording, timeline stored", "/b/1.db"]);
 }
 
 #[test]
