@@ -9,6 +9,8 @@ mod drills;
 mod eras;
 /// What `-t etcd_history` reads and shows.
 pub(crate) mod history;
+/// What `latest` stands for with a recording.
+mod latest;
 /// The backups under other names.
 mod renamed;
 /// Chooses the timeline for a target, or refuses to.

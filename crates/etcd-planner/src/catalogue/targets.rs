@@ -1,4 +1,4 @@
-//! Chooses the timeline for a time, a revision or `latest`, and words why there is none.
+//! Chooses the timeline for a time or a revision, and words why there is none.
 
 use super::choosing::{Chosen, choice};
 use super::timelines::{Recorded, best, moment};
@@ -9,14 +9,11 @@ use etcd_facts::Phase;
 use etcd_facts::timelines::{Extent, LastRestore, Recipe};
 use etcd_history::Lineage;
 use etcd_history::recording::{Point, Target};
-use etcd_history::series::Entry;
 use itertools::Itertools;
 
 const TIME: &str = "etcd_restore_time";
 const REVISION: &str = "etcd_restore_revision";
 pub(super) const TIMELINE: &str = "etcd_restore_timeline";
-/// By how many seconds the time in the name of a snapshot may be later than its revision.
-const SKEW: i64 = 60;
 
 /// The chosen timeline, and how far to follow it.
 pub(super) struct Reach<'a> {
@@ -25,7 +22,7 @@ pub(super) struct Reach<'a> {
     /// The cluster ID that it was chosen for, and the earlier ones.
     pub(super) lineage: Lineage,
     /// What an interrupted restore has made of the same target.
-    resumed: Option<&'a Recipe>,
+    pub(super) resumed: Option<&'a Recipe>,
 }
 
 impl Reach<'_> {
@@ -47,21 +44,13 @@ fn described(target: Target) -> String {
 }
 
 /// The options that replace the target with a revision. That is exact, while the times in names are whole seconds.
-fn instead(target: Target, revision: i64) -> Command {
+pub(super) fn instead(target: Target, revision: i64) -> Command {
     let command = match target {
         Target::Latest => Command::again().set("etcd_snapshot", ""),
         Target::Time(_) => Command::again().set(TIME, ""),
         Target::Revision(_) => Command::again(),
     };
     command.set(REVISION, revision)
-}
-
-/// Whether a timeline has a later state than a snapshot with its cluster ID.
-fn is_further(recorded: &Recorded<'_>, snapshot: &Entry) -> bool {
-    let end = recorded.summary.end;
-    let went_back = !snapshot.is_ahead(clock::now()) && snapshot.taken.duration_since(end.time).as_secs() > SKEW;
-    (end.revision > snapshot.revision && !went_back)
-        || recorded.abandons(Point { revision: snapshot.revision, time: snapshot.taken })
 }
 
 impl<'a> Catalogue<'a> {
@@ -134,7 +123,7 @@ impl<'a> Catalogue<'a> {
         self.resumed(request, asked, target).map_or_else(|| self.having(request, target), Ok)
     }
 
-    fn having(&'a self, request: &Request, target: Target) -> Result<Reach<'a>, Refusal> {
+    pub(super) fn having(&'a self, request: &Request, target: Target) -> Result<Reach<'a>, Refusal> {
         let (lineage, timelines) = self.eligible(request)?;
         let recorded = pick(&lineage, &timelines, target)
             .ok_or_else(|| self.out_of_reach(request, &lineage, &timelines, target))?;
@@ -171,85 +160,9 @@ impl<'a> Catalogue<'a> {
             described(target), self.name, moment(last)))
     }
 
-    /// Chooses for `latest`. None if that is a snapshot.
-    pub(super) fn latest(&'a self, request: &Request) -> Result<Option<Reach<'a>>, Refusal> {
-        let target = Target::Latest;
-        if let Some(reach) = self.resumed(request, "", target) {
-            return Ok(Some(reach));
-        }
-        if !request.timeline.is_empty() {
-            let reach = self.having(request, target)?;
-            return self.check_complete(&[reach.recorded], reach.recorded).map(|()| Some(reach));
-        }
-        if self.timelines.is_empty() || self.unfinished(request).is_some_and(|restore| restore.rebuilt.is_none()) {
-            return Ok(None);
-        }
-        self.check_listed().map_err(|refusal| self.or_reachable(request, refusal))?;
-        let chosen = self.ask(request, "", |query| self.combined.choose(query))?;
-        let id = chosen.snapshot.id();
-        // The recording of a running cluster ends with what that has now.
-        if request.purpose == Purpose::Compare && self.own().as_deref() == Some(id) {
-            return Ok(None);
-        }
-        let mut further = self.timelines_of(id);
-        further.retain(|one| self.histories.of(id).first().is_none_or(|newest| is_further(one, &newest.entry)));
-        let Some(&recorded) = best(&further, target).first() else { return Ok(None) };
-        self.check_complete(&further, recorded)?;
-        if request.purpose == Purpose::Restore {
-            self.check_highest(recorded)?;
-        }
-        Ok(Some(Reach { recorded, target, lineage: chosen.lineage, resumed: None }))
-    }
-
-    /// Adds the option for the end of the recordings that could be listed.
-    fn or_reachable(&'a self, request: &Request, refusal: Refusal) -> Refusal {
-        let Some(last) = self.having(request, Target::Latest).ok().and_then(|reach| reach.recorded.last()) else {
-            return refusal;
-        };
-        refusal.or(
-            &format!("the recording in the other places reaches {}:", moment(last)),
-            instead(Target::Latest, last.revision),
-        )
-    }
-
-    /// Refuses to guess whether the data went back on purpose. A static pod that has lost its data starts an empty
-    /// cluster with the same ID, and that is recorded too.
-    fn check_highest(&self, chosen: &Recorded<'_>) -> Result<(), Refusal> {
-        let snapshot = self.histories.of(chosen.id()).first();
-        let snapshot = snapshot.map(|one| (one.entry.revision, Command::again().set("etcd_snapshot", address(one))));
-        let timelines = self
-            .timelines_of(chosen.id())
-            .into_iter()
-            .filter_map(|one| Some((one.last()?.revision, Command::again().set(TIMELINE, &one.summary.timeline))));
-        let higher = timelines.chain(snapshot).filter(|(revision, _)| *revision > chosen.summary.end.revision);
-        let Some((revision, option)) = higher.rev().max_by_key(|(revision, _)| *revision) else { return Ok(()) };
-        Err(refusal!(SeveralHistories, self.name, earlier = option,
-            later = Command::again().set(TIMELINE, &chosen.summary.timeline);
-            "the data of cluster {} was lost or went back after revision {revision}, and only you know which state is \
-             meant: for that revision: {earlier}; for what was recorded since, up to {}: {later}",
-            self.name, chosen.summary.end))
-    }
-
-    /// Refuses to call a revision the latest one if later ones are behind a lost file.
-    fn check_complete(&self, all: &[&Recorded<'_>], chosen: &Recorded<'_>) -> Result<(), Refusal> {
-        let Some(last) = chosen.last() else { return Ok(()) };
-        let mut later = all.iter().filter(|one| one.summary.end.revision > last.revision);
-        let Some(broken) = later.find(|one| !all.iter().any(|other| other.supersedes(one))) else { return Ok(()) };
-        let refusal = refusal!(NotRecorded, self.name, option = instead(Target::Latest, last.revision);
-            "the recording of cluster {} ends with {}, but {}; to go as far as {}: {option}",
-            self.name, broken.summary.end, broken.missing().join(", and "), moment(last));
-        Err(match self.histories.of(chosen.id()).first().filter(|newest| newest.entry.revision > last.revision) {
-            Some(newest) => refusal.or(
-                &format!("for the snapshot at revision {}:", newest.entry.revision),
-                Command::again().set("etcd_snapshot", newest.entry.taken.to_string()),
-            ),
-            None => refusal,
-        })
-    }
-
     /// The restore that this run would continue. Once members may start, that needs its data on all hosts, and no
     /// backup since.
-    fn unfinished(&self, request: &Request) -> Option<&'a LastRestore> {
+    pub(super) fn unfinished(&self, request: &Request) -> Option<&'a LastRestore> {
         let mut hosts = self.indexes.iter().filter(|_| request.purpose == Purpose::Restore);
         hosts.find_map(|index| {
             let (restore, id) = (index.last_restore.as_ref()?, index.restored.first()?);
@@ -260,7 +173,7 @@ impl<'a> Catalogue<'a> {
     }
 
     /// The recording went on until the members stopped, so choosing again could give another snapshot.
-    fn resumed(&'a self, request: &Request, asked: &str, target: Target) -> Option<Reach<'a>> {
+    pub(super) fn resumed(&'a self, request: &Request, asked: &str, target: Target) -> Option<Reach<'a>> {
         let restore = self.unfinished(request)?;
         let recipe = restore.rebuilt.as_ref()?;
         let reached = Target::Revision(recipe.revision);
