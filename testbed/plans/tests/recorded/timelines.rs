@@ -360,8 +360,6 @@ fn a_restore_of_a_file_starts_above_what_the_hosts_have_recorded() {
 
 #[test]
 fn a_recovery_offers_the_recording() {
-    let first = with_recorders("stopped").without_ssh(SECOND).without_ssh(THIRD).recover().accepted();
-    says(&first["report"], &["start the members", "may have later writes"]);
     with_recorders("no_quorum")
         .without_ssh(THIRD)
         .recover()

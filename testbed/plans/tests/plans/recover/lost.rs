@@ -2,6 +2,8 @@
 
 use super::scene::{DOWN, Data, LOST, MEMBER, Member, Scene, TRIED, leaves, says, texts};
 use etcd_advice::Code;
+use etcd_facts::Backups;
+use etcd_facts::recorder::RecorderStatus;
 use etcd_plans::{acts, hosts_of};
 use serde_json::json;
 use test_case::test_case;
@@ -62,6 +64,14 @@ fn reinstalled_hosts_count_while_the_survivor_is_down() {
     scene.has_lists = true;
     scene.refused(&[Code::NoQuorum], &["has lost its quorum: of 3 members"]);
     assert_eq!(hosts_of(&scene.ask("from", "10.0.0.1").plan(), "join"), json!(["10.0.0.2", "10.0.0.3"]));
+}
+
+#[test_case(DOWN; "before the survivor is started")]
+#[test_case(TRIED; "before force-new-cluster")]
+fn a_recording_is_mentioned(survivor: Member) {
+    let mut scene = Scene::new(&[survivor, LOST, LOST]).ask("from", "10.0.0.1");
+    scene.backups = Some(Backups { recorder: Some(RecorderStatus::default()), ..Backups::default() });
+    says(&scene.plan(), "found", &["may have later writes", "-e etcd_snapshot=latest"]);
 }
 
 #[test]

@@ -104,6 +104,7 @@ pub(crate) struct Scene {
     pub(crate) moved: bool,
     /// Whether their member lists can be read in any case.
     pub(crate) has_lists: bool,
+    pub(crate) backups: Option<etcd_facts::Backups>,
 }
 
 impl Scene {
@@ -119,6 +120,7 @@ impl Scene {
             removed: 0,
             moved: false,
             has_lists: false,
+            backups: None,
         }
     }
 
@@ -231,7 +233,7 @@ impl Scene {
         }
         let sees = self.sees(index);
         let kind = member.shut_out.unwrap_or("unreachable");
-        json!({ "version": member.version, "data": data, "restore": restore, "host": host,
+        json!({ "version": member.version, "data": data, "restore": restore, "host": host, "backups": self.backups,
                 "logins": member.logins.map(super::logins::fact),
                 "serving": self.takes_part(index) && self.has_quorum(),
                 "pending": if member.pending { vec!["log-level"] } else { vec![] },
