@@ -44,7 +44,9 @@ pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failu
     let mounted = drilled.path.split_once(":/").map(|(_, path)| format!("/{path}")).unwrap_or_default();
     let places = || config.copy_to.iter().map(|destination| &destination.place);
     let place = places().find(|place| place.has(&drilled.path)).or_else(|| places().find(|place| place.has(&mounted)));
-    let Some(place) = place else { return Ok(()) };
+    // The recording of a destination is drilled before its snapshot, so the time says that both have passed.
+    let is_snapshot = drilled.path.rsplit('/').next().is_some_and(|name| name.contains(".db"));
+    let Some(place) = place.filter(|_| is_snapshot) else { return Ok(()) };
     let path = status.with_file_name(DRILLED_COPIES);
     let mut times: BTreeMap<String, String> = files::recorded(&path).unwrap_or_default();
     times.insert(place.to_string(), drilled.finished_at.clone());

@@ -356,6 +356,8 @@ fn a_drill_of_a_copy_is_recorded_for_its_destination() {
     let (path, record) = (&site.snapshots(0)[0], site.disk(0).join("drilled-copies.json"));
     etcd_backup_program::drill_file(&config, path, &format!("10.0.0.1:{}", path.display())).unwrap();
     assert!(!record.exists(), "a member's own snapshot proves no destination");
+    etcd_backup_program::drill_file(&config, path, &format!("10.0.0.1:{nas}/recording, timeline c0ffee00")).unwrap();
+    assert!(!record.exists(), "nor does a recording alone");
     assert!(site.disk(0).join("chosen-drill.json").exists() && !site.disk(0).join("drill.json").exists());
     let (_, drill) = etcd_backup_program::drill_file(&config, path, &format!("10.0.0.1:{nas}/a.db")).unwrap();
     let recorded: serde_json::Value = serde_json::from_slice(&std::fs::read(record).unwrap()).unwrap();
