@@ -1,27 +1,24 @@
 //! Takes bases: snapshots of the member, while the watch goes on.
 
 use crate::fill;
+use crate::hashes::Hashes;
 use crate::housekeeping::{self, COMPRESSED};
-use crate::room::Room;
+use crate::saved::{Saved, is_confirmed, save};
 use crate::spool::Change;
 use crate::state::{Current, DAY, Shared, TICK, Task};
 use ansible_protocol::Failure;
 use etcd_client::Member;
 use etcd_cluster::block_on;
 use etcd_cluster::client::MemberClient;
-use etcd_cluster::snapshot::{self, Patience, Sink};
 use etcd_history::recording::{Kind, Piece, Point};
 use etcd_host::files::write_atomic;
-use etcd_recording::DIRECTORY;
 use etcd_recording::segment::Linker;
 use etcd_snapshots::database::{self, Access, Damage, changes};
 use etcd_snapshots::origin;
-use etcd_snapshots::part::Part;
 use etcd_snapshots::stores::fingerprint;
 use itertools::Itertools;
 use jiff::{RoundMode, Timestamp, TimestampRound, Unit};
 use std::fs::File;
-use std::io::Write;
 use std::thread;
 use std::time::{Duration, Instant};
 
@@ -30,9 +27,9 @@ const CONFIGURATION: &str = ".configuration";
 /// A rebuild reads at most about this many bytes of changes, or four times the database.
 const TRAFFIC: u64 = 512 << 20;
 
-/// Looks whether a base is due: for each new watch, and then once in a while.
+/// Looks whether a base or a hash is due: for each new watch, and then once in a while.
 pub(crate) fn run(shared: &Shared) {
-    let mut looked: Option<Instant> = None;
+    let (mut looked, mut hashes) = (None::<Instant>, Hashes::new());
     loop {
         thread::sleep(TICK);
         let (current, watching) = {
@@ -44,7 +41,7 @@ pub(crate) fn run(shared: &Shared) {
             continue;
         }
         let began = Instant::now();
-        let taken = block_on(Box::pin(take_if_due(shared, &current)));
+        let taken = block_on(Box::pin(take_if_due(shared, &current, &mut hashes)));
         shared.report(Task::Base, &taken);
         looked = taken.is_ok().then_some(began);
         if taken.is_err() {
@@ -56,7 +53,7 @@ pub(crate) fn run(shared: &Shared) {
     }
 }
 
-async fn take_if_due(shared: &Shared, current: &Current) -> Result<(), Failure> {
+async fn take_if_due(shared: &Shared, current: &Current, hashes: &mut Hashes) -> Result<(), Failure> {
     housekeeping::take_stock(shared)?;
     let last = shared.state().stock.bases.get(&current.timeline).copied();
     let (client, noted) = (shared.connect().await?, shared.dir.join(CONFIGURATION));
@@ -64,6 +61,7 @@ async fn take_if_due(shared: &Shared, current: &Current) -> Result<(), Failure> 
     let configuration = configuration(shared, &client).await.ok();
     let is_changed = configuration.is_some() && configuration != std::fs::read_to_string(&noted).ok();
     if !is_changed && last.is_some_and(|last| !is_outdated(shared, last)) {
+        hashes.compute_if_due(shared, current, &client).await;
         return Ok(());
     }
     let current = &Current { lineage: origin::record(&client, false).await?.then(&current.lineage), ..current.clone() };
@@ -72,6 +70,7 @@ async fn take_if_due(shared: &Shared, current: &Current) -> Result<(), Failure> 
         keep(shared, current, &saved, last.is_none())?;
         write_atomic(&noted, configuration.unwrap_or_default().as_bytes(), None, 0o600)
             .map_err(|error| shared.unwritable(error))?;
+        hashes.compute_of_base(shared, current, &saved);
     }
     Ok(())
 }
@@ -98,49 +97,6 @@ async fn configuration(shared: &Shared, client: &MemberClient) -> Result<String,
     };
     let destinations = shared.settings.copy_to.iter().map(fingerprint).join(" ");
     Ok(format!("{major}.{minor}\n{members}\n{access}\n{destinations}\n"))
-}
-
-/// A snapshot under a temporary name.
-struct Saved<'a> {
-    shared: &'a Shared,
-    part: Part,
-    /// When its first bytes arrived.
-    time: Timestamp,
-    size: u64,
-}
-
-impl Sink for Saved<'_> {
-    fn expect(&mut self, size: u64) -> Result<(), Failure> {
-        (self.time, self.size) = (Timestamp::now(), size);
-        // It is there twice while it is compressed.
-        Room::of(self.shared)?.check(2 * size)
-    }
-
-    fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
-        self.part.file().write_all(bytes).map_err(|error| self.shared.unwritable(error))
-    }
-}
-
-async fn save<'a>(shared: &'a Shared, client: &MemberClient) -> Result<Saved<'a>, Failure> {
-    let part = Part::create(&shared.dir, DIRECTORY).map_err(|error| shared.unwritable(error))?;
-    let mut saved = Saved { shared, part, time: Timestamp::now(), size: 0 };
-    let patience =
-        Patience { deadline: (Instant::now() + shared.settings.timeout).into(), silence: Duration::from_secs(60) };
-    snapshot::stream(client, patience, &mut saved).await?;
-    Ok(saved)
-}
-
-/// Waits until the timeline has all revisions up to now. False if it has ended, because the snapshot may then have other data.
-async fn is_confirmed(shared: &Shared, current: &Current) -> bool {
-    let now = Instant::now();
-    loop {
-        tokio::time::sleep(TICK / 4).await;
-        let state = shared.state();
-        let goes_on = state.current.as_ref().is_some_and(|present| present.timeline == current.timeline);
-        if !goes_on || state.confirmed >= Some(now) {
-            return goes_on;
-        }
-    }
 }
 
 fn keep(shared: &Shared, current: &Current, saved: &Saved<'_>, is_first: bool) -> Result<(), Failure> {

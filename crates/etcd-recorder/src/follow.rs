@@ -189,6 +189,9 @@ impl Follower<'_> {
     /// Writes what waits, and tells the other threads.
     fn publish(&mut self) -> Result<(), Failure> {
         self.leases.refresh();
+        let computed = self.shared.state().hash.take();
+        self.notes
+            .extend(computed.filter(|(timeline, _)| *timeline == self.spool.tail.of.timeline).map(|(_, hash)| hash));
         let (last, mut count) = (self.spool.tail.revision, 0);
         if self.spool.is_between_revisions() {
             count = self

@@ -11,6 +11,8 @@ mod dating;
 mod fill;
 /// Watches the member.
 mod follow;
+/// The hashes of a large database.
+mod hashes;
 /// Finishes segments, and deletes old files.
 mod housekeeping;
 /// The leases whose TTL to ask for.
@@ -19,6 +21,8 @@ mod leases;
 mod questions;
 /// The space that must stay free.
 mod room;
+/// A snapshot of the member.
+mod saved;
 /// Brings the recording to a destination.
 mod shipping;
 /// The segment that is being written.

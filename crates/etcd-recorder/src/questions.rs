@@ -1,6 +1,7 @@
 //! Asks the member for what a watch does not deliver. The loops end only with a failure, which ends the watch too.
 
 use crate::dating::Probe;
+use crate::hashes;
 use crate::state::{Shared, Task, patiently};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{GetOptions, ResponseHeader};
@@ -13,8 +14,6 @@ use std::convert::Infallible;
 use std::time::{Duration, Instant};
 use tokio::sync::mpsc::{Receiver, UnboundedSender};
 use tokio::time::sleep;
-
-const HOUR: Duration = Duration::from_secs(60 * 60);
 
 pub(crate) enum Answer {
     Probe(Probe),
@@ -62,10 +61,8 @@ impl Questions<'_> {
     async fn hashes(&self) -> Result<Infallible, Failure> {
         let mut hashed = 0;
         loop {
-            // A hash reads the whole database, and the member's writes wait for it. So large ones are hashed seldom.
-            let pause = Duration::from_secs((self.shared.state().database >> 20).pow(2) / 10);
-            sleep(pause.min(HOUR).max(self.shared.settings.grace / 3)).await;
-            if self.shared.state().progress.revision == hashed {
+            sleep(self.shared.settings.grace / 3).await;
+            if !hashes::is_small(self.shared) || self.shared.state().progress.revision == hashed {
                 continue;
             }
             let answer =

@@ -7,6 +7,7 @@ use etcd_cluster::connection::Session;
 use etcd_facts::recorder::{Gap, RecorderStatus, Shipped};
 use etcd_history::Lineage;
 use etcd_history::recording::Point;
+use etcd_recording::segment::Record;
 use etcd_recording::{DIRECTORY, Store};
 use etcd_snapshots::disk;
 use itertools::Itertools;
@@ -50,6 +51,8 @@ pub(crate) struct State {
     pub(crate) is_ending: bool,
     /// The size of the member's database.
     pub(crate) database: u64,
+    /// A computed hash that waits to be written, and its timeline.
+    pub(crate) hash: Option<(String, Record<'static>)>,
     pub(crate) stock: Stock,
     /// When a part of the window was last deleted for lack of room.
     pub(crate) shortened: Option<Instant>,

@@ -1,5 +1,7 @@
 //! The recorder on its member's host, with one fault at a time.
 
+/// The proof of a large database.
+mod hashes;
 /// What has happened to keys.
 mod history;
 /// Destinations.

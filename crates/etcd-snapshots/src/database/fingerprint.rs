@@ -9,7 +9,9 @@ use super::bolt::Bolt;
 use super::contents::{Compaction, Contents, Record, compaction, key_value};
 use super::crc::Crc;
 use super::damage::Damage;
+use super::draft::Reported;
 use super::tree::Walk;
+use super::verify::open;
 use etcd_client::PermissionType;
 use prost::Message;
 use std::collections::{BTreeMap, HashMap};
@@ -96,9 +98,21 @@ impl Fingerprint {
     pub fn read_by(file: &File, at_once: u64) -> Result<Self, Damage> {
         let bolt = Bolt::open(file)?.ok_or_else(|| Damage::structure("it does not start with a bbolt database"))?;
         let contents = Contents::read(&bolt, true)?;
-        let hash = hash(&bolt, &contents, at_once)?;
+        let hash = hash(&bolt, &contents, at_once)?.map(|reported| reported.hash);
         let Contents { revision, total_keys, .. } = contents;
         Ok(Self { revision, total_keys, hash, access: Access::read(&bolt)? })
+    }
+}
+
+impl Reported {
+    /// What the member would have reported when it sent this snapshot. None like [`Fingerprint::hash`].
+    ///
+    /// # Errors
+    ///
+    /// When the database is damaged or cannot be read.
+    pub fn of_snapshot(file: &File) -> Result<Option<Self>, Damage> {
+        let bolt = open(file)?;
+        hash(&bolt, &Contents::read(&bolt, true)?, AT_ONCE)
     }
 }
 
@@ -161,7 +175,7 @@ pub(super) fn records(bolt: &Bolt<'_>, visit: &mut Visit<'_>) -> Result<(), Dama
 }
 
 /// Computes `HashKV` at the newest revision.
-fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<u32>, Damage> {
+fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<Reported>, Damage> {
     let mut walk = Walk::new(bolt);
     let buckets = walk.buckets()?;
     let Compaction { finished, scheduled } = match buckets.iter().find(|bucket| bucket.name == b"meta") {
@@ -189,7 +203,12 @@ fn hash(bolt: &Bolt<'_>, contents: &Contents, at_once: u64) -> Result<Option<u32
         index += u64::from(is_old);
         Ok(())
     })?;
-    Ok(if contents.total_keys > 0 || marked { Some(kept.sum()) } else { is_done.then_some(all.sum()) })
+    let hash = if contents.total_keys > 0 || marked { Some(kept.sum()) } else { is_done.then_some(all.sum()) };
+    Ok(hash.map(|hash| Reported {
+        revision: contents.revision,
+        compacted: if compacted > 0 { compacted } else { -1 },
+        hash,
+    }))
 }
 
 /// Finds the records up to the compacted revision that a later record of the same key replaces. Records are numbered in order.

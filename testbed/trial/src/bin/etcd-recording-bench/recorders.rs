@@ -58,32 +58,52 @@ fn saturate(cluster: &Cluster, load: &str) -> Result<Cost> {
     measure(command.args(["check", "datascale", "--load", load, "--endpoints", &cluster.endpoints().join(",")]))
 }
 
-/// A ratio of throughputs hides that a member's writes wait for each hash.
+/// What a member does beside the writes.
+#[derive(Clone, Copy)]
+enum Reading {
+    Nothing,
+    Snapshot,
+    Hash,
+}
+
+/// A ratio of throughputs would hide that writes wait.
 pub(crate) fn hash(runtime: &Runtime, keys: u32, runs: u32) -> Result<()> {
     let cluster = cluster(1);
     filled::small(&cluster, None, keys.into(), &mut Chance::new(1))?;
-    let (mut with, mut without) = (Duration::ZERO, Duration::ZERO);
+    let mut longest = [0; 3];
     for _ in 0..runs {
-        without = without.max(runtime.block_on(longest_write(&cluster, false))?);
-        with = with.max(runtime.block_on(longest_write(&cluster, true))?);
+        for (reading, longest) in [Reading::Nothing, Reading::Snapshot, Reading::Hash].into_iter().zip(&mut longest) {
+            *longest = runtime.block_on(longest_write(&cluster, reading))?.as_millis().max(*longest);
+        }
     }
     let size = cluster.member(0).metric("etcd_mvcc_db_total_size_in_bytes").context("no size")? / 1e6;
-    let what = format!("the longest write on a member that hashes {keys} keys in {size:.0} MB, against otherwise");
-    row(&what, &format!("{} ms against {} ms", with.as_millis(), without.as_millis()), "");
+    let what = format!("the longest write with {keys} keys in {size:.0} MB: alone; during a snapshot; during `HashKV`");
+    row(&what, &longest.map(|time| format!("{time} ms")).join("; "), "");
     Ok(())
 }
 
-async fn longest_write(cluster: &Cluster, hashes: bool) -> Result<Duration> {
+async fn read(mut client: Client, reading: Reading) -> Result<()> {
+    match reading {
+        Reading::Nothing => {}
+        Reading::Snapshot => {
+            let mut stream = client.snapshot().await?;
+            while stream.message().await?.is_some() {}
+        }
+        Reading::Hash => _ = client.hash_kv(0).await?,
+    }
+    Ok(())
+}
+
+async fn longest_write(cluster: &Cluster, reading: Reading) -> Result<Duration> {
     let mut client = Client::connect(cluster.endpoints(), None).await?;
-    let mut maintenance = client.maintenance_client();
-    let hash = tokio::spawn(async move { if hashes { maintenance.hash_kv(0).await.map(drop) } else { Ok(()) } });
+    let reader = tokio::spawn(read(Client::connect(cluster.endpoints(), None).await?, reading));
     let (end, mut longest) = (Instant::now() + Duration::from_secs(2), Duration::ZERO);
-    while !hash.is_finished() || Instant::now() < end {
+    while !reader.is_finished() || Instant::now() < end {
         let began = Instant::now();
         client.put("/key", "value", None).await?;
         longest = longest.max(began.elapsed());
     }
-    Ok(hash.await?.map(|()| longest)?)
+    reader.await?.map(|()| longest)
 }
 
 pub(crate) fn memory(keys: u32) -> Result<()> {
