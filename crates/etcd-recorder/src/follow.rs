@@ -204,7 +204,7 @@ impl Follower<'_> {
         }
         self.spool.flush()?;
         let mut state = self.shared.state();
-        state.progress.revision = last;
+        (state.progress.revision, state.flushed) = (last, Some(Instant::now()));
         state.progress.notes += count as u64;
         state.confirmed = state.confirmed.max(self.spool.confirmed);
         Ok(())

@@ -113,13 +113,20 @@ impl Recorder {
 
     /// Gives each destination a last upload, for a few seconds at most.
     pub fn finish(&self) {
-        // By then, the watch has written what it has received.
-        thread::sleep(2 * TICK);
         let began = Instant::now();
+        // The events of the last acknowledged writes may still be under way.
+        while began.elapsed() < LAST_UPLOAD / 2 && !self.has_flushed(began + TICK) {
+            thread::sleep(TICK / 4);
+        }
         self.shared.state().is_ending = true;
         while began.elapsed() < LAST_UPLOAD && !self.shippers.iter().all(JoinHandle::is_finished) {
             thread::sleep(TICK / 4);
         }
+    }
+
+    fn has_flushed(&self, since: Instant) -> bool {
+        let state = self.shared.state();
+        state.watching.is_none() || state.flushed > Some(since)
     }
 
     /// What has happened since the last call that belongs in the journal.

@@ -41,6 +41,8 @@ pub(crate) struct State {
     pub(crate) watching: Option<Instant>,
     /// The last moment whose revisions are known to be all written.
     pub(crate) confirmed: Option<Instant>,
+    /// When the watch last wrote all that it had received.
+    pub(crate) flushed: Option<Instant>,
     pub(crate) progress: Progress,
     /// The bytes of changes since the last base, or since the start.
     pub(crate) traffic: u64,
