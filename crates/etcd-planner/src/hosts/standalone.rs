@@ -10,7 +10,8 @@ const PEER_URL: &str = "http://localhost:2380";
 
 /// Refuses its data where one of several members should have its own.
 pub(crate) fn standalone(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {
-    let is_default = matches!(seen.listed(), [only] if only.peer_urls == [PEER_URL]);
+    // Before 3.5.20, the database keeps a peer URL that was changed, so it says nothing about a member with our record.
+    let is_default = seen.note().is_none() && matches!(seen.listed(), [only] if only.peer_urls == [PEER_URL]);
     let Member { host, data_dir, .. } = member;
     (is_default && cluster.members.len() > 1 && !seen.is_at(PEER_URL) && seen.pod().is_none()).then(|| {
         refusal!(ForeignData, host, adopt = Playbook::Adopt.run().limit(host);

@@ -1,5 +1,8 @@
 //! Problems with the hosts themselves: refused by every run, before anything is written.
 
+/// The member that a package of etcd starts.
+mod package;
+
 use super::{HOSTS, at_first, fresh, holder, inventory, live, named, planned, refused, run, settle, steps, three};
 use etcd_advice::Code;
 use serde_json::{Value, json};
@@ -113,23 +116,6 @@ fn hosts_without_problems_are_accepted() {
     planned(three(), &new_hosts(|_| {})).unwrap();
     let outcome = planned(three(), &members(|_| {})).unwrap();
     assert!(outcome.warnings.is_empty(), "{:?}", outcome.warnings);
-}
-
-#[test_case(true, "etcd-2"; "while it runs")]
-#[test_case(true, "new-host"; "with another name")]
-#[test_case(false, ""; "after it was stopped")]
-fn the_default_member_of_a_package_is_not_taken_for_the_cluster(runs: bool, name: &str) {
-    let observed = new_hosts(|seen| {
-        let mut process = packaged(0);
-        (process["place"], process["settings"]["known"]["name"]) = (json!("here"), json!(name));
-        seen["data"] = holder(1, true)["data"].take();
-        seen["data"]["member_id"] = json!("8e9e05c52164694d");
-        seen["host"]["members"] = json!({ "known": [{ "id": "8e9e05c52164694d", "name": "etcd-2", "peer_urls": ["http://localhost:2380"] }] });
-        seen["host"]["processes"]["known"] = json!(Vec::from_iter(runs.then_some(process)));
-    });
-    let said = refused_without_starting(&observed).msg;
-    assert!(said.contains("systemctl disable --now etcd; mv /data/etcd /data/etcd.old"), "{said}");
-    assert!(["etcd_takeover", "etcd_snapshot", "problems:"].iter().all(|other| !said.contains(other)), "{said}");
 }
 
 type Harm = fn(&mut Value);
