@@ -4,7 +4,7 @@ use super::scratch::Scratch;
 use super::{owner, restore_in, summary};
 use crate::config::Config;
 use crate::stored;
-use ansible_protocol::Failure;
+use ansible_protocol::{Failure, clock};
 use etcd_advice::{Code, refused};
 use etcd_facts::backup::Drill;
 use etcd_history::recording::{Piece, Target, Timeline};
@@ -14,7 +14,7 @@ use etcd_recording::{DIRECTORY, Recording, Store, abridged};
 use itertools::Itertools;
 use std::time::Instant;
 
-/// Returns the message and the record. None if the host has no base of the member's cluster.
+/// Returns the message and the record. None if the host has no base of the member's cluster yet.
 ///
 /// # Errors
 ///
@@ -50,7 +50,12 @@ fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Dr
         stored::evict(&config.dir.join(DIRECTORY).join(&piece.name));
     }
     // The recorder writes the segments of a new timeline while it still takes the base.
-    let Some(chosen) = timelines.iter().rfind(|timeline| timeline.bases().next().is_some()) else { return Ok(None) };
+    let Some(chosen) = timelines.iter().rfind(|timeline| timeline.bases().next().is_some()) else {
+        if is_young(config, newest) {
+            return Ok(None);
+        }
+        return Err(damaged(config, newest, &[refused!(InvalidSnapshot; "timeline {} has no base", newest.id)]));
+    };
     let (restored, mut faults) = (restore_latest(config, chosen), Vec::new());
     for timeline in timelines.iter().filter(|timeline| timeline.bases().next().is_some()) {
         let mut recording = Recording::open(store(config), &timeline.id, None)?;
@@ -70,6 +75,11 @@ fn attempt(config: &Config, timelines: &[Timeline]) -> Result<Option<(String, Dr
         }
         restored => restored.map(Some),
     }
+}
+
+/// Whether its first base may still be under way.
+fn is_young(config: &Config, timeline: &Timeline) -> bool {
+    timeline.pieces().iter().all(|piece| clock::now().duration_since(piece.time).unsigned_abs() < config.timeout)
 }
 
 fn is_of_files(failure: &Failure) -> bool {

@@ -128,6 +128,9 @@ async fn a_recording_is_drilled_and_a_bad_file_of_it_is_named() {
         fs::create_dir(&recording).unwrap();
         fs::copy(recording.with_extension("00000001").join(files[2].1.file_name().unwrap()), &files[2].1).unwrap();
         site.run(0, &["--drill"]).ok();
+        let old = files[2].1.to_str().unwrap().replace("-00000001-20", "-00000001-19");
+        fs::rename(&files[2].1, old).unwrap();
+        assert!(site.run(0, &["--drill"]).failed().contains("timeline 00000001 has no base"));
     }
 }
 
