@@ -22,3 +22,8 @@
   ansible.builtin.debug:
     msg: "{{ _etcd_history.table }}"
   run_once: true
+
+- name: Let a later restore check the files itself  # noqa: var-naming[no-role-prefix]
+  ansible.builtin.set_fact:
+    _etcd_damaged: []
+  run_once: true
