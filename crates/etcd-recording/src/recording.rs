@@ -49,7 +49,7 @@ impl Recording {
     }
 
     /// Leaves out the other bases, if the timeline still has the one with this name.
-    pub(crate) fn prefer_base(&mut self, name: &str) {
+    pub fn prefer_base(&mut self, name: &str) {
         let Some(base) = self.timeline.bases().find(|base| base.name == name) else { return };
         if let Some(timeline) = Timeline::group(self.timeline.segments().chain([base]).cloned()).pop() {
             self.timeline = timeline;

@@ -35,6 +35,7 @@ argument_specs:
           - >
             Seconds between comparisons of the members' hashes, for which each reads all its keys, and between
             checks for empty passwords. V(0) turns both off.
+          - Writes through a member wait while it hashes, for about two seconds with a million keys.
         type: raw
         default: 3600
       etcd_monitor_runbook_url:

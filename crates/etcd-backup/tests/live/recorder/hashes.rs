@@ -23,6 +23,8 @@ fn a_large_database_is_proved_without_the_member_hashing_it() {
         assert_eq!(site.cluster.member(0).metric("etcd_mvcc_hash_rev_duration_seconds_count"), Some(0.0));
 
         let mut recording = Recording::open(Store::local("main", dir), &timelines(dir)[0].id, None).unwrap();
+        // A new cluster may get a second base, which needs no segment.
+        recording.prefer_base(&timelines(dir)[0].bases().next().unwrap().name);
         let rebuilt = rebuild(&mut recording, Target::Latest, &site.disk(0).join("rebuilt.db"), u64::MAX).unwrap();
         let reported: Value =
             serde_json::from_str(&site.cluster.etcdctl(&["endpoint", "hashkv", "-w", "json"])).unwrap();
