@@ -22,8 +22,9 @@ mod verify;
 pub(crate) use census::{Census, Records};
 pub use contents::{Contents, KeyValue, SavedMember, key_value};
 pub use damage::Damage;
+pub use etcd_keyspace::{Keys, Stored};
 pub use fingerprint::{Access, Fingerprint, Permission};
-pub use keys::{Keys, Stored, read_keys, walk_changes};
+pub use keys::{read_keys, walk_changes};
 pub(crate) use keys::{read_matching, read_parts};
 pub use verify::{
     Snapshot, Trouble, is_other_file, read_applied, read_cluster_version, read_contents, read_members, read_revision,

@@ -1,29 +1,21 @@
 //! Puts keys back into a running cluster, from a snapshot or from an earlier revision.
 
-/// The cluster, and its keys.
-mod cluster;
 /// A namespace of Kubernetes.
 mod namespace;
-/// Whether the keys fit.
-mod room;
 /// Which keys go back.
 mod scope;
-/// Writes the keys.
-mod write;
 
 use crate::database::{Keys, Stored};
-use crate::keys::{self, Difference, differences, shown};
-use ansible_protocol::{Context, Failure, Outcome, listed};
-use cluster::Live;
-use etcd_advice::{Findings, Playbook, refused};
+use crate::keys;
+use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
+use etcd_keyspace::{Difference, Live, Unwritten, Writer, differences, shown, too_large};
 use scope::Scope;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use strum::{EnumIter, IntoEnumIterator};
-use write::{Left, Writer};
 
 /// The collection's own keys describe the runs of their time.
 const OWN: &[u8] = b"/quorum.etcd/";
@@ -147,10 +139,15 @@ async fn put_back(
         namespace.order(&mut due);
         notes = namespace.notes(&live, &due, &now).await?;
     }
-    let left = Box::pin(write(&live, &due, params, check_mode)).await?;
+    let writer = Box::pin(Writer::check(&live, &due, params.quota, params.revision)).await?;
+    let left = if check_mode { Box::pin(writer.predict()).await? } else { Box::pin(writer.write()).await? };
     let mut fates: BTreeMap<Fate, Vec<&Difference<'_>>> = Fate::iter().map(|fate| (fate, Vec::new())).collect();
     for one in &differences {
-        let fate = left.get(one.key).copied().unwrap_or_else(|| Fate::of(one, params));
+        let fate = match left.get(one.key) {
+            Some(Unwritten::Conflicting) => Fate::Conflicting,
+            Some(Unwritten::TooLarge) => Fate::TooLarge,
+            None => Fate::of(one, params),
+        };
         fates.entry(fate).or_default().push(one);
     }
     let same = then.len() - differences.iter().filter(|one| one.then.is_some()).count();
@@ -165,39 +162,11 @@ async fn put_back(
     let changed = fates.iter().any(|(fate, all)| fate.writes() && !all.is_empty());
     let names = |all: &Vec<&Difference<'_>>| all.iter().map(|one| shown(one.key)).collect::<Vec<_>>();
     let names: BTreeMap<Fate, Vec<String>> = fates.iter().map(|(fate, all)| (*fate, names(all))).collect();
-    match too_large(&fates[&Fate::TooLarge], check_mode) {
+    let others = if check_mode { "all other keys would be written" } else { "all other keys were written" };
+    match too_large(&fates[&Fate::TooLarge], others) {
         Some(failure) => Err(failure.with("changed", changed).with("differences", names).with("report", report)),
         None => Ok(Outcome::new(changed).with("differences", names).with("report", report)),
     }
-}
-
-/// Checks the limits of the cluster, and writes the keys or, in check mode, predicts that.
-async fn write<'a>(
-    live: &Live,
-    due: &[&Difference<'a>],
-    params: &Params,
-    check_mode: bool,
-) -> Result<Left<'a>, Failure> {
-    if due.is_empty() {
-        return Ok(Left::default());
-    }
-    let (view, quotas) = live.limits(params.quota).await?;
-    let problems = room::refusal(&view, &quotas, room::growth(due), params.revision).into_iter().collect();
-    Findings { problems, ..Findings::default() }.report()?;
-    let quota = quotas.sizes(&view).map(|(_, _, quota)| quota).min().unwrap_or(u64::MAX);
-    let writer = Writer { live, view: &view, quota };
-    if check_mode { writer.predict(due).await } else { writer.write(due).await }
-}
-
-/// The failure for keys that no member accepts. All others are written.
-fn too_large(keys: &[&Difference<'_>], check_mode: bool) -> Option<Failure> {
-    // With room for the condition, which has the key again, and for the name of the user.
-    let enough = (keys.iter().map(|one| one.size() + one.key.len()).max()? + 1024).next_multiple_of(1024);
-    let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
-    Some(refused!(KeyTooLarge, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
-        "no member accepts a request as large as {}; all other keys {} written: set max-request-bytes: {enough} in \
-         etcd_config_extra, apply it with {apply}, and run this again",
-        listed(&names.iter().map(String::as_str).collect::<Vec<_>>()), if check_mode { "would be" } else { "were" }))
 }
 
 fn line(one: &Difference<'_>, values: bool) -> String {

@@ -69,6 +69,15 @@ impl MemberClient {
         self.metric("etcd_server_quota_backend_bytes", "read the quota").await.map(whole)
     }
 
+    /// The size of the member's database in bytes, by its metrics. Needs no login.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the member does not answer, or its metrics lack the value.
+    pub async fn database_size(&self) -> Result<u64, Failure> {
+        self.metric("etcd_mvcc_db_total_size_in_bytes", "read the size of the database").await.map(whole)
+    }
+
     /// Whether the member has a leader, according to its metrics. Needs no login, and does not wait for an election.
     ///
     /// # Errors

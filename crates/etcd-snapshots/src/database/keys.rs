@@ -3,24 +3,8 @@
 use super::contents::{KeyValue, Record, key_value};
 use super::damage::Damage;
 use super::tree::Walk;
-use std::collections::BTreeMap;
+use etcd_keyspace::{Keys, Stored};
 use std::fs::File;
-
-/// What a key has.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Stored {
-    /// Its value.
-    pub value: Vec<u8>,
-    /// The revision of its creation.
-    pub create_revision: i64,
-    /// The revision of its last change.
-    pub mod_revision: i64,
-    /// Whether it ends with a lease.
-    pub has_lease: bool,
-}
-
-/// Keys with what they have.
-pub type Keys = BTreeMap<Vec<u8>, Stored>;
 
 /// The keys with a prefix. They are all in memory, with their values.
 ///

@@ -5,12 +5,12 @@ mod notes;
 /// The order of the writes.
 mod order;
 
-use super::cluster::{Live, range_end};
 use crate::database::{Keys, Stored};
-use crate::keys::Difference;
 use crate::kubernetes::{Metadata, Root, check_namespace, claimed_volume};
 use ansible_protocol::{Failure, listed};
 use etcd_advice::{Setting, refused};
+use etcd_keyspace::Difference;
+use etcd_keyspace::{Live, range_end};
 
 pub(super) struct Namespace<'a> {
     root: Root,

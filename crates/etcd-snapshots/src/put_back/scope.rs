@@ -1,10 +1,10 @@
 //! Which keys go back: those with a prefix, or those of a namespace of Kubernetes.
 
-use super::cluster::Live;
 use super::namespace::Namespace;
 use crate::database::Keys;
 use ansible_protocol::Failure;
 use etcd_advice::refused;
+use etcd_keyspace::Live;
 use std::fmt::{self, Display, Formatter};
 
 pub(super) enum Scope<'a> {

@@ -1,9 +1,9 @@
 //! Adds up keys: those of Kubernetes by resource and namespace, all others by each of their prefixes.
 
 use crate::database::{Census, Records};
-use crate::keys::shown;
 use crate::kubernetes::Root;
 use etcd_facts::usage::{Group, Groups};
+use etcd_keyspace::shown;
 use std::collections::BTreeMap;
 
 /// How many groups of each kind are kept at least. One that has grown most may have been small before.

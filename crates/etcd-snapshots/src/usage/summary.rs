@@ -2,8 +2,8 @@
 
 use super::groups::Grouped;
 use crate::database::{Census, Records};
-use crate::keys::shown;
 use etcd_facts::usage::{Breakdown, Key, Lease, Leases};
+use etcd_keyspace::shown;
 use itertools::Itertools;
 use std::cmp::Reverse;
 

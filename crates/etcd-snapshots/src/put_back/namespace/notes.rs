@@ -2,10 +2,10 @@
 
 use super::Namespace;
 use crate::database::Keys;
-use crate::keys::Difference;
 use crate::kubernetes::{Key, Metadata, claimed_volume, is_encrypted};
-use crate::put_back::cluster::Live;
 use ansible_protocol::{Failure, listed};
+use etcd_keyspace::Difference;
+use etcd_keyspace::Live;
 use std::collections::BTreeSet;
 
 const DEFINITIONS: &str = "apiextensions.k8s.io/customresourcedefinitions";

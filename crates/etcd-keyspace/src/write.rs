@@ -3,19 +3,19 @@
 //! Members do not report `max-txn-ops` and `max-request-bytes`, so a rejected transaction is halved. None is nested, because older releases
 //! check neither their quota nor their alarm for those.
 
-use super::Fate;
-use super::cluster::Live;
-use crate::keys::Difference;
-use ansible_protocol::Failure;
-use etcd_advice::refused;
+use crate::cluster::Live;
+use crate::keys::{Difference, shown};
+use crate::room;
+use ansible_protocol::{Failure, listed};
+use etcd_advice::{Findings, Playbook, refused};
 use etcd_client::{Client, Compare, CompareOp, GetOptions, KeyValue, PutOptions, ResponseHeader, Txn, TxnOp};
 use etcd_cluster::claim::PREFIX;
 use etcd_cluster::client::MemberClient;
-use etcd_cluster::view::{self, ClusterView};
+use etcd_cluster::view::ClusterView;
 use std::collections::BTreeMap;
 
 /// etcd's defaults allow 128 operations in a transaction, and 1.5 MiB in a request.
-const OPERATIONS: usize = 100;
+pub(crate) const OPERATIONS: usize = 100;
 const BYTES: usize = 512 << 10;
 /// What etcd adds to each put when it checks the quota.
 const PUT_COST: usize = 256;
@@ -24,7 +24,7 @@ const SMALL: usize = 1024;
 const WRITE: &str = "write the keys";
 
 /// The keys that were not written, each with the reason.
-pub(super) type Left<'a> = BTreeMap<&'a [u8], Fate>;
+pub type Left<'a> = BTreeMap<&'a [u8], Unwritten>;
 
 /// What has become of a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,17 +34,56 @@ enum Answer {
     TooLarge,
 }
 
-/// Writes to one cluster.
-pub(super) struct Writer<'a> {
-    pub(super) live: &'a Live,
-    pub(super) view: &'a ClusterView,
-    /// The smallest quota of the members, in bytes.
-    pub(super) quota: u64,
+/// Why a key was not written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Unwritten {
+    /// Another client has written it since it was read.
+    Conflicting,
+    /// No member accepts a request of its size.
+    TooLarge,
 }
 
-impl Writer<'_> {
-    /// Gives the keys their earlier state. One that cannot be written does not stop the others.
-    pub(super) async fn write<'a>(&self, all: &[&Difference<'a>]) -> Result<Left<'a>, Failure> {
+/// Changes for which a cluster has room.
+pub struct Writer<'a> {
+    live: &'a Live,
+    all: &'a [&'a Difference<'a>],
+    /// None if nothing is put, or the user may not list the members.
+    view: Option<ClusterView>,
+    /// The smallest quota of the members, in bytes.
+    quota: u64,
+}
+
+impl<'a> Writer<'a> {
+    /// Refuses changes that may take a database to its quota. Deletions alone always pass, because they are how room is made.
+    /// `configured` is the quota of members that report none, and `revision` the source of the keys in the cluster's own history.
+    pub async fn check(
+        live: &'a Live,
+        all: &'a [&'a Difference<'a>],
+        configured: u64,
+        revision: Option<i64>,
+    ) -> Result<Self, Failure> {
+        if all.iter().all(|change| change.then.is_none()) {
+            return Ok(Self { live, all, view: None, quota: u64::MAX });
+        }
+        let (growth, limits) = (room::growth(all), live.limits(configured).await?);
+        let mut quota = None;
+        if let Some((view, quotas)) = &limits {
+            let problems = room::refusal(view, quotas, growth, revision).into_iter().collect();
+            Findings { problems, ..Findings::default() }.report()?;
+            quota = quotas.sizes(view).map(|(_, _, quota)| quota).min();
+        }
+        let quota = match quota {
+            Some(quota) => quota,
+            None => live.own_quota().await,
+        };
+        let writer = Self { live, all, view: limits.map(|(view, _)| view), quota };
+        writer.check_room(growth).await?;
+        Ok(writer)
+    }
+
+    /// Writes them. A key that cannot be written does not stop the others.
+    pub async fn write(&self) -> Result<Left<'a>, Failure> {
+        let all = self.all;
         let (mut left, mut written) = (Left::default(), 0);
         let mut pending = batches(all);
         pending.reverse();
@@ -55,18 +94,18 @@ impl Writer<'_> {
                     let (first, second) = batch.split_at(batch.len() / 2);
                     pending.extend([second, first]);
                 }
-                Answer::Conflicting => left.extend(batch.iter().map(|change| (change.key, Fate::Conflicting))),
-                Answer::TooLarge => left.extend(batch.iter().map(|change| (change.key, Fate::TooLarge))),
+                Answer::Conflicting => left.extend(batch.iter().map(|change| (change.key, Unwritten::Conflicting))),
+                Answer::TooLarge => left.extend(batch.iter().map(|change| (change.key, Unwritten::TooLarge))),
             }
         }
         Ok(left)
     }
 
     /// Finds the keys that are too large, and writes none.
-    pub(super) async fn predict<'a>(&self, all: &[&Difference<'a>]) -> Result<Left<'a>, Failure> {
-        let mut large: Vec<&Difference<'a>> = all.iter().copied().filter(|change| change.size() > SMALL).collect();
+    pub async fn predict(&self) -> Result<Left<'a>, Failure> {
+        let mut large: Vec<&Difference<'a>> = self.all.iter().copied().filter(|change| change.size() > SMALL).collect();
         large.sort_by_key(|change| request_size(change));
-        let voters = if large.is_empty() { Vec::new() } else { self.live.voters(self.view).await };
+        let voters = if large.is_empty() { Vec::new() } else { self.live.voters(self.view.as_ref()).await };
         // The largest is tried first, because it nearly always fits.
         let (mut fitting, mut end, mut next) = (0, large.len(), large.len().saturating_sub(1));
         while fitting < end {
@@ -77,12 +116,12 @@ impl Writer<'_> {
             }
             next = fitting.midpoint(end);
         }
-        Ok(large[fitting..].iter().map(|change| (change.key, Fate::TooLarge)).collect())
+        Ok(large[fitting..].iter().map(|change| (change.key, Unwritten::TooLarge)).collect())
     }
 
     async fn attempt(&self, batch: &[&Difference<'_>]) -> Result<Answer, Failure> {
         let client = self.live.client();
-        self.check_room(&client, batch).await?;
+        self.check_room(batch.iter().map(|change| (PUT_COST + change.size()) as u64).sum()).await?;
         let unchanged =
             batch.iter().map(|change| Compare::mod_revision(change.key, CompareOp::Equal, change.read_at()));
         let writes = batch.iter().map(|change| match change.then {
@@ -100,20 +139,20 @@ impl Writer<'_> {
     }
 
     /// Other clients may have taken the room since it was checked. This is etcd's own test, but it raises no alarm.
-    async fn check_room(&self, client: &MemberClient, batch: &[&Difference<'_>]) -> Result<(), Failure> {
-        let size = view::status(client).await?.1.db_size.unsigned_abs();
-        let cost: usize = batch.iter().map(|change| PUT_COST + change.size()).sum();
-        if size + (cost as u64) < self.quota {
+    async fn check_room(&self, cost: u64) -> Result<(), Failure> {
+        let size = if self.quota == u64::MAX { 0 } else { self.live.database_size().await? };
+        if size + cost < self.quota {
             return Ok(());
         }
         Err(refused!(NoRoomForKeys;
-            "the database has grown to {size} bytes, and the next keys would exceed its quota of {}", self.quota))
+            "the database has grown to {size} bytes, and the next keys would exceed its quota of {}: \
+             make room, or raise etcd_quota_backend_bytes", self.quota))
     }
 
     /// Writes a key that leaves no room for a condition in its request. The condition is checked before the write, and afterwards in the
     /// history. If another client has written the key in between, it gets that state again.
     async fn without_condition(&self, change: &Difference<'_>) -> Result<Answer, Failure> {
-        let (client, voters) = (self.live.client(), self.live.voters(self.view).await);
+        let (client, voters) = (self.live.client(), self.live.voters(self.view.as_ref()).await);
         if mod_revision(read(&client, change.key, 0).await?.as_ref()) != change.read_at() {
             return Ok(Answer::Conflicting);
         }
@@ -132,6 +171,18 @@ impl Writer<'_> {
         }
         Ok(Answer::Conflicting)
     }
+}
+
+/// The failure for keys that no member accepts. `others` says what has become of the rest.
+#[must_use]
+pub fn too_large(keys: &[&Difference<'_>], others: &str) -> Option<Failure> {
+    // With room for the condition, which has the key again, and for the name of the user.
+    let enough = (keys.iter().map(|one| one.size() + one.key.len()).max()? + 1024).next_multiple_of(1024);
+    let names: Vec<String> = keys.iter().map(|one| shown(one.key)).collect();
+    Some(refused!(KeyTooLarge, apply = Playbook::Etcd.run().tag("etcd_config").tag("etcd_launch");
+        "no member accepts a request as large as {}; {others}: set max-request-bytes: {enough} in etcd_config_extra, \
+         apply it with {apply}, and run this again",
+        listed(&names.iter().map(String::as_str).collect::<Vec<_>>())))
 }
 
 fn batches<'a, 'b>(mut rest: &'a [&'a Difference<'b>]) -> Vec<&'a [&'a Difference<'b>]> {
@@ -154,7 +205,7 @@ fn interrupted(failure: Failure, written: usize, all: usize) -> Failure {
     Failure { msg, ..failure }.with("changed", written > 0)
 }
 
-fn is_too_large(message: &str) -> bool {
+pub(crate) fn is_too_large(message: &str) -> bool {
     ["request is too large", "too many operations", "larger than max"].iter().any(|part| message.contains(part))
 }
 

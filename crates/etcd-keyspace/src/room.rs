@@ -21,7 +21,7 @@ const RESERVE: u64 = 64 << 10;
 const MEBIBYTE: u64 = 1 << 20;
 
 /// By how many bytes a database grows at most.
-pub(super) fn growth(changes: &[&Difference<'_>]) -> u64 {
+pub(crate) fn growth(changes: &[&Difference<'_>]) -> u64 {
     let rows = changes.iter().map(|change| ROW + change.size() as u64);
     let pages: u64 = rows.clone().map(share_of_pages).sum();
     let copied = (COPIED_ROWS * rows.max().unwrap_or(0)).min(2 * pages);
@@ -35,7 +35,7 @@ fn share_of_pages(row: u64) -> u64 {
 }
 
 /// Refuses to write that many bytes. `revision` is the source of the keys, if that is the cluster's own history.
-pub(super) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision: Option<i64>) -> Option<Refusal> {
+pub(crate) fn refusal(view: &ClusterView, quotas: &Quotas, growth: u64, revision: Option<i64>) -> Option<Refusal> {
     let subject = hex(view.id);
     if let Some(corruption) = view.corruption() {
         return Some(refusal!(NoRoomForKeys, subject, recover = Playbook::Recover;

@@ -1,0 +1,184 @@
+//! A running cluster: its members, their limits, and its keys, page by page.
+
+use crate::keys::{Keys, Stored};
+use crate::write::{OPERATIONS, is_too_large};
+use ansible_protocol::{ErrorKind, Failure};
+use etcd_advice::refused;
+use etcd_client::{Client, GetOptions, GetResponse, KeyValue, ResponseHeader, Txn, TxnOp, TxnOpResponse};
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::quota::Quotas;
+use etcd_cluster::view::{self, ClusterView};
+use std::time::Duration;
+use tokio::time::Instant;
+
+const PAGE: i64 = 500;
+
+/// A connection to it. Its methods fail as the calls to etcd do.
+pub struct Live {
+    session: Session,
+    client: MemberClient,
+    /// The time limit of each call.
+    timeout: Duration,
+}
+
+impl Live {
+    /// Connects to the first member that serves: a learner, or one that is cut off, accepts connections too.
+    pub async fn connect(connection: &Connection) -> Result<Self, Failure> {
+        let (session, timeout) = (Session::new(connection)?, Duration::from_secs(connection.timeout.max(1)));
+        let mut causes = Vec::new();
+        for endpoint in session.endpoints() {
+            match serving(&session, endpoint).await {
+                Ok(client) => return Ok(Self { session: session.clone(), client, timeout }),
+                Err(failure) => causes.push(failure),
+            }
+        }
+        Err(Failure::joined(causes, |_| false))
+    }
+
+    pub(crate) fn client(&self) -> MemberClient {
+        self.client.with_deadline(Instant::now() + self.timeout)
+    }
+
+    fn session(&self) -> Session {
+        self.session.with_deadline(Instant::now() + self.timeout)
+    }
+
+    /// The members with the sizes of their databases, and the quotas that they run with. None if the user may not know.
+    pub(crate) async fn limits(&self, configured: u64) -> Result<Option<(ClusterView, Quotas)>, Failure> {
+        let session = self.session();
+        let view = match Box::pin(ClusterView::observe(&session)).await {
+            Err(failure) if failure.kind == ErrorKind::Auth => return Ok(None),
+            view => view?,
+        };
+        let quotas = Box::pin(Quotas::observe(&session, &view, configured)).await;
+        Ok(Some((view, quotas)))
+    }
+
+    /// The quota of the connected member. A proxy reports none, and then only etcd checks it.
+    pub(crate) async fn own_quota(&self) -> u64 {
+        self.client().quota().await.ok().filter(|quota| *quota > 0).unwrap_or(u64::MAX)
+    }
+
+    /// That of the connected member. Some releases give their status only to root.
+    pub(crate) async fn database_size(&self) -> Result<u64, Failure> {
+        match view::status(&self.client()).await {
+            Err(failure) if failure.kind == ErrorKind::Auth => self.client().database_size().await,
+            status => Ok(status?.1.db_size.unsigned_abs()),
+        }
+    }
+
+    /// A client for each voter that serves, or else the one of the connection.
+    pub(crate) async fn voters(&self, view: Option<&ClusterView>) -> Vec<MemberClient> {
+        let mut clients = Vec::new();
+        for member in view.into_iter().flat_map(ClusterView::voters).filter(|member| member.health.is_healthy()) {
+            clients.extend(self.client().connect_to(&self.session(), member.reached_at()).await);
+        }
+        if clients.is_empty() { vec![self.client()] } else { clients }
+    }
+
+    /// The keys with the prefix at one revision; 0 stands for the current one.
+    pub async fn read(&self, prefix: &str, mut revision: i64) -> Result<Keys, Failure> {
+        let (mut keys, mut from, mut end) = (Keys::new(), prefix.as_bytes().to_vec(), range_end(prefix));
+        if prefix.is_empty() {
+            // For etcd, that range has all keys.
+            (from, end) = (vec![0], vec![0]);
+        }
+        loop {
+            let page = self.get(&from, GetOptions::new().with_range(end.clone()).with_limit(PAGE), revision).await?;
+            keys.extend(page.kvs().iter().map(entry));
+            let Some(last) = page.kvs().last().filter(|_| page.more()) else { return Ok(keys) };
+            from = [last.key(), &[0]].concat();
+            revision = read_at(&page, revision);
+        }
+    }
+
+    /// This key if it exists, and the revision at which it was read.
+    pub async fn read_one(&self, key: &str, revision: i64) -> Result<(Keys, i64), Failure> {
+        let page = self.get(key.as_bytes(), GetOptions::new(), revision).await?;
+        Ok((page.kvs().iter().map(entry).collect(), read_at(&page, revision)))
+    }
+
+    /// Those of these keys that exist, at one revision. It needs no permission for the keys between them.
+    pub(crate) async fn read_each(&self, mut names: &[&[u8]]) -> Result<Keys, Failure> {
+        let (what, mut keys, mut revision, mut most) = ("read the keys", Keys::new(), 0, OPERATIONS);
+        while !names.is_empty() {
+            let (batch, rest) = names.split_at(most.min(names.len()));
+            let gets = batch.iter().map(|name| TxnOp::get(*name, Some(GetOptions::new().with_revision(revision))));
+            let (txn, client) = (Txn::new().and_then(Vec::from_iter(gets)), self.client());
+            let read =
+                async |etcd: Client| etcd.kv_client().max_decoding_message_size(usize::MAX).txn(txn.clone()).await;
+            match Box::pin(client.ask(what, read)).await? {
+                Err(status) if batch.len() > 1 && is_too_large(status.message()) => most = batch.len() / 2,
+                Err(status) => return Err(client.refused(what, &status)),
+                Ok(answer) => {
+                    for response in answer.op_responses() {
+                        if let TxnOpResponse::Get(page) = response {
+                            keys.extend(page.kvs().iter().map(entry));
+                            revision = read_at(&page, revision);
+                        }
+                    }
+                    names = rest;
+                }
+            }
+        }
+        Ok(keys)
+    }
+
+    /// The first key of a range.
+    pub async fn first_key(&self, from: &[u8], end: &[u8], revision: i64) -> Result<Option<Vec<u8>>, Failure> {
+        let page = self.get(from, GetOptions::new().with_range(end).with_limit(1).with_keys_only(), revision).await?;
+        Ok(page.kvs().first().map(|found| found.key().to_vec()))
+    }
+
+    async fn get(&self, key: &[u8], options: GetOptions, revision: i64) -> Result<GetResponse, Failure> {
+        let options = options.with_revision(revision);
+        let get = async |etcd: Client| {
+            etcd.kv_client().max_decoding_message_size(usize::MAX).get(key, Some(options.clone())).await
+        };
+        let (what, client) = ("read the keys", self.client());
+        Box::pin(client.ask(what, get)).await?.map_err(|status| {
+            let cause = match status.message() {
+                said if said.contains("has been compacted") => "has compacted it away: use a snapshot, such as latest",
+                said if said.contains("future revision") => {
+                    "has not reached it: etcdctl endpoint status --write-out=fields shows the current one"
+                }
+                _ => return client.refused(what, &status),
+            };
+            refused!(KeysNotFound; "cannot read revision {revision}, because the cluster {cause}")
+                .with("unavailable", true)
+        })
+    }
+}
+
+async fn serving(session: &Session, endpoint: &str) -> Result<MemberClient, Failure> {
+    let client = session.connect(endpoint).await?;
+    // The last one gets all the time, and waits for an election.
+    if session.endpoints().last().is_some_and(|last| last != endpoint) {
+        client.with_deadline(session.soon()).read_linearizable().await?;
+    }
+    Ok(client)
+}
+
+/// The first key after those with the prefix.
+#[must_use]
+pub fn range_end(prefix: &str) -> Vec<u8> {
+    let mut end = prefix.as_bytes().to_vec();
+    // Text never has the byte 255.
+    end.iter_mut().rev().take(1).for_each(|last| *last += 1);
+    end
+}
+
+fn read_at(page: &GetResponse, requested: i64) -> i64 {
+    if requested == 0 { page.header().map_or(0, ResponseHeader::revision) } else { requested }
+}
+
+fn entry(found: &KeyValue) -> (Vec<u8>, Stored) {
+    let stored = Stored {
+        value: found.value().to_vec(),
+        create_revision: found.create_revision(),
+        mod_revision: found.mod_revision(),
+        has_lease: found.lease() != 0,
+    };
+    (found.key().to_vec(), stored)
+}

@@ -1,0 +1,58 @@
+//! Keys with their values, and how two sets of them differ. Pure.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+/// What a key has.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Stored {
+    /// Its value.
+    pub value: Vec<u8>,
+    /// The revision of its creation.
+    pub create_revision: i64,
+    /// The revision of its last change.
+    pub mod_revision: i64,
+    /// Whether it ends with a lease.
+    pub has_lease: bool,
+}
+
+/// Keys with what they have.
+pub type Keys = BTreeMap<Vec<u8>, Stored>;
+
+/// A key or a value as text. What cannot be printed is escaped.
+#[must_use]
+pub fn shown(bytes: &[u8]) -> String {
+    let text = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
+    text.map_or_else(|| bytes.escape_ascii().to_string(), str::to_owned)
+}
+
+/// A key that is not the same in two sets. At least one has it.
+pub struct Difference<'a> {
+    /// The key.
+    pub key: &'a [u8],
+    /// The state to give it, such as an earlier one.
+    pub then: Option<&'a Stored>,
+    /// Its present state.
+    pub now: Option<&'a Stored>,
+}
+
+impl Difference<'_> {
+    /// The bytes of the key and of the value to write.
+    #[must_use]
+    pub fn size(&self) -> usize {
+        self.key.len() + self.then.map_or(0, |then| then.value.len())
+    }
+
+    /// The revision of the key's last change when it was read; 0 if it did not exist.
+    #[must_use]
+    pub fn read_at(&self) -> i64 {
+        self.now.map_or(0, |now| now.mod_revision)
+    }
+}
+
+/// The keys whose existence or value differs, in their order.
+#[must_use]
+pub fn differences<'a>(then: &'a Keys, now: &'a Keys) -> Vec<Difference<'a>> {
+    let all: BTreeSet<&Vec<u8>> = then.keys().chain(now.keys()).collect();
+    let all = all.into_iter().map(|key| Difference { key, then: then.get(key), now: now.get(key) });
+    all.filter(|one| one.then.map(|stored| &stored.value) != one.now.map(|stored| &stored.value)).collect()
+}
