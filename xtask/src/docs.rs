@@ -110,7 +110,9 @@ fn runtime(modules: &[Entry]) -> String {
         let _ = writeln!(text, "    - {}", entry.spec.name);
     }
     text.push_str("\nplugin_routing:\n  modules:\n");
-    for entry in modules {
+    // Ansible finds an action plugin with the name of its module by itself.
+    let actions = root().join("collection/plugins/action");
+    for entry in modules.iter().filter(|entry| !actions.join(entry.spec.name).with_extension("py").exists()) {
         // Those that plan for all hosts read variables and results of hosts first.
         let reads = entry.spec.options.iter().any(|option| option.name == "read");
         let plugin = if reads { "reading" } else { "native" };

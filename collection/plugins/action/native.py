@@ -75,6 +75,12 @@ def digest_of(path, mtime_ns, size):
     return rare().sha256(path)
 
 
+def shipped() -> dict[str, str]:
+    """The executables of the collection by architecture. One from git has none."""
+    return {arch: path for arch in sorted(os.listdir(BIN_DIR) if os.path.isdir(BIN_DIR) else ())
+            if os.path.isfile(path := os.path.join(BIN_DIR, arch, "quorum-etcd"))}
+
+
 def is_mitogen(connection: object) -> bool:
     """Mitogen's connections know no pipelining, yet always pass standard input, to a process of the become user."""
     return hasattr(connection, "get_chain")
@@ -120,8 +126,7 @@ class ActionModule(ActionBase):
             return {"failed": True, "msg": str(refusal), "error": {"kind": refusal.kind}}
 
     def _prepare(self, task_vars):
-        self.executables = {arch: path for arch in sorted(os.listdir(BIN_DIR) if os.path.isdir(BIN_DIR) else ())
-                            if os.path.isfile(path := os.path.join(BIN_DIR, arch, "quorum-etcd"))}
+        self.executables = shipped()
         if self._task.async_val:
             rare().refuse(self, "async")
         super().run(None, task_vars)

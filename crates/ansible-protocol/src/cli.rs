@@ -138,6 +138,7 @@ fn read_json(source: &Path) -> Result<Object, Failure> {
 
 /// One call: checks the options, runs the module, and masks the result.
 fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
+    let is_lookup = given.contains_key("_ansible_lookup");
     let (arguments, masker) = read_arguments(entry.spec, given);
     *MASKER.lock().unwrap_or_else(PoisonError::into_inner) = Some(masker);
     let arguments = arguments?;
@@ -147,6 +148,10 @@ fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
         arguments.options.clone().into_iter().filter(|(name, _)| !hidden(name)).collect::<Object>()
     });
     let outcome = (entry.call)(arguments.options, &context);
+    if is_lookup && outcome.is_ok() {
+        // Its values become variables and are not printed. One that contains the password must stay as it is.
+        *MASKER.lock().unwrap_or_else(PoisonError::into_inner) = None;
+    }
     let mut object = outcome.map_or_else(Failure::into_object, |outcome| outcome.into_object(context.diff));
     if let Some(options) = invocation {
         object.insert("invocation".into(), serde_json::json!({ "module_args": options }));

@@ -88,7 +88,7 @@ pub struct Opt {
     pub no_log: bool,
     /// The boolean option in the same mapping that makes the value a secret.
     pub no_log_if: Option<&'static str>,
-    /// Whether it is left out of the invocation, because it has the options of another module.
+    /// Whether it is left out of the invocation, because it may have secrets that are not masked.
     pub hidden: bool,
     /// The environment variable that is used if the option is not set.
     pub env: Option<&'static str>,
@@ -158,7 +158,7 @@ impl Opt {
         self
     }
 
-    /// Leaves the option out of the invocation: it has the options of another module, with their secrets.
+    /// Leaves the option out of the invocation: it has data, or the options of another module with their secrets.
     #[must_use]
     pub const fn hidden(mut self) -> Self {
         self.hidden = true;

@@ -312,7 +312,7 @@ codes! {
             "it could be the data of another site, or of a cluster that was recreated empty; the message lists them, and `-e etcd_snapshot_cluster_id=ID` chooses";
         RestoreInUse: Conflict, "a cluster in use",
             "everything written since the snapshot would be lost; `-e etcd_force=in_use` overrides it; members that run without a quorum are not in use, so `./etcd-recover.yml -e etcd_snapshot=FILE` restores over them";
-        NoRoomForKeys: Conflict, "putting keys back into a cluster that has an alarm, or whose databases may reach their quota",
+        NoRoomForKeys: Conflict, "writing keys to a cluster that has an alarm, or whose databases may reach their quota",
             "the cluster would reject the writes of all clients; the message names a quota that is enough";
         SnapshotExceedsQuota: Conflict, "a snapshot that is larger than `etcd_quota_backend_bytes`, unless it was taken with the alarm `NOSPACE`",
             "the restored cluster would reject all writes";
@@ -455,7 +455,13 @@ codes! {
         NamespaceTerminating: Conflict, "putting back a namespace of Kubernetes that is Terminating, now or in the source",
             "Kubernetes would delete its objects again";
         KeyTooLarge: Conflict, "putting back a key that is larger than the requests that members accept",
-            "all other keys are written; the message names a `max-request-bytes` that is enough";
+            "all other keys are put back, but `etcd_kv` writes none; the message names a `max-request-bytes` that is enough";
+        KeyChanged: Conflict, "writing a key that another client has changed since the task read it",
+            "that write would be lost unnoticed; all other keys are written";
+        KeyLeased: Conflict, "overwriting a key that has a lease",
+            "it would lose the lease, and a lock would never end";
+        PrefixSafeguard: Conflict, "deleting the keys of a prefix with `etcd_safeguard: true`",
+            "the task does not name them; `-e etcd_safeguard=false` overrides it";
         BackupNotTaken: Conflict, "a backup that no member takes or finishes, or whose record cannot be read",
             "there may be no new snapshot";
         RequestRejected: Conflict, "a request that etcd itself rejects",

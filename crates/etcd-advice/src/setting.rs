@@ -23,8 +23,8 @@ macro_rules! settings {
 }
 
 settings! {
-    RootPassword: "etcd_root_password", [option("root_password"), option("login_password")];
-    Login: "etcd_root_password", [option("root_password"), ("login_user", "login_user and login_password")];
+    RootPassword: "etcd_root_password", [option("root_password"), option("login_password"), option("password")];
+    Login: "etcd_root_password", [option("root_password"), ("login_user", "login_user and login_password"), ("password", "user and password")];
     PreviousPassword: "etcd_root_password_previous", [option("previous_passwords")];
     Timeout: "etcd_timeout", [option("timeout")];
     PerfLoad: "etcd_perf_load", [option("load")];

@@ -2,8 +2,12 @@
 
 /// The cluster, and its keys.
 mod cluster;
+/// The interface of `community.general.etcd3`.
+pub mod etcd3;
 /// Keys with their values, and how two sets differ.
 mod keys;
+/// The keys that a play asks for.
+pub mod kv;
 /// Whether the keys fit.
 mod room;
 /// Writes the keys.

@@ -7,6 +7,7 @@ use ansible_protocol::Entry;
 
 /// The table the executable dispatches on, in the order of the names.
 pub const MODULES: &[Entry] = &[
+    Entry::of::<etcd3::Etcd3>(),
     Entry::of::<etcd_adopt::EtcdAdopt>(),
     Entry::of::<etcd_auth::EtcdAuth>(),
     Entry::of::<etcd_backup::EtcdBackup>(),
@@ -21,6 +22,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_jobs::EtcdJobs>(),
     Entry::of::<etcd_keys::EtcdKeys>(),
     Entry::of::<etcd_kubernetes::EtcdKubernetes>(),
+    Entry::of::<etcd_kv::EtcdKv>(),
     Entry::of::<etcd_maintenance::EtcdMaintenance>(),
     Entry::of::<etcd_member::EtcdMember>(),
     Entry::of::<etcd_metrics::EtcdMetrics>(),

@@ -13,6 +13,7 @@ mod etcd_diagnose;
 mod etcd_host;
 mod etcd_info;
 mod etcd_keys;
+mod etcd_kv;
 mod etcd_maintenance;
 mod etcd_member;
 mod etcd_perf;
