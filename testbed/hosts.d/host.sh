@@ -103,11 +103,25 @@ power_on() {
   wait_until 10 is_running "$cgroup" || die "could not start $(basename "$host")"
 }
 
-# Runs in the host's mount namespace, and becomes systemd-nspawn.
+# Runs in the host's mount namespace, and starts systemd-nspawn again after `systemctl reboot`, for which it exits with 133.
 _boot() {
+  local host=$1 cgroup status=133
+  cgroup=$(cgroup_of "$(basename "$(dirname "$host")")/$(basename "$host")")
+  mount -t overlay -o "lowerdir=$(<"$host/lower"),upperdir=$host/upper,workdir=$host/work" overlay "$host/root"
+  # A cgroup has either processes or controllers for its children.
+  mkdir "$cgroup/firmware"
+  echo $$ >"$cgroup/firmware/cgroup.procs"
+  while ((status == 133)); do
+    status=0
+    (echo "$BASHPID" >"$cgroup/cgroup.procs" && spawn "$host") || status=$?
+    end_cgroup "$cgroup/payload"
+    sed 's/\</-/g' "$cgroup/cgroup.subtree_control" | tee "$cgroup/cgroup.subtree_control"
+  done
+}
+
+spawn() {
   local host=$1 bed
   bed=$(dirname "$host")
-  mount -t overlay -o "lowerdir=$(<"$host/lower"),upperdir=$host/upper,workdir=$host/work" overlay "$host/root"
   # This machine may have no systemd or machined to register with, and may use
   # cgroups v1, which Debian 13 refuses.
   export SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1
