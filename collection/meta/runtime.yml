@@ -11,15 +11,19 @@ action_groups:
     - etcd_info
     - etcd_inventory
     - etcd_keys
+    - etcd_kv
     - etcd_maintenance
     - etcd_member
     - etcd_perf
+    - etcd_reboot
     - etcd_service
     - etcd_snapshot
     - etcd_usage
 
 plugin_routing:
   modules:
+    etcd3:
+      action_plugin: quorum.etcd.native
     etcd_adopt:
       action_plugin: quorum.etcd.reading
     etcd_auth:

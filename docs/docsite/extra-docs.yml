@@ -21,6 +21,7 @@ sections:
       - upgrades
       - jobs
       - maintenance
+      - reboots
   - title: When something is wrong
     toctree:
       - status
@@ -31,6 +32,7 @@ sections:
   - title: Around a cluster
     toctree:
       - clients
+      - kv
       - monitoring
       - alerts
       - performance

@@ -81,6 +81,17 @@ cases:
     args: []
     recap: 0
 
+  - name: The hosts of the members are patched and rebooted
+    members: [1, 2, 3]
+    prepare: all touch /run/old
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml]
+    writer: [etcd-1]
+    proves: |
+      all test ! -e /run/old -a -s /var/log/patches
+      {{ settled }}
+      knows {{ addresses[0] }} {{ addresses[1] }} {{ addresses[2] }}
+
   - name: All members do not change their port at once
     members: [1, 2, 3]
     args: [-e, etcd_port=2479]

@@ -23,6 +23,13 @@ steps:
     says: [the restored data matches the snapshot]
     foreign: true
 
+  - name: The nodes reboot one by one
+    prepare: all touch /run/old
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot]
+    proves: all test ! -e /run/old
+    foreign: true
+
   - name: The status knows static pods, and the diagnosis has their logs
     playbook: etcd-status.yml
     args: [-t, "all,etcd_diagnose,etcd_usage", -e, etcd_status_strict=true]

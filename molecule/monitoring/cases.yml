@@ -77,6 +77,12 @@ steps:
     says: [done - write its files, done - restart in wave 3]
     proves: "{{ watch }} silent"
 
+  - name: Nor does a reboot of all hosts
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot]
+    recap: 3
+    proves: "{{ watch }} silent"
+
   - name: Nor does the upgrade to 3.6, which has the same metrics
     set: {etcd_install_method: archive, etcd_version: '3.6'}
     playbook: etcd-upgrade.yml

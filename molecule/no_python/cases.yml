@@ -9,6 +9,17 @@ cases:
       on etcd-1 test ! -e /etc/preview
       [[ $(cat {{ bed_dir }}/*.local) == "$(printf here%.0s 1 2 3)" ]]
 
+  - name: A play sets and reads keys
+    prepare: on etcd-1 tar -cC /etc etcd | tar -xC {{ bed_dir }}
+    playbook: molecule/shared/keys.yml
+    args: [-e, "files={{ bed_dir }}/etcd"]
+
+  - name: A user who may become root patches and reboots a host
+    prepare: on etcd-3 touch /run/old
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml, -e, ansible_user=admin, -l, "{{ addresses[2] }}"]
+    proves: on etcd-3 test ! -e /run/old -a -s /var/log/patches
+
   - name: A changed executable is detected before it runs, and replaced
     playbook: &call molecule/no_python/call.yml
     args: [-e, ansible_user=admin]

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_firewall
 short_description: Opens the ports of a member in firewalld or ufw
-version_added: "1.0.0"
+version_added: "1.1.0"
 description:
   - Adds or removes rules, at once and permanently. It does not reload or enable the firewall.
   - >

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_jobs
 short_description: Installs, updates and removes the scheduled jobs of a member
-version_added: "1.0.0"
+version_added: "1.1.0"
 description:
   - >
     The jobs are backups, restore drills, defragmentation and the export of metrics. Each has a timer,

@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_kubernetes
 short_description: Stops and starts the control plane of Kubernetes on a host
-version_added: "1.0.0"
+version_added: "1.1.0"
 description:
   - >
     Stops and starts the API server, the controller manager and the scheduler, while the data of etcd

@@ -361,6 +361,10 @@ options:
       - Like O(consumers), for applications whose files are on the controller.
     type: dict
     default: {}
+  reboots:
+    description:
+      - The results of M(quorum.etcd.etcd_reboot) by host. With O(state=maintain).
+    type: dict
   page:
     description:
       - Whether to return RV(page). With O(state=status) and O(state=usage).
@@ -370,9 +374,9 @@ options:
     description:
       - >
         The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact),
-        C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain). With
-        O(state=backup), O(state=fetch) and O(state=monitor), the C(tags) that M(quorum.etcd.etcd_inventory)
-        returned.
+        C(etcd_disarm), C(etcd_move_leader), C(etcd_reboot), C(etcd_stop) and C(etcd_start). With
+        O(state=maintain). With O(state=backup), O(state=fetch) and O(state=monitor), the C(tags) that
+        M(quorum.etcd.etcd_inventory) returned.
     type: list
     elements: str
     default: []
@@ -1228,6 +1232,9 @@ def main():
             "local_consumers": {
                 "type": "dict",
                 "default": {},
+            },
+            "reboots": {
+                "type": "dict",
             },
             "page": {
                 "type": "bool",

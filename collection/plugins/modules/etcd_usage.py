@@ -10,7 +10,7 @@ from __future__ import annotations
 DOCUMENTATION = r"""
 module: etcd_usage
 short_description: Shows what fills the database of an etcd member or a snapshot
-version_added: "1.0.0"
+version_added: "1.1.0"
 description:
   - >
     Adds up live bytes, history and free pages, and finds the largest prefixes, keys and leases. It

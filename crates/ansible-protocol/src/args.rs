@@ -262,6 +262,7 @@ mod tests {
     ];
     const SPEC: ModuleSpec = ModuleSpec {
         name: "demo",
+        version_added: "1.0.0",
         summary: "x",
         description: &[],
         options: OPTIONS,

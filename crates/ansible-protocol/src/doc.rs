@@ -60,7 +60,7 @@ pub(crate) fn documentation_value(spec: &ModuleSpec, inline_fragments: bool) -> 
     let mut value = json!({
         "module": spec.name,
         "short_description": spec.summary,
-        "version_added": "1.0.0",
+        "version_added": spec.version_added,
         "description": spec.description,
         "options": options,
     });

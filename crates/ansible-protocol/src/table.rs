@@ -255,6 +255,8 @@ impl Ret {
 pub struct ModuleSpec {
     /// The module's name, without the collection.
     pub name: &'static str,
+    /// The release of the collection that first had it.
+    pub version_added: &'static str,
     /// One line without a period.
     pub summary: &'static str,
     /// Paragraphs, in Ansible's markup.
@@ -281,6 +283,7 @@ impl ModuleSpec {
     /// The rest of a table of options in a library. Its module adds the documentation.
     pub const EMPTY: Self = Self {
         name: "",
+        version_added: "",
         summary: "",
         description: &[],
         options: &[],

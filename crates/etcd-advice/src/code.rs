@@ -151,7 +151,7 @@ codes! {
         RestartMemberNeeded: QuorumRisk, "a restart of a running member that does not answer and has a newer configuration to read, while the others have no quorum without it or do not answer either",
             "they may need it; `-e etcd_force=restart` overrides it";
         TurnTaken: Conflict, "a restart, stop, removal or defragmentation while another run does one in the same cluster",
-            "only one member goes down at a time, across all runs: a run waits for its turn, up to `etcd_timeout`, and then names the run that has it; the turn of a run that died expires within 20 s";
+            "only one member goes down at a time, across all runs: a run waits for its turn, up to `etcd_timeout`, and then names the run that has it; the turn of a run that died expires within 20 s, that of a reboot within 15 minutes";
         UnsafeStrategy: InvalidOption, "a strategy in which hosts do not wait for each other, such as `free`, in a play of your own",
             "members could go down together; our playbooks use `linear`, whatever `ansible.cfg` says";
         SerialBatches: Conflict, "`serial` in a play of your own, while the cluster does not run",
@@ -236,7 +236,7 @@ codes! {
             "their timers could only fail, and are not installed";
         NoBackup: Conflict, "fetching a snapshot while no host has an undamaged one",
             "`./etcd-backup.yml` takes one";
-        SingleVoter: QuorumRisk, "a cluster with a single voting member",
+        SingleVoter: QuorumRisk, "a cluster with a single voting member; for a reboot, also one with two",
             "it does not answer meanwhile; `-e etcd_force=restart` permits that";
         KubernetesCompacts: Conflict, "compaction of a cluster of Kubernetes",
             "its API server does that every five minutes, if its user has the role root; `-e etcd_force=compact` overrides it";
@@ -244,8 +244,12 @@ codes! {
             "members have different data, which `./etcd-recover.yml` repairs";
         LeaderUnavailable: Conflict, "a preferred leader that does not serve or vote",
             "the cluster would have no leader for a while";
-        StopWithOtherTags: Conflict, "`etcd_stop` or `etcd_start` together with other tags",
+        StopWithOtherTags: Conflict, "`etcd_stop`, `etcd_start` or `etcd_reboot` together with other tags",
             "the other operations need a cluster that serves";
+        RebootUnsafe: Conflict, "the reboot of the controller, or of a host whose member is down, would not start at boot, or has a newer configuration to read",
+            "the member might not return";
+        RebootChangesRelease: VersionGate, "the reboot of a host on which another release of etcd was installed",
+            "the member would be upgraded without the checks and the snapshot of an upgrade";
         PartialStop: Conflict, "stopping some members of a cluster with `etcd_stop`, by `-l` or because a host is unreachable",
             "the others would go on, or lose their quorum";
         StopInUse: Conflict, "stopping a cluster in use",

@@ -3,6 +3,9 @@
 //! It is a [`claim`] in the cluster itself, so it needs a quorum, and it expires with its lease if its run is killed. A
 //! thread renews the lease, preferably through other members than the one that goes down.
 
+/// A turn that outlasts its process.
+pub mod reserved;
+
 use crate::block_on;
 use crate::claim::{self, PREFIX};
 use crate::client::MemberClient;
@@ -10,6 +13,7 @@ use crate::connection::Session;
 use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
+use etcd_client::KeyValue;
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
@@ -40,9 +44,9 @@ pub struct Purpose<'a> {
 }
 
 /// The result of [`take`].
-pub enum Asked {
+pub enum Asked<T = Turn> {
     /// This process has the turn until the value is dropped.
-    Mine(Turn),
+    Mine(T),
     /// The cluster accepts no claims.
     Untaken {
         /// The cause.
@@ -99,14 +103,26 @@ impl Drop for Turn {
 /// Fails with kind `conflict` if other runs have the turn all the time. The message describes the current one.
 pub async fn take(session: &Session, purpose: Purpose<'_>) -> Result<Asked, Failure> {
     let session = session.avoiding(purpose.avoid);
+    match wait_for(&session, purpose, None).await? {
+        Asked::Mine((lease, asked)) => keep(session, lease, asked).map(Asked::Mine),
+        Asked::Untaken { reason, serves } => Ok(Asked::Untaken { reason, serves }),
+    }
+}
+
+/// Returns the lease, and when it was requested. `reserved` is the duration of one that nobody renews.
+async fn wait_for(
+    session: &Session,
+    purpose: Purpose<'_>,
+    reserved: Option<Duration>,
+) -> Result<Asked<(i64, Instant)>, Failure> {
     let begun = Instant::now();
     let mut heard = begun;
     let mut poll = crate::polling(POLL);
     loop {
         poll.tick().await;
         let asked = Instant::now();
-        match Box::pin(attempt(&session.with_deadline(asked + LASTS / 2), purpose)).await {
-            Ok(Tried::Taken(lease)) => return keep(session, lease, asked).map(Asked::Mine),
+        match Box::pin(attempt(&session.with_deadline(asked + LASTS / 2), purpose, reserved)).await {
+            Ok(Tried::Taken(lease)) => return Ok(Asked::Mine((lease, asked))),
             Ok(Tried::Held(holder)) if asked >= session.deadline() => {
                 return Err(waited_in_vain(purpose, &holder, begun.elapsed()));
             }
@@ -149,12 +165,12 @@ enum Tried {
 }
 
 /// Tries the members one by one. The first one with a quorum decides.
-async fn attempt(session: &Session, purpose: Purpose<'_>) -> Result<Tried, Failure> {
+async fn attempt(session: &Session, purpose: Purpose<'_>, reserved: Option<Duration>) -> Result<Tried, Failure> {
     let mut trouble: Option<Failure> = None;
     for endpoint in session.endpoints() {
         let answer = async {
             let client = session.connect(endpoint).await?;
-            attempt_at(&client.with_deadline(session.soon()), purpose).await
+            attempt_at(&client.with_deadline(session.soon()), purpose, reserved).await
         };
         match answer.await {
             Ok(tried) => return Ok(tried),
@@ -170,23 +186,33 @@ async fn attempt(session: &Session, purpose: Purpose<'_>) -> Result<Tried, Failu
     Err(trouble.unwrap_or_else(|| Failure::new(Fault::Unreachable, "there is no member to query")))
 }
 
-async fn attempt_at(client: &MemberClient, purpose: Purpose<'_>) -> Result<Tried, Failure> {
-    if let Some(holder) = holder(client).await? {
-        return Ok(Tried::Held(holder));
+async fn attempt_at(client: &MemberClient, purpose: Purpose<'_>, reserved: Option<Duration>) -> Result<Tried, Failure> {
+    let held = holder(client).await?;
+    if let Some(other) = held.as_ref().filter(|held| reserved.is_none() || !purpose.is_that_of(held)) {
+        return Ok(Tried::Held(described(other)));
     }
-    let key = key();
+    let (key, lasts, revision) = (key(), reserved.unwrap_or(LASTS), held.as_ref().map_or(0, KeyValue::mod_revision));
     let value = json!({
         "host": host(), "operation": purpose.operation, "member": purpose.member, "since": clock::now().to_string(),
+        "lasts": lasts.as_secs(),
     });
-    let claimed = claim::claim(client, "take the turn", LASTS, (&key, value.to_string()), &[(&key, 0)]).await?;
+    let claimed = claim::claim(client, "take the turn", lasts, (&key, value.to_string()), &[(&key, revision)]).await?;
+    if let Some(earlier) = claimed.and(held) {
+        // It has no key any more, and expires by itself if this fails.
+        let _ = claim::give_back(client, earlier.lease()).await;
+    }
     Ok(claimed.map_or(Tried::Held(Value::Null), |claim| Tried::Taken(claim.lease)))
 }
 
 /// The run that has the turn.
-async fn holder(client: &MemberClient) -> Result<Option<Value>, Failure> {
+async fn holder(client: &MemberClient) -> Result<Option<KeyValue>, Failure> {
     let what = "find out which run has the turn";
     let found = client.call(what, async |mut etcd| etcd.get(key(), None).await).await?;
-    Ok(found.kvs().first().map(|held| serde_json::from_slice(held.value()).unwrap_or_default()))
+    Ok(found.kvs().first().cloned())
+}
+
+fn described(held: &KeyValue) -> Value {
+    serde_json::from_slice(held.value()).unwrap_or_default()
 }
 
 fn key() -> String {
@@ -264,7 +290,7 @@ fn waited_in_vain(purpose: Purpose<'_>, holder: &Value, waited: Duration) -> Fai
         "the {} of {} has waited {} s for its turn, because one member of a cluster goes down at a time, and since \
          {} a run on {} has been doing the {} of {}: the member was not changed; run the same command again once \
          that run has ended; the turn of a run that died expires within {} s (key {})",
-        purpose.operation, purpose.member, waited.as_secs(), text("since", "an unknown time"), text("host", "an unknown host"), text("operation", "change"), text("member", "another member"), LASTS.as_secs(), key()).with("holder", holder)
+        purpose.operation, purpose.member, waited.as_secs(), text("since", "an unknown time"), text("host", "an unknown host"), text("operation", "change"), text("member", "another member"), holder["lasts"].as_u64().unwrap_or(LASTS.as_secs()), key()).with("holder", holder)
 }
 
 #[cfg(test)]

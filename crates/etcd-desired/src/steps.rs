@@ -56,6 +56,7 @@ pub const TAGS: &[&str] = &[
     "etcd_pkg",
     "etcd_preflight",
     "etcd_purge",
+    "etcd_reboot",
     "etcd_register",
     "etcd_restore",
     "etcd_rollback",

@@ -35,7 +35,7 @@ macro_rules! forces {
 
 forces! {
     Restart = "restart",
-        "a restart while another voter is down or may need the member; defragmenting the only voter",
+        "a restart or reboot while another voter is down or may need the member; defragmenting the only voter",
         "the cluster may not serve meanwhile";
     ForeignCa = "foreign_ca",
         "replacing certificates of another authority, if all members are down or those that serve reject them",

@@ -119,6 +119,9 @@ pub struct Member {
     pub unused: (i64, i64),
     /// `etcd_leader_prefer`: the hosts or members that should lead its cluster, separated by commas, the best one first.
     pub prefers: String,
+    /// `etcd_zone`: what it may fail together with. Empty if that is not set.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub zone: String,
     /// Whether it joins an existing cluster (`etcd_init`).
     pub joins: bool,
     /// Whether it stays a learner after it has joined (`etcd_learner`).

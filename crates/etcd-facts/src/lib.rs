@@ -51,6 +51,8 @@ mod paths;
 pub mod perf;
 /// What `etcd_preflight` measures.
 mod preflight;
+/// What decides about the reboot of a host.
+pub mod reboot;
 /// The status of a recorder.
 pub mod recorder;
 /// TLS and authentication.

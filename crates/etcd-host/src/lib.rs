@@ -28,6 +28,8 @@ pub mod mark;
 pub mod mounts;
 /// The record of a host's member.
 pub mod own;
+/// What a package upgrade must leave alone, and whether it needs a reboot.
+pub mod patching;
 /// Running processes.
 pub mod process;
 /// Executables on the host.

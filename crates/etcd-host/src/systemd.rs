@@ -90,7 +90,7 @@ fn started_at(text: &str, estimate: impl FnOnce() -> Option<u64>) -> u64 {
 }
 
 /// The time of the boot, in microseconds since the Unix epoch. It is up to 10 ms late.
-fn booted_at() -> Option<u64> {
+pub(crate) fn booted_at() -> Option<u64> {
     let uptime = std::fs::read_to_string("/proc/uptime").ok()?;
     let hundredths: u64 = uptime.split(' ').next()?.replace('.', "").parse().ok()?;
     let now = u64::try_from(SystemTime::now().duration_since(UNIX_EPOCH).ok()?.as_micros()).ok()?;

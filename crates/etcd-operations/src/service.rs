@@ -22,6 +22,8 @@ mod plan;
 mod pod;
 /// Predicted results of earlier tasks, in check mode.
 mod predicted;
+/// The reboot of its host.
+pub mod reboot;
 /// The record of the member that serves.
 mod record;
 /// Restarts one member while the cluster keeps serving.

@@ -79,6 +79,8 @@ mod usage;
 mod v2;
 /// The order of restarts.
 mod waves;
+/// The loss of a zone.
+mod zones;
 
 use ansible_protocol::{Context, Failure, Outcome, clock};
 use etcd_advice::{Findings, Invocation, Refusal};
@@ -96,7 +98,10 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::new(params.progress());
     Invocation::concerns(params.clusters().into_iter().flat_map(|clusters| clusters.values()));
     let outcome = match params {
-        Params::Start(start) => start::run(&start, context, &mut findings)?,
+        Params::Start(start) => {
+            findings.warnings.extend(start.clusters.values().flat_map(|cluster| zones::risks(cluster, |_| true)));
+            start::run(&start, context, &mut findings)?
+        }
         Params::Restart(restart) => {
             let waves = waves::order(&restart.clusters, &restart.restarts);
             findings.warnings.extend(waves::interruptions(&restart.clusters, &waves));

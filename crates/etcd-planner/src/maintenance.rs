@@ -2,6 +2,8 @@
 
 /// Stops and starts whole clusters.
 mod outage;
+/// Patches and reboots hosts.
+mod reboot;
 /// Results of earlier releases.
 mod released;
 
@@ -14,6 +16,7 @@ use crate::status::{ClusterStatus, MemberStatus, WORTH, size};
 use crate::steps::{Name, StepList, Tag, Task};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
+use etcd_facts::reboot::Inspection;
 use etcd_facts::{AlarmKind, Client, Cluster, Force, Member};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
@@ -29,11 +32,20 @@ pub struct Request {
     hosts: Vec<String>,
     /// The tags of the run.
     tags: Vec<Tag>,
+    /// The results of `etcd_reboot`, once the plan has asked for them.
+    reboots: Option<Answers<Inspection>>,
 }
 
 /// The tags that ask for an operation, in the order of these.
-const OPERATIONS: [Tag; 6] =
-    [Tag::EtcdCompact, Tag::EtcdDefrag, Tag::EtcdDisarm, Tag::EtcdMoveLeader, Tag::EtcdStop, Tag::EtcdStart];
+const OPERATIONS: [Tag; 7] = [
+    Tag::EtcdCompact,
+    Tag::EtcdDefrag,
+    Tag::EtcdDisarm,
+    Tag::EtcdMoveLeader,
+    Tag::EtcdReboot,
+    Tag::EtcdStop,
+    Tag::EtcdStart,
+];
 
 /// What a step does, in the order in which a run does it. The role has a file of tasks with each name.
 #[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq, PartialOrd, Ord)]
@@ -44,6 +56,14 @@ enum Action {
     Snapshot,
     Stop,
     Start,
+    /// Inspect the hosts, and plan again.
+    PlanReboots,
+    AwaitConsumers,
+    Reboot {
+        wave: usize,
+    },
+    /// Delete the records, so that the next run starts from the beginning.
+    FinishReboots,
 }
 
 /// The plan.
@@ -86,7 +106,9 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     findings.report()?;
     let mut tasks = Vec::from_iter(Task::printing(Name::Show, steps.table()));
     tasks.extend(steps.tasks(context.check_mode));
-    tasks.extend(Task::printing(Name::Summarize, steps.summary(|_| !context.check_mode)));
+    let mut summary = steps.summary(|_| !context.check_mode);
+    summary.extend((request.reboots.is_some() && steps.rows().is_empty()).then(|| "no host needs a reboot".to_owned()));
+    tasks.extend(Task::printing(Name::Summarize, summary));
     Ok(Outcome::new(false)
         .with("steps", tasks)
         .with("table", steps.table())
@@ -99,6 +121,14 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
 fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
     let mut maintenance = Maintenance::default();
     let operations = request.operations();
+    if operations.contains(&Tag::EtcdReboot) {
+        findings.problems.extend((operations.len() > 1).then(|| {
+            refusal!(StopWithOtherTags, "";
+            "etcd_reboot cannot be combined with other tags: run one after the other")
+        }));
+        maintenance.steps = reboot::steps(request, findings);
+        return maintenance;
+    }
     let whole = operations.iter().find(|operation| matches!(operation, Tag::EtcdStop | Tag::EtcdStart));
     if whole.is_some() && operations.len() > 1 {
         findings.problems.push(refusal!(StopWithOtherTags, "";

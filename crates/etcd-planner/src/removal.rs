@@ -180,6 +180,8 @@ fn plan(request: &Request, findings: &mut Findings) -> Removal {
     let (mut unknown, mut known) = (members.clone().unwrap_or_default(), Vec::new());
     for cluster in request.clusters.values() {
         let planner = ClusterRemoval::new(cluster, request, findings);
+        let risks = crate::zones::risks(cluster, |member| members.is_some() || !request.hosts.contains(&member.host));
+        findings.warnings.extend(risks.iter().map(|risk| format!("after the removal, {risk}")));
         if let Some(members) = &members {
             let others = planner.take_out_named(members, &mut removal, findings);
             unknown.retain(|name| others.contains(&name.as_str()));

@@ -24,6 +24,7 @@ pub(crate) enum Tag {
     EtcdDefrag,
     EtcdDisarm,
     EtcdMoveLeader,
+    EtcdReboot,
     EtcdStop,
     EtcdStart,
     #[serde(other)]

@@ -21,6 +21,10 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_init", Kind::Str, &["Whether a host without data creates a new cluster (V(new)) or joins the running one (V(existing)). It has no effect on a host that is a member."]).default(Default::Str("new")).choices(&["new", "existing"]).read(Read::Play),
         Variable::new("etcd_preflight", Kind::Str, &["What to do about hosts that are not ready for a new member, because of slow disks, blocked ports or low limits: V(skip) does not check them, V(warn) warns, and V(refuse) ends the run before anything is changed. C(etcd-status.yml -t etcd_preflight) checks all hosts."]).default(Default::Str("skip")).choices(&["skip", "warn", "refuse"]).read(Read::Host),
         Variable::new("etcd_learner", Kind::Bool, &["Whether a host that joins stays a learner, which has no vote. A learner is promoted once this is false."]).default(Default::Bool(false)).read(Read::Play),
+        Variable::new("etcd_zone", Kind::Str, &[
+            "A name that hosts share if they can fail together, such as their rack, site or hypervisor.",
+            "Plans and the status say when the loss of one zone would cost the quorum.",
+        ]).default(Default::Str("")).read(Read::Play),
         Variable::new("etcd_clean", Kind::Bool, &["What to do with an existing cluster. Unset, it is brought to its desired state. With V(true), it is removed and created again, unless C(etcd_safeguard) is true. With V(false), the run fails if there is one."]).read(Read::Play),
         Variable::new("etcd_election_timeout", Kind::Int, &["Milliseconds without a heartbeat after which a follower starts an election. The same on all members."]).default(Default::Int(1000)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Milliseconds),
         Variable::new("etcd_heartbeat_interval", Kind::Int, &["Milliseconds between the leader's heartbeats. The same on all members."]).default(Default::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Milliseconds),

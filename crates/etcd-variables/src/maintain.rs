@@ -5,7 +5,7 @@ use ansible_protocol::{Default, Kind};
 
 pub(crate) const ROLE: Role = Role {
     name: "etcd_maintain",
-    summary: "Defragments etcd clusters that need it; compacts, stops and starts them on request",
+    summary: "Defragments etcd clusters that need it; on request compacts, stops and starts them, or reboots their hosts",
     description: &[
         "A member does not answer while it is defragmented, so they take turns, and the leader is last. A cluster that needs nothing is left alone.",
         "Everything else only happens with its own tag, such as C(etcd_move_leader).",
@@ -16,5 +16,15 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_defrag_megabytes", Kind::Int, &["How many megabytes of a database must be unused too."]).default(Default::Int(100)).values(Values::AtLeast(1)).read(Read::Play).unit(Unit::Megabytes),
         Variable::new("etcd_defrag_schedule", Kind::Str, &["When members check by themselves whether they need defragmentation, in systemd's OnCalendar format, such as V(Sun 03:00). By default never. If it is set, role C(etcd) installs the timer too. V(false) removes it."]).values(Values::Schedule).read(Read::Play),
         Variable::new("etcd_leader_prefer", Kind::Str, &["The hosts that should lead, separated by commas, the best one first. With the tag C(etcd_move_leader), the first one whose member serves becomes the leader. By default, it is the most current member."]).default(Default::Str("")).read(Read::Play),
+        Variable::new("etcd_maintain_tasks", Kind::Str, &[
+            "A file of tasks that the tag C(etcd_reboot) runs on each host before its reboot, such as a package upgrade.",
+            "A relative path starts in the current directory, or else beside the inventory or the playbook.",
+        ]).default(Default::Str("")),
+        Variable::new("etcd_reboot_when", Kind::Str, &[
+            "Whether the tag C(etcd_reboot) reboots each host, only those that need it after the tasks, or none.",
+        ]).default(Default::Str("always")).choices(&["always", "needed", "never"]),
+        Variable::new("etcd_reboot_timeout", Kind::Int, &[
+            "Seconds that a host may take to return from a reboot. Its member may then take as long to serve.",
+        ]).default(Default::Int(900)).values(Values::AtLeast(1)).unit(Unit::Seconds),
     ],
 };

@@ -30,6 +30,7 @@ pub const MODULES: &[Entry] = &[
     Entry::of::<etcd_perf::EtcdPerf>(),
     Entry::of::<etcd_plan::EtcdPlan>(),
     Entry::of::<etcd_preflight::EtcdPreflight>(),
+    Entry::of::<etcd_reboot::EtcdReboot>(),
     Entry::of::<etcd_release::EtcdRelease>(),
     Entry::of::<etcd_resolve::EtcdResolve>(),
     Entry::of::<etcd_service::EtcdService>(),

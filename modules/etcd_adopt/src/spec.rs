@@ -4,6 +4,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_adopt",
+    version_added: "1.0.0",
     summary: "Describes running etcd members, however they were installed",
     description: &[
         "Reads the arguments, the environment and the configuration file of each etcd process, and asks it for its members. Changes nothing on a host.",

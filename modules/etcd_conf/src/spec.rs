@@ -9,6 +9,7 @@ const FILE_RETURNS: &[Ret] = &[
 ];
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    version_added: "1.0.0",
     summary: "Configuration, unit and other files of etcd on a host, written in one step",
     description: &[
         "Writes directories, etcd's configuration file, and related files.",

@@ -4,6 +4,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_data",
+    version_added: "1.0.0",
     summary: "Removes or renames a member's data directory, if that is safe",
     description: &[
         "Removes or renames a member's data, if no process uses it, and if it belongs to O(member_id) and O(cluster_id), where they are set.",

@@ -5,6 +5,7 @@ use etcd_host::running::MEMBER;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_diagnose",
+    version_added: "1.0.0",
     summary: "Collects what is needed to find out why an etcd cluster has problems",
     description: &[
         "With O(state=collected), reads configuration, unit and log on a member's host, and counts the known problems in the log. It works without systemd and while etcd is down: what cannot be read is noted.",

@@ -3,6 +3,7 @@
 use ansible_protocol::{ModuleSpec, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
+    version_added: "1.0.0",
     summary: "Turns the inventory into etcd clusters of named members",
     description: &[
         "Runs on the controller, once for all hosts; connects to nothing and changes nothing.",

@@ -5,6 +5,7 @@ use etcd_cluster::connection::CONNECTION;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_keys",
+    version_added: "1.0.0",
     summary: "Puts keys back into a running etcd cluster",
     description: &[
         "Compares the keys with a prefix with those of a snapshot, or of an earlier revision, and creates the missing ones.",

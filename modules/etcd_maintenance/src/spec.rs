@@ -5,6 +5,7 @@ use etcd_cluster::connection::CONNECTION;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_maintenance",
+    version_added: "1.0.0",
     summary: "Compacts an etcd cluster, defragments its members one by one, and disarms alarms",
     description: &[
         "Runs the requested operations in this order: compact, defragment, disarm, transfer the leadership.",

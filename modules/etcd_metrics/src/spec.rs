@@ -4,6 +4,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_metrics",
+    version_added: "1.0.0",
     summary: "Installs the timer that exports a member's status to node_exporter",
     description: &[
         "Each minute, C(etcd-metrics.timer) writes what etcd does not export itself, such as alarms and the expiry of certificates, for the textfile collector of node_exporter.",

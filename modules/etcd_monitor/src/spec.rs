@@ -4,6 +4,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_monitor",
+    version_added: "1.0.0",
     summary: "Configures Prometheus and VictoriaMetrics for etcd clusters",
     description: &[
         "Finds the services of the host that run Prometheus, VictoriaMetrics, vmagent or vmalert, and gives them targets, scrape jobs and rules. It writes the dashboard for Grafana too.",

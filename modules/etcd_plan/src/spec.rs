@@ -14,6 +14,7 @@ const INQUIRY: &[Opt] = &[
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_plan",
+    version_added: "1.0.0",
     summary: "Plans what a run does to etcd clusters, and refuses what is not safe",
     description: &[
         "Runs on the controller, once for all hosts; connects to nothing and changes nothing.",
@@ -93,8 +94,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("moving", Kind::Dict, &["RV(hosts) of O(state=start), if members are about to restart with other client URLs. With O(state=consumers)."]).default(Default::EmptyDict),
         Opt::new("leaving", Kind::List(&Kind::Dict), &["RV(leaving), if members are about to leave; O(hosts) are then those of the removal. With O(state=consumers)."]).default(Default::Strs(&[])),
         Opt::new("local_consumers", Kind::Dict, &["Like O(consumers), for applications whose files are on the controller."]).default(Default::EmptyDict),
+        Opt::new("reboots", Kind::Dict, &["The results of M(quorum.etcd.etcd_reboot) by host. With O(state=maintain)."]),
         Opt::new("page", Kind::Bool, &["Whether to return RV(page). With O(state=status) and O(state=usage)."]).default(Default::Bool(false)),
-        Opt::new("tags", Kind::List(&Kind::Str), &["The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact), C(etcd_disarm), C(etcd_move_leader), C(etcd_stop) and C(etcd_start). With O(state=maintain). With O(state=backup), O(state=fetch) and O(state=monitor), the C(tags) that M(quorum.etcd.etcd_inventory) returned."])
+        Opt::new("tags", Kind::List(&Kind::Str), &["The tags of the run: C(etcd_defrag), also if there is none of the following ones; C(etcd_compact), C(etcd_disarm), C(etcd_move_leader), C(etcd_reboot), C(etcd_stop) and C(etcd_start). With O(state=maintain). With O(state=backup), O(state=fetch) and O(state=monitor), the C(tags) that M(quorum.etcd.etcd_inventory) returned."])
             .default(Default::Strs(&[])),
         Opt::new("members", Kind::Raw, &["Members that are no longer in the inventory, by name, address or ID, in a list or a string with commas. They are removed instead of the hosts of the run. With O(state=remove)."]),
         Opt::new("all", Kind::Bool, &["Whether all steps of the removal are included, whatever O(steps) selects. With O(state=remove)."]).default(Default::Bool(false)),

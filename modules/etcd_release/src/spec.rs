@@ -4,6 +4,7 @@ use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_release",
+    version_added: "1.0.0",
     summary: "Installs an etcd release on a host, from an archive or from packages",
     description: &[
         "With O(archive), unpacks the executables of an official release archive to a directory for their version, and makes that the current release in one step. The previous release is kept. An interrupted run leaves the current release as it was, and the next run removes what is left of it.",

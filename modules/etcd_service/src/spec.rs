@@ -6,6 +6,7 @@ use etcd_host::running::MEMBER;
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_service",
+    version_added: "1.0.0",
     summary: "Starts, restarts and stops an etcd member without risk for its cluster",
     description: &[
         "Starts, restarts or stops a member. A member counts as started when it serves: it follows a leader and answers linearizable reads.",

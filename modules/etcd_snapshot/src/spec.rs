@@ -150,6 +150,7 @@ const OPTIONS: &[Opt] = &[
 
 pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     name: "etcd_snapshot",
+    version_added: "1.0.0",
     summary: "Saves, verifies and restores snapshots of an etcd cluster",
     description: &[
         "Saves the database of a member that serves and is in sync. The file gets its name only after it is complete, on disk, and verified with its SHA-256 and a check of every page.",

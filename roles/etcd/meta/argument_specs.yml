@@ -92,6 +92,12 @@ argument_specs:
             false.
         type: bool
         default: false
+      etcd_zone:
+        description:
+          - A name that hosts share if they can fail together, such as their rack, site or hypervisor.
+          - Plans and the status say when the loss of one zone would cost the quorum.
+        type: str
+        default: ""
       etcd_clean:
         description:
           - >

@@ -19,7 +19,7 @@
   block:
     - name: Plan the maintenance
       ansible.builtin.import_tasks: plan.yml
-      tags: &maintains [etcd_defrag, etcd_compact, etcd_disarm, etcd_move_leader, etcd_stop, etcd_start]
+      tags: &maintains [etcd_defrag, etcd_compact, etcd_disarm, etcd_move_leader, etcd_reboot, etcd_stop, etcd_start]
 
     # Before anything else changes, because a schedule that is not valid is refused, and so are units of others.
     - name: Schedule defragmentation

@@ -80,6 +80,10 @@ const MAINTAIN: &[Tag] = &[
         &["etcd_move_leader"],
         "only if named: makes the first host of `etcd_leader_prefer` whose member serves the leader; without any, the most current follower",
     ),
+    (
+        &["etcd_reboot"],
+        "only if named: runs `etcd_maintain_tasks` on one host of each cluster at a time, and reboots it",
+    ),
     (&["etcd_stop"], "only if named: saves a snapshot to `etcd_backup_dir`, then stops all members of the clusters"),
     (&["etcd_start"], "only if named: starts all members that do not run, together"),
     (&["etcd_maintain_conf"], "installs or removes the schedule"),

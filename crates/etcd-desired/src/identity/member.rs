@@ -115,6 +115,7 @@ pub(super) fn read(
         election: setting(variables, "election-timeout").unwrap_or(1000),
         unused: (number(variables, "etcd_defrag_percent"), number(variables, "etcd_defrag_megabytes") * 1_000_000),
         prefers: text_or_default(variables, "etcd_leader_prefer"),
+        zone: text_or_default(variables, "etcd_zone").trim().to_owned(),
         joins: text_or_default(variables, "etcd_init") == "existing",
         learns: flag(variables, "etcd_learner") == Some(true),
         wal_dir: extra(variables, "wal-dir"),

@@ -63,6 +63,7 @@ impl ClusterStatus<'_> {
         add(Urgency::Warning, self.backups());
         add(Urgency::Note, self.without_backups().into_iter().collect());
         add(Urgency::Note, self.pending());
+        add(Urgency::Note, crate::zones::risks(self.cluster, |_| true));
         // With the alarm, defragmentation alone does not help.
         if !self.live.as_ref().is_some_and(|live| live.has_alarm(AlarmKind::NoSpace)) {
             add(Urgency::Warning, self.full().into_iter().collect());
@@ -159,7 +160,7 @@ impl ClusterStatus<'_> {
     }
 
     /// The hosts whose files the runs write.
-    pub(super) fn managed(&self) -> impl Iterator<Item = (&&str, &Observed)> {
+    pub(crate) fn managed(&self) -> impl Iterator<Item = (&&str, &Observed)> {
         self.seen.iter().filter(|(_, seen)| !seen.host.has_other_installer())
     }
 

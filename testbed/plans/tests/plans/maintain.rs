@@ -1,5 +1,8 @@
 //! `state=maintain`: what the tags ask for, and when it is refused.
 
+/// The tag `etcd_reboot`.
+mod reboot;
+
 use crate::upgrade::scene::{Scene, down};
 use etcd_advice::Code;
 use etcd_plans::{acts, hosts_of};

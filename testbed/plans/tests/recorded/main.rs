@@ -62,6 +62,8 @@ mod upgrade;
 mod usage;
 /// Assertions on results.
 mod verdict;
+/// `etcd_zone`.
+mod zones;
 
 /// The hosts of all recordings.
 const FIRST: &str = "192.0.2.11";

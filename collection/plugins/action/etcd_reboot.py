@@ -1,0 +1,74 @@
+# Copyright: the quorum.etcd contributors
+# GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Runs the module etcd_reboot, and waits for its host. Ansible's own plugins for that need Python there."""
+# ansible-core has no type information.
+# mypy: disable-error-code="import-not-found, import-untyped", allow-subclassing-any
+from __future__ import annotations
+
+import contextlib
+import os
+import time
+from pathlib import Path
+from typing import Any
+
+from ansible import constants
+from ansible.errors import AnsibleError
+from ansible_collections.quorum.etcd.plugins.action.native import ActionModule as Native
+from ansible_collections.quorum.etcd.plugins.action.native import Refusal
+
+# The default of the option reboot_timeout.
+TIMEOUT = 900
+
+
+class ActionModule(Native):
+    def run(self, tmp: None = None, task_vars: dict[str, Any] | None = None) -> dict[str, Any]:
+        self.warnings: list[str] = []
+        result: dict[str, Any] = super().run(tmp, task_vars)
+        return {**result, "warnings": self.warnings} if self.warnings else result
+
+    def _update_module_args(self, module_name: str, module_args: dict[str, Any], task_vars: dict[str, Any]) -> None:
+        super()._update_module_args(module_name, module_args, task_vars)
+        module_args["run"] = os.path.basename(constants.DEFAULT_LOCAL_TMP)
+        module_args["controller"] = Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
+        if module_args.get("tasks") and module_args.get("state") not in ("released", "finished"):
+            module_args["tasks"] = self._file_of_tasks(str(module_args["tasks"]), task_vars)
+
+    def _file_of_tasks(self, name: str, task_vars: dict[str, Any]) -> str:
+        directories = (os.environ.get("PWD") or os.getcwd(), task_vars.get("inventory_dir"), task_vars["playbook_dir"])
+        paths = dict.fromkeys(os.path.abspath(os.path.join(directory, os.path.expanduser(name))) for directory in directories if directory)
+        path = next(filter(os.path.isfile, paths), None)
+        if not path:
+            raise Refusal(f"the controller has no file {' or '.join(paths)}: correct etcd_maintain_tasks", "invalid_option")
+        try:
+            tasks = self._loader.load_from_file(path)
+        except AnsibleError as error:
+            raise Refusal(f"cannot read {path}: {error}", "invalid_option") from None
+        if not tasks or not isinstance(tasks, list) or not all(isinstance(task, dict) and "hosts" not in task for task in tasks):
+            raise Refusal(f"{path} is no list of tasks: write it as for include_tasks, without hosts", "invalid_option")
+        return str(path)
+
+    def _call(self) -> Any:
+        if self._task.args.get("state") != "rebooted":
+            return super()._call()
+        until = None
+        while True:
+            try:
+                done = super()._call()
+                result = self._result(done)
+                self.warnings.extend(result.get("warnings", ()))
+                if not result.get("pending"):
+                    return done
+                cause = "it has not shut down"
+            # While a host goes down or comes up, ssh, sudo and the executable fail in many ways.
+            except (AnsibleError, Refusal) as error:
+                cause = str(error).strip()
+            timeout = int(self._task.args.get("reboot_timeout") or TIMEOUT)
+            until = until or time.monotonic() + timeout
+            if time.monotonic() >= until:
+                raise Refusal(f"{self.host} has not returned within {timeout} s ({cause}): look at its console, or raise etcd_reboot_timeout; "
+                              "once its member serves, the same command goes on with the remaining hosts", "timeout")
+            # A connection that stays open would wait for the old system.
+            with contextlib.suppress(AnsibleError):
+                self._connection.reset()
+            time.sleep(1)

@@ -1,0 +1,64 @@
+//! What decides about the reboot of a host. `etcd_reboot` returns it, and `etcd_plan` reads it.
+
+use serde::{Deserialize, Serialize};
+
+/// A host before its turn.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Inspection {
+    /// What the run asks for.
+    pub work: Work,
+    /// Why the host needs a reboot.
+    pub needs: Vec<String>,
+    /// How far a run has come that did not end.
+    pub progress: Option<Progress>,
+    /// What would go wrong in a reboot.
+    pub obstacles: Vec<Obstacle>,
+}
+
+/// What is to be done on a host.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Work {
+    /// The user's file of tasks on the controller; empty without one.
+    pub tasks: String,
+    /// `etcd_reboot_when`.
+    pub reboot_when: When,
+}
+
+/// When a host reboots.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum When {
+    /// In any case.
+    Always,
+    /// If it needs that after the tasks.
+    Needed,
+    /// It only runs the tasks.
+    Never,
+}
+
+/// How far a host has come.
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Progress {
+    /// It may have the turn, and packages on hold.
+    Begun,
+    /// It has rebooted after the same work, and may still have the turn.
+    Returned,
+    /// It has finished the same work.
+    Done,
+}
+
+/// What would go wrong in a reboot.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub enum Obstacle {
+    /// Ansible runs on this host.
+    Controller,
+    /// No unit is known to start the member.
+    NoUnit,
+    /// This unit does not start at boot.
+    Disabled(String),
+    /// The member would return with another release.
+    #[expect(missing_docs, reason = "they are versions")]
+    Release { running: String, installed: String },
+}

@@ -1,0 +1,131 @@
+//! Keeps packages from being upgraded. Debian's package of etcd restarts `etcd.service`, whoever has written that unit.
+
+use crate::process::{file_id, with_open};
+use crate::programs::{command, find, run};
+use ansible_protocol::Failure;
+use itertools::Itertools;
+use std::path::Path;
+
+/// What a package manager has open while it changes the host.
+const LOCKS: [&str; 4] =
+    ["/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock", "/var/lib/rpm/.rpm.lock", "/usr/lib/sysimage/rpm/.rpm.lock"];
+const PACKAGED: [&str; 4] = ["/usr/bin/etcd", "/usr/sbin/etcd", "/usr/bin/etcdctl", "/usr/bin/etcdutl"];
+
+/// The command lines of a package manager.
+struct Manager {
+    owner: &'static str,
+    program: &'static str,
+    list: &'static str,
+    hold: &'static str,
+    release: &'static str,
+    /// The next step if they fail.
+    advice: &'static str,
+}
+
+const RPM: &str = r"rpm --query --queryformat %{NAME}:\n --file";
+const MANAGERS: [Manager; 3] = [
+    Manager {
+        owner: "dpkg-query --search",
+        program: "apt-mark",
+        list: "showhold",
+        hold: "hold",
+        release: "unhold",
+        advice: "correct that",
+    },
+    Manager {
+        owner: RPM,
+        program: "dnf",
+        list: "--quiet versionlock list",
+        hold: "versionlock add",
+        release: "versionlock delete",
+        advice: "dnf 4 needs the package python3-dnf-plugin-versionlock: install it",
+    },
+    Manager {
+        owner: RPM,
+        program: "zypper",
+        list: "locks",
+        hold: "addlock",
+        release: "removelock",
+        advice: "correct that",
+    },
+];
+
+impl Manager {
+    fn find() -> Option<&'static Self> {
+        MANAGERS.iter().find(|manager| find(manager.program).is_some())
+    }
+
+    fn owner(&self, path: &Path) -> Option<String> {
+        let mut words = self.owner.split(' ');
+        let said = run(command(words.next()?).args(words).arg(path)).ok()?.ok()?;
+        // Diversions come first.
+        Some(said.lines().last()?.split([':', ',']).next()?.to_owned()).filter(|name| !name.contains(' '))
+    }
+
+    fn call(&self, verb: &str, packages: &[String]) -> Result<String, Failure> {
+        let result = run(command(self.program).args(verb.split(' ')).args(packages));
+        result.unwrap_or_else(|error| Err(error.to_string())).map_err(|said| {
+            let what = format!("protect the packages of etcd with {} {verb}", self.program);
+            Failure::io(
+                what,
+                format_args!("{}; {}, and run the same command again", said.replace('\n', " "), self.advice),
+            )
+        })
+    }
+}
+
+/// The packages with this executable, or other programs of etcd, that are not on hold.
+///
+/// # Errors
+///
+/// If the package manager cannot list its holds.
+pub fn missing(executable: &Path) -> Result<Vec<String>, Failure> {
+    let Some(manager) = Manager::find() else { return Ok(Vec::new()) };
+    let paths = PACKAGED.iter().map(Path::new).chain([executable]).filter_map(|path| path.canonicalize().ok()).unique();
+    let mut packages = paths.filter_map(|path| manager.owner(&path)).unique().collect_vec();
+    if !packages.is_empty() {
+        let held = manager.call(manager.list, &[])?;
+        packages.retain(|package| !is_listed(package, &held));
+    }
+    Ok(packages)
+}
+
+/// dnf 4 lists a name together with its version.
+fn is_listed(package: &str, listing: &str) -> bool {
+    let mut rests = listing.split_whitespace().filter_map(|word| word.strip_prefix(package));
+    rests.any(|rest| matches!(rest.as_bytes(), [] | [b':', ..] | [b'-', b'0'..=b'9', ..]))
+}
+
+/// Puts these packages on hold, or ends that.
+///
+/// # Errors
+///
+/// With the message of the package manager.
+pub fn set(packages: &[String], holds: bool) -> Result<(), Failure> {
+    let Some(manager) = Manager::find().filter(|_| !packages.is_empty()) else { return Ok(()) };
+    let held = manager.call(manager.list, &[])?;
+    let due = packages.iter().filter(|package| is_listed(package, &held) != holds).cloned().collect_vec();
+    if !due.is_empty() {
+        manager.call(if holds { manager.hold } else { manager.release }, &due)?;
+    }
+    Ok(())
+}
+
+/// The package managers that change the host now, as `dpkg (process 42)`.
+#[must_use]
+pub fn busy() -> Vec<String> {
+    with_open(&LOCKS.iter().filter_map(|lock| file_id(Path::new(lock))).collect())
+}
+
+#[cfg(test)]
+mod tests {
+    use test_case::test_case;
+
+    #[test_case("etcd\nkubeadm\n", true; "apt")]
+    #[test_case("etcd-0:3.5.13-1.fc40.*\n", true; "dnf")]
+    #[test_case("1 | etcd | package | (any) |\n", true; "zypper")]
+    #[test_case("etcd-client\netcdctl\n", false; "longer names")]
+    fn a_hold_of_the_user_is_recognized(listing: &str, is_held: bool) {
+        assert_eq!(super::is_listed("etcd", listing), is_held);
+    }
+}

@@ -1,0 +1,92 @@
+//! How the member is started, whoever has installed it, and whether a boot would start the same again.
+
+use super::Params;
+use ansible_protocol::Failure;
+use etcd_advice::{Playbook, refused};
+use etcd_facts::Place;
+use etcd_facts::reboot::Obstacle;
+use etcd_host::facts::{self, Wanted};
+use etcd_host::kubernetes::{MemberPod, kubelet};
+use etcd_host::process::file_id;
+use etcd_host::programs::{self, etcd_version};
+use etcd_host::systemd;
+use serde::{Deserialize, Serialize};
+use std::path::{Path, PathBuf};
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Launcher {
+    /// The member's own unit, or that of the kubelet.
+    pub(super) unit: Option<String>,
+    /// The path by which it was started, which may be a link. Empty if it is in a container.
+    pub(super) executable: PathBuf,
+    pub(super) pid: u32,
+    /// That of the process, or of the image of its pod.
+    release: Option<String>,
+}
+
+impl Launcher {
+    pub(super) fn find(params: &Params) -> Result<Self, Failure> {
+        let (files, usual) = (&params.files, systemd::show("etcd")?);
+        let wanted = Wanted {
+            data_dir: &params.data_dir,
+            wal_dir: params.wal_dir.as_deref(),
+            config_file: &files.config_file,
+            runtime_dir: &files.runtime_dir,
+        };
+        let host = facts::observe(&wanted, &usual);
+        let mut processes = host.processes.known().into_iter().flatten();
+        let Some(process) = processes.find(|process| process.place == Place::Here) else {
+            return Err(refused!(RebootUnsafe, status = Playbook::Status;
+                "no etcd runs with {} on {}: {status} says what it needs", params.data_dir.display(), params.host));
+        };
+        let pid = process.pid;
+        if let Some(pod) = host.pod {
+            return Ok(Self {
+                unit: Some(kubelet::UNIT.into()),
+                executable: PathBuf::new(),
+                pid,
+                release: pod.version,
+            });
+        }
+        let own = PathBuf::from(format!("/proc/{pid}"));
+        let is_on_host = file_id(&own.join("root")) == file_id(Path::new("/"));
+        let executable = process.command.first().filter(|_| is_on_host).and_then(|name| programs::find(name));
+        Ok(Self {
+            unit: process.unit.clone().or_else(|| usual.is_active().then_some(usual.name)).or_else(|| service_of(&own)),
+            executable: executable.unwrap_or_default(),
+            pid,
+            release: etcd_version(&own.join("exe")).map(|version| version.to_string()),
+        })
+    }
+
+    pub(super) fn is_pod(&self) -> bool {
+        self.unit.as_deref() == Some(kubelet::UNIT)
+    }
+
+    pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Failure> {
+        let Some(name) = &self.unit else { return Ok(vec![Obstacle::NoUnit]) };
+        let unit = systemd::show(name)?;
+        let starts = unit.is_enabled() && unit.unit_file_state != "enabled-runtime";
+        Ok((!starts).then(|| Obstacle::Disabled(name.clone())).into_iter().chain(self.other_release()).collect())
+    }
+
+    pub(super) fn other_release(&self) -> Option<Obstacle> {
+        let installed = if self.is_pod() {
+            MemberPod::find().and_then(|pod| pod.version())
+        } else if self.executable.is_absolute() {
+            etcd_version(&self.executable)
+        } else {
+            return None;
+        };
+        let (running, installed) =
+            (self.release.clone()?, installed.map_or_else(|| "none".into(), |version| version.to_string()));
+        (running != installed).then_some(Obstacle::Release { running, installed })
+    }
+}
+
+/// The service of a process that a script has started. A login without a session belongs to sshd's.
+fn service_of(process: &Path) -> Option<String> {
+    let groups = std::fs::read_to_string(process.join("cgroup")).ok()?;
+    let mut names = groups.lines().filter_map(|line| line.rsplit('/').next());
+    names.find(|name| name.ends_with(".service") && !name.starts_with("ssh")).map(str::to_owned)
+}

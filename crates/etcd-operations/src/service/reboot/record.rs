@@ -1,0 +1,68 @@
+//! How far the host has come. The file exists from its turn until the end of a run that has finished all hosts.
+
+use super::launcher::Launcher;
+use ansible_protocol::{Failure, clock};
+use etcd_facts::reboot::{Progress, Work};
+use etcd_host::files::{read_parsed, remove, unwritten, write_public};
+use serde::{Deserialize, Serialize};
+use std::path::Path;
+
+const PATH: &str = "/var/lib/quorum-etcd-reboot.json";
+/// For how many seconds a run skips a host that an interrupted one has finished. Later there may be new patches.
+const RESUMABLE: i64 = 24 * 60 * 60;
+
+#[derive(Debug, Serialize, Deserialize)]
+pub(super) struct Record {
+    /// The run that may go on.
+    pub(super) run: String,
+    pub(super) work: Work,
+    pub(super) phase: Phase,
+    /// When its tasks ended, or else began, in seconds since the Unix epoch.
+    pub(super) at: i64,
+    /// The boot ID at that time.
+    pub(super) boot: String,
+    /// The member before the tasks.
+    pub(super) launcher: Launcher,
+    /// The packages that are on hold only for the tasks.
+    pub(super) holds: Vec<String>,
+    /// Why it reboots, once that is decided.
+    pub(super) reasons: Vec<String>,
+}
+
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Phase {
+    Patching,
+    Rebooting,
+    Done,
+}
+
+impl Record {
+    pub(super) fn read() -> Result<Option<Self>, Failure> {
+        read_parsed(Path::new(PATH), |text| serde_json::from_str(text))
+            .map_err(|error| Failure::io("read the record of the last reboot", format!("{error}; delete that file")))
+    }
+
+    pub(super) fn write(&self) -> Result<(), Failure> {
+        write_public(Path::new(PATH), serde_json::json!(self).to_string())
+    }
+
+    pub(super) fn delete() -> Result<(), Failure> {
+        remove(Path::new(PATH)).map_err(|error| unwritten(Path::new(PATH), error))
+    }
+
+    /// What it means for a run with this work.
+    pub(super) fn progress(&self, work: &Work) -> Result<Option<Progress>, Failure> {
+        let counts = self.work == *work && (clock::now().as_second() - self.at).abs() < RESUMABLE;
+        Ok(match self.phase {
+            Phase::Done => counts.then_some(Progress::Done),
+            Phase::Rebooting if counts && self.boot != boot_id()? => Some(Progress::Returned),
+            Phase::Patching | Phase::Rebooting => Some(Progress::Begun),
+        })
+    }
+}
+
+pub(super) fn boot_id() -> Result<String, Failure> {
+    let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
+    Ok(id.map_err(|error| Failure::io("read the boot ID", error))?.trim().to_owned())
+}

@@ -1,0 +1,186 @@
+//! What happens in a host's turn: before the user's tasks, after them, and after the boot.
+
+use super::Params;
+use super::launcher::Launcher;
+use super::record::{Phase, Record, boot_id};
+use crate::service::{exit, restart, wait};
+use ansible_protocol::{Failure, Outcome, clock};
+use etcd_advice::{Playbook, refused};
+use etcd_cluster::polling;
+use etcd_cluster::turn::reserved;
+use etcd_facts::reboot::{Obstacle, Progress};
+use etcd_host::kubernetes::Manifests;
+use etcd_host::patching::{holds, needrestart, refusal};
+use etcd_host::systemd::systemctl;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// How long the turn lasts during the user's tasks. If they take longer, the member still serves, and waits for another turn.
+const PATCHING: Duration = Duration::from_secs(15 * 60);
+/// The same during the shutdown. Then other runs see that the member is down, and may have to repair it.
+const SHUTDOWN: Duration = Duration::from_secs(5 * 60);
+const POLL: Duration = Duration::from_millis(250);
+
+pub(super) fn outcome(reasons: &[String]) -> Outcome {
+    Outcome::new(!reasons.is_empty())
+        .with("reasons", reasons)
+        .with("control_plane", !Manifests::read().control_plane().is_empty())
+}
+
+pub(super) async fn prepare(params: &Params, earlier: Option<Record>, check_mode: bool) -> Result<Outcome, Failure> {
+    let inspection = super::inspect(params, earlier.as_ref())?;
+    refuse(params, &inspection.obstacles)?;
+    let has_returned = inspection.progress == Some(Progress::Returned);
+    let outcome = Outcome::new(false).with("tasks", if has_returned { "" } else { &params.work.tasks });
+    if check_mode {
+        let member = params.restart(None);
+        return restart::guard(&member, &member.session()?).await.map(|_| outcome);
+    }
+    let holds = match earlier {
+        Some(record) if has_returned => return Record { run: params.run.clone(), ..record }.write().map(|()| outcome),
+        earlier => earlier.map(|record| record.holds).unwrap_or_default(),
+    };
+    until_packages_rest(params).await?;
+    let mut record = Record {
+        run: params.run.clone(),
+        work: params.work.clone(),
+        phase: Phase::Patching,
+        at: clock::now().as_second(),
+        boot: boot_id()?,
+        launcher: Launcher::find(params)?,
+        holds,
+        reasons: Vec::new(),
+    };
+    let patches = !params.work.tasks.is_empty();
+    if patches {
+        record.holds.extend(holds::missing(&record.launcher.executable)?);
+    }
+    record.write()?;
+    step_aside(params, PATCHING).await?;
+    if patches {
+        holds::set(&record.holds, true)?;
+        needrestart::suspend()?;
+    }
+    Ok(outcome)
+}
+
+/// The action plugin calls this again while the result is `pending`, or the host does not answer.
+pub(super) async fn reboot(params: &Params, record: Option<Record>) -> Result<Outcome, Failure> {
+    let Some(mut record) = record.filter(|record| record.run == params.run) else {
+        return Err(refused!(TurnTaken;
+            "this run has not prepared the reboot of {}, or another run has taken it over since: let that one finish",
+            params.host));
+    };
+    let mut warnings = Vec::new();
+    if record.phase == Phase::Patching {
+        Box::pin(after_tasks(params, &mut record, &mut warnings)).await?;
+    }
+    let pending = record.phase == Phase::Rebooting && record.boot == boot_id()?;
+    if !pending {
+        until_serving(params, &record.launcher).await?;
+        warnings.extend(end_turn(params).await?);
+        record.phase = Phase::Done;
+        record.write()?;
+    }
+    Ok(Outcome { warnings, ..outcome(&record.reasons) }.with("pending", pending))
+}
+
+/// Begins the reboot, if there is a reason. The cluster and the host may have changed during the tasks.
+async fn after_tasks(params: &Params, record: &mut Record, warnings: &mut Vec<String>) -> Result<(), Failure> {
+    unprotect(params, record).await?;
+    (record.at, record.boot, record.reasons) = (clock::now().as_second(), boot_id()?, params.reasons());
+    if !Launcher::find(params).is_ok_and(|now| now.pid == record.launcher.pid) {
+        warnings.push(format!("etcd on {} was stopped or restarted during the tasks", params.host));
+    }
+    if record.reasons.is_empty() {
+        return refuse(params, record.launcher.other_release().as_slice());
+    }
+    refuse(params, &record.launcher.obstacles()?)?;
+    step_aside(params, SHUTDOWN).await?;
+    record.phase = Phase::Rebooting;
+    record.write()?;
+    let unit = record.launcher.unit.clone().filter(|_| !record.launcher.is_pod());
+    if let Some(unit) = &unit {
+        exit::release_clients(unit).await?;
+    }
+    let Err(failure) = systemctl(&["reboot"]) else { return Ok(()) };
+    // The shutdown may have ended systemctl itself.
+    if !systemctl(&["show", "--property=SystemState"]).is_ok_and(|state| !state.contains("stopping")) {
+        return Ok(());
+    }
+    record.phase = Phase::Patching;
+    record.write()?;
+    unit.map(|unit| systemctl(&["start", "--no-block", &unit])).transpose()?;
+    Err(failure)
+}
+
+/// Undoes the preparation after a failure. Once the host shuts down, the turn has to stay.
+pub(super) async fn release(params: &Params, record: Option<Record>) -> Result<Outcome, Failure> {
+    let mut outcome = Outcome::new(false);
+    if let Some(mut record) = record.filter(|record| record.run == params.run && record.phase == Phase::Patching) {
+        outcome.warnings.extend(end_turn(params).await?);
+        unprotect(params, &mut record).await?;
+        Record::delete()?;
+    }
+    Ok(outcome)
+}
+
+fn refuse(params: &Params, obstacles: &[Obstacle]) -> Result<(), Failure> {
+    obstacles.first().map_or(Ok(()), |obstacle| Err(refusal(&params.host, obstacle).into()))
+}
+
+/// Takes the turn, checks that the cluster can spare the member, and moves the leadership away.
+async fn step_aside(params: &Params, lasts: Duration) -> Result<(), Failure> {
+    let member = params.restart(None);
+    reserved::reserve(&member.session()?, params.purpose(), lasts).await?;
+    let session = member.session()?;
+    restart::hand_over(&session, &restart::guard(&member, &session).await?).await
+}
+
+/// Returns a warning if the cluster does not answer.
+async fn end_turn(params: &Params) -> Result<Option<String>, Failure> {
+    let is_over = reserved::release(&params.restart(None).session()?, params.purpose()).await;
+    Ok((!is_over)
+        .then(|| format!("the turn of {} could not be given back: other runs wait until it expires", params.host)))
+}
+
+async fn unprotect(params: &Params, record: &mut Record) -> Result<(), Failure> {
+    until_packages_rest(params).await?;
+    needrestart::resume()?;
+    holds::set(&std::mem::take(&mut record.holds), false)
+}
+
+/// A reboot in the middle of an upgrade can leave a host that does not boot. That of a killed run goes on.
+async fn until_packages_rest(params: &Params) -> Result<(), Failure> {
+    let (until, mut poll) = (Instant::now() + Duration::from_secs(params.reboot_timeout), polling(POLL));
+    loop {
+        let (now, busy) = (poll.tick().await, holds::busy());
+        if busy.is_empty() {
+            return Ok(());
+        } else if now >= until {
+            return Err(
+                refused!(RebootUnsafe; "{} still changes the packages of {}: run the same command again when it has ended", busy.join(", "), params.host),
+            );
+        }
+    }
+}
+
+/// A member serves once it answers a linearizable read, so it has caught up. After a boot, its disk or its address may be
+/// late, and a first start may fail.
+async fn until_serving(params: &Params, launcher: &Launcher) -> Result<(), Failure> {
+    let (until, mut poll) = (Instant::now() + Duration::from_secs(params.reboot_timeout), polling(POLL));
+    let member = params.restart(launcher.unit.as_deref());
+    loop {
+        poll.tick().await;
+        let Err(cause) = Box::pin(async { wait::serving(&member, &member.session()?).await }).await else {
+            return Ok(());
+        };
+        if Instant::now() >= until {
+            end_turn(params).await?;
+            return Err(refused!(MemberNotReady as Timeout, status = Playbook::Status;
+                "{} is up, but its member does not serve within {} s ({cause}): see journalctl -u {} there, and what {status} \
+                 says; once it serves, the same command goes on with the remaining hosts",
+                params.host, params.reboot_timeout, member.name));
+        }
+    }
+}

@@ -1,0 +1,144 @@
+---
+reboot: [-t, etcd_reboot]
+patch: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml]
+functions: |
+  # A boot empties /run.
+  begin() { all sh -c 'touch /run/old; : >/var/log/patches; rm -f /root/patch'; lead etcd-1 etcd-{1..3}; }
+  rebooted() { [[ $(all sh -c '[ -e /run/old ] || hostname' | xargs) == "$*" ]]; }
+  patched() { [[ $(all sh -c 'wc -l </var/log/patches' | xargs) == "$*" ]]; }
+  script() { on "$1" sh -c 'cat >/root/patch' <<<"$2"; }
+  # The user holds etcd-client on the first host.
+  released() {
+    [[ $(all apt-mark showhold) == etcd-client && -z $(all ls /etc/needrestart/conf.d) ]]
+    [[ -z $(etcdctl etcd-1 get /quorum.etcd/turn) ]]
+  }
+  finished() { released; all test ! -e /var/lib/quorum-etcd-reboot.json; }
+
+steps:
+  - name: A cluster in two zones, whose repository has a newer package of etcd and of something else
+    set: {etcd_zone: !unsafe "{{ 'west' if etcd_seq == 3 else 'east' }}"}
+    says: ["loses its quorum if zone east fails, which has 2 of its 3 voters"]
+    omits: [zone west]
+    proves: |
+      on etcd-1 apt-mark hold etcd-client
+      all sh -ec 'mkdir -p /etc/needrestart/conf.d /srv/new/build/DEBIAN; cd /srv/new
+        build() {
+          printf "Package: $1\nVersion: $2\nArchitecture: all\nMaintainer: test\nDescription: test\n" >build/DEBIAN/control
+          dpkg-deb --build build $1-$2.deb
+          { cat build/DEBIAN/control; printf "Filename: ./$1-$2.deb\nSize: %s\nSHA256: %.64s\n\n" $(wc -c <$1-$2.deb) "$(sha256sum $1-$2.deb)"; } >>Packages
+        }
+        build other 1; build other 2; build etcd-server 99; dpkg --install other-1.deb
+        rm -rf /etc/apt/sources.list*; echo "deb [trusted=yes] file:/srv/new ./" >/etc/apt/sources.list; apt-get update'
+
+  - name: Check mode shows the order
+    prepare: "{{ functions }} begin"
+    playbook: etcd-maintain.yml
+    args: "{{ patch + ['--check'] }}"
+    says: ["{{ addresses[0] }} run the tasks, and reboot in wave 3"]
+    leaves: []
+    recap: 3
+    unaudited: nothing has changed
+
+  - name: A missing file of tasks is refused
+    playbook: etcd-maintain.yml
+    args: "{{ reboot + ['-e', 'etcd_maintain_tasks=none.yml'] }}"
+    fails: true
+    leaves: []
+    says: [correct etcd_maintain_tasks]
+
+  - name: So is a last member that would not start at boot
+    prepare: on etcd-1 systemctl disable etcd
+    playbook: etcd-maintain.yml
+    args: "{{ patch }}"
+    fails: true
+    leaves: []
+    says: [systemctl enable etcd.service]
+    restore: on etcd-1 systemctl enable etcd
+
+  - name: All packages but those of etcd are upgraded, and all hosts reboot
+    prepare: |
+      {{ functions }} begin
+      for host in etcd-{1..3}; do script $host 'test -s /etc/needrestart/conf.d/zz-quorum-etcd.conf; apt-get --yes dist-upgrade'; done
+    playbook: etcd-maintain.yml
+    args: "{{ patch }}"
+    writer: [etcd-1]
+    proves: |
+      {{ functions }} rebooted etcd-{1..3}; patched 1 1 1; finished
+      all sh -c 'dpkg-query --show other etcd-server | xargs | grep -x "etcd-server 3.* other 2"'
+
+  - name: Only the hosts that need it reboot
+    prepare: |
+      {{ functions }} begin
+      script etcd-1 'library=$(ls /usr/lib/*/libc.so.6); cp $library $library.new; mv $library.new $library'
+      script etcd-3 'touch /boot/vmlinuz-new'
+    playbook: etcd-maintain.yml
+    args: "{{ patch + ['-e', 'etcd_reboot_when=needed'] }}"
+    # These hosts have the uptime of the machine.
+    restore: on etcd-3 rm /boot/vmlinuz-new
+    proves: "{{ functions }} rebooted etcd-1 etcd-3; patched 1 1 1; finished"
+
+  - name: Then none does
+    playbook: etcd-maintain.yml
+    args: "{{ reboot + ['-e', 'etcd_reboot_when=needed'] }}"
+    says: [no host needs a reboot]
+    leaves: []
+    recap: 0
+    unaudited: nothing has changed
+
+  - name: Tasks that fail end the run
+    prepare: "{{ functions }} begin; script etcd-3 false"
+    playbook: etcd-maintain.yml
+    args: "{{ patch }}"
+    fails: true
+    proves: "{{ functions }} rebooted etcd-2; patched 0 1 1; released"
+
+  - name: So do tasks that replace etcd
+    prepare: |
+      {{ functions }} fake_etcd etcd-3 3.9.0
+      script etcd-3 'mv /usr/bin/etcd /usr/bin/etcd-3.old; cp /usr/local/bin/etcd-fake /usr/bin/etcd'
+    playbook: etcd-maintain.yml
+    args: "{{ patch }}"
+    fails: true
+    says: ["this run skips {{ addresses[1] }}", the installed release is now 3.9.0]
+    restore: on etcd-3 mv /usr/bin/etcd-3.old /usr/bin/etcd
+    proves: "{{ functions }} rebooted etcd-2; patched 0 1 2; released"
+
+  - name: A run that is killed in its tasks keeps the turn from other hosts
+    prepare: |
+      {{ functions }} script etcd-3 'touch /run/patching; while [ -e /root/patch ]; do sleep 1; done'
+      setsid {{ shared }}/play {{ bed }} etcd-maintain.yml {{ patch | join(' ') }} &
+      patience=180 await on etcd-3 test -e /run/patching
+      kill_run $!
+      on etcd-3 rm /root/patch
+    playbook: etcd-maintain.yml
+    args: "{{ patch + ['-l', addresses[0], '-e', 'etcd_timeout=10'] }}"
+    fails: true
+    says: ["has been doing the reboot of {{ addresses[2] }}", within 900 s]
+    proves: "{{ functions }} rebooted etcd-2; patched 0 1 3"
+
+  - name: The next one takes it over, and stops at a host that does not return
+    prepare: |
+      on etcd-3 sh -c 'printf "#!/bin/sh\n[ \$1 != reboot ] || set poweroff\nexec /usr/bin/systemctl \"\$@\"\n" >/usr/local/bin/systemctl'
+      on etcd-3 chmod +x /usr/local/bin/systemctl
+    playbook: etcd-maintain.yml
+    args: "{{ patch + ['-e', 'etcd_reboot_timeout=20'] }}"
+    fails: true
+    says: ["{{ addresses[2] }} has not returned within 20 s"]
+
+  - name: No host reboots while it is down
+    playbook: etcd-maintain.yml
+    args: "{{ patch }}"
+    fails: true
+    says: [a host reboots only while all voters do]
+    proves: on etcd-1 test -e /run/old
+
+  - name: Once it is back, the same command does the rest
+    prepare: |
+      {{ testbed }} power-on {{ bed }} etcd-3
+      on etcd-3 rm /usr/local/bin/systemctl
+      await own etcd-3 endpoint health
+      on etcd-2 touch /run/old
+      on etcd-3 touch /run/old
+    playbook: etcd-maintain.yml
+    args: "{{ patch }}"
+    proves: "{{ functions }} rebooted etcd-1; patched 1 1 4; finished"

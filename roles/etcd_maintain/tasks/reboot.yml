@@ -1,0 +1,32 @@
+---
+- name: Patch and reboot the hosts of a wave
+  when: inventory_hostname in _etcd_step.hosts
+  block:
+    - name: Take the turn, and move the leadership away
+      quorum.etcd.etcd_reboot:
+        state: prepared
+      when: _etcd_maintain_goes_on
+      register: _etcd_maintain_prepared
+
+    # They inherit the tags of this role.
+    - name: Run the tasks of etcd_maintain_tasks
+      ansible.builtin.include_tasks: "{{ _etcd_maintain_prepared.tasks }}"
+      when: _etcd_maintain_prepared.tasks | default('') is truthy
+
+    - name: Reboot, and wait until the member has caught up
+      quorum.etcd.etcd_reboot:
+        state: rebooted
+      when: _etcd_maintain_prepared is not skipped
+      register: _etcd_maintain_rebooted
+
+    - name: Wait until the host's API server is ready
+      quorum.etcd.etcd_kubernetes:
+        state: ready
+        timeout: "{{ _etcd_parsed_reboot_timeout }}"
+      when: _etcd_maintain_rebooted.control_plane | default(false)
+  always:
+    - name: Give the turn back after a failure
+      quorum.etcd.etcd_reboot:
+        state: released
+      ignore_unreachable: true
+      when: _etcd_maintain_prepared is not skipped

@@ -1,0 +1,72 @@
+//! The tag `etcd_reboot`: the order of the hosts, and when it is refused.
+
+use crate::upgrade::scene::{Scene, down};
+use etcd_advice::Code;
+use serde_json::{Value, json};
+use test_case::test_case;
+
+/// The first of its hosts leads.
+fn cluster() -> Scene {
+    super::cluster(0, "etcd_reboot")
+}
+
+fn inspection(when: &str, tasks: &str) -> Value {
+    json!({ "etcd": { "work": { "tasks": tasks, "reboot_when": when }, "needs": [], "progress": null, "obstacles": [] } })
+}
+
+/// `edit` gets the inspections of the three hosts.
+fn inspected(when: &str, tasks: &str, edit: impl Fn(&mut [Value; 3])) -> Scene {
+    let (scene, mut all) = (cluster(), [(); 3].map(|()| inspection(when, tasks)));
+    edit(&mut all);
+    let reboots: Value = (0..3).map(|index| scene.host(index)).zip(all).collect();
+    scene.ask("reboots", reboots)
+}
+
+fn waves(plan: &Value) -> Value {
+    let steps = plan["steps"].as_array().unwrap().iter();
+    steps.filter(|step| step["name"] == "reboot").map(|step| step["hosts"].clone()).collect()
+}
+
+#[test]
+fn a_wave_has_one_host_of_each_cluster_and_the_leaders_are_last() {
+    let other = cluster().named("other", 1);
+    let hosts = Vec::from_iter((0..3).flat_map(|index| [cluster().host(index), other.host(index)]));
+    let reboots: Value = hosts.iter().map(|host| (host, inspection("always", ""))).collect();
+    let plan = cluster().ask("hosts", json!(hosts)).ask("reboots", reboots).plan_with(&[&other]);
+    assert_eq!(waves(&plan), json!([hosts[2..4], hosts[4..], hosts[..2]]));
+}
+
+#[test]
+fn a_host_that_needs_no_reboot_has_a_turn_only_for_its_tasks() {
+    let third = |all: &mut [Value; 3]| all[2]["etcd"]["needs"] = json!(["/run/reboot-required exists"]);
+    assert_eq!(waves(&inspected("needed", "", third).plan()), json!([["10.0.0.3"]]));
+    assert_eq!(waves(&inspected("needed", "/patch.yml", third).plan()).as_array().unwrap().len(), 3);
+}
+
+#[test]
+fn an_interrupted_run_goes_on_with_the_host_that_has_the_turn() {
+    let scene = inspected("always", "", |all| {
+        (all[0]["etcd"]["progress"], all[1]["etcd"]["progress"]) = (json!("begun"), json!("done"));
+    });
+    assert_eq!(waves(&scene.plan()), json!([["10.0.0.1"], ["10.0.0.3"]]));
+    assert!(scene.try_plan().unwrap().warnings[0].contains("skips 10.0.0.2"));
+}
+
+#[test_case(&json!("controller"), Code::RebootUnsafe, "-l '!10.0.0.3'"; "the controller")]
+#[test_case(&json!("no_unit"), Code::RebootUnsafe, "give it one"; "started by hand")]
+#[test_case(&json!({ "disabled": "kubelet.service" }), Code::RebootUnsafe, "systemctl enable kubelet.service"; "disabled")]
+#[test_case(&json!({ "release": { "running": "3.6.17", "installed": "3.7.0" } }), Code::RebootChangesRelease, "install 3.6.17"; "upgraded")]
+fn no_host_reboots_if_one_member_would_not_return(obstacle: &Value, code: Code, advice: &str) {
+    inspected("always", "", |all| all[2]["etcd"]["obstacles"] = json!([obstacle])).refused(&[code], &[advice]);
+}
+
+#[test]
+fn the_cluster_has_to_spare_each_member() {
+    cluster().with(2, |member| *member = down(member.version)).refused(&[Code::RestartVoterDown], &["bring it back"]);
+    cluster().with(2, |member| member.reachable = false).refused(&[Code::RebootUnsafe], &["!10.0.0.3"]);
+    cluster().alarm("NOSPACE").refused(&[Code::Alarm], &["NOSPACE"]);
+    cluster().ask("tags", json!(["etcd_reboot", "etcd_defrag"])).refused(&[Code::StopWithOtherTags], &["etcd_reboot"]);
+    let two_voters = inspected("always", "", |_| {}).with(2, |member| member.learner = true);
+    two_voters.refused(&[Code::SingleVoter], &["-e etcd_force=restart"]);
+    assert_eq!(waves(&two_voters.force("restart").plan()).as_array().unwrap().len(), 3);
+}
