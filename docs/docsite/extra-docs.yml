@@ -53,3 +53,4 @@ sections:
       - thresholds
       - limits
       - benchmarks
+      - comparison
