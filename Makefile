@@ -54,6 +54,8 @@ artifact: stage  ## what users install: tarball and git URL on real hosts, sanit
 
 test-all: stage  ## every Rust test and scenario with every etcd, on both Debians and with all ansible-cores: takes hours
 	@ETCD_VERSIONS=all $(MAKE) --no-print-directory unit
+	@$(MAKE) --no-print-directory dist OPTIONS=
+	@testbed/aarch64
 	@$(MAKE) --no-print-directory dist OPTIONS=--quick
 	@.ci/gates rebuild
 	@molecule/run $$(molecule/crossed)

@@ -19,6 +19,12 @@ pub fn checkout() -> Result<PathBuf> {
     root.map(Path::to_owned).with_context(|| format!("{} is in no checkout", places[0].display()))
 }
 
+/// The one that `ETCD_EXECUTABLE` names in place of the staged one, as `testbed/aarch64` does.
+#[must_use]
+pub fn chosen() -> Option<PathBuf> {
+    std::env::var_os("ETCD_EXECUTABLE").map(PathBuf::from)
+}
+
 /// The path of the executable from `cargo xtask stage` for this machine.
 ///
 /// # Errors
@@ -37,7 +43,7 @@ pub fn path() -> Result<PathBuf> {
 ///
 /// When it cannot be started.
 pub fn start(module: &str) -> Result<Child> {
-    let mut command = Command::new(path()?);
+    let mut command = Command::new(chosen().map_or_else(path, Ok)?);
     command.args([module, "-"]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::inherit());
     Ok(command.spawn()?)
 }

@@ -7,7 +7,7 @@ mod record;
 mod state;
 mod trouble;
 
-use ansible_protocol::{Context, Failure, Module, Object, read_arguments};
+use ansible_protocol::{Failure, Module, Object, read_arguments};
 use etcd_auth::EtcdAuth;
 use etcd_host::datadir::{self, DataDir};
 use etcd_rbac::changes;
@@ -35,11 +35,10 @@ fn preview(cluster: &Cluster, options: &Value) -> Option<Vec<String>> {
 
 /// Calls the module like Ansible: through the option table, with all members as endpoints, and with masked output.
 fn call(cluster: &Cluster, options: &Value) -> Result<Value, Failure> {
-    let (arguments, masker) = read_arguments(&EtcdAuth::SPEC, connected(cluster, options));
-    let arguments = arguments?;
-    let params = serde_json::from_value(arguments.options.into()).unwrap();
-    let context = Context { diff: true, ..arguments.context };
-    match EtcdAuth::run(params, &context) {
+    let mut given = connected(cluster, options);
+    given.insert("_ansible_diff".into(), true.into());
+    let (_, masker) = read_arguments(&EtcdAuth::SPEC, given.clone());
+    match crate::module::run::<EtcdAuth>(given) {
         Ok(outcome) => {
             let object = outcome.into_object(true);
             let mut masked = object.clone();

@@ -1,6 +1,6 @@
 //! Tests of the module on the data of real etcd servers.
 
-use ansible_protocol::{ErrorKind, Failure, Module, Outcome, read_arguments};
+use ansible_protocol::{ErrorKind, Failure, Outcome};
 use etcd_data::EtcdData;
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
@@ -10,9 +10,7 @@ use std::process::Command;
 
 /// Calls the module with the options.
 fn run(options: &Value) -> Result<Outcome, Failure> {
-    let arguments = read_arguments(&EtcdData::SPEC, options.as_object().cloned().unwrap()).0?;
-    let params = serde_json::from_value(Value::Object(arguments.options)).unwrap();
-    EtcdData::run(params, &arguments.context)
+    crate::module::run::<EtcdData>(options.clone())
 }
 
 /// Calls the module in check mode, for real, and again. The first call must predict the second and write nothing, and

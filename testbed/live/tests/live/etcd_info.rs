@@ -13,7 +13,6 @@ mod logins;
 /// Who is said to use a cluster.
 mod usage;
 
-use ansible_protocol::{Module, read_arguments};
 use etcd_info::EtcdInfo;
 use etcd_testbed::{Cluster, Member};
 use serde_json::{Value, json};
@@ -21,10 +20,8 @@ use serde_json::{Value, json};
 /// The facts, as Ansible gets them. A call never changes anything, says so, and never fails.
 #[track_caller]
 fn facts(options: &Value) -> Value {
-    let (arguments, _) = read_arguments(&EtcdInfo::SPEC, options.as_object().unwrap().clone());
-    let arguments = arguments.unwrap();
-    let params = serde_json::from_value(arguments.options.into()).unwrap();
-    let outcome = EtcdInfo::run(params, &arguments.context).unwrap_or_else(|failure| panic!("it failed: {failure}"));
+    let outcome =
+        crate::module::run::<EtcdInfo>(options.clone()).unwrap_or_else(|failure| panic!("it failed: {failure}"));
     assert!(!outcome.changed && outcome.diff.is_empty() && outcome.warnings.is_empty());
     outcome.values["etcd"].clone()
 }

@@ -1,6 +1,6 @@
 //! Tests of the module with real etcd servers.
 
-use ansible_protocol::{ErrorKind, Failure, Module, Outcome, read_arguments};
+use ansible_protocol::{ErrorKind, Failure, Outcome};
 use etcd_maintenance::EtcdMaintenance;
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
@@ -15,9 +15,7 @@ fn call(cluster: &Cluster, options: &Value) -> Result<Outcome, Failure> {
         "client_key": cluster.pki().client().key, "login_user": "root", "login_password": "Secret.1", "quota": QUOTA,
     });
     given.as_object_mut().unwrap().extend(options.as_object().unwrap().clone());
-    let arguments = read_arguments(&EtcdMaintenance::SPEC, given.as_object().cloned().unwrap()).0?;
-    let params = serde_json::from_value(Value::Object(arguments.options)).unwrap();
-    EtcdMaintenance::run(params, &arguments.context)
+    crate::module::run::<EtcdMaintenance>(given)
 }
 
 fn recover() -> Value {

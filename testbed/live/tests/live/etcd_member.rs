@@ -4,7 +4,7 @@ mod joining;
 mod leaving;
 mod refusals;
 
-use ansible_protocol::{Context, ErrorKind, Failure, Module, read_arguments};
+use ansible_protocol::{ErrorKind, Failure, Module, read_arguments};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::leader::{self, Led};
@@ -30,11 +30,9 @@ fn options(cluster: &Cluster, options: &Value) -> Map<String, Value> {
 
 /// Calls the module like Ansible, through the option table.
 fn call(cluster: &Cluster, wanted: &Value) -> Result<Value, Failure> {
-    let (arguments, _) = read_arguments(&EtcdMember::SPEC, options(cluster, wanted));
-    let arguments = arguments?;
-    let params = serde_json::from_value(arguments.options.into()).unwrap();
-    let context = Context { diff: true, ..arguments.context };
-    EtcdMember::run(params, &context).map(|outcome| outcome.into_object(true).into())
+    let mut given = options(cluster, wanted);
+    given.insert("_ansible_diff".into(), true.into());
+    crate::module::run::<EtcdMember>(given).map(|outcome| outcome.into_object(true).into())
 }
 
 /// The module's result; panics if it fails.

@@ -1,6 +1,5 @@
 //! Tests of the module with real etcd servers.
 
-use ansible_protocol::{Module, read_arguments};
 use etcd_perf::EtcdPerf;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
@@ -16,9 +15,7 @@ fn call(cluster: &Cluster, member: usize, dir: &Path, options: &Value) -> Value 
         "state_file": dir.join(member.to_string()).join("perf.prom"), "data_dir": dir, "seconds": 2,
     });
     given.as_object_mut().unwrap().extend(options.as_object().unwrap().clone());
-    let arguments = read_arguments(&EtcdPerf::SPEC, given.as_object().cloned().unwrap()).0.unwrap();
-    let params = serde_json::from_value(Value::Object(arguments.options)).unwrap();
-    EtcdPerf::run(params, &arguments.context).unwrap().values.into()
+    crate::module::run::<EtcdPerf>(given).unwrap().values.into()
 }
 
 fn operations(result: &Value) -> Vec<&str> {

@@ -13,7 +13,7 @@ mod saved;
 /// Refusals.
 mod trouble;
 
-use ansible_protocol::{Failure, Module, read_arguments};
+use ansible_protocol::Failure;
 use etcd_snapshot::EtcdSnapshot;
 use etcd_testbed::Cluster;
 use serde_json::{Value, json};
@@ -21,10 +21,7 @@ use std::path::Path;
 
 /// Calls the module like Ansible.
 fn run(options: &Value) -> Result<Value, Failure> {
-    let (arguments, _) = read_arguments(&EtcdSnapshot::SPEC, options.as_object().unwrap().clone());
-    let arguments = arguments?;
-    let params = serde_json::from_value(arguments.options.into()).unwrap();
-    EtcdSnapshot::run(params, &arguments.context).map(|outcome| outcome.into_object(true).into())
+    crate::module::run::<EtcdSnapshot>(options.clone()).map(|outcome| outcome.into_object(true).into())
 }
 
 /// Calls the module with all members of the cluster as endpoints.

@@ -22,5 +22,6 @@ mod etcd_service;
 mod etcd_snapshot;
 mod etcd_snapshots;
 mod etcd_usage;
+mod module;
 mod rebuild;
 mod trial;
