@@ -40,7 +40,7 @@ def login(user: str | None, password: str | None) -> dict[str, str | None]:
 
 def read(options: dict[str, Any]) -> dict[str, str]:
     """The values of the keys that exist."""
-    arguments = {**options, "state": "read", "_ansible_lookup": True, "_ansible_command_line": native.command_line()}
+    arguments = {**options, "state": "read", "_ansible_lookup": True, "_ansible_in_role": False, "_ansible_command_line": native.command_line()}
     # The lookup has applied these already.
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ETCDCTL_")}
     done = subprocess.run([executable(), "etcd_kv", "-"], input=json.dumps(arguments, default=native.rare().plain).encode(), env=environment,
