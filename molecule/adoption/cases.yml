@@ -34,7 +34,8 @@ ending: "{{ rotation if layout == 'autobase' else removal }}"
 
 steps: >-
   {{ guest[:1] + server_only + bound if layout == 'server-only' else
-     guest + (pod if layout == 'kubeadm' else (log if layout == 'flags-tls' else []) + owner + (v2 if layout == 'githubixx' else [])
+     guest + (pod if layout == 'kubeadm' else (reboot if layout in ['debian', 'kubespray'] else [])
+              + (log if layout == 'flags-tls' else []) + owner + (v2 if layout == 'githubixx' else [])
               + upgrade + (growth + hardening if is_plain else described + restore + growth + ending)) }}
 
 guest:
@@ -83,6 +84,14 @@ guest:
     playbook: etcd-backup.yml
     foreign: true
     proves: all systemctl start etcd-backup
+
+reboot:
+  - name: Its hosts reboot without a takeover
+    prepare: all touch /run/old
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot]
+    foreign: true
+    proves: all test ! -e /run/old
 
 pod:
   - name: A static pod is not taken over

@@ -25,6 +25,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("reboot_when", Kind::Str, &["Whether the host reboots, as in C(etcd_reboot_when)."])
             .choices(&["always", "needed", "never"]).default(Default::Str("always")),
         Opt::new("reboot_timeout", Kind::Int, &["Seconds to wait for each of a package manager, the host and its member."]).default(Default::Int(900)),
+Opt::new("binary", Kind::Str, &["The etcd executable, if the member was started without its full path."]).default(Default::Str("etcd")),
         Opt::new("force", Kind::Bool, &["Go on while another voter is down."]).default(Default::Bool(false)),
         Opt::new("run", Kind::Str, &["Tells this run from others. The action plugin sets it."]).default(Default::Str("")),
         Opt::new("controller", Kind::Str, &["The boot ID of the controller. The action plugin sets it."]).default(Default::Str("")),

@@ -50,7 +50,8 @@ impl Launcher {
         }
         let own = PathBuf::from(format!("/proc/{pid}"));
         let is_on_host = file_id(&own.join("root")) == file_id(Path::new("/"));
-        let executable = process.command.first().filter(|_| is_on_host).and_then(|name| programs::find(name));
+        let name = process.command.first().filter(|name| name.starts_with('/')).unwrap_or(&params.binary);
+        let executable = programs::find(name).filter(|_| is_on_host);
         Ok(Self {
             unit: process.unit.clone().or_else(|| usual.is_active().then_some(usual.name)).or_else(|| service_of(&own)),
             executable: executable.unwrap_or_default(),

@@ -32,6 +32,7 @@ pub struct Params {
     pub(super) wal_dir: Option<PathBuf>,
     pub(super) state: State,
     pub(super) host: String,
+    pub(super) binary: String,
     force: bool,
     pub(super) reboot_timeout: u64,
     pub(super) run: String,
@@ -61,7 +62,7 @@ impl Params {
         service::Params {
             connection: self.connection.clone(),
             name: unit.unwrap_or("etcd").to_owned(),
-            binary: "etcd".to_owned(),
+            binary: self.binary.clone(),
             host: self.host.clone(),
             state: service::State::Restarted,
             restart_when: RestartWhen::Always,
