@@ -20,6 +20,8 @@ ansible:
         - --inventory=${MOLECULE_PROJECT_DIRECTORY}/molecule/shared/inventory.yml
   env:
     ANSIBLE_CALLBACK_RESULT_FORMAT: yaml
+    # The check of idempotence and molecule/run read this output.
+    ANSIBLE_STDOUT_CALLBACK: default
     HOSTS: --count 3
   playbooks:
     create: ../shared/create.yml

@@ -17,6 +17,7 @@ import shlex
 import shutil
 
 from ansible.plugins.action import ActionBase
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _transfers
 
 MEBIBYTE = 1024 * 1024
 PART = 8  # In MiB.
@@ -63,6 +64,7 @@ class ActionModule(ActionBase):
                     content = self._part(src, start, min(PART * MEBIBYTE, size - start * MEBIBYTE))
                     digest.update(content)
                     file.write(content)
+                    _transfers.report(self._task._uuid, file.tell(), size)
                 file.flush()
                 os.fsync(file.fileno())
             if digest.hexdigest() != sha256:

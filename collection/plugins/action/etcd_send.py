@@ -22,6 +22,7 @@ import tempfile
 from ansible.errors import AnsibleError
 from ansible.utils.hashing import secure_hash
 from ansible_collections.quorum.etcd.plugins.action.native import ActionModule as Native
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _transfers
 
 PART = 16 * 1024 * 1024
 
@@ -91,11 +92,13 @@ class ActionModule(Native):
     def _send(self, src, sha256):
         self._sh(BEGIN)
         try:
-            sent = 0
+            sent, size = 0, os.path.getsize(src)
+            _transfers.report(self._task._uuid, sent, size)
             with open(src, "rb") as file:
                 while part := file.read(PART):
                     sent += len(part)
                     self._append(part, sent)
+                    _transfers.report(self._task._uuid, sent, size)
             self._sh(FINISH, sha256)
         except (AnsibleError, OSError, ValueError) as error:
             # Where the host cannot be reached any more, the next run does it.

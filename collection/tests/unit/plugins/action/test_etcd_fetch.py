@@ -32,8 +32,8 @@ def fixture_fetch(tmp_path, monkeypatch):
             src.write_bytes(content)
         action = object.__new__(module.ActionModule)
         sha256 = hashlib.sha256(content or b"").hexdigest()
-        action._task = SimpleNamespace(args={"src": str(src), "dest": str(dest), "sha256": sha256,
-                                             "size": len(content or b"") if size is None else size})
+        action._task = SimpleNamespace(_uuid="task", args={"src": str(src), "dest": str(dest), "sha256": sha256,
+                                                           "size": len(content or b"") if size is None else size})
 
         def execute(line):
             done = subprocess.run(["/bin/sh", "-c", before + line], capture_output=True, text=True, check=False)

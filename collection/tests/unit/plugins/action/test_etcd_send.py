@@ -37,7 +37,7 @@ class Host:
         action = object.__new__(self.module.ActionModule)
         self.src.write_bytes(content)
         args = {"src": str(self.src), "dest": str(self.dest(content)), "sha256": hashlib.sha256(content).hexdigest()}
-        action._task = SimpleNamespace(args={**args, **changes}, check_mode=check_mode)
+        action._task = SimpleNamespace(_uuid="task", args={**args, **changes}, check_mode=check_mode)
         shell = SimpleNamespace(tmpdir=None, join_path=os.path.join)
         action._connection = SimpleNamespace(
             _shell=shell, become=None, has_pipelining=True, transport="fake", get_option=self.options.get, put_file=self._put)
