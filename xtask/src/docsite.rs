@@ -19,7 +19,7 @@ pub(crate) fn pages() -> Result<BTreeMap<PathBuf, String>> {
     let mut pages = BTreeMap::new();
     for (name, path) in &sources {
         let markdown = std::fs::read_to_string(path).with_context(|| path.display().to_string())?;
-        let text = rst::convert(name, &markdown, &names).with_context(|| path.display().to_string())?;
+        let text = rst::convert(name, path, &markdown, &names).with_context(|| path.display().to_string())?;
         pages.insert(format!("docs/docsite/rst/{name}.rst").into(), text);
     }
     Ok(pages)

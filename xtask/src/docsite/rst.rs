@@ -2,18 +2,21 @@
 
 use super::markdown::{anchor, parse, plain};
 use anyhow::{Context, Result, bail, ensure};
+use base64::prelude::{BASE64_STANDARD, Engine};
 use pulldown_cmark::{BlockQuoteKind, CodeBlockKind, Event, Parser, Tag};
+use std::path::Path;
 
 /// antsibull-docs accepts only labels that start with this.
 const LABELS: &str = "ansible_collections.quorum.etcd.docsite";
 
-/// Converts the page `name`, which may link to `pages`.
-pub(super) fn convert(name: &str, markdown: &str, pages: &[&str]) -> Result<String> {
-    Ok(Page { name, pages, events: parse(markdown) }.content()? + "\n")
+/// Converts the page `name`, which may link to `pages`. The paths of its pictures are relative to its file, `source`.
+pub(super) fn convert(name: &str, source: &Path, markdown: &str, pages: &[&str]) -> Result<String> {
+    Ok(Page { name, source, pages, events: parse(markdown) }.content()? + "\n")
 }
 
 struct Page<'a> {
     name: &'a str,
+    source: &'a Path,
     pages: &'a [&'a str],
     events: Parser<'a>,
 }
@@ -54,6 +57,7 @@ impl Page<'_> {
             Tag::List(Some(_)) => self.items("#. ")?,
             Tag::List(None) | Tag::TableHead | Tag::TableRow => self.items("-  ")?,
             Tag::Table(_) => hang(&format!(".. list-table::\n:header-rows: 1\n\n{}", self.items("*  ")?)),
+            Tag::Image { dest_url, .. } => self.image(&dest_url)?,
             Tag::HtmlBlock => {
                 let html = plain(&mut self.events);
                 ensure!(html.starts_with("<!--"), "the site cannot show HTML: {html}");
@@ -77,6 +81,19 @@ impl Page<'_> {
         let section = if level == 1 { String::new() } else { anchor(&title) };
         let line = ["=", "-", "^", "~", "+", "'"][level - 1].repeat(title.len());
         format!(".. _{}:\n\n{title}\n{line}", label(self.name, &section))
+    }
+
+    /// antsibull-docs copies only pages to the site, so they contain their pictures. Sphinx makes files of them again.
+    fn image(&mut self, target: &str) -> Result<String> {
+        let kind = match target.rsplit('.').next() {
+            Some("svg") => "svg+xml",
+            Some("png") => "png",
+            _ => bail!("the site cannot show {target}: use SVG or PNG"),
+        };
+        let bytes = std::fs::read(self.source.with_file_name(target)).with_context(|| target.to_owned())?;
+        // docutils limits the length of a line. A multiple of three bytes needs no padding.
+        let data = bytes.chunks(90).map(|chunk| BASE64_STANDARD.encode(chunk)).collect::<Vec<_>>().join("\n");
+        Ok(hang(&format!(".. image:: data:image/{kind};base64,\n{data}\n:alt: {}", plain(&mut self.events))))
     }
 
     fn link(&mut self, target: &str) -> Result<String> {
@@ -128,7 +145,7 @@ mod tests {
     use super::*;
 
     fn page(markdown: &str) -> Result<String> {
-        Ok(convert("one", markdown, &["one", "two"])?.replace(LABELS, "L"))
+        Ok(convert("one", Path::new("one.md"), markdown, &["one", "two"])?.replace(LABELS, "L"))
     }
 
     #[test]
@@ -152,6 +169,16 @@ mod tests {
         assert_eq!(
             page("<!-- hidden -->\n\n| a | b |\n| --- | --- |\n| c | |\n").unwrap(),
             ".. list-table::\n   :header-rows: 1\n\n   *  -  a\n      -  b\n   *  -  c\n      -\n"
+        );
+    }
+
+    #[test]
+    fn a_page_contains_its_pictures() {
+        let directory = tempfile::tempdir().unwrap();
+        std::fs::write(directory.path().join("a.svg"), "<svg/>").unwrap();
+        assert_eq!(
+            convert("one", &directory.path().join("one.md"), "![A run](a.svg)", &[]).unwrap(),
+            ".. image:: data:image/svg+xml;base64,\n   PHN2Zy8+\n   :alt: A run\n"
         );
     }
 
