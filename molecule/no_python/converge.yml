@@ -28,6 +28,8 @@
           inventory: |
             etcd: {hosts: {'{{ addresses[1] }}': {ansible_user: admin}, '{{ addresses[2] }}': {ansible_user: admin}}}
           set: {etcd_root_password: "{{ password }}"}
+          settings: {ANSIBLE_STDOUT_CALLBACK: quorum.etcd.brief, QUORUM_ETCD_PROGRESS_INTERVAL: 0}
+          lines: 25
           prepare: |
             for host in etcd-1 etcd-2; do
               on $host sh -c 'mkdir -m 700 /run/seen; echo "$0" >/run/seen/secret; echo /.ansible/quorum.etcd/ >/run/seen/executable' '{{ password }}'

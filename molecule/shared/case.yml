@@ -17,6 +17,7 @@
 #   unasked   whether not to query members for these facts, because there is no quorum
 #   alters    facts that have to change
 #   recap     the number of changes on all hosts together
+#   lines     how many lines it may print
 #   proves    commands in bash that have to succeed at the end
 #
 # Afterwards, `run.stdout` has the output of the run, and `after` the facts. All of a case is one task, for each takes a tenth of a second of a
@@ -73,6 +74,7 @@
       - case.leaves is undefined or others | length == 0
       - unaltered | length == 0
       - case.recap is undefined or recap | sum == case.recap
+      - case.lines is undefined or (run.stdout_lines + run.stderr_lines) | length <= case.lines
     quiet: true
     fail_msg: |
       {{ case.name }}: exit code {{ rc }}, {{ recap | sum }} changes

@@ -5,6 +5,10 @@ steps:
   - name: Packages are installed, and the cluster is created
     # The leader must not change by itself, even on a busy machine.
     set: {etcd_election_timeout: 5000}
+    # Without progress, because its lines depend on the load of the machine.
+    settings: {ANSIBLE_STDOUT_CALLBACK: quorum.etcd.brief, QUORUM_ETCD_PROGRESS_INTERVAL: 0}
+    says: [Install the packages, Finished in]
+    lines: 25
 
   - name: Several steps without etcd_upgrade_path
     prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"

@@ -41,6 +41,7 @@ class Failure:
     refusals: list[dict[str, Any]]
     evidence: str
     hosts: list[str] = field(compare=False)
+    task: str = field(compare=False)
 
     def is_quoted_in(self, output: str) -> bool:
         return all(part in output for part in [refusal["message"] for refusal in self.refusals] or [self.message])
@@ -133,7 +134,7 @@ class Run:
             self._step.tasks[task.id] = task.name
             self._step.record(host, state)
         evidence = {key: data[key] for key in EVIDENCE if data.get(key)}
-        failure = Failure(state, message, refusals, self._dump(evidence) if evidence else "", [] if is_for_all else [host])
+        failure = Failure(state, message, refusals, self._dump(evidence) if evidence else "", [] if is_for_all else [host], task.name)
         if state != "failed" and any(failure == earlier and host in earlier.hosts for earlier in self._shown):
             return
         failures = self._ignored if state == "ignored" else task.failures
@@ -150,7 +151,7 @@ class Run:
         refused = [failure.message for failure in task.failures if failure.state == "failed"]
         if task.reports or refused:
             self._show_ignored("\n".join(task.reports + refused))
-        for report in task.reports:
+        for report in sorted(task.reports):
             self._screen.print(report)
         for failure in task.failures:
             self._show(failure)
@@ -172,6 +173,8 @@ class Run:
         word = "refused" if failure.refusals and failure.state == "failed" else failure.state
         codes = ", ".join(dict.fromkeys(refusal["code"] for refusal in failure.refusals))
         heading = " ".join(filter(None, [word.upper(), text.hosts(failure.hosts), codes and f"({codes})"]))
+        if failure.state == "ignored":
+            heading += f": {failure.task}"
         lines = text.failure(failure.message, failure.refusals, command_line()["inventories"]) + failure.evidence.strip("\n").splitlines()
         self._screen.print("\n  ".join([heading, *lines]), COLORS[failure.state], self._failures_to_stderr)
 

@@ -43,7 +43,7 @@ class Step:
         loop: dict[str, Any] = include.vars["ansible_loop"] if include else {"allitems": [{}], "index0": 0}
         self._plan: list[dict[str, Any]] = loop["allitems"]
         self._index: int = loop["index0"]
-        self.key = ((include or task)._uuid, self._index)
+        self.key = (include._uuid, self._index) if include else task._uuid
         self.planned = self._plan[self._index]
         self.began = time.monotonic()
         self.states: dict[str, str] = {}
