@@ -123,6 +123,8 @@ class CallbackModule(Default):
             running = self._run.task
             if not running or running.id != task._uuid:
                 self._screen.erase()
+                if not is_item and (state == "failed" or (state == "unreachable" and not task.ignore_unreachable)):
+                    self._run.record_foreign_failure(task, host, state)
                 return False
             if data.get("warnings") or data.get("deprecations"):
                 self._screen.erase()

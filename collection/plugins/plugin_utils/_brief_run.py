@@ -120,6 +120,13 @@ class Run:
             else:
                 task.reports.append(json.dumps(message, indent=2, ensure_ascii=False, default=str))
 
+    def record_foreign_failure(self, task: Any, host: str, state: str) -> None:
+        """A user's task fails the step that includes it, unless a rescue follows."""
+        while task is not None and not getattr(task, "rescue", None):
+            task = task._parent
+        if task is None and self._step and self._step.tasks:
+            self._step.record(host, state)
+
     def _fail(self, task: Task, host: str, state: str, data: dict[str, Any], is_for_all: bool) -> None:
         message = str(data.get("censored") or data.get("msg") or data.get("reason") or self._dump(data)).strip()
         refusals = data.get("refusals") or self._step.planned.get("refusals", {}).get(host, [])

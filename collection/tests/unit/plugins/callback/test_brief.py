@@ -141,7 +141,7 @@ def test_a_refusal_appears_once_with_each_command_on_its_own_line(tmp_path):
 
 
 def test_failures_and_the_users_tasks_are_visible_and_secrets_are_not(tmp_path):
-    (tmp_path / "mine.yml").write_text("- {name: Patch, debug: {msg: patched}}")
+    (tmp_path / "mine.yml").write_text("- {name: Patch, debug: {msg: patched}, failed_when: inventory_hostname == 'db4'}")
     secret = {"changed": True, "msg": "Secret", "diff": {"before": "", "after": "Secret"}}
     files = {
         "patch": [{"raw": "true"}, {"include_tasks": str(tmp_path / "mine.yml")}, {"raw": "true"}],
@@ -151,9 +151,9 @@ def test_failures_and_the_users_tasks_are_visible_and_secrets_are_not(tmp_path):
         "call": [{"raw": "true", "vars": {"ansible_connection": "ssh", "ansible_ssh_args": "-o ProxyCommand=false"}}],
         "err": [{"name": "Show a typo", "debug": {"msg": "{{ typo }}"}}],
     }
-    steps = [step("patch", "db1"), step("hide", "db1"), step("try", "db1"), step("call", "db2"), step("err", "db3")]
-    output = run(tmp_path, steps, files, "--diff", after=[returning("My own", {"changed": True})])
-    expected = ["TASK [quorum.etcd.new : Patch]", '"msg": "patched"', "changed TIME db1 Patch\n", "IGNORED db1: Hide\n  the output has been", "it broke",
+    steps = [step("patch", "db1", "db4"), step("hide", "db1"), step("try", "db1"), step("call", "db2"), step("err", "db3")]
+    output = run(tmp_path, steps, files, "--diff", "-i", "db4,", after=[returning("My own", {"changed": True})])
+    expected = ["TASK [quorum.etcd.new : Patch]", '"msg": "patched"', "failed TIME db4 Patch (changed: db1)\n", "IGNORED db1: Hide\n", "it broke",
                 "UNREACHABLE db2\n", "failed TIME db3 Show a typo", "'typo' is undefined", "TASK [My own]", "changed: [db1]", "PLAY RECAP"]
     assert [text for text in expected if text not in output] == [], output
     assert not re.search("Secret|WARNING", output), output
