@@ -5,6 +5,7 @@ sections:
     toctree:
       - install
       - first_cluster
+      - output
       - adoption
       - kubernetes
       - pigsty
