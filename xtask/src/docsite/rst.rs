@@ -83,7 +83,7 @@ impl Page<'_> {
         format!(".. _{}:\n\n{title}\n{line}", label(self.name, &section))
     }
 
-    /// antsibull-docs copies only pages to the site, so they contain their pictures. Sphinx makes files of them again.
+    /// antsibull-docs copies only pages to the site, so they contain their pictures.
     fn image(&mut self, target: &str) -> Result<String> {
         let kind = match target.rsplit('.').next() {
             Some("svg") => "svg+xml",
