@@ -66,9 +66,6 @@ minor_changes:
   - >-
     Installation - the collection can be installed from a git URL, on a controller that has Rust.
   - >-
-    Modules - new are ``etcd_adopt``, ``etcd_firewall``, ``etcd_jobs``, ``etcd_keys``, ``etcd_kubernetes``, ``etcd_metrics``,
-    ``etcd_monitor``, ``etcd_resolve``, ``etcd_storage`` and ``etcd_usage``, which the roles use.
-  - >-
     Modules - some names are clearer, and the old ones stay as aliases. The states ``alone``, ``aside`` and ``back`` are now
     ``force_new_cluster``, ``renamed`` and ``restored``. The options ``aside_time``, ``note`` and ``rehearsal`` are now ``rename_time``,
     ``restore_record`` and ``strict_check``. ``etcd_force=found`` is now ``bootstrap``.

@@ -58,6 +58,11 @@ options:
       - Seconds to wait for each of a package manager, the host and its member.
     type: int
     default: 900
+  binary:
+    description:
+      - The etcd executable, if the member was started without its full path.
+    type: str
+    default: etcd
   force:
     description:
       - Go on while another voter is down.
@@ -152,6 +157,10 @@ def main():
             "reboot_timeout": {
                 "type": "int",
                 "default": 900,
+            },
+            "binary": {
+                "type": "str",
+                "default": "etcd",
             },
             "force": {
                 "type": "bool",
