@@ -13,6 +13,7 @@ cases:
     prepare: on etcd-1 tar -cC /etc etcd | tar -xC {{ bed_dir }}
     playbook: molecule/shared/keys.yml
     args: [-e, "files={{ bed_dir }}/etcd"]
+    settings: {ETCDCTL_PASSWORD: Of.Another.User}
 
   - name: A user who may become root patches and reboots a host
     prepare: on etcd-3 touch /run/old

@@ -49,6 +49,14 @@
       ignore_errors: true
       register: unverified
 
+    - name: Delete the keys of an empty variable
+      quorum.etcd.etcd_kv:
+        prefix: /play/
+        keys:
+        state: absent
+      ignore_errors: true
+      register: unnamed
+
     - name: Delete them, at first with the safeguard
       quorum.etcd.etcd_kv:
         prefix: /play/
@@ -67,6 +75,7 @@
           - "pairs == [{'key': '/play/empty', 'value': ''}, {'key': '/play/template', 'value': template}]"
           - deleting.results[0].refusals[0].code == 'prefix_safeguard'
           - deleting.results[1].deleted | length == 3
+          - unnamed is failed and 'keys is null' in unnamed.msg
           - missing is failed and 'etcd has no key /play/none' in missing.msg
           - rejected is failed and 'login_password' in rejected.msg
           - unverified is failed and 'set ca_cert' in unverified.msg

@@ -6,10 +6,12 @@
 # mypy: disable-error-code="import-not-found, import-untyped", allow-subclassing-any
 from __future__ import annotations
 
+import json
 from typing import Any
 
 from ansible.module_utils.parsing.convert_bool import boolean
 from ansible_collections.quorum.etcd.plugins.action.native import ActionModule as Native
+from ansible_collections.quorum.etcd.plugins.action.native import Refusal
 
 VARIABLE = "etcd_safeguard"
 
@@ -17,6 +19,7 @@ VARIABLE = "etcd_safeguard"
 class ActionModule(Native):
     def _update_module_args(self, module_name: str, module_args: dict[str, Any], task_vars: dict[str, Any]) -> None:
         super()._update_module_args(module_name, module_args, task_vars)
+        check(module_args)
         if module_args.get("safeguard") is None:
             module_args["safeguard"] = any(map(protects, self._safeguards(task_vars)))
 
@@ -28,6 +31,17 @@ class ActionModule(Native):
             hosts = set(members)
         others = (task_vars["hostvars"][host].get(VARIABLE) for host in hosts - {task_vars["inventory_hostname"]})
         return [self._templar.template(task_vars.get(VARIABLE)), *others]
+
+
+def check(options: dict[str, Any]) -> None:
+    """Refuses what the module cannot see: to it, null is an option that is not set, and JSON has only UTF-8."""
+    for name in ("key", "keys", "prefix"):
+        if options.get(name, "") is None:
+            raise Refusal(f"{name} is null, so the task would apply to other keys: give it a value, or remove it", "invalid_option")
+    try:
+        json.dumps([options.get("value"), options.get("keys")], ensure_ascii=False, default=str).encode()
+    except UnicodeEncodeError:
+        raise Refusal("a value is not UTF-8: pass it in base64, with encoding=base64", "invalid_option") from None
 
 
 def protects(value: object) -> bool:

@@ -42,27 +42,31 @@ options:
     env:
       - name: ETCDCTL_CACERT
   cert_cert:
+    aliases: [client_cert]
     description: The certificate presented to the members.
     type: str
     env:
       - name: ETCDCTL_CERT
   cert_key:
+    aliases: [client_key]
     description: The key of O(cert_cert).
     type: str
     env:
       - name: ETCDCTL_KEY
   timeout:
-    description: Seconds for each request.
-    type: int
+    description: Seconds for each request, such as V(5) or V(5s).
+    type: raw
     default: 60
     env:
       - name: ETCDCTL_DIAL_TIMEOUT
   user:
+    aliases: [login_user]
     description: The etcd user to log in as, or C(NAME:PASSWORD).
     type: str
     env:
       - name: ETCDCTL_USER
   password:
+    aliases: [login_password]
     description: The password of O(user).
     type: str
     env:
@@ -91,13 +95,16 @@ from ansible.plugins.lookup import LookupBase  # noqa: E402
 from ansible.utils.display import Display  # noqa: E402
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _keys  # noqa: E402
 
-OPTIONS = {"ca_cert": "ca_cert", "client_cert": "cert_cert", "client_key": "cert_key", "timeout": "timeout"}
+OPTIONS = {"ca_cert": "ca_cert", "client_cert": "cert_cert", "client_key": "cert_key"}
+OTHERS = ("prefix", "endpoints", "host", "port", "timeout", "user", "password", "login_user", "login_password")
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: dict[str, Any] | None = None, **kwargs: Any) -> list[dict[str, str]]:
+        if unknown := sorted(kwargs.keys() - {*OPTIONS, *OPTIONS.values(), *OTHERS}):
+            Display().warning(f"the lookup etcd3 has no option {', '.join(unknown)}, and ignores that")
         self.set_options(var_options=variables, direct=kwargs)
-        options, names = self._connection() | {"encoding": "base64"}, [str(term) for term in terms]
+        options, names = self._connection() | _keys.login(self, kwargs, "user", "password") | {"encoding": "base64"}, [str(term) for term in terms]
         if self.get_option("prefix"):
             entries = [entry for name in names for entry in _keys.read({**options, "prefix": name}).items()]
         else:
@@ -112,13 +119,14 @@ class LookupModule(LookupBase):
         options["endpoints"] = [self._url(split(endpoint)) for endpoint in self.get_option("endpoints").split(",")]
         if options["client_cert"] and not options["ca_cert"]:
             Display().warning("the lookup etcd3 connects without TLS, and does not use cert_cert: set ca_cert")
-        return {**options, **_keys.login(self.get_option("user"), self.get_option("password"))}
+        options["timeout"] = str(self.get_option("timeout") or "").removesuffix("s") or None
+        return options
 
     def _url(self, endpoint: SplitResult) -> str:
         named = split(self.get_option("host")) if self.get_option("host") else endpoint
         host = named.hostname or "localhost"
         if "https" in (named.scheme, endpoint.scheme) and not self.get_option("ca_cert"):
-            raise AnsibleLookupError(f"cannot verify https://{host}: set ca_cert, or ETCDCTL_CACERT")
+            raise AnsibleLookupError(f"cannot verify the certificate of {host}: set ca_cert, or ETCDCTL_CACERT")
         scheme, port = "https" if self.get_option("ca_cert") else "http", self.get_option("port") or named.port or endpoint.port or 2379
         return f"{scheme}://[{host}]:{port}" if ":" in host else f"{scheme}://{host}:{port}"
 

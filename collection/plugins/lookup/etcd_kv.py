@@ -106,7 +106,7 @@ class LookupModule(LookupBase):
         if unknown := sorted(kwargs.keys() - {*PASSED, *OWN}):
             raise AnsibleLookupError(f"etcd_kv has no option {', '.join(unknown)}: its options are {', '.join(OWN + PASSED)}")
         self.set_options(var_options=variables, direct=kwargs)
-        options = {name: self.get_option(name) or None for name in PASSED} | _keys.login(self.get_option("login_user"), self.get_option("login_password"))
+        options = {name: self.get_option(name) or None for name in PASSED} | _keys.login(self, kwargs, "login_user", "login_password")
         names = [str(term) for term in self._flatten(terms)]
         if self.get_option("prefix"):
             found = {name: keys for name in names if (keys := _keys.read({**options, "prefix": name}))}

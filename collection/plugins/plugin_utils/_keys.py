@@ -31,10 +31,12 @@ def executable() -> str:
     return str(found[arch])
 
 
-def login(user: str | None, password: str | None) -> dict[str, str | None]:
-    """Like etcdctl, this takes NAME:PASSWORD for the user."""
-    if user and not password and ":" in user:
-        user, password = user.split(":", 1)
+def login(lookup: Any, given: dict[str, Any], user_option: str, password_option: str) -> dict[str, str | None]:
+    """Like etcdctl, this takes NAME:PASSWORD for the user. Messages have the name, so only two options together keep a colon in it."""
+    user, password = lookup.get_option(user_option) or "", lookup.get_option(password_option)
+    if ":" in user and not (given.get(user_option) and given.get(password_option)):
+        user, own = user.split(":", 1)
+        password = given.get(password_option) or own
     return {"login_user": user or None, "login_password": password or None}
 
 

@@ -46,6 +46,7 @@ pub fn read_arguments(spec: &ModuleSpec, mut given: Object) -> (Result<Arguments
     let flag = |name: &str| control.get(name).and_then(Value::as_bool);
     let context = Context {
         check_mode: flag("_ansible_check_mode").unwrap_or(false),
+        is_lookup: flag("_ansible_lookup").unwrap_or(false),
         diff: flag("_ansible_diff").unwrap_or(false),
         verbosity: control.get("_ansible_verbosity").and_then(Value::as_u64).map_or(0, |v| v.min(9) as u8),
         strategy: control.get("_ansible_strategy").and_then(Value::as_str).unwrap_or_default().to_owned(),

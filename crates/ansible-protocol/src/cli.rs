@@ -138,7 +138,6 @@ fn read_json(source: &Path) -> Result<Object, Failure> {
 
 /// One call: checks the options, runs the module, and masks the result.
 fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
-    let is_lookup = given.contains_key("_ansible_lookup");
     let (arguments, masker) = read_arguments(entry.spec, given);
     *MASKER.lock().unwrap_or_else(PoisonError::into_inner) = Some(masker);
     let arguments = arguments?;
@@ -148,7 +147,7 @@ fn run(entry: &Entry, given: Object) -> Result<Object, Failure> {
         arguments.options.clone().into_iter().filter(|(name, _)| !hidden(name)).collect::<Object>()
     });
     let outcome = (entry.call)(arguments.options, &context);
-    if is_lookup && outcome.is_ok() {
+    if context.is_lookup && outcome.is_ok() {
         // Its values become variables and are not printed. One that contains the password must stay as it is.
         *MASKER.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }

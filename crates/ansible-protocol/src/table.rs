@@ -325,6 +325,8 @@ pub struct Context {
     pub verbosity: u8,
     /// The strategy of the play, such as `ansible.builtin.linear`; empty if unknown.
     pub strategy: String,
+    /// Whether a lookup calls the module. Its values are then not masked.
+    pub is_lookup: bool,
 }
 
 /// A module: typed parameters, and a function.

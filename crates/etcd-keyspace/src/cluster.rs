@@ -1,6 +1,6 @@
 //! A running cluster: its members, their limits, and its keys, page by page.
 
-use crate::keys::{Keys, Stored};
+use crate::keys::{Keys, Stored, named};
 use crate::write::{OPERATIONS, is_too_large};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::refused;
@@ -101,9 +101,10 @@ impl Live {
 
     /// Those of these keys that exist, at one revision. It needs no permission for the keys between them.
     pub(crate) async fn read_each(&self, mut names: &[&[u8]]) -> Result<Keys, Failure> {
-        let (what, mut keys, mut revision, mut most) = ("read the keys", Keys::new(), 0, OPERATIONS);
+        let (mut keys, mut revision, mut most) = (Keys::new(), 0, OPERATIONS);
         while !names.is_empty() {
             let (batch, rest) = names.split_at(most.min(names.len()));
+            let what = &format!("read {}", named(batch.iter().copied()).unwrap_or_default());
             let gets = batch.iter().map(|name| TxnOp::get(*name, Some(GetOptions::new().with_revision(revision))));
             let (txn, client) = (Txn::new().and_then(Vec::from_iter(gets)), self.client());
             let read =

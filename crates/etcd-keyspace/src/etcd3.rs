@@ -7,6 +7,7 @@ use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use secrecy::SecretString;
 use serde::Deserialize;
+use serde_json::Value;
 use std::net::Ipv6Addr;
 use std::path::PathBuf;
 
@@ -15,7 +16,7 @@ use std::path::PathBuf;
 pub struct Params {
     key: String,
     #[serde(default)]
-    value: String,
+    value: Value,
     state: State,
     host: String,
     port: u16,
@@ -50,6 +51,19 @@ impl Params {
     }
 }
 
+/// A value as `AnsibleModule` converts it.
+fn text(value: Value) -> Result<String, Failure> {
+    match value {
+        Value::Null => Ok(String::new()),
+        Value::String(text) => Ok(text),
+        Value::Number(number) => Ok(number.to_string()),
+        Value::Bool(yes) => Ok(if yes { "True" } else { "False" }.to_owned()),
+        Value::Array(_) | Value::Object(_) => Err(Failure::invalid_option(
+            "value is a list or a dict: use the filter to_json; if it was text that Ansible has converted, use the filter string",
+        )),
+    }
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
 /// # Errors
@@ -57,7 +71,7 @@ impl Params {
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let (connection, Params { key, value, state, .. }) = (params.connection()?, params);
-    let stored = Stored { value: value.into_bytes(), ..Stored::default() };
+    let stored = Stored { value: text(value)?.into_bytes(), ..Stored::default() };
     let desired = Keys::from_iter((state == State::Present).then(|| (key.clone().into_bytes(), stored)));
     block_on(Box::pin(async {
         let live = Live::connect(&connection).await?;

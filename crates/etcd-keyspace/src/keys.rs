@@ -1,6 +1,10 @@
 //! Keys with their values, and how two sets of them differ. Pure.
 
+use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
+
+/// How many keys a message names.
+const NAMED: usize = 5;
 
 /// What a key has.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -23,6 +27,15 @@ pub type Keys = BTreeMap<Vec<u8>, Stored>;
 pub fn shown(bytes: &[u8]) -> String {
     let text = str::from_utf8(bytes).ok().filter(|text| !text.contains(char::is_control));
     text.map_or_else(|| bytes.escape_ascii().to_string(), str::to_owned)
+}
+
+/// A few keys, for a message. None if there are none.
+pub(crate) fn named<'a>(mut keys: impl Iterator<Item = &'a [u8]>) -> Option<String> {
+    let first = keys.by_ref().take(NAMED).map(shown).join(", ");
+    match keys.count() {
+        0 => Some(first).filter(|first| !first.is_empty()),
+        more => Some(format!("{first} and {more} more")),
+    }
 }
 
 /// A key that is not the same in two sets. At least one has it.

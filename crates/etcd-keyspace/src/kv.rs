@@ -10,7 +10,7 @@ mod request;
 pub use request::Params;
 pub(crate) use request::State;
 
-use crate::{Difference, Keys, Live, Unwritten, Writer, too_large};
+use crate::{Difference, Keys, Live, Unwritten, Writer, keys, too_large};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::refused;
 use etcd_cluster::block_on;
@@ -30,7 +30,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             None => live.read_each(&Vec::from_iter(request.named.keys().map(Vec::as_slice))).await?,
         };
         if params.state == State::Read {
-            return report::entries(&params, &now);
+            return report::entries(&params, &now, context.is_lookup);
         }
         let plan = plan::plan(&params, &request, &now)?;
         let written = Box::pin(write(&live, &plan.changes, params.create_only, context.check_mode)).await?;
@@ -67,9 +67,9 @@ fn conflict(changes: &[&Difference<'_>], now: &Keys, any_value: bool) -> Option<
         (Some(then), Some(now)) => !any_value && then.value != now.value,
         (then, now) => then != now,
     });
-    report::named(differing.map(|change| change.key)).map(|keys| {
+    keys::named(differing.map(|change| change.key)).map(|keys| {
         refused!(KeyChanged;
-            "another client has written {keys} since this task read that, and its write stays; all other keys were \
+            "another client has written {keys} since this task read that, and its write stays; any other key was \
              written: find out which client that is; running the task again replaces its write")
     })
 }

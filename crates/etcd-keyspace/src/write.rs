@@ -4,7 +4,7 @@
 //! check neither their quota nor their alarm for those.
 
 use crate::cluster::Live;
-use crate::keys::{Difference, shown};
+use crate::keys::{Difference, named, shown};
 use crate::room;
 use ansible_protocol::{Failure, listed};
 use etcd_advice::{Findings, Playbook, refused};
@@ -134,7 +134,10 @@ impl<'a> Writer<'a> {
             (Ok(_), _) => Ok(Answer::Conflicting),
             (Err(status), [change]) if is_too_large(status.message()) => Box::pin(self.without_condition(change)).await,
             (Err(status), _) if is_too_large(status.message()) => Ok(Answer::TooLarge),
-            (Err(status), _) => Err(client.refused(WRITE, &status)),
+            (Err(status), _) => Err(client.refused(
+                &format!("write {}", named(batch.iter().map(|change| change.key)).unwrap_or_default()),
+                &status,
+            )),
         }
     }
 
@@ -145,7 +148,7 @@ impl<'a> Writer<'a> {
             return Ok(());
         }
         Err(refused!(NoRoomForKeys;
-            "the database has grown to {size} bytes, and the next keys would exceed its quota of {}: \
+            "the database has {size} bytes, and {cost} more would exceed its quota of {}: \
              make room, or raise etcd_quota_backend_bytes", self.quota))
     }
 
@@ -200,6 +203,9 @@ fn batches<'a, 'b>(mut rest: &'a [&'a Difference<'b>]) -> Vec<&'a [&'a Differenc
 }
 
 fn interrupted(failure: Failure, written: usize, all: usize) -> Failure {
+    if written == 0 && !failure.is_passing() {
+        return failure;
+    }
     let msg =
         format!("{failure}; {written} of {all} keys were written before, and the same command goes on with the rest");
     Failure { msg, ..failure }.with("changed", written > 0)

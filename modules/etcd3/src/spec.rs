@@ -12,7 +12,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     ],
     options: &[
         Opt::new("key", Kind::Str, &["The name of the key."]).required(),
-        Opt::new("value", Kind::Str, &["Its value. O(state=absent) ignores it."]),
+        Opt::new("value", Kind::Raw, &["Its value, which is no list or dict. O(state=absent) ignores it."]),
         Opt::new("state", Kind::Str, &["Whether the key should exist."]).choices(&["present", "absent"]).required(),
         Opt::new("host", Kind::Str, &["The name or the address of a member."]).default(Default::Str("localhost")),
         Opt::new("port", Kind::Int, &["Its client port."]).default(Default::Int(2379)),

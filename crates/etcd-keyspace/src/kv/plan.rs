@@ -1,7 +1,7 @@
 //! The changes that a request needs. Pure.
 
-use super::report::named;
 use super::request::{Params, Request, State};
+use crate::keys::named;
 use crate::{Difference, Keys};
 use ansible_protocol::Failure;
 use etcd_advice::{Command, refused};

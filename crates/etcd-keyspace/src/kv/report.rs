@@ -1,25 +1,16 @@
 //! The result, and its diff. Pure.
 
 use super::request::{Encoding, Params};
+use crate::keys::named;
 use crate::{Difference, Keys, Stored, shown};
 use ansible_protocol::{Diff, Failure, Outcome};
 use base64::prelude::{BASE64_STANDARD, Engine};
 use itertools::Itertools;
+use secrecy::ExposeSecret;
 use std::collections::BTreeMap;
 
-/// How many keys a message names.
-const NAMED: usize = 5;
 /// How many keys the diff has, and the largest value that it shows.
 const COMPARED: (usize, usize) = (200, 100 << 10);
-
-/// A few of them, for a message. None if there are none.
-pub(super) fn named<'a>(mut keys: impl Iterator<Item = &'a [u8]>) -> Option<String> {
-    let first = keys.by_ref().take(NAMED).map(shown).join(", ");
-    match keys.count() {
-        0 => Some(first).filter(|first| !first.is_empty()),
-        more => Some(format!("{first} and {more} more")),
-    }
-}
 
 pub(super) fn outcome(params: &Params, written: &[&Difference<'_>], leased: &[&[u8]]) -> Outcome {
     let mut outcome = Outcome::new(!written.is_empty());
@@ -59,8 +50,10 @@ fn name(key: &[u8]) -> String {
     str::from_utf8(key).map_or_else(|_| shown(key), str::to_owned)
 }
 
-/// The result of `state=read`.
-pub(super) fn entries(params: &Params, keys: &Keys) -> Result<Outcome, Failure> {
+/// The result of `state=read`. Except for a lookup, the password is masked in it.
+pub(super) fn entries(params: &Params, keys: &Keys, is_lookup: bool) -> Result<Outcome, Failure> {
+    let masked = params.connection.login_password.as_ref().map(|password| password.expose_secret().trim_end());
+    let masked = masked.filter(|password| !password.is_empty() && !is_lookup);
     let mut entries = BTreeMap::new();
     for (key, Stored { value, .. }) in keys {
         let value = match params.encoding {
@@ -72,6 +65,12 @@ pub(super) fn entries(params: &Params, keys: &Keys) -> Result<Outcome, Failure> 
                 ))
             })?,
         };
+        if masked.is_some_and(|password| value.contains(password)) {
+            return Err(Failure::invalid_option(format!(
+                "the value of {} contains login_password, which results mask: use another encoding, or the lookup",
+                shown(key)
+            )));
+        }
         entries.insert(name(key), value);
     }
     Ok(Outcome::new(false).with("entries", entries))

@@ -99,8 +99,14 @@ impl Params {
     fn entries(&self) -> Result<Vec<(String, &Value)>, Failure> {
         match &self.keys {
             None => Ok(Vec::from_iter(self.key.clone().map(|key| (key, self.value.as_ref().unwrap_or(&Value::Null))))),
+            Some(Value::Object(keys)) if keys.keys().any(|name| name.contains("{{")) => Err(Failure::invalid_option(
+                "a name in keys has a template, which Ansible renders only in values: put that part into prefix, or \
+                 make the whole dict one expression; to keep the braces, use key",
+            )),
             Some(Value::Object(keys)) => Ok(keys.iter().map(|(name, value)| (name.clone(), value)).collect()),
-            Some(Value::Array(names)) if self.state != State::Present && names.iter().all(Value::is_string) => {
+            Some(Value::Array(names))
+                if self.state != State::Present && names.iter().all(|name| name.is_string() || name.is_number()) =>
+            {
                 Ok(names.iter().map(|name| (text(name), &Value::Null)).collect())
             }
             Some(_) => Err(Failure::invalid_option(

@@ -131,7 +131,10 @@ fn a_user_needs_only_the_permission_for_its_keys() {
         let result = kv(cluster, &task);
         assert_eq!(result["created"], json!(["/app/a"]), "{result}");
         task["key"] = json!("/other");
-        assert_eq!(kv(cluster, &task)["error"]["kind"], "auth");
+        assert!(kv(cluster, &task)["msg"].to_string().contains("cannot read /other"));
+        cluster.etcdctl(&["put", "/app/url", "app:pw@db"]);
+        (task["key"], task["state"]) = (json!("/app/url"), json!("read"));
+        assert!(kv(cluster, &task)["msg"].to_string().contains("/app/url contains login_password"));
     }
 }
 
@@ -164,6 +167,7 @@ fn a_write_of_another_client_is_never_lost_unnoticed() {
 #[test_case(&json!({ "prefix": "/a/", "keys": null, "exclusive": true }), "needs key and value"; "no keys")]
 #[test_case(&json!({ "prefix": "/a/", "key": "b", "state": "absent" }), "use it alone"; "a prefix and a key")]
 #[test_case(&json!({ "keys": { "/a": null } }), "/a has no value"; "null")]
+#[test_case(&json!({ "keys": { "/{{ host }}": 1 } }), "put that part into prefix"; "a template")]
 #[test_case(&json!({ "keys": "hidden" }), "must be a dict"; "a string")]
 #[test_case(&json!({ "key": "/a", "value": "hidden!", "encoding": "base64" }), "not base64"; "not base64")]
 #[test_case(&json!({ "key": "/quorum.etcd/turn", "value": 1 }), "use another key"; "a key of the collection")]
