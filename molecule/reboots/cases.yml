@@ -46,6 +46,31 @@ steps:
     leaves: []
     says: [correct etcd_maintain_tasks]
 
+  - name: So are tasks that would go wrong in a turn
+    prepare: |
+      echo '[{block: [{ansible.builtin.atp: {upgrade: dist}}]}]' >{{ bed_dir }}/tasks-1.yml
+      echo '[{meta: end_host}]' >{{ bed_dir }}/tasks-2.yml
+      echo '[{raw: "false", tags: never}]' >{{ bed_dir }}/tasks-3.yml
+    set: {etcd_maintain_tasks: !unsafe "tasks-{{ etcd_seq }}.yml"}
+    playbook: etcd-maintain.yml
+    args: "{{ reboot }}"
+    fails: true
+    leaves: []
+    says: [ansible.builtin.atp, use when on a block, add --skip-tags never]
+    restore: rm {{ bed_dir }}/group_vars/etcd/etcd_maintain_tasks.yml
+
+  - name: The handlers of a role run in the turn of each host
+    prepare: |
+      mkdir -p {{ bed_dir }}/role/{tasks,handlers}
+      echo '[{raw: "true", notify: Patch the host}]' >{{ bed_dir }}/role/tasks/main.yml
+      cp {{ shared }}/patch.yml {{ bed_dir }}/role/handlers/main.yml
+      echo '[{include_role: {name: {{ bed_dir }}/role}}]' >{{ bed_dir }}/tasks.yml
+    playbook: etcd-maintain.yml
+    args: "{{ reboot + ['-e', 'etcd_maintain_tasks=tasks.yml', '-e', 'etcd_reboot_when=never'] }}"
+    says: [has not rebooted]
+    proves: "{{ functions }} rebooted; patched 1 1 1; finished"
+    unaudited: no member has changed
+
   - name: So is a last member that would not start at boot
     prepare: on etcd-1 systemctl disable etcd
     playbook: etcd-maintain.yml
@@ -73,6 +98,7 @@ steps:
       script etcd-3 'touch /boot/vmlinuz-new'
     playbook: etcd-maintain.yml
     args: "{{ patch + ['-e', 'etcd_reboot_when=needed'] }}"
+    says: ["has rebooted, because /boot/vmlinuz-new was installed", libc.so.6 was replaced]
     # These hosts have the uptime of the machine.
     restore: on etcd-3 rm /boot/vmlinuz-new
     proves: "{{ functions }} rebooted etcd-1 etcd-3; patched 1 1 1; finished"

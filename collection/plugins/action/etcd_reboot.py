@@ -16,6 +16,7 @@ from ansible import constants
 from ansible.errors import AnsibleError
 from ansible_collections.quorum.etcd.plugins.action.native import ActionModule as Native
 from ansible_collections.quorum.etcd.plugins.action.native import Refusal
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _user_tasks
 
 # The default of the option reboot_timeout.
 TIMEOUT = 900
@@ -31,22 +32,8 @@ class ActionModule(Native):
         super()._update_module_args(module_name, module_args, task_vars)
         module_args["run"] = os.path.basename(constants.DEFAULT_LOCAL_TMP)
         module_args["controller"] = Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
-        if module_args.get("tasks") and module_args.get("state") not in ("released", "finished"):
-            module_args["tasks"] = self._file_of_tasks(str(module_args["tasks"]), task_vars)
-
-    def _file_of_tasks(self, name: str, task_vars: dict[str, Any]) -> str:
-        directories = (os.environ.get("PWD") or os.getcwd(), task_vars.get("inventory_dir"), task_vars["playbook_dir"])
-        paths = dict.fromkeys(os.path.abspath(os.path.join(directory, os.path.expanduser(name))) for directory in directories if directory)
-        path = next(filter(os.path.isfile, paths), None)
-        if not path:
-            raise Refusal(f"the controller has no file {' or '.join(paths)}: correct etcd_maintain_tasks", "invalid_option")
-        try:
-            tasks = self._loader.load_from_file(path)
-        except AnsibleError as error:
-            raise Refusal(f"cannot read {path}: {error}", "invalid_option") from None
-        if not tasks or not isinstance(tasks, list) or not all(isinstance(task, dict) and "hosts" not in task for task in tasks):
-            raise Refusal(f"{path} is no list of tasks: write it as for include_tasks, without hosts", "invalid_option")
-        return str(path)
+        if module_args.get("tasks") and module_args.get("state") in (None, "inspected", "prepared"):
+            module_args["tasks"] = _user_tasks.checked(str(module_args["tasks"]), self._loader, task_vars)
 
     def _call(self) -> Any:
         if self._task.args.get("state") != "rebooted":

@@ -38,6 +38,12 @@ Opt::new("binary", Kind::Str, &["The etcd executable, if the member was started 
     examples: r#"
 - name: Find out whether the host needs a reboot
   quorum.etcd.etcd_reboot:
+    endpoints: [https://127.0.0.1:2379]
+    ca_cert: /etc/etcd/ca.crt
+    client_cert: /etc/etcd/server.crt
+    client_key: /etc/etcd/server.key
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
     host: "{{ inventory_hostname }}"
   register: inspected
 "#,
@@ -45,6 +51,7 @@ Opt::new("binary", Kind::Str, &["The etcd executable, if the member was started 
         Ret::new("etcd", "dict", "Why the host C(needs) a reboot, its C(obstacles), the C(work), and the C(progress) of an interrupted run.").when("O(state=inspected)"),
         Ret::new("tasks", "str", "The full path of O(tasks); empty if an interrupted run has done them.").when("O(state=prepared)"),
         Ret::new("reasons", "list", "Why the host has rebooted; empty if it has not.").when("O(state=rebooted)"),
+Ret::new("summary", "str", "The same as a sentence.").when("O(state=rebooted)"),
         Ret::new("control_plane", "bool", "Whether it has the static pods of a control plane.").when("O(state=rebooted)"),
         Ret::new("pending", "bool", "Whether it still shuts down. The action plugin waits for that.").when("O(state=rebooted)"),
     ],

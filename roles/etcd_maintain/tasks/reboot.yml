@@ -13,6 +13,11 @@
       ansible.builtin.include_tasks: "{{ _etcd_maintain_prepared.tasks }}"
       when: _etcd_maintain_prepared.tasks | default('') is truthy
 
+    # At the end of the play, they would come after the reboot, and outside of the turn.
+    - name: Run their handlers
+      ansible.builtin.meta: flush_handlers
+      when: _etcd_maintain_prepared.tasks | default('') is truthy
+
     - name: Reboot, and wait until the member has caught up
       quorum.etcd.etcd_reboot:
         state: rebooted
@@ -30,3 +35,8 @@
         state: released
       ignore_unreachable: true
       when: _etcd_maintain_prepared is not skipped
+
+- name: Say whether the host has rebooted
+  ansible.builtin.debug:
+    msg: "{{ _etcd_maintain_rebooted.summary }}"
+  when: _etcd_maintain_rebooted is not skipped

@@ -11,7 +11,7 @@ const FLAGS: [&str; 2] = ["/run/reboot-required", "/run/reboot-needed"];
 /// The reasons, with one example of each kind.
 #[must_use]
 pub fn all() -> Vec<String> {
-    let flag = FLAGS.iter().find(|flag| Path::new(flag).exists()).map(|flag| format!("{flag} exists"));
+    let flag = FLAGS.iter().find(|flag| Path::new(flag).exists()).map(|flag| format!("a package wrote {flag}"));
     [flag, new_kernel(), replaced_code()].into_iter().flatten().collect()
 }
 
@@ -22,7 +22,7 @@ fn new_kernel() -> Option<String> {
         let name = entry.file_name().into_string().ok()?;
         let is_booted =
             ["vmlinu", "Image", "initr"].iter().any(|start| name.starts_with(start)) && !name.contains("kdump");
-        (is_booted && entry.metadata().ok()?.ctime() > booted).then(|| format!("/boot/{name} is newer than the boot"))
+        (is_booted && entry.metadata().ok()?.ctime() > booted).then(|| format!("/boot/{name} was installed"))
     })
 }
 
@@ -30,7 +30,7 @@ fn replaced_code() -> Option<String> {
     Process::all().ok()?.find_map(|process| {
         let maps = process.text("maps")?;
         let path = maps.lines().find_map(deleted_code)?;
-        Some(format!("{} runs a replaced {path}", process.text("comm")?.trim()))
+        Some(format!("{path} was replaced under {}", process.text("comm")?.trim()))
     })
 }
 

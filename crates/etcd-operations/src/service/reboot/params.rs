@@ -51,7 +51,7 @@ impl Params {
     /// Why the host reboots now. Empty if it does not.
     pub(super) fn reasons(&self) -> Vec<String> {
         match self.work.reboot_when {
-            When::Always => vec!["it was requested".to_owned()],
+            When::Always => vec!["etcd_reboot_when is always".to_owned()],
             When::Needed => needs::all(),
             When::Never => Vec::new(),
         }

@@ -21,9 +21,16 @@ const PATCHING: Duration = Duration::from_secs(15 * 60);
 const SHUTDOWN: Duration = Duration::from_secs(5 * 60);
 const POLL: Duration = Duration::from_millis(250);
 
-pub(super) fn outcome(reasons: &[String]) -> Outcome {
+pub(super) fn outcome(host: &str, reasons: &[String], check_mode: bool) -> Outcome {
+    let summary = match (reasons.join(", and ").as_str(), check_mode) {
+        ("", false) => format!("{host} has not rebooted"),
+        ("", true) => format!("{host} would not reboot as it is now"),
+        (why, false) => format!("{host} has rebooted, because {why}"),
+        (why, true) => format!("{host} would reboot, because {why}"),
+    };
     Outcome::new(!reasons.is_empty())
         .with("reasons", reasons)
+        .with("summary", summary)
         .with("control_plane", !Manifests::read().control_plane().is_empty())
 }
 
@@ -82,7 +89,7 @@ pub(super) async fn reboot(params: &Params, record: Option<Record>) -> Result<Ou
         record.phase = Phase::Done;
         record.write()?;
     }
-    Ok(Outcome { warnings, ..outcome(&record.reasons) }.with("pending", pending))
+    Ok(Outcome { warnings, ..outcome(&params.host, &record.reasons, false) }.with("pending", pending))
 }
 
 /// Begins the reboot, if there is a reason. The cluster and the host may have changed during the tasks.
