@@ -86,8 +86,17 @@ guest:
     proves: all systemctl start etcd-backup
 
 reboot:
+  - name: A reboot would apply settings that were changed since the start
+    prepare: on etcd-2 touch --no-create /etc/default/etcd /etc/etcd.env
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot]
+    fails: true
+    says: [systemctl daemon-reload && systemctl restart etcd.service]
+
   - name: Its hosts reboot without a takeover
-    prepare: all touch /run/old
+    prepare: |
+      all touch /run/old
+      on etcd-2 sh -c 'systemctl daemon-reload && systemctl restart etcd.service'
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot]
     foreign: true

@@ -106,7 +106,7 @@ steps:
   - name: Then none does
     playbook: etcd-maintain.yml
     args: "{{ reboot + ['-e', 'etcd_reboot_when=needed'] }}"
-    says: [no host needs a reboot]
+    says: [no host has anything to do]
     leaves: []
     recap: 0
     unaudited: nothing has changed
@@ -129,12 +129,16 @@ steps:
     restore: on etcd-3 mv /usr/bin/etcd-3.old /usr/bin/etcd
     proves: "{{ functions }} rebooted etcd-2; patched 0 1 2; released"
 
-  - name: A run that is killed in its tasks keeps the turn from other hosts
+  - name: No run takes over from one that may go on, and a killed one keeps the turn from other hosts
     prepare: |
       {{ functions }} script etcd-3 'touch /run/patching; while [ -e /root/patch ]; do sleep 1; done'
       setsid {{ shared }}/play {{ bed }} etcd-maintain.yml {{ patch | join(' ') }} &
       patience=180 await on etcd-3 test -e /run/patching
+      refused() { [[ $("${@:2}" {{ shared }}/play {{ bed }} etcd-maintain.yml -t etcd_reboot 2>&1 | tr -s ' \n' ' ') == *"$1"* ]]; }
+      refused 'another run on this controller is working on' || { kill_run $!; false; }
       kill_run $!
+      # As from another controller.
+      refused '-e etcd_force=resume' unshare --pid --fork --mount-proc
       on etcd-3 rm /root/patch
     playbook: etcd-maintain.yml
     args: "{{ patch + ['-l', addresses[0], '-e', 'etcd_timeout=10'] }}"

@@ -12,14 +12,26 @@ import time
 from pathlib import Path
 from typing import Any
 
-from ansible import constants
 from ansible.errors import AnsibleError
 from ansible_collections.quorum.etcd.plugins.action.native import ActionModule as Native
 from ansible_collections.quorum.etcd.plugins.action.native import Refusal
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _user_tasks
+from ansible_collections.quorum.etcd.plugins.plugin_utils._source_build import run_id
 
 # The default of the option reboot_timeout.
 TIMEOUT = 900
+
+
+def controller() -> dict[str, object]:
+    """This run, and all that it can see: a host cannot tell a run that was killed from one whose tasks take long."""
+    runs = []
+    for process in Path("/proc").glob("[0-9]*"):
+        with contextlib.suppress(OSError):
+            if b"ansible" in (process / "cmdline").read_bytes():
+                runs.append(run_id(int(process.name)))
+    boot = Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
+    scope = f"{os.readlink('/proc/self/ns/pid')} {os.getuid()}"
+    return {"run": {"name": os.uname().nodename, "boot": boot, "scope": scope, "process": run_id(os.getppid())}, "processes": runs}
 
 
 class ActionModule(Native):
@@ -30,8 +42,7 @@ class ActionModule(Native):
 
     def _update_module_args(self, module_name: str, module_args: dict[str, Any], task_vars: dict[str, Any]) -> None:
         super()._update_module_args(module_name, module_args, task_vars)
-        module_args["run"] = os.path.basename(constants.DEFAULT_LOCAL_TMP)
-        module_args["controller"] = Path("/proc/sys/kernel/random/boot_id").read_text(encoding="ascii").strip()
+        module_args["controller"] = controller()
         if module_args.get("tasks") and module_args.get("state") in (None, "inspected", "prepared"):
             module_args["tasks"] = _user_tasks.checked(str(module_args["tasks"]), self._loader, task_vars)
 

@@ -22,8 +22,8 @@ options:
     required: true
   value:
     description:
-      - Its value. O(state=absent) ignores it.
-    type: str
+      - Its value, which is no list or dict. O(state=absent) ignores it.
+    type: raw
   state:
     description:
       - Whether the key should exist.
@@ -118,7 +118,7 @@ def main():
                 "no_log": False,
             },
             "value": {
-                "type": "str",
+                "type": "raw",
             },
             "state": {
                 "type": "str",

@@ -43,6 +43,9 @@ options:
     description:
       - The start of each name. No slash is added.
       - Without O(key) and O(keys), O(state=absent) and O(state=read) apply to all keys that begin with it.
+      - >
+        O(state=absent) refuses it together with those, so that a missing name cannot delete the whole
+        prefix.
     type: str
   exclusive:
     description:

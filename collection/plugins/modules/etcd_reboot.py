@@ -68,16 +68,15 @@ options:
       - Go on while another voter is down.
     type: bool
     default: false
-  run:
+  resume:
     description:
-      - Tells this run from others. The action plugin sets it.
-    type: str
-    default: ""
+      - Take over from a run of another controller or user.
+    type: bool
+    default: false
   controller:
     description:
-      - The boot ID of the controller. The action plugin sets it.
-    type: str
-    default: ""
+      - Tells this run from others. The action plugin sets it.
+    type: dict
 extends_documentation_fragment:
   - quorum.etcd.member
   - quorum.etcd.connection
@@ -100,6 +99,12 @@ author:
 EXAMPLES = r"""
 - name: Find out whether the host needs a reboot
   quorum.etcd.etcd_reboot:
+    endpoints: [https://127.0.0.1:2379]
+    ca_cert: /etc/etcd/ca.crt
+    client_cert: /etc/etcd/server.crt
+    client_key: /etc/etcd/server.key
+    login_user: root
+    login_password: "{{ etcd_root_password }}"
     host: "{{ inventory_hostname }}"
   register: inspected
 """
@@ -120,6 +125,10 @@ reasons:
   type: list
   returned: O(state=rebooted)
   elements: str
+summary:
+  description: The same as a sentence.
+  type: str
+  returned: O(state=rebooted)
 control_plane:
   description: Whether it has the static pods of a control plane.
   type: bool
@@ -166,13 +175,12 @@ def main():
                 "type": "bool",
                 "default": False,
             },
-            "run": {
-                "type": "str",
-                "default": "",
+            "resume": {
+                "type": "bool",
+                "default": False,
             },
             "controller": {
-                "type": "str",
-                "default": "",
+                "type": "dict",
             },
             "data_dir": {
                 "type": "path",

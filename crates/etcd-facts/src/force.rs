@@ -37,6 +37,9 @@ forces! {
     Restart = "restart",
         "a restart or reboot while another voter is down or may need the member; defragmenting the only voter",
         "the cluster may not serve meanwhile";
+    Resume = "resume",
+        "going on with a [reboot](../guides/reboots.md#if-the-run-stops) that another controller or user has begun",
+        "if that run goes on, its host reboots in the middle of its tasks";
     ForeignCa = "foreign_ca",
         "replacing certificates of another authority, if all members are down or those that serve reject them",
         "clients of the old authority are locked out";

@@ -1,6 +1,7 @@
 //! What decides about the reboot of a host. `etcd_reboot` returns it, and `etcd_plan` reads it.
 
 use serde::{Deserialize, Serialize};
+use std::path::PathBuf;
 
 /// A host before its turn.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -58,6 +59,13 @@ pub enum Obstacle {
     NoUnit,
     /// This unit does not start at boot.
     Disabled(String),
+    /// Another run on this controller works on the host.
+    LiveRun,
+    /// A run on the controller with this name may still run its tasks.
+    UnknownRun(String),
+    /// The member of another installer would return with other settings.
+    #[expect(missing_docs, reason = "the names say it")]
+    Unapplied { unit: String, file: PathBuf },
     /// The member would return with another release.
     #[expect(missing_docs, reason = "they are versions")]
     Release { running: String, installed: String },

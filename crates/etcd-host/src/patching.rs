@@ -8,6 +8,7 @@ pub mod needrestart;
 pub mod needs;
 
 use etcd_advice::{Command, Playbook, Refusal, quoted, refusal};
+use etcd_facts::Force;
 use etcd_facts::reboot::Obstacle;
 
 /// Refuses the reboot of a host.
@@ -20,8 +21,17 @@ pub fn refusal(host: &str, obstacle: &Obstacle) -> Refusal {
             "no unit of systemd runs the member of {host}, so it may not start at boot: give it one"),
         Obstacle::Disabled(unit) => refusal!(RebootUnsafe, host;
             "the member of {host} would not start at boot: run there: systemctl enable {}", quoted(unit)),
+        Obstacle::LiveRun => refusal!(TurnTaken, host;
+            "another run on this controller is working on {host}: let it finish, or end it"),
+        Obstacle::UnknownRun(controller) => refusal!(TurnTaken, host, force = Force::Resume;
+            "a run on {controller} has begun its tasks on {host}: let it finish; if it has ended, go on with {force}"),
+        Obstacle::Unapplied { unit, file } => refusal!(RebootUnsafe, host;
+            "{} on {host} was changed after its member started, and a reboot would apply that unchecked: first try it \
+             there, while all other members serve: systemctl daemon-reload && systemctl restart {}",
+            file.display(), quoted(unit)),
         Obstacle::Release { running, installed } => refusal!(RebootChangesRelease, host, upgrade = Playbook::Upgrade;
-            "the member of {host} was started with etcd {running}, but the installed release is now {installed}: install \
-             {running} there again, and change the release of all members with {upgrade}, or with their own installer"),
+            "the member of {host} had etcd {running}, but the installed release is now {installed}, and a package may have \
+             restarted it with that: install {running} there again; change the release of all members with their own \
+             installer, or with {upgrade}"),
     }
 }

@@ -145,7 +145,7 @@ fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     let hosts: Vec<&str> =
         checks.iter().filter(|check| check.is_unmanaged()).map(|check| check.member.host.as_str()).collect();
     (!hosts.is_empty()).then(|| {
-        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only status, diagnosis, backups, putting keys back and defragmentation work; all else needs a takeover: {takeover}", listed(&hosts))
+        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only status, diagnosis, backups, putting keys back, defragmentation and reboots work; all else needs a takeover: {takeover}", listed(&hosts))
     })
 }
 

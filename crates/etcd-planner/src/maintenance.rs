@@ -59,7 +59,8 @@ enum Action {
     /// Inspect the hosts, and plan again.
     PlanReboots,
     AwaitConsumers,
-    Reboot {
+    /// Run the user's tasks, and reboot.
+    MaintainHost {
         wave: usize,
     },
     /// Delete the records, so that the next run starts from the beginning.
@@ -107,7 +108,9 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     let mut tasks = Vec::from_iter(Task::printing(Name::Show, steps.table()));
     tasks.extend(steps.tasks(context.check_mode));
     let mut summary = steps.summary(|_| !context.check_mode);
-    summary.extend((request.reboots.is_some() && steps.rows().is_empty()).then(|| "no host needs a reboot".to_owned()));
+    summary.extend(
+        (request.reboots.is_some() && steps.rows().is_empty()).then(|| "no host has anything to do".to_owned()),
+    );
     tasks.extend(Task::printing(Name::Summarize, summary));
     Ok(Outcome::new(false)
         .with("steps", tasks)

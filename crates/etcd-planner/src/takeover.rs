@@ -147,7 +147,7 @@ fn members<'a, 'b>(request: &'a Request, status: &'b ClusterStatus<'a>) -> Resul
         };
         for why in instance.obstacles().into_iter().filter(|_| !instance.managed) {
             refuse(format!(
-                "{why}; status, diagnosis, backups, putting keys back and defragmentation work without a takeover"
+                "{why}; status, diagnosis, backups, putting keys back, defragmentation and reboots work without a takeover"
             ));
         }
         members.push((member, seen, instance));

@@ -8,6 +8,7 @@
       reboot_when: "{{ _etcd_parsed_reboot_when }}"
       reboot_timeout: "{{ _etcd_parsed_reboot_timeout }}"
       force: "{{ 'restart' in _etcd_member.forced }}"
+      resume: "{{ 'resume' in _etcd_member.forced }}"
     # After the first host that fails, no other one begins its turn.
     _etcd_maintain_goes_on: "{{ _etcd_maintain_plan.steps[0].hosts is subset(ansible_play_hosts) }}"
   block:

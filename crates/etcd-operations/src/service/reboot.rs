@@ -1,6 +1,8 @@
 //! The reboot of a member's host. It takes several tasks, with those of the user between them, so the host has a record,
 //! and the cluster a reserved turn. After an interruption, the next run takes both over.
 
+/// The run that calls the module.
+mod controller;
 /// How the member is started.
 mod launcher;
 /// The options.
@@ -29,7 +31,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let record = Record::read()?;
     match params.state {
         State::Inspected => Ok(Outcome::new(false).with("etcd", inspect(&params, record.as_ref())?)),
-        State::Prepared => block_on(Box::pin(turn::prepare(&params, record, context.check_mode))),
+        State::Prepared => block_on(Box::pin(turn::prepare(&params, context.check_mode))),
         State::Rebooted if context.check_mode => Ok(turn::outcome(&params.host, &params.reasons(), true)),
         State::Rebooted => block_on(Box::pin(turn::reboot(&params, record))),
         State::Released | State::Finished if context.check_mode => Ok(Outcome::new(false)),
@@ -51,8 +53,10 @@ fn inspect(params: &Params, record: Option<&Record>) -> Result<Inspection, Failu
     }
     if params.work.reboot_when != When::Never {
         obstacles = launcher.obstacles()?;
-        obstacles.extend((params.controller == boot_id()?).then_some(Obstacle::Controller));
+        obstacles.extend(launcher.unapplied()?);
+        obstacles.extend((params.controller.run.boot == boot_id()?).then_some(Obstacle::Controller));
     }
+    obstacles.extend(record.map(|record| record.other_run(params)).transpose()?.flatten());
     let progress = record.map(|record| record.progress(&params.work)).transpose()?.flatten();
     Ok(Inspection { work: params.work.clone(), needs: needs::all(), progress, obstacles })
 }

@@ -53,7 +53,7 @@ impl ClusterStatus<'_> {
         problems.extend(down.filter(|_| !self.cluster.is_forced(Force::Restart)).map(|listed| {
             refusal!(RestartVoterDown, name, status = Playbook::Status.run().limit(name);
                 "{} of cluster {name} does not serve, and a host reboots only while all voters do: bring it back first; \
-                 {status} says how",
+                 this says how: {status}",
                 listed.label())
         }));
         if !problems.is_empty() {
@@ -107,7 +107,7 @@ impl ClusterStatus<'_> {
                 .extend(inspection.obstacles.iter().map(|obstacle| patching::refusal(&member.host, obstacle)));
             rebooting.extend((inspection.work.reboot_when != When::Never).then_some(member));
             steps.add_due([(Action::AwaitConsumers, waves::awaits_consumers(self.cluster))], &member.host);
-            steps.add(Action::Reboot { wave }, &member.host).changes(format!("{what} in wave {}", wave + 1), why);
+            steps.add(Action::MaintainHost { wave }, &member.host).changes(format!("{what} in wave {}", wave + 1), why);
         }
         if !rebooting.is_empty() {
             findings.problems.extend(self.risks_of_reboots(&rebooting));

@@ -375,6 +375,9 @@ impl ClusterStatus<'_> {
         if self.is_kubeadm() {
             return Some(refusal!(UpgradeUnfinished, name;
                 "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with kubeadm upgrade node"));
+        } else if self.managed().next().is_none() {
+            return Some(refusal!(UpgradeUnfinished, name;
+                "the members of cluster {name} have etcd {oldest} to {newest}: give all the same release with their installer"));
         }
         Some(refusal!(UpgradeUnfinished, name,
             upgrade = Playbook::Upgrade.run().limit(name).set("etcd_version", newest.to_string());

@@ -11,6 +11,7 @@ use etcd_host::process::file_id;
 use etcd_host::programs::{self, etcd_version};
 use etcd_host::systemd;
 use serde::{Deserialize, Serialize};
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -22,6 +23,9 @@ pub(super) struct Launcher {
     pub(super) pid: u32,
     /// That of the process, or of the image of its pod.
     release: Option<String>,
+    /// Whether another installer has written the unit, and the configuration file if there is one.
+    is_foreign: bool,
+    config_file: Option<PathBuf>,
 }
 
 impl Launcher {
@@ -46,6 +50,8 @@ impl Launcher {
                 executable: PathBuf::new(),
                 pid,
                 release: pod.version,
+                is_foreign: false,
+                config_file: None,
             });
         }
         let own = PathBuf::from(format!("/proc/{pid}"));
@@ -56,6 +62,8 @@ impl Launcher {
             unit: process.unit.clone().or_else(|| usual.is_active().then_some(usual.name)).or_else(|| service_of(&own)),
             executable: executable.unwrap_or_default(),
             pid,
+            is_foreign: host.unmanaged().is_some(),
+            config_file: process.config_file.clone(),
             release: etcd_version(&own.join("exe")).map(|version| version.to_string()),
         })
     }
@@ -69,6 +77,19 @@ impl Launcher {
         let unit = systemd::show(name)?;
         let starts = unit.is_enabled() && unit.unit_file_state != "enabled-runtime";
         Ok((!starts).then(|| Obstacle::Disabled(name.clone())).into_iter().chain(self.other_release()).collect())
+    }
+
+    /// A file of another installer that was changed since the start. For our own unit, the plan compares the contents.
+    pub(super) fn unapplied(&self) -> Result<Option<Obstacle>, Failure> {
+        let Some(name) = self.unit.as_ref().filter(|_| self.is_foreign) else { return Ok(None) };
+        let (unit, listed) =
+            (systemd::show(name)?, systemd::systemctl(&["show", name, "--property=EnvironmentFiles", "--value"])?);
+        let environments = listed.lines().filter_map(|line| Some(PathBuf::from(line.rsplit_once(" (")?.0)));
+        let mut files =
+            environments.chain(self.config_file.clone()).chain(unit.drop_in_paths).chain([unit.fragment_path.into()]);
+        let started = (unit.started_at / 1_000_000).cast_signed();
+        let changed = files.find(|file| file.metadata().is_ok_and(|found| found.mtime() > started));
+        Ok(changed.map(|file| Obstacle::Unapplied { unit: name.clone(), file }))
     }
 
     pub(super) fn other_release(&self) -> Option<Obstacle> {

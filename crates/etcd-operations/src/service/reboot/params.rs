@@ -1,5 +1,6 @@
 //! The options.
 
+use super::controller::Controller;
 use crate::service::{self, params::RestartWhen};
 use etcd_cluster::connection::Connection;
 use etcd_cluster::turn::Purpose;
@@ -35,8 +36,9 @@ pub struct Params {
     pub(super) binary: String,
     force: bool,
     pub(super) reboot_timeout: u64,
-    pub(super) run: String,
-    pub(super) controller: String,
+    pub(super) resume: bool,
+    #[serde(default)]
+    pub(super) controller: Controller,
 }
 
 impl Params {

@@ -1,8 +1,10 @@
 //! How far the host has come. The file exists from its turn until the end of a run that has finished all hosts.
 
+use super::Params;
+use super::controller::Run;
 use super::launcher::Launcher;
 use ansible_protocol::{Failure, clock};
-use etcd_facts::reboot::{Progress, Work};
+use etcd_facts::reboot::{Obstacle, Progress, Work};
 use etcd_host::files::{read_parsed, remove, unwritten, write_public};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
@@ -14,7 +16,7 @@ const RESUMABLE: i64 = 24 * 60 * 60;
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Record {
     /// The run that may go on.
-    pub(super) run: String,
+    pub(super) run: Run,
     pub(super) work: Work,
     pub(super) phase: Phase,
     /// When its tasks ended, or else began, in seconds since the Unix epoch.
@@ -51,9 +53,23 @@ impl Record {
         remove(Path::new(PATH)).map_err(|error| unwritten(Path::new(PATH), error))
     }
 
+    /// Taking over from a run that goes on would lift its holds, and reboot in the middle of its tasks.
+    pub(super) fn other_run(&self, params: &Params) -> Result<Option<Obstacle>, Failure> {
+        let may_patch = self.phase == Phase::Patching && self.is_recent() && self.boot == boot_id()?;
+        Ok(match params.controller.is_rival(&self.run) {
+            Some(true) => Some(Obstacle::LiveRun),
+            None if may_patch && !params.resume => Some(Obstacle::UnknownRun(self.run.name.clone())),
+            Some(false) | None => None,
+        })
+    }
+
+    fn is_recent(&self) -> bool {
+        (clock::now().as_second() - self.at).abs() < RESUMABLE
+    }
+
     /// What it means for a run with this work.
     pub(super) fn progress(&self, work: &Work) -> Result<Option<Progress>, Failure> {
-        let counts = self.work == *work && (clock::now().as_second() - self.at).abs() < RESUMABLE;
+        let counts = self.work == *work && self.is_recent();
         Ok(match self.phase {
             Phase::Done => counts.then_some(Progress::Done),
             Phase::Rebooting if counts && self.boot != boot_id()? => Some(Progress::Returned),

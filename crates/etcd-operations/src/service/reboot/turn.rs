@@ -10,7 +10,7 @@ use etcd_cluster::polling;
 use etcd_cluster::turn::reserved;
 use etcd_facts::reboot::{Obstacle, Progress};
 use etcd_host::kubernetes::Manifests;
-use etcd_host::patching::{holds, needrestart, refusal};
+use etcd_host::patching::{holds, needrestart, needs, refusal};
 use etcd_host::systemd::systemctl;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -23,7 +23,10 @@ const POLL: Duration = Duration::from_millis(250);
 
 pub(super) fn outcome(host: &str, reasons: &[String], check_mode: bool) -> Outcome {
     let summary = match (reasons.join(", and ").as_str(), check_mode) {
-        ("", false) => format!("{host} has not rebooted"),
+        ("", false) => match needs::all().first() {
+            Some(need) => format!("{host} has not rebooted, although {need}"),
+            None => format!("{host} has not rebooted, and does not need to"),
+        },
         ("", true) => format!("{host} would not reboot as it is now"),
         (why, false) => format!("{host} has rebooted, because {why}"),
         (why, true) => format!("{host} would reboot, because {why}"),
@@ -34,7 +37,11 @@ pub(super) fn outcome(host: &str, reasons: &[String], check_mode: bool) -> Outco
         .with("control_plane", !Manifests::read().control_plane().is_empty())
 }
 
-pub(super) async fn prepare(params: &Params, earlier: Option<Record>, check_mode: bool) -> Result<Outcome, Failure> {
+pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome, Failure> {
+    if !check_mode {
+        until_packages_rest(params).await?;
+    }
+    let earlier = Record::read()?;
     let inspection = super::inspect(params, earlier.as_ref())?;
     refuse(params, &inspection.obstacles)?;
     let has_returned = inspection.progress == Some(Progress::Returned);
@@ -44,12 +51,13 @@ pub(super) async fn prepare(params: &Params, earlier: Option<Record>, check_mode
         return restart::guard(&member, &member.session()?).await.map(|_| outcome);
     }
     let holds = match earlier {
-        Some(record) if has_returned => return Record { run: params.run.clone(), ..record }.write().map(|()| outcome),
+        Some(record) if has_returned => {
+            return Record { run: params.controller.run.clone(), ..record }.write().map(|()| outcome);
+        }
         earlier => earlier.map(|record| record.holds).unwrap_or_default(),
     };
-    until_packages_rest(params).await?;
     let mut record = Record {
-        run: params.run.clone(),
+        run: params.controller.run.clone(),
         work: params.work.clone(),
         phase: Phase::Patching,
         at: clock::now().as_second(),
@@ -73,7 +81,7 @@ pub(super) async fn prepare(params: &Params, earlier: Option<Record>, check_mode
 
 /// The action plugin calls this again while the result is `pending`, or the host does not answer.
 pub(super) async fn reboot(params: &Params, record: Option<Record>) -> Result<Outcome, Failure> {
-    let Some(mut record) = record.filter(|record| record.run == params.run) else {
+    let Some(mut record) = record.filter(|record| record.run == params.controller.run) else {
         return Err(refused!(TurnTaken;
             "this run has not prepared the reboot of {}, or another run has taken it over since: let that one finish",
             params.host));
@@ -124,7 +132,9 @@ async fn after_tasks(params: &Params, record: &mut Record, warnings: &mut Vec<St
 /// Undoes the preparation after a failure. Once the host shuts down, the turn has to stay.
 pub(super) async fn release(params: &Params, record: Option<Record>) -> Result<Outcome, Failure> {
     let mut outcome = Outcome::new(false);
-    if let Some(mut record) = record.filter(|record| record.run == params.run && record.phase == Phase::Patching) {
+    if let Some(mut record) =
+        record.filter(|record| record.run == params.controller.run && record.phase == Phase::Patching)
+    {
         outcome.warnings.extend(end_turn(params).await?);
         unprotect(params, &mut record).await?;
         Record::delete()?;
@@ -185,8 +195,8 @@ async fn until_serving(params: &Params, launcher: &Launcher) -> Result<(), Failu
         if Instant::now() >= until {
             end_turn(params).await?;
             return Err(refused!(MemberNotReady as Timeout, status = Playbook::Status;
-                "{} is up, but its member does not serve within {} s ({cause}): see journalctl -u {} there, and what {status} \
-                 says; once it serves, the same command goes on with the remaining hosts",
+                "{} is up, but its member does not serve within {} s ({cause}): see journalctl -u {} there; once it \
+                 serves, the same command goes on with the remaining hosts; this says what it needs: {status}",
                 params.host, params.reboot_timeout, member.name));
         }
     }

@@ -24,7 +24,7 @@ fn inspected(when: &str, tasks: &str, edit: impl Fn(&mut [Value; 3])) -> Scene {
 
 fn waves(plan: &Value) -> Value {
     let steps = plan["steps"].as_array().unwrap().iter();
-    steps.filter(|step| step["name"] == "reboot").map(|step| step["hosts"].clone()).collect()
+    steps.filter(|step| step["name"] == "maintain_host").map(|step| step["hosts"].clone()).collect()
 }
 
 #[test]
@@ -53,6 +53,7 @@ fn an_interrupted_run_goes_on_with_the_host_that_has_the_turn() {
 }
 
 #[test_case(&json!("controller"), Code::RebootUnsafe, "-l '!10.0.0.3'"; "the controller")]
+#[test_case(&json!({ "unknown_run": "ci" }), Code::TurnTaken, "-e etcd_force=resume"; "another controller")]
 #[test_case(&json!("no_unit"), Code::RebootUnsafe, "give it one"; "started by hand")]
 #[test_case(&json!({ "disabled": "kubelet.service" }), Code::RebootUnsafe, "systemctl enable kubelet.service"; "disabled")]
 #[test_case(&json!({ "release": { "running": "3.6.17", "installed": "3.7.0" } }), Code::RebootChangesRelease, "install 3.6.17"; "upgraded")]

@@ -18,7 +18,7 @@
       ansible.builtin.meta: flush_handlers
       when: _etcd_maintain_prepared.tasks | default('') is truthy
 
-    - name: Reboot, and wait until the member has caught up
+    - name: Reboot if that is due, and wait until the member has caught up
       quorum.etcd.etcd_reboot:
         state: rebooted
       when: _etcd_maintain_prepared is not skipped
@@ -30,7 +30,7 @@
         timeout: "{{ _etcd_parsed_reboot_timeout }}"
       when: _etcd_maintain_rebooted.control_plane | default(false)
   always:
-    - name: Give the turn back after a failure
+    - name: Give the turn back, unless the reboot has begun
       quorum.etcd.etcd_reboot:
         state: released
       ignore_unreachable: true
