@@ -12,9 +12,9 @@ releases:
         fetches them, and tests that they can be restored.\n- ``quorum.etcd.etcd_restore``
         restores a cluster from a snapshot, and rolls back.\n- ``quorum.etcd.etcd_recover``
         repairs clusters: lost or damaged members, a lost quorum, differing data,
-        no space left.\n- ``quorum.etcd.etcd_status`` reports the state of clusters, and
-        what they need.\n- ``quorum.etcd.etcd_maintain`` defragments, compacts, moves
-        leaders, and stops and starts clusters.\n- ``quorum.etcd.etcd_consumers``
+        no space left.\n- ``quorum.etcd.etcd_status`` reports the state of clusters,
+        and what they need.\n- ``quorum.etcd.etcd_maintain`` defragments, compacts,
+        moves leaders, and stops and starts clusters.\n- ``quorum.etcd.etcd_consumers``
         gives applications their users, certificates and endpoints.\n\nEvery playbook
         supports check mode, and refuses what could lose data or quorum, with the
         reason and the next step. There are alerts for\nPrometheus, and a rulebook
@@ -79,3 +79,248 @@ releases:
       name: etcd_snapshot
       namespace: ''
     release_date: '2026-12-24'
+  1.1.0:
+    changes:
+      bugfixes:
+      - Adoption (later build of 1.0.0) - after a takeover, an old unit with another
+        name can no longer start on the member's data. Runs also recognize another
+        installer while its member is down.
+      - Applications - a file with your own settings is no longer replaced or deleted,
+        and ``check`` works with ``https`` URLs.
+      - 'Applications - the user of ``kube_apiserver`` gets the role ``root``, without
+        which it cannot compact. ``roles: []`` in its ``user`` withholds that.'
+      - Backups (later build of 1.0.0) - requests to a busy object store are retried,
+        and unrelated objects no longer fail a listing.
+      - Backups - invalid destinations are refused before they are installed, and
+        one that fails no longer stops the other copies.
+      - Backups - retention orders snapshots by revision, so a wrong clock no longer
+        deletes the newest ones. A lower ``etcd_backup_keep`` frees a full disk.
+      - Backups - timers follow changes of members, addresses, ports and the root
+        password, and hosts that join get them.
+      - Backups - timers that 0.1.0 installed no longer fail after a run of ``quorum.etcd.etcd``.
+        A backup that cannot start counts as failed.
+      - Certificates (later build of 1.0.0) - with ``etcd_cert_remote_src``, members
+        follow renewals in place. Runs connect with P-521 keys and with certificates
+        that are their own CA.
+      - Hosts - enabled units, installed packages and new directories survive a power
+        cut right after a run.
+      - Hosts - runs no longer replace or delete files that the collection has not
+        written, such as your own ``etcd-backup.timer``. They refuse, and ``etcd_force=overwrite``
+        replaces the file and keeps a copy.
+      - Hosts - runs work with the drop-ins of LXC and Incus, and with the strategy
+        ``mitogen_linear``. The default ``etcd_packages`` covers ``dnf`` and ``zypper``.
+      - Hosts - services with ``Requires=etcd.service`` or ``BindsTo=etcd.service``
+        no longer stay stopped after an upgrade or a restore.
+      - Maintenance - defragmentation, snapshots, drills and upgrades check the free
+        space first, and leave room for etcd's WAL.
+      - Maintenance - no playbook compacts at a revision that deletes a key and puts
+        it again, at which etcd would lose that key.
+      - Members - a quota without its unit, such as ``8``, is refused. It made every
+        write fail.
+      - Members - an idle cluster with many keys no longer counts as in use. One with
+        watchers or writes does.
+      - Members - with etcd before 3.5.20, runs are no longer refused after a member
+        has moved to another address.
+      - Modules - the defaults of ``group/quorum.etcd.etcd`` reach ``etcd_cert``,
+        ``etcd_conf``, ``etcd_data`` and ``etcd_inventory`` again. The result ``archive``
+        of ``etcd_diagnose`` is plain base64, as documented.
+      - Monitoring - ``EtcdLeaderChanges`` no longer fires for restarts. Scrape targets
+        are valid with IPv6, and those of removed members are deleted.
+      - Patroni - removals and restarts wait until it knows a member that stays up,
+        which can take 330 seconds or more, and its old user is deleted only after
+        its reload. Before, it could demote PostgreSQL. The gateway that it needs
+        is now on in etcd 3.4 too.
+      - Playbooks - they fail if the inventory is empty or unreadable, or if ``-l``
+        selects no member. Before, they succeeded and did nothing.
+      - Recovery - a member is no longer removed if it could not join again, as for
+        lack of a certificate.
+      - Restores (later build of 1.0.0) - ``latest`` and times no longer choose a
+        snapshot of another cluster with the same name. If several fit, ``etcd_snapshot_cluster_id``
+        chooses. ``-t etcd_keys`` keeps to the quota and to the limits of requests.
+      - Restores - a snapshot that exceeds the quota is refused, unless it was taken
+        with the alarm ``NOSPACE``. So is a host that is configured for another address.
+      - Status - losing the last spare voter is critical, so ``etcd_status_strict``
+        now fails with one of three members down.
+      - Upgrades - a run through sudo without ``/usr/local/bin`` in ``secure_path``
+        no longer downgrades members that were upgraded from packages. ``quorum.etcd.etcd``
+        repairs affected units, or names the next step. For a new host whose etcd
+        is only on your ``PATH``, set ``etcd_binary``.
+      - Upgrades - they work with ``listen-client-http-urls``, with Patroni 4.0.8
+        and 3.3.9, and on hosts without ``etcdutl``.
+      deprecated_features:
+      - etcd_inventory - the options of 0.1.0, which 1.0.0 rejected, work again with
+        a warning, until 2.0.0. Use ``secrets`` instead of ``passwords``. Use ``quorum.etcd.etcd_plan``
+        instead of ``clusters``, ``observed``, ``outside``, ``starts``, ``restarts``,
+        ``removal``, ``restore``, ``restored``, ``foretold`` and ``recovery``.
+      major_changes:
+      - Adoption - ``quorum.etcd.etcd_adopt`` writes an inventory for a cluster that
+        a package, Kubespray, autobase or kubeadm has set up. Status, backups and
+        defragmentation then work without a change to the members. ``-t etcd_takeover``
+        takes over members that systemd runs, one at a time.
+      - Keys from plays - the module ``quorum.etcd.etcd_kv`` sets and deletes keys,
+        with check mode and diff, and the lookup of that name reads them. The module
+        and lookup ``quorum.etcd.etcd3`` take the options of ``community.general.etcd3``,
+        and need no Python library.
+      - Kubernetes - restores and recoveries work for kubeadm's static pods. A restore
+        checks the API servers' keys against the snapshot, stops and starts the control
+        plane, and restarts the kubelets, also with an external etcd.
+      - Monitoring - ``quorum.etcd.etcd_monitor`` gives your Prometheus or VictoriaMetrics
+        a certificate, scrape jobs and alerts, and writes a dashboard for Grafana.
+        ``etcd_monitor_alerts`` changes thresholds for each cluster.
+      - Off-site backups - ``etcd_backup_copy_to`` accepts S3 and compatible stores.
+        Each destination can have compression with zstd, encryption with age, and
+        hourly to monthly retention. The inventory, the bucket and the private key
+        are enough to restore a lost site.
+      - One desired state - ``quorum.etcd.etcd`` also installs and repairs the backups,
+        drills, defragmentation, recorder and monitoring (``etcd_monitoring``) that
+        the inventory names. ``quorum.etcd.etcd_status`` reports what that run would
+        change or refuse.
+      - Output - the stdout callback ``quorum.etcd.brief`` prints one line for each
+        step, tables without quotes, and each refusal once.
+      - Partial restores - ``quorum.etcd.etcd_restore -t etcd_keys`` puts a prefix
+        or a Kubernetes namespace back while the cluster serves.
+      - 'Patching and reboots - ``quorum.etcd.etcd_maintain -t etcd_reboot`` runs
+        your tasks (``etcd_maintain_tasks``) and reboots the hosts, one member of
+        each cluster at a time, the leader last. ``etcd_reboot_when: needed`` reboots
+        only hosts that need it.'
+      - 'Point-in-time recovery - ``etcd_recording: true`` records every change, on
+        the members and in each destination. ``quorum.etcd.etcd_restore -t etcd_history``
+        finds a mistake, and ``etcd_restore_time`` or ``etcd_restore_revision`` restores
+        the state before it.'
+      minor_changes:
+      - Backups - ``etcd_snapshot`` may be ``latest``, a time or an ``s3://`` address.
+        ``-t etcd_list`` shows all snapshots, and a drill can test the copy in each
+        destination.
+      - Backups - snapshots of a restored cluster are named ``etcd-CLUSTER-ID-from-ID-TIME-REVISION.db``.
+        Check scripts that parse these names.
+      - Certificates - ``-t etcd_ca_rotate`` replaces the CA while the cluster serves,
+        and ``etcd_force=renew_ca`` renews one that expires.
+      - Certificates - ``etcd_cert_method`` uses your own files or a signing command,
+        and peers can have another CA. ``etcd_client_cert_file`` names the certificate
+        with which runs and timers connect.
+      - Hardening - ``etcd_tls`` and ``etcd_authentication`` can be false for a new
+        cluster, and be turned on later while it serves.
+      - Hardening - etcd runs in a systemd sandbox, unless ``etcd_sandbox`` is false.
+        ``etcd_firewall`` opens its ports in firewalld or ufw.
+      - Installation - the collection can be installed from a git URL, on a controller
+        that has Rust.
+      - Inventory - Pigsty's variables ``cert_validity`` and ``proxy_env`` work, as
+        do its tags ``register``, ``add_metrics``, ``deregister`` and ``rm_metrics``.
+      - Inventory - hosts may have DNS names, ``etcd_seq`` is optional, and a cluster
+        needs no group. ``etcd_name`` names a member; ``etcd_listen_address`` and
+        ``etcd_peer_address`` are for NAT and for a separate peer network.
+      - Inventory - sizes and durations may have units. Runs warn of unused variables
+        that begin with ``etcd_``.
+      - Modules - some names are clearer, and the old ones stay as aliases. The states
+        ``alone``, ``aside`` and ``back`` are now ``force_new_cluster``, ``renamed``
+        and ``restored``. The options ``aside_time``, ``note`` and ``rehearsal`` are
+        now ``rename_time``, ``restore_record`` and ``strict_check``. ``etcd_force=found``
+        is now ``bootstrap``.
+      - Output - runs end with a summary, and suggested commands repeat your ``-i``
+        options. Modules return ``refusals``, with stable codes.
+      - Recovery - ``etcd_force=root_password`` resets a lost root password.
+      - Status - ``-t etcd_usage`` shows what fills a database, how it has grown,
+        and what would make room.
+      - Status - it also checks free disk space, scheduled jobs, logins, and the certificates
+        and files of applications.
+      - Zones - with ``etcd_zone`` on the hosts, the plan and the status say when
+        losing one zone would cost the quorum.
+      release_summary: "This release adopts existing clusters, also those of Kubernetes,
+        keeps encrypted backups off site, and restores to a point in time. It\nsets
+        up monitoring, patches and reboots hosts, and sets keys from plays. It also
+        has security fixes, so upgrade every cluster.\n\nThe variables, tags, playbooks,
+        module options and snapshots of earlier releases keep working. You can upgrade
+        directly from each:\n\n- From **0.1.0 or 1.0.0**, members get new certificates,
+        a restricted peer port and a sandbox. They **restart one at a time**, the
+        leader\n  last. Applications in ``etcd_consumers`` get new certificates, and
+        are reloaded or restarted if they need that.\n- The **later build of 1.0.0**,
+        which has the playbook ``quorum.etcd.etcd_adopt``, has made those changes
+        already. Its unit and default\n  configuration stay the same, so they cause
+        no restart.\n\nTo upgrade:\n\n1. Install the collection with ``--force``,
+        on every controller. Do not run an earlier release on an upgraded cluster.\n2.
+        Run ``quorum.etcd.etcd`` with ``--check --diff``. It shows the restarts, and
+        the permissions that it would revoke: add those that you\n   have granted
+        by hand to the inventory.\n3. Run ``quorum.etcd.etcd`` for all hosts, without
+        tags. It updates the scheduled jobs too, and keeps the release of etcd. A
+        cluster with\n   fewer than three voters does not serve during a restart:
+        if Patroni uses it, run ``patronictl pause`` before, and ``patronictl resume``\n
+        \  afterwards.\n4. If you have backups, run ``quorum.etcd.etcd_backup``, which
+        takes one and so tests the destinations. First put all their settings into\n
+        \  the inventory, because this playbook applies the defaults of variables
+        that are not set.\n5. If you use the collection's alerts, run ``quorum.etcd.etcd_monitor``.
+        The new rules need its timer on the members.\n6. Run ``quorum.etcd.etcd_status``,
+        and read the security fixes below: some need a step of yours.\n\nFor an adopted
+        cluster that you have not taken over, skip steps 2 and 3. If it has scheduled
+        defragmentation, run\n``quorum.etcd.etcd_maintain -t etcd_maintain_conf``,
+        with the schedule in the inventory.\n\nIf you have taken a cluster over from
+        a unit with another name than ``etcd.service``,\nalso run ``quorum.etcd.etcd_adopt
+        -t etcd_takeover`` again, which restarts nothing.\n"
+      security_fixes:
+      - Adoption (later build of 1.0.0) - members with http only on loopback got ``etcd_plain_clients``,
+        so a member that joined later served http to the network. Such a join is now
+        refused. Check the members that you have added, and remove that variable.
+      - Adoption (later build of 1.0.0) - runs issued certificates for the old installer's
+        keys, which applications may share. They now create a new key. If a member
+        has such a certificate, delete its ``/etc/etcd/server.key``, and run ``quorum.etcd.etcd
+        -t etcd_cert``.
+      - Authentication - a mistake in ``etcd_users`` or ``etcd_roles`` is refused
+        before the first change. It left a new cluster running without authentication.
+      - Certificates - a host can no longer choose the host names in its certificate.
+      - 'Diagnosis - its file no longer has stored values from the log, other users''
+        passwords, or unknown variables and commands of drop-ins. Delete files that
+        earlier releases wrote for clusters with ``log-level: debug``.'
+      - Hosts - programs that root runs are no longer installed below a directory
+        that another user can change.
+      - Passwords - an application's user name ended with four digits of its password's
+        hash. New passwords get numbered users, such as ``pg-main-00001``. Change
+        the passwords in ``etcd_consumers`` to replace the old names.
+      - Passwords - runs refuse to set one while etcd 3.4 and a newer release run
+        together, because the members with 3.4 then accepted an empty password, even
+        after their upgrade. If a cluster has ever been in that state, run ``quorum.etcd.etcd_recover``
+        once.
+      - Peer port - it accepts only members of the same cluster, except with etcd
+        3.5.14. Before, it accepted every certificate of the CA, including those of
+        applications, which are now valid only for clients. Before you go back to
+        a collection without this fix, set ``allowed-hostname`` of ``peer-transport-security``
+        to ``[]``, and apply that.
+      - Permissions - users and roles that the inventory names lose the permissions
+        and roles that it does not list. Before, they kept them.
+    fragments:
+    - 1.1.0.yml
+    - features.yml
+    - fixes.yml
+    modules:
+    - description: Sets or deletes one key, for plays that use community.general.etcd3
+      name: etcd3
+      namespace: ''
+    - description: Opens the ports of a member in firewalld or ufw
+      name: etcd_firewall
+      namespace: ''
+    - description: Installs, updates and removes the scheduled jobs of a member
+      name: etcd_jobs
+      namespace: ''
+    - description: Stops and starts the control plane of Kubernetes on a host
+      name: etcd_kubernetes
+      namespace: ''
+    - description: Sets, deletes and reads keys of an etcd cluster
+      name: etcd_kv
+      namespace: ''
+    - description: Reboots the host of an etcd member without risk for its cluster
+      name: etcd_reboot
+      namespace: ''
+    - description: Shows what fills the database of an etcd member or a snapshot
+      name: etcd_usage
+      namespace: ''
+    plugins:
+      callback:
+      - description: One line for each step of the collection's roles
+        name: brief
+        namespace: null
+      lookup:
+      - description: Reads keys, for plays that use the lookup community.general.etcd3
+        name: etcd3
+        namespace: null
+      - description: Reads keys of an etcd cluster
+        name: etcd_kv
+        namespace: null
+    release_date: '2026-12-30'
