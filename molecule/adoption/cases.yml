@@ -100,6 +100,8 @@ reboot:
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot]
     foreign: true
+    # These do not start at boot.
+    restore: all systemctl start app bound behind
     proves: all test ! -e /run/old
 
 pod:
