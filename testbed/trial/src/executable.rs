@@ -22,7 +22,7 @@ pub fn checkout() -> Result<PathBuf> {
 /// The one that `ETCD_EXECUTABLE` names in place of the staged one, as `testbed/aarch64` does.
 #[must_use]
 pub fn chosen() -> Option<PathBuf> {
-    std::env::var_os("ETCD_EXECUTABLE").map(PathBuf::from)
+    std::env::var_os("ETCD_EXECUTABLE").filter(|path| !path.is_empty()).map(PathBuf::from)
 }
 
 /// The path of the executable from `cargo xtask stage` for this machine.

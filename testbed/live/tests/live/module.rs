@@ -2,7 +2,7 @@
 
 use ansible_protocol::{Diff, Entry, Failure, Module, Object, Outcome};
 use etcd_trial::executable;
-use serde_json::{Value, from_value};
+use serde_json::{Value, from_value, json};
 
 pub(crate) fn run<M: Module>(options: impl Into<Value>) -> Result<Outcome, Failure> {
     let mut options: Object = from_value(options.into()).unwrap();
@@ -10,6 +10,7 @@ pub(crate) fn run<M: Module>(options: impl Into<Value>) -> Result<Outcome, Failu
         return Entry::of::<M>().run(options);
     }
     options.insert("_ansible_diff".into(), true.into());
+    options.insert("_ansible_command_line".into(), json!({ "installed": false, "inventories": [], "scripts": "" }));
     let mut values: Object = from_value(executable::call(M::SPEC.name, &options.into()).unwrap()).unwrap();
     let [failed, warnings, diff] = ["failed", "warnings", "diff"].map(|name| values.shift_remove(name));
     let warnings = warnings.map_or_else(Vec::new, |warnings| from_value(warnings).unwrap());

@@ -123,7 +123,7 @@ fn process(options: &str) {
     println!("{status}");
 }
 
-/// A process that calls the module.
+/// A process that calls the module. It does the work itself, because tests kill, trace and measure it.
 pub(super) fn command(options: &Value) -> Command {
     let mut command = Command::new(std::env::current_exe().unwrap());
     command
@@ -132,6 +132,7 @@ pub(super) fn command(options: &Value) -> Command {
             "etcd_snapshot::interrupted::an_interrupted_run_leaves_only_complete_snapshots",
             "--nocapture",
         ])
+        .env("ETCD_EXECUTABLE", "")
         .env(CALL, options.to_string());
     command.stdout(Stdio::piped());
     command
