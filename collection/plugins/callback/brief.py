@@ -89,8 +89,8 @@ class CallbackModule(Default):
 
     def _end(self) -> None:
         self._ended.set()
-        with contextlib.suppress(OSError):
-            self._flush()
+        with contextlib.suppress(OSError), self._lock:
+            self._run.end()
 
     def _flush(self) -> None:
         with self._lock:
@@ -184,7 +184,7 @@ class CallbackModule(Default):
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         with self._lock:
             if self._run.task:
-                self._run.task.pending.add(host.get_name())
+                self._run.await_host(self._run.task, host.get_name(), bool(task.run_once))
             else:
                 super().v2_runner_on_start(host, task)
 

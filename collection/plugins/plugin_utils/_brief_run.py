@@ -92,6 +92,10 @@ class Run:
             if self._screen.is_terminal and self.task.action not in BOOKKEEPING:
                 self._screen.progress(self._step.running(self.task.id, self.task.name, set(), 0))
 
+    def await_host(self, task: Task, host: str, is_for_all: bool) -> None:
+        if is_for_all or task.is_delegated or self._step.has(host):
+            task.pending.add(host)
+
     def tick(self) -> None:
         task = self.task
         if not task or not task.pending or task.action == "pause":
@@ -195,6 +199,13 @@ class Run:
         self._screen.erase()
         if unfinished:
             self._screen.print(unfinished)
+
+    def end(self) -> None:
+        """The process exits. A step that is still open was interrupted."""
+        note = self._step.if_interrupted if self._step else ""
+        self.flush()
+        if note:
+            self._screen.print(f"INTERRUPTED\n  {note}", COLORS["failed"], self._failures_to_stderr)
 
     def summarize(self, stats: Any) -> None:
         """One line instead of the recap, which counts a delegated task, or one for all hosts, for the host that has run it."""

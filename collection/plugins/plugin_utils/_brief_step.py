@@ -45,10 +45,16 @@ class Step:
         self._index: int = loop["index0"]
         self.key = (include._uuid, self._index) if include else task._uuid
         self.planned = self._plan[self._index]
+        # What stays if the run is killed in this step.
+        self.if_interrupted = str(task.get_vars().get("_etcd_if_interrupted", ""))
         self.began = time.monotonic()
         self.states: dict[str, str] = {}
         # The names of the tasks that ran, by their IDs.
         self.tasks: dict[str, str] = {}
+
+    def has(self, host: str) -> bool:
+        """Ansible also starts its tasks for the other hosts, which skip them."""
+        return host in (self.planned.get("hosts") or [host])
 
     def record(self, host: str, state: str) -> None:
         self.states[host] = min(state, self.states.get(host, state), key=STATES.index)

@@ -12,6 +12,8 @@ from typing import Any
 # A word for a shell, without the punctuation of the sentence around it.
 WORD = r"(?:'[^']*'|\\'|[\w+=.,:/@%{}~-])+(?<![.,:])"
 ANY_PLAYBOOK = r"(?:ansible-playbook quorum\.etcd\.\w+|\./etcd[\w-]*\.yml)"
+# The words with which a clause goes on after a command. They come first, so that the command does not tear the clause apart.
+CLAUSE = r" (?!or |and )[a-z][^;:\n]*?"
 
 
 def hosts(names: Iterable[str]) -> str:
@@ -71,7 +73,15 @@ def _set_apart(text: str, patterns: Sequence[str], inventories: Sequence[str]) -
     # A playbook that is no remedy must not lose its options to one that consists of options only.
     starts = [*filter(None, patterns), f"{ANY_PLAYBOOK}(?= -)"]
     parts = re.split(rf"(?<![\w/.-])((?:{'|'.join(starts)})(?: (?:{'|'.join(options)}))*)", text)
-    return [line for index, part in enumerate(parts) for line in ([f"    {part}"] if index % 2 else _sentence(part))]
+    lines, before = [], parts[0]
+    for index in range(1, len(parts), 2):
+        command, after = parts[index:index + 2]
+        if rest := re.match(CLAUSE + (r"(?=[;.]( |$)|$)" if index + 2 == len(parts) else r"(?=[;.] )"), after):
+            before += f"{'this option' if command.startswith('-') else 'this command'}{rest[0]}:"
+            after = after[rest.end():]
+        lines += [*_sentence(before), f"    {command}"]
+        before = after
+    return lines + _sentence(before)
 
 
 def _sentence(text: str) -> list[str]:

@@ -128,9 +128,8 @@ def test_a_refusal_appears_once_with_each_command_on_its_own_line(tmp_path):
         "      ./etcd-recover.yml -l db1 -i a.yml",
         "  or add",
         "      -e etcd_force=bootstrap",
-        "  db2 is down:",
+        "  db2 is down: this command removes it:",
         "      '/a b'/etcd-rm fd00::1 -i db1,db2,db3,",
-        "  removes it",
         "  see",
         """      ansible-playbook quorum.etcd.etcd_rm -t a,b -e '{"x": "it'\\''s; so"}' --check""",
         "  Nothing was changed.",
@@ -180,7 +179,8 @@ def test_a_log_gets_the_bytes_of_transfers_and_what_an_interrupted_step_has_foun
     files = {
         "send": [{"name": "Send", "quorum.etcd.etcd_send": {"src": str(source), "dest": copy}}],
         "fetch": [{"name": "Fetch", "quorum.etcd.etcd_fetch": fetched}],
-        "wait": [{"name": "Wait", "raw": "[ {{ inventory_hostname }} = db3 ] && " + waiting_for(tmp_path / "wait.go")}],
+        "wait": [{"name": "Wait", "raw": "[ {{ inventory_hostname }} = db3 ] && " + waiting_for(tmp_path / "wait.go"),
+                  "vars": {"_etcd_if_interrupted": "A lock stays."}}],
     }
     steps = [step("send", "db1"), step("fetch", "db1"), step("wait")]
     with playing(tmp_path, steps, files, QUORUM_ETCD_PROGRESS_INTERVAL="0.1", PATH=f"{tmp_path}:{os.environ['PATH']}") as process:
@@ -190,9 +190,11 @@ def test_a_log_gets_the_bytes_of_transfers_and_what_an_interrupted_step_has_foun
         (tmp_path / "dd.go").touch()
         output += read_until(process.stdout.fileno(), "2 of 3 hosts done: Wait")
         process.send_signal(signal.SIGINT)
-        output += read_until(process.stdout.fileno(), "FAILED db[1:2]")
+        output += read_until(process.stdout.fileno(), "INTERRUPTED\n  A lock stays.")
         (tmp_path / "wait.go").touch()
     assert "changed TIME db1 Fetch (9.00 MB)\n" in timeless(output)
+    assert "FAILED db[1:2]" in output
+    assert not re.search(r"running TIME \S*db\[?[2-3]\S* .*(Send|Fetch)|running TIME db\[1:\d] .*(Send|Fetch)", timeless(output))
     assert not re.search("[\r\033]", output)
 
 
