@@ -97,7 +97,7 @@ pub(crate) fn hung_up(endpoint: &str, rejection: Option<&str>, status: &Status) 
     if !closed.iter().any(|part| causes.iter().any(|cause| cause.contains(part))) {
         return transport_failure(endpoint, rejection, status);
     }
-    closed_by(endpoint, rejection.unwrap_or("it may use https on this port"))
+    closed_by(endpoint, rejection.unwrap_or(&format!("it may use https on this port: check {}", Setting::Tls)))
 }
 
 fn closed_by(endpoint: &str, cause: &str) -> Failure {

@@ -105,7 +105,8 @@ impl Params {
             )),
             Some(Value::Object(keys)) => Ok(keys.iter().map(|(name, value)| (name.clone(), value)).collect()),
             Some(Value::Array(names))
-                if self.state != State::Present && names.iter().all(|name| name.is_string() || name.is_number()) =>
+                if self.state != State::Present
+                    && names.iter().all(|name| name.is_string() || name.is_i64() || name.is_u64()) =>
             {
                 Ok(names.iter().map(|name| (text(name), &Value::Null)).collect())
             }
@@ -116,6 +117,7 @@ impl Params {
     }
 
     fn bytes(&self, key: &str, value: &Value) -> Result<Vec<u8>, Failure> {
+        refuse_rounded(key, value)?;
         match (value, self.encoding) {
             (Value::Null, _) => Err(Failure::invalid_option(format!(
                 "{key} has no value: use '' for an empty one, or state=absent to delete the key"
@@ -129,6 +131,22 @@ impl Params {
                 })
             }
         }
+    }
+}
+
+/// An integer beyond 64 bits arrives as a float, without its last digits.
+pub(crate) fn refuse_rounded(key: &str, value: &Value) -> Result<(), Failure> {
+    match value {
+        Value::Number(number)
+            if number.is_f64() && number.as_f64().is_some_and(|float| float.abs() >= 2_f64.powi(63)) =>
+        {
+            Err(Failure::invalid_option(format!(
+                "the value of {key} has a number beyond 64 bits, which would lose digits: quote it, or use the filter to_json"
+            )))
+        }
+        Value::Array(items) => items.iter().try_for_each(|item| refuse_rounded(key, item)),
+        Value::Object(items) => items.values().try_for_each(|item| refuse_rounded(key, item)),
+        _ => Ok(()),
     }
 }
 

@@ -193,3 +193,24 @@ fn etcd3_returns_the_old_value() {
         assert_eq!(stored(cluster), then);
     }
 }
+
+#[test]
+fn etcd3_names_the_option_that_turns_tls_on() {
+    let cluster = &Cluster::start(Version::V3_6, 1, Options::tls());
+    let endpoint = cluster.endpoints().remove(0);
+    let (host, port) = endpoint.trim_start_matches("https://").split_once(':').unwrap();
+    let task = json!({ "host": host, "port": port, "key": "/a", "value": "", "state": "present", "timeout": 3, "_ansible_in_role": false });
+    let result = call("etcd3", &task).unwrap();
+    assert!(result["msg"].as_str().unwrap().contains("may use https on this port: check ca_cert"), "{result}");
+}
+
+#[test]
+fn no_number_loses_digits() {
+    let cluster = &limited(&[]);
+    kv(cluster, &json!({ "keys": { "/a": u64::MAX, "/b": [i64::MIN, 0.1] } }));
+    for value in [json!(18_446_744_073_709_551_617.0), json!({ "ids": [-1e30] })] {
+        let result = kv(cluster, &json!({ "keys": { "/a": 1, "/b": value } }));
+        assert!(result["msg"].as_str().unwrap().contains("/b has a number beyond 64 bits"), "{result}");
+    }
+    assert_eq!(stored(cluster), "/a 18446744073709551615 /b [-9223372036854775808,0.1]");
+}
