@@ -1,7 +1,7 @@
 ---
 steps:
   - name: With only the new executable and unit, the old timers still work
-    prepare: etcdctl etcd-1 put /app/old written
+    prepare: etcdctl etcd-1 put /app/old written; all systemctl show --property InvocationID etcd >{{ bed_dir }}/started
     args: [-t, etcd_conf]
     unaudited: the members still run with the old unit
     proves: |
@@ -17,7 +17,10 @@ steps:
 
   - name: One run takes the cluster over, while a client writes
     writer: [etcd-1]
-    proves: test "$(etcdctl etcd-2 get --print-value-only /app/old)" = written
+    # The changelog says which releases need a restart.
+    proves: |
+      test "$(etcdctl etcd-2 get --print-value-only /app/old)" = written
+      test "$(all systemctl show --property InvocationID etcd | grep -cFf {{ bed_dir }}/started)" = {{ 0 if release in ['84a6bda', '9306745'] else 3 }}
 
   - name: The backups get today's units
     playbook: etcd-backup.yml
