@@ -218,6 +218,9 @@ releases:
         is now ``bootstrap``.
       - Output - runs end with a summary, and suggested commands repeat your ``-i``
         options. Modules return ``refusals``, with stable codes.
+      - Packages - apt and unattended-upgrades no longer upgrade a member's packages
+        of etcd, and needrestart does not restart it. ``etcd_hold_packages=false``
+        turns that off.
       - Recovery - ``etcd_force=root_password`` resets a lost root password.
       - Status - ``-t etcd_usage`` shows what fills a database, how it has grown,
         and what would make room.

@@ -29,6 +29,7 @@ walked:
   etcd_quota_backend_bytes: {value: 3GB, finding: quota-backend-bytes}
   etcd_config_extra: {value: {max-wals: 6, bcrypt-cost: 4}, finding: max-wals}
   etcd_sandbox: {value: false, finding: etcd.service}
+  etcd_hold_packages: {value: false, finding: 00-quorum-etcd}
   etcd_binary: {value: /usr/bin/etcd, finding: backup.json}
   etcd_port: {value: 2479, finding: listen-client-urls}
   etcd_cert_names: {value: [etcd.example.invalid], finding: a new certificate}

@@ -9,9 +9,11 @@ functions: |
   script() { on "$1" sh -c 'cat >/root/patch' <<<"$2"; }
   # The user holds etcd-client on the first host.
   released() {
-    [[ $(all apt-mark showhold) == etcd-client && -z $(all ls /etc/needrestart/conf.d) ]]
+    [[ $(all apt-mark showhold) == etcd-client ]]
+    [[ -z $(all find /etc/needrestart /etc/apt -name 'zz-quorum-etcd.conf' -o -name '*quorum-etcd-reboot') ]]
     [[ -z $(etcdctl etcd-1 get /quorum.etcd/turn) ]]
   }
+  replace_libc='library=$(ls /usr/lib/*/libc.so.6); cp $library $library.new; mv $library.new $library'
   finished() { released; all test ! -e /var/lib/quorum-etcd-reboot.json; }
 
 steps:
@@ -21,7 +23,7 @@ steps:
     omits: [zone west]
     proves: |
       on etcd-1 apt-mark hold etcd-client
-      all sh -ec 'mkdir -p /etc/needrestart/conf.d /srv/new/build/DEBIAN; cd /srv/new
+      all sh -ec 'mkdir -p /srv/new/build/DEBIAN; cd /srv/new
         build() {
           printf "Package: $1\nVersion: $2\nArchitecture: all\nMaintainer: test\nDescription: test\n" >build/DEBIAN/control
           dpkg-deb --build build $1-$2.deb
@@ -29,6 +31,27 @@ steps:
         }
         build other 1; build other 2; build etcd-server 99; dpkg --install other-1.deb
         rm -rf /etc/apt/sources.list*; echo "deb [trusted=yes] file:/srv/new ./" >/etc/apt/sources.list; apt-get update'
+
+  - name: Between runs, unattended-upgrades and needrestart leave etcd alone, and nothing else
+    prepare: |
+      {{ functions }} pid() { on etcd-2 systemctl show --property MainPID --value "$1"; }
+      on etcd-2 systemd-run --unit bystander --collect sleep infinity
+      member=$(pid etcd) bystander=$(pid bystander)
+      on etcd-2 sh -c "$replace_libc"
+      on etcd-2 unattended-upgrade --verbose
+      on etcd-2 sh -c 'dpkg-query --show other etcd-server | xargs | grep -x "etcd-server 3.* other 2"; dpkg --install /srv/new/other-1.deb'
+      [[ $(pid etcd) == "$member" && $(pid bystander) != "$bystander" ]]
+      on etcd-2 needrestart -b -r l | grep -x 'NEEDRESTART-SVC: etcd.service'
+    leaves: []
+    recap: 0
+
+  - name: Without etcd_hold_packages, apt would upgrade it
+    set: {etcd_hold_packages: false}
+    predicted: true
+    leaves: []
+    proves: |
+      all sh -c 'apt-get --simulate dist-upgrade | grep "^Inst etcd-server"'
+      test -z "$(all find /etc/apt /etc/needrestart -name '*quorum*')"
 
   - name: Check mode shows the order
     prepare: "{{ functions }} begin"
@@ -83,7 +106,14 @@ steps:
   - name: All packages but those of etcd are upgraded, and all hosts reboot
     prepare: |
       {{ functions }} begin
-      for host in etcd-{1..3}; do script $host 'test -s /etc/needrestart/conf.d/zz-quorum-etcd.conf; apt-get --yes dist-upgrade'; done
+      for host in etcd-{1..3}; do
+        script $host "$replace_libc"'
+          systemctl is-active bystander || systemd-run --unit bystander --collect sleep infinity
+          cp /usr/bin/sleep /usr/bin/sleep.new; mv /usr/bin/sleep.new /usr/bin/sleep
+          before=$(systemctl show --property MainPID etcd bystander)
+          apt-get --yes dist-upgrade
+          test "$(systemctl show --property MainPID etcd bystander)" = "$before"'
+      done
     playbook: etcd-maintain.yml
     args: "{{ patch }}"
     writer: [etcd-1]
@@ -94,7 +124,7 @@ steps:
   - name: Only the hosts that need it reboot
     prepare: |
       {{ functions }} begin
-      script etcd-1 'library=$(ls /usr/lib/*/libc.so.6); cp $library $library.new; mv $library.new $library'
+      script etcd-1 "$replace_libc"
       script etcd-3 'touch /boot/vmlinuz-new'
     playbook: etcd-maintain.yml
     args: "{{ patch + ['-e', 'etcd_reboot_when=needed'] }}"
@@ -171,4 +201,16 @@ steps:
       on etcd-3 touch /run/old
     playbook: etcd-maintain.yml
     args: "{{ patch }}"
+    says: ["{{ addresses[2] }} has rebooted in an earlier run"]
     proves: "{{ functions }} rebooted etcd-1; patched 1 1 4; finished"
+
+  - name: The holds return
+    set: {etcd_hold_packages: true}
+    leaves: []
+
+  - name: A removal leaves none, and can remove the packages
+    playbook: etcd-rm.yml
+    args: [-e, etcd_rm_pkg=true]
+    proves: test -z "$(all find /etc/apt /etc/needrestart -name '*quorum*')"
+    prepare: on etcd-1 apt-mark unhold etcd-client
+    unaudited: there is no cluster

@@ -1,8 +1,8 @@
 ---
-# Hosts with Debian's package are upgraded and rebooted, while tasks fail, runs are killed and a host stays down.
+# Hosts with Debian's package, needrestart and unattended-upgrades are upgraded and rebooted, while tasks fail, runs are killed and a host stays down.
 ansible:
   env:
-    ETCD: package
+    ETCD: patching
   playbooks:
     converge: ../shared/journey.yml
 scenario:

@@ -141,6 +141,26 @@ build_firewalls() {
   umount "$root/etc/resolv.conf" "$root/proc"
 }
 
+# Adds Debian's etcd to a mounted host, and what upgrades packages and restarts
+# services unasked, with the settings that Ubuntu has.  The timers stay masked.
+build_patching() {
+  local root=$1
+  mount -t proc proc "$root/proc"
+  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
+  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
+  chmod +x "$root/usr/sbin/policy-rc.d"
+  chroot "$root" apt-get -q update
+  DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 chroot "$root" \
+    apt-get -q install -y --no-install-recommends etcd-server etcd-client needrestart unattended-upgrades
+  chroot "$root" systemctl disable etcd.service unattended-upgrades.service
+  # shellcheck disable=SC2016  # this is Perl
+  echo '$nrconf{restart} = "a";' >"$root/etc/needrestart/conf.d/automatic.conf"
+  echo 'Unattended-Upgrade::Origins-Pattern { "origin=*"; };' >"$root/etc/apt/apt.conf.d/52origins"
+  chroot "$root" apt-get clean
+  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/* "$root"/var/lib/etcd/*
+  umount "$root/etc/resolv.conf" "$root/proc"
+}
+
 # Adds etcd to a mounted host.
 build_layer() {
   local etcd=$1 root=$2

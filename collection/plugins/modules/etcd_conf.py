@@ -170,6 +170,13 @@ options:
           - With V(false), a file that does not exist is skipped.
         type: bool
         default: true
+      needs_directory:
+        description:
+          - >
+            With V(true), the file is skipped on a host without its directory, as for the drop-in of a program
+            that may not be installed.
+        type: bool
+        default: false
       executable:
         description:
           - Write the executable of this collection instead of O(files[].content).
@@ -532,6 +539,10 @@ def main():
                     "create": {
                         "type": "bool",
                         "default": True,
+                    },
+                    "needs_directory": {
+                        "type": "bool",
+                        "default": False,
                     },
                     "executable": {
                         "type": "bool",

@@ -121,7 +121,7 @@ tasks:
   type: str
   returned: O(state=prepared)
 reasons:
-  description: Why the host has rebooted; empty if it has not.
+  description: Why the host has rebooted; empty if it has not, or in an earlier run.
   type: list
   returned: O(state=rebooted)
   elements: str

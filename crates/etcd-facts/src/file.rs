@@ -64,6 +64,8 @@ pub struct File {
     pub update: Option<Map<String, Value>>,
     pub create: Option<bool>,
     #[serde(skip_serializing_if = "Not::not")]
+    pub needs_directory: bool,
+    #[serde(skip_serializing_if = "Not::not")]
     pub executable: bool,
     pub owner: Option<String>,
     pub group: Option<String>,

@@ -27,6 +27,8 @@ pub enum Part {
     Password,
     /// The environment of `etcdctl`.
     Environment,
+    /// The drop-ins that keep package upgrades away from the member.
+    Holds,
     /// The collection's executable.
     Program,
     /// Unpacked releases, and the links to their executables.

@@ -97,6 +97,8 @@ const OPTIONS: &[Opt] = &[
         Opt::new("template_values", Kind::Dict, &["The values for O(files[].template)."]),
         Opt::new("update", Kind::Dict, &["For a JSON object: new values for those of its keys that it has. They apply to O(files[].content), or without that to the existing file."]),
         Opt::new("create", Kind::Bool, &["With V(false), a file that does not exist is skipped."]).default(Default::Bool(true)),
+        Opt::new("needs_directory", Kind::Bool, &["With V(true), the file is skipped on a host without its directory, as for the drop-in of a program that may not be installed."])
+            .default(Default::Bool(false)),
         Opt::new("executable", Kind::Bool, &["Write the executable of this collection instead of O(files[].content)."])
             .default(Default::Bool(false)),
         Opt::new("owner", Kind::Str, OWNER).default(Default::Str("root")),

@@ -70,6 +70,11 @@ impl From<FileSet> for Params {
     }
 }
 
+fn is_skipped(file: &File) -> bool {
+    let lacks_directory = file.needs_directory && !file.path.parent().is_some_and(Path::is_dir);
+    lacks_directory || file.create == Some(false) && !exists(file)
+}
+
 /// Settings that others have put where a job has its own do not count for an update.
 fn exists(file: &File) -> bool {
     let updates_job = file.update.is_some() && mark::part(&file.path).is_some();
@@ -167,7 +172,7 @@ impl Params {
                 read.path(&item.path).map(|path| WantedDirectory { path, attributes, recurse: item.recurse });
             wanted.directories.extend(directory);
         }
-        for item in self.files.iter().filter(|item| item.create != Some(false) || exists(item)) {
+        for item in self.files.iter().filter(|item| !is_skipped(item)) {
             let present = (item.state == State::Present).then(|| {
                 let [owner, group] = [&item.owner, &item.group].map(|name| name.as_deref().unwrap_or("root"));
                 let attributes =

@@ -3,6 +3,7 @@
 //! The mark is a comment in the first line. A format without comments is recognized by its content, or by a marked file that reads it.
 //! All releases have written the same marks, so no file has to change for one.
 
+use crate::patching::drop_ins;
 use crate::release::{CURRENT, PROGRAMS, Releases};
 use crate::unit_file::HEADER;
 use ansible_protocol::{Object, clock};
@@ -107,7 +108,8 @@ static KNOWN: LazyLock<Vec<Known>> = LazyLock::new(|| {
         certificate("etc/etcd/peer.crt"),
         certificate("etc/etcd/peer.key"),
     ];
-    fixed.into_iter().chain(Job::ALL.into_iter().flat_map(of_job)).collect()
+    let holds = drop_ins::OF_MEMBER.map(|path| commented(path, Part::Holds));
+    fixed.into_iter().chain(holds).chain(Job::ALL.into_iter().flat_map(of_job)).collect()
 });
 
 fn known(path: &Path) -> Option<&'static Known> {

@@ -1,9 +1,9 @@
 //! What a package upgrade must leave alone, and whether it needs a reboot.
 
-/// Keeps packages from being upgraded.
+/// Keeps apt from upgrading etcd, and needrestart from restarting services.
+pub mod drop_ins;
+/// Keeps dnf and zypper from upgrading etcd, and finds package managers at work.
 pub mod holds;
-/// Keeps needrestart from restarting services.
-pub mod needrestart;
 /// Why a host needs a reboot.
 pub mod needs;
 

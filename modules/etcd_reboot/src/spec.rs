@@ -25,10 +25,10 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("reboot_when", Kind::Str, &["Whether the host reboots, as in C(etcd_reboot_when)."])
             .choices(&["always", "needed", "never"]).default(Default::Str("always")),
         Opt::new("reboot_timeout", Kind::Int, &["Seconds to wait for each of a package manager, the host and its member."]).default(Default::Int(900)),
-Opt::new("binary", Kind::Str, &["The etcd executable, if the member was started without its full path."]).default(Default::Str("etcd")),
+        Opt::new("binary", Kind::Str, &["The etcd executable, if the member was started without its full path."]).default(Default::Str("etcd")),
         Opt::new("force", Kind::Bool, &["Go on while another voter is down."]).default(Default::Bool(false)),
         Opt::new("resume", Kind::Bool, &["Take over from a run of another controller or user."]).default(Default::Bool(false)),
-Opt::new("controller", Kind::Dict, &["Tells this run from others. The action plugin sets it."]),
+        Opt::new("controller", Kind::Dict, &["Tells this run from others. The action plugin sets it."]),
     ],
     fragments: &[&MEMBER, &CONNECTION],
     rules: &[],
@@ -50,8 +50,8 @@ Opt::new("controller", Kind::Dict, &["Tells this run from others. The action plu
     returns: &[
         Ret::new("etcd", "dict", "Why the host C(needs) a reboot, its C(obstacles), the C(work), and the C(progress) of an interrupted run.").when("O(state=inspected)"),
         Ret::new("tasks", "str", "The full path of O(tasks); empty if an interrupted run has done them.").when("O(state=prepared)"),
-        Ret::new("reasons", "list", "Why the host has rebooted; empty if it has not.").when("O(state=rebooted)"),
-Ret::new("summary", "str", "The same as a sentence.").when("O(state=rebooted)"),
+        Ret::new("reasons", "list", "Why the host has rebooted; empty if it has not, or in an earlier run.").when("O(state=rebooted)"),
+        Ret::new("summary", "str", "The same as a sentence.").when("O(state=rebooted)"),
         Ret::new("control_plane", "bool", "Whether it has the static pods of a control plane.").when("O(state=rebooted)"),
         Ret::new("pending", "bool", "Whether it still shuts down. The action plugin waits for that.").when("O(state=rebooted)"),
     ],

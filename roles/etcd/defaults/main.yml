@@ -23,6 +23,7 @@ etcd_install_method: package
 etcd_packages:
   - etcd-server
   - etcd-client
+etcd_hold_packages: true
 etcd_archive: ""
 etcd_binary: etcd
 etcd_firewall: false

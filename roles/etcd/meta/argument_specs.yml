@@ -204,6 +204,13 @@ argument_specs:
         default:
           - etcd-server
           - etcd-client
+      etcd_hold_packages:
+        description:
+          - >
+            Whether apt keeps the installed versions of the packages C(etcd*), and needrestart never restarts
+            the member, also between runs, as with unattended-upgrades.
+        type: bool
+        default: true
       etcd_archive:
         description:
           - >

@@ -23,6 +23,7 @@ etcd_install_method: package  # noqa: var-naming[no-role-prefix]
 etcd_packages:  # noqa: var-naming[no-role-prefix]
   - etcd-server
   - etcd-client
+etcd_hold_packages: true  # noqa: var-naming[no-role-prefix]
 etcd_archive: ""  # noqa: var-naming[no-role-prefix]
 etcd_binary: etcd  # noqa: var-naming[no-role-prefix]
 etcd_firewall: false  # noqa: var-naming[no-role-prefix]

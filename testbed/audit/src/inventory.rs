@@ -39,6 +39,8 @@ pub(crate) struct Member {
     etcd_port: Option<u16>,
     etcd_peer_port: Option<u16>,
     etcd_root_password: Option<String>,
+    #[serde(rename = "etcd_hold_packages")]
+    pub(crate) holds_packages: Option<bool>,
     #[serde(rename = "etcd_sandbox")]
     pub(crate) sandbox: Option<bool>,
     #[serde(rename = "etcd_version")]

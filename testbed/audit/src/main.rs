@@ -105,8 +105,9 @@ fn audit(bed: &Bed, cluster: &Cluster, pending: bool, unscheduled: &[String]) ->
     for host in &cluster.monitors {
         results.push(targets::check(bed, cluster, host).with_context(|| format!("targets on {host}")));
     }
-    // Both come with a restart.
+    // A partial run may leave these out.
     if !pending {
+        results.extend(on_each(cluster, "holds", |member| members::holds(bed, member)));
         results.extend(on_each(cluster, "sandbox", |member| confinement::sandbox(bed, member)));
         results.extend(on_each(cluster, "peer port", |member| confinement::peer_port(bed, member)));
     }

@@ -42,3 +42,11 @@ pub(crate) fn release(bed: &Bed, member: &Member) -> Result<()> {
     ensure!(next == running, "it runs {running}, and its unit would start {next}");
     Ok(())
 }
+
+/// apt keeps the installed version of the package, unless the inventory lets it go.
+pub(crate) fn holds(bed: &Bed, member: &Member) -> Result<()> {
+    let policy = bed.on(&member.host, &["apt-cache", "policy", "etcd-server"])?;
+    let Some(installed) = policy.lines().find(|line| line.starts_with(" *** ")) else { return Ok(()) };
+    ensure!(installed.ends_with(" 1001") == (member.holds_packages != Some(false)), "apt says:\n{policy}");
+    Ok(())
+}

@@ -24,7 +24,7 @@ const ETCD: &[Tag] = &[
     (&["etcd_dir"], "creates directories"),
     (
         &["etcd_conf"],
-        "writes configuration, unit, password file and the environment of etcdctl; restarts nothing, and reports what a restart would apply",
+        "writes configuration, unit, password file, the holds of packages and the environment of etcdctl; restarts nothing, and reports what a restart would apply",
     ),
     (&["etcd_env"], "writes only `/etc/profile.d/etcdctl.sh`"),
     (

@@ -5,6 +5,7 @@ use ansible_protocol::Object;
 use etcd_config::catalogue::normalise;
 use etcd_facts::desired::{Certificate, Configuration, Usage};
 use etcd_facts::{CertMethod, Cluster, Directory, File, Force, Member, Opening, PASSWORD_FILE, Steps};
+use etcd_host::patching::drop_ins;
 use etcd_pki::ca::Authority;
 use etcd_variables::{flag, text, text_or_default, value_or_default};
 use serde_json::{Value, json};
@@ -15,6 +16,9 @@ pub(super) fn configuration(variables: &Object, cluster: &Cluster, member: &Memb
     let mut directories = vec![Directory::new("/etc/etcd", "root", "0755")];
     directories.extend(data_directories(member));
     let mut files = if steps.conf { unit(variables, member) } else { Vec::new() };
+    if steps.conf {
+        files.extend(drop_ins::of_member(flag(variables, "etcd_hold_packages") != Some(false)));
+    }
     files.extend(steps.env.then(|| environment(cluster)));
     Configuration {
         directories: if steps.dirs { directories } else { Vec::new() },

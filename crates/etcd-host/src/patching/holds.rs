@@ -1,4 +1,4 @@
-//! Keeps packages from being upgraded. Debian's package of etcd restarts `etcd.service`, whoever has written that unit.
+//! Keeps dnf and zypper from upgrading etcd, and finds package managers at work. Unlike apt, these two read no drop-in for that.
 
 use crate::process::{file_id, with_open};
 use crate::programs::{command, find, run};
@@ -13,7 +13,6 @@ const PACKAGED: [&str; 4] = ["/usr/bin/etcd", "/usr/sbin/etcd", "/usr/bin/etcdct
 
 /// The command lines of a package manager.
 struct Manager {
-    owner: &'static str,
     program: &'static str,
     list: &'static str,
     hold: &'static str,
@@ -22,44 +21,20 @@ struct Manager {
     advice: &'static str,
 }
 
-const RPM: &str = r"rpm --query --queryformat %{NAME}:\n --file";
-const MANAGERS: [Manager; 3] = [
+const MANAGERS: [Manager; 2] = [
     Manager {
-        owner: "dpkg-query --search",
-        program: "apt-mark",
-        list: "showhold",
-        hold: "hold",
-        release: "unhold",
-        advice: "correct that",
-    },
-    Manager {
-        owner: RPM,
         program: "dnf",
         list: "--quiet versionlock list",
         hold: "versionlock add",
         release: "versionlock delete",
         advice: "dnf 4 needs the package python3-dnf-plugin-versionlock: install it",
     },
-    Manager {
-        owner: RPM,
-        program: "zypper",
-        list: "locks",
-        hold: "addlock",
-        release: "removelock",
-        advice: "correct that",
-    },
+    Manager { program: "zypper", list: "locks", hold: "addlock", release: "removelock", advice: "correct that" },
 ];
 
 impl Manager {
     fn find() -> Option<&'static Self> {
         MANAGERS.iter().find(|manager| find(manager.program).is_some())
-    }
-
-    fn owner(&self, path: &Path) -> Option<String> {
-        let mut words = self.owner.split(' ');
-        let said = run(command(words.next()?).args(words).arg(path)).ok()?.ok()?;
-        // Diversions come first.
-        Some(said.lines().last()?.split([':', ',']).next()?.to_owned()).filter(|name| !name.contains(' '))
     }
 
     fn call(&self, verb: &str, packages: &[String]) -> Result<String, Failure> {
@@ -74,6 +49,11 @@ impl Manager {
     }
 }
 
+fn package_of(path: &Path) -> Option<String> {
+    let said = run(command("rpm").args(["--query", "--queryformat", r"%{NAME}\n", "--file"]).arg(path)).ok()?.ok()?;
+    said.lines().last().map(str::to_owned)
+}
+
 /// The packages with this executable, or other programs of etcd, that are not on hold.
 ///
 /// # Errors
@@ -82,7 +62,7 @@ impl Manager {
 pub fn missing(executable: &Path) -> Result<Vec<String>, Failure> {
     let Some(manager) = Manager::find() else { return Ok(Vec::new()) };
     let paths = PACKAGED.iter().map(Path::new).chain([executable]).filter_map(|path| path.canonicalize().ok()).unique();
-    let mut packages = paths.filter_map(|path| manager.owner(&path)).unique().collect_vec();
+    let mut packages = paths.filter_map(|path| package_of(&path)).unique().collect_vec();
     if !packages.is_empty() {
         let held = manager.call(manager.list, &[])?;
         packages.retain(|package| !is_listed(package, &held));
@@ -121,7 +101,6 @@ pub fn busy() -> Vec<String> {
 mod tests {
     use test_case::test_case;
 
-    #[test_case("etcd\nkubeadm\n", true; "apt")]
     #[test_case("etcd-0:3.5.13-1.fc40.*\n", true; "dnf")]
     #[test_case("1 | etcd | package | (any) |\n", true; "zypper")]
     #[test_case("etcd-client\netcdctl\n", false; "longer names")]

@@ -32,7 +32,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     match params.state {
         State::Inspected => Ok(Outcome::new(false).with("etcd", inspect(&params, record.as_ref())?)),
         State::Prepared => block_on(Box::pin(turn::prepare(&params, context.check_mode))),
-        State::Rebooted if context.check_mode => Ok(turn::outcome(&params.host, &params.reasons(), true)),
+        State::Rebooted if context.check_mode => turn::predict(&params, record.as_ref()),
         State::Rebooted => block_on(Box::pin(turn::reboot(&params, record))),
         State::Released | State::Finished if context.check_mode => Ok(Outcome::new(false)),
         State::Released => block_on(Box::pin(turn::release(&params, record))),

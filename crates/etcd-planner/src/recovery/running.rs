@@ -106,7 +106,7 @@ impl ClusterRecovery<'_> {
         if seen.pod().is_some() || self.awaits_kubeadm(member) {
             return no_space();
         }
-        let parts = [Part::Unit, Part::Config, Part::Password, Part::Program, Part::Environment];
+        let parts = [Part::Unit, Part::Config, Part::Password, Part::Program, Part::Holds, Part::Environment];
         let is_protected = !member.is_forced(Force::Foreign);
         releases::other_series(self.cluster, live, releases::from_archives(self.seen.values()), (member, seen))
             .or_else(no_space)

@@ -2,6 +2,7 @@
 
 use crate::restoring;
 use etcd_facts::{Directory, File, Job, MEMBER_RECORD, PASSWORD_FILE, PROGRAM, State};
+use etcd_host::patching::drop_ins;
 use etcd_host::unit_file;
 use itertools::Itertools;
 use serde::Serialize;
@@ -43,5 +44,6 @@ pub(super) fn options(check_mode: bool) -> Cleanup {
     let paths = std::iter::once(Path::new("/etc/etcd")).chain(records.filter_map(|file| Path::new(file).parent()));
     let directories =
         paths.unique().map(|path| Directory { state: State::Absent, ..Directory::new(path, "root", "0755") }).collect();
-    Cleanup { config_state: State::Absent, files: FILES.iter().map(File::absent).chain(of_jobs).collect(), directories }
+    let files = FILES.iter().chain(&drop_ins::OF_MEMBER).map(File::absent).chain(of_jobs).collect();
+    Cleanup { config_state: State::Absent, files, directories }
 }

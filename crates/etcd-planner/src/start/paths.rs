@@ -23,6 +23,7 @@ impl ClusterStart<'_> {
             (Part::Config, protects && steps.conf),
             (Part::Password, protects && steps.conf),
             (Part::Program, protects && steps.conf),
+            (Part::Holds, protects && steps.conf),
             (Part::Environment, protects && steps.env),
             (Part::Release, unpacks),
         ];

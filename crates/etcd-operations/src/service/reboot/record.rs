@@ -11,7 +11,7 @@ use std::path::Path;
 
 const PATH: &str = "/var/lib/quorum-etcd-reboot.json";
 /// For how many seconds a run skips a host that an interrupted one has finished. Later there may be new patches.
-const RESUMABLE: i64 = 24 * 60 * 60;
+pub(super) const RESUMABLE: i64 = 24 * 60 * 60;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Record {
@@ -29,6 +29,9 @@ pub(super) struct Record {
     pub(super) holds: Vec<String>,
     /// Why it reboots, once that is decided.
     pub(super) reasons: Vec<String>,
+    /// Whether it has rebooted in an earlier run.
+    #[serde(default)]
+    pub(super) is_resumed: bool,
 }
 
 #[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use super::Params;
 use super::launcher::Launcher;
-use super::record::{Phase, Record, boot_id};
+use super::record::{Phase, RESUMABLE, Record, boot_id};
 use crate::service::{exit, restart, wait};
 use ansible_protocol::{Failure, Outcome, clock};
 use etcd_advice::{Playbook, refused};
@@ -10,7 +10,7 @@ use etcd_cluster::polling;
 use etcd_cluster::turn::reserved;
 use etcd_facts::reboot::{Obstacle, Progress};
 use etcd_host::kubernetes::Manifests;
-use etcd_host::patching::{holds, needrestart, needs, refusal};
+use etcd_host::patching::{drop_ins, holds, needs, refusal};
 use etcd_host::systemd::systemctl;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -21,7 +21,7 @@ const PATCHING: Duration = Duration::from_secs(15 * 60);
 const SHUTDOWN: Duration = Duration::from_secs(5 * 60);
 const POLL: Duration = Duration::from_millis(250);
 
-pub(super) fn outcome(host: &str, reasons: &[String], check_mode: bool) -> Outcome {
+fn outcome(host: &str, reasons: &[String], check_mode: bool) -> Outcome {
     let summary = match (reasons.join(", and ").as_str(), check_mode) {
         ("", false) => match needs::all().first() {
             Some(need) => format!("{host} has not rebooted, although {need}"),
@@ -31,10 +31,26 @@ pub(super) fn outcome(host: &str, reasons: &[String], check_mode: bool) -> Outco
         (why, false) => format!("{host} has rebooted, because {why}"),
         (why, true) => format!("{host} would reboot, because {why}"),
     };
+    result(reasons, &summary)
+}
+
+/// For a host that an interrupted run has rebooted.
+fn resumed(host: &str) -> Outcome {
+    result(&[], &format!("{host} has rebooted in an earlier run, so it does not reboot again"))
+}
+
+fn result(reasons: &[String], summary: &str) -> Outcome {
     Outcome::new(!reasons.is_empty())
         .with("reasons", reasons)
         .with("summary", summary)
         .with("control_plane", !Manifests::read().control_plane().is_empty())
+}
+
+pub(super) fn predict(params: &Params, record: Option<&Record>) -> Result<Outcome, Failure> {
+    Ok(match record.map(|record| record.progress(&params.work)).transpose()?.flatten() {
+        Some(Progress::Returned) => resumed(&params.host),
+        _ => outcome(&params.host, &params.reasons(), true),
+    })
 }
 
 pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome, Failure> {
@@ -52,7 +68,7 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
     }
     let holds = match earlier {
         Some(record) if has_returned => {
-            return Record { run: params.controller.run.clone(), ..record }.write().map(|()| outcome);
+            return Record { run: params.controller.run.clone(), is_resumed: true, ..record }.write().map(|()| outcome);
         }
         earlier => earlier.map(|record| record.holds).unwrap_or_default(),
     };
@@ -65,6 +81,7 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
         launcher: Launcher::find(params)?,
         holds,
         reasons: Vec::new(),
+        is_resumed: false,
     };
     let patches = !params.work.tasks.is_empty();
     if patches {
@@ -74,7 +91,7 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
     step_aside(params, PATCHING).await?;
     if patches {
         holds::set(&record.holds, true)?;
-        needrestart::suspend()?;
+        drop_ins::write_for_tasks(&record.launcher.executable, record.at + RESUMABLE)?;
     }
     Ok(outcome)
 }
@@ -97,7 +114,8 @@ pub(super) async fn reboot(params: &Params, record: Option<Record>) -> Result<Ou
         record.phase = Phase::Done;
         record.write()?;
     }
-    Ok(Outcome { warnings, ..outcome(&params.host, &record.reasons, false) }.with("pending", pending))
+    let outcome = if record.is_resumed { resumed(&params.host) } else { outcome(&params.host, &record.reasons, false) };
+    Ok(Outcome { warnings, ..outcome }.with("pending", pending))
 }
 
 /// Begins the reboot, if there is a reason. The cluster and the host may have changed during the tasks.
@@ -163,7 +181,7 @@ async fn end_turn(params: &Params) -> Result<Option<String>, Failure> {
 
 async fn unprotect(params: &Params, record: &mut Record) -> Result<(), Failure> {
     until_packages_rest(params).await?;
-    needrestart::resume()?;
+    drop_ins::remove_for_tasks()?;
     holds::set(&std::mem::take(&mut record.holds), false)
 }
 

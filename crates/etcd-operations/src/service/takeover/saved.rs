@@ -4,7 +4,7 @@ use crate::service::Params;
 use ansible_protocol::Failure;
 use etcd_facts::Job;
 use etcd_host::systemd::{UNITS, Unit, systemctl};
-use etcd_host::{files, mark, unit_file};
+use etcd_host::{files, mark, patching, unit_file};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File, Permissions};
@@ -71,6 +71,7 @@ impl Saved {
             let drop_ins = unit_file::own_drop_ins(unit);
             let mut paths = vec![params.files.config_file.clone(), "/etc/profile.d/etcdctl.sh".into()];
             paths.extend(BESIDE.map(|name| params.files.config_file.with_file_name(name)));
+            paths.extend(patching::drop_ins::OF_MEMBER.map(PathBuf::from));
             let settings = Job::ALL.into_iter().filter(|job| job.is_base()).map(Job::settings_file);
             paths.extend(settings.filter(|path| mark::is_ours(path)));
             paths.extend(drop_ins.iter().cloned());
