@@ -39,7 +39,7 @@ find_host() {
   die "bed '$name' has no host '$1'"
 }
 
-hosts_of() { find "$1" -mindepth 1 -maxdepth 1 -name 'etcd-*' -printf '%p\n' | sort -V; }
+hosts_of() { find "$1" -mindepth 1 -maxdepth 1 -name 'etcd-[0-9]*' -printf '%p\n' | sort -V; }
 
 # Reserves the first 10.10.N.0/24 that no bed and no route of this machine uses.
 claim_subnet() {
