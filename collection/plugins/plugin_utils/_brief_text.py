@@ -12,6 +12,8 @@ from typing import Any
 # A word for a shell, without the punctuation of the sentence around it.
 WORD = r"(?:'[^']*'|\\'|[\w+=.,:/@%{}~-])+(?<![.,:])"
 ANY_PLAYBOOK = r"(?:ansible-playbook quorum\.etcd\.\w+|\./etcd[\w-]*\.yml)"
+# An action plugin suggests this, so it is no remedy.
+SKIP = "--skip-tags never"
 # The words with which a clause goes on after a command. They come first, so that the command does not tear the clause apart.
 CLAUSE = r" (?!or |and )[a-z][^;:\n]*?"
 
@@ -65,13 +67,13 @@ def _pattern(remedy: Mapping[str, Any]) -> str:
 
 
 def _set_apart(text: str, patterns: Sequence[str], inventories: Sequence[str]) -> list[str]:
-    if not any(patterns):
+    if not any(patterns) and SKIP not in text:
         return _sentence(text)
     # An inventory may end like a sentence: `-i .` or `-i host,`. Options that the message adds, such as --check, stay with the command.
     options = [rf"-i {re.escape(shlex.quote(path))}(?![\w/])" for path in inventories if path.endswith((".", ","))]
     options += [f"(?:-[eilt]|--skip-tags) {WORD}", "--[a-z-]+"]
     # A playbook that is no remedy must not lose its options to one that consists of options only.
-    starts = [*filter(None, patterns), f"{ANY_PLAYBOOK}(?= -)"]
+    starts = [*filter(None, patterns), f"{ANY_PLAYBOOK}(?= -)", SKIP]
     parts = re.split(rf"(?<![\w/.-])((?:{'|'.join(starts)})(?: (?:{'|'.join(options)}))*)", text)
     lines, before = [], parts[0]
     for index in range(1, len(parts), 2):

@@ -80,6 +80,8 @@ class Reader:
         tags = {str(tag).strip() for tag in (tags if isinstance(tags, list) else str(tags).split(","))}
         if "never" in tags and tags.isdisjoint(self._skipped):
             yield f"{place.path} has a task with the tag never, which would run because it inherits etcd_reboot: add --skip-tags never"
+        elif any("{{" in tag for tag in tags):
+            yield from self._unproved(place, "has a template in its tags")
 
     def _task(self, task: dict[str, Any], place: Place, is_conditional: bool) -> Iterator[str]:
         try:
@@ -103,20 +105,22 @@ class Reader:
 
     def _included(self, name: str, place: Place) -> Iterator[str]:
         if "{{" in name:
-            yield from self._any_of_role(place.role) if place.role else self._unknown(name, place)
+            yield from self._any_of_role(place.role) if place.role else self._unproved(place, f"includes {name}")
             return
         directories = [place.path.parent, *([place.role / "tasks"] if place.role else []), self._playbook_dir]
         paths = (Path(os.path.normpath(directory / os.path.expanduser(name))) for directory in directories)
         if path := next(filter(Path.is_file, paths), None):
             yield from self.file(replace(place, path=path))
         else:
-            yield from self._unknown(name, place)
+            yield from self._unproved(place, f"includes {name}, which is not found")
 
     def _role(self, name: str, entry: str, place: Place) -> Iterator[str]:
         try:
             role = Path(RoleInclude.load(name, play=None, current_role_path=place.role and str(place.role.parent), loader=self._loader).get_role_path())
         except AnsibleError:
-            yield from self._unknown(name, place)
+            if "{{" not in name:
+                yield from _wrong(place, f"includes the role {name}, which is not found: give its full path, or add its directory to roles_path")
+            yield from self._unproved(place, f"includes the role {name}")
             return
         if (marker := Place(role / entry, role, place.is_certain)) in self._visited:
             return
@@ -135,10 +139,9 @@ class Reader:
             if path.is_file() and path.suffix in EXTENSIONS:
                 yield from self.file(Place(path, role, is_certain=False))
 
-    def _unknown(self, name: str, place: Place) -> Iterator[str]:
+    def _unproved(self, place: Place, cause: str) -> Iterator[str]:
         if "never" not in self._skipped:
-            yield (f"{place.path} includes {name}, which cannot be found before the run: correct that name; if it is right, "
-                   "add --skip-tags never, because a task with the tag never would inherit etcd_reboot, and run")
+            yield f"{place.path} {cause}, so it may have a task with the tag never, which would run because it inherits etcd_reboot: add --skip-tags never"
 
     def _meta(self, role: Path | None) -> dict[str, Any]:
         path = _yaml(role / "meta/main") if role else None

@@ -29,9 +29,10 @@ pub fn refusal(host: &str, obstacle: &Obstacle) -> Refusal {
             "{} on {host} was changed after its member started, and a reboot would apply that unchecked: first try it \
              there, while all other members serve: systemctl daemon-reload && systemctl restart {}",
             file.display(), quoted(unit)),
-        Obstacle::Release { running, installed } => refusal!(RebootChangesRelease, host, upgrade = Playbook::Upgrade;
+        Obstacle::Release { running, installed } => refusal!(RebootChangesRelease, host,
+            upgrade = Playbook::Upgrade.run().set("etcd_version", "VERSION");
             "the member of {host} had etcd {running}, but the installed release is now {installed}, and a package may have \
-             restarted it with that: install {running} there again; change the release of all members with their own \
-             installer, or with {upgrade}"),
+             restarted it with that: install {running} there again; to change the release of all members, use their own \
+             installer, or set etcd_install_method to archive, and etcd_archive, and run {upgrade}"),
     }
 }

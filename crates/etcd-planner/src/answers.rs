@@ -4,7 +4,7 @@ use crate::observed::Observed;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The facts that a module such as `etcd_info` returned on each host, and the errors of hosts without facts.
 #[derive(Clone, Debug, Deserialize)]
@@ -16,6 +16,8 @@ pub(crate) struct Answers<T = Observed> {
     pub(crate) unexpected: BTreeMap<String, String>,
     /// The errors of hosts that were reached.
     pub(crate) failed: BTreeMap<String, String>,
+    /// Those of them whose task has an invalid option, so that the cause is not the host.
+    pub(crate) invalid: BTreeSet<String>,
     /// The errors of hosts that could not be reached.
     pub(crate) unreachable: BTreeMap<String, String>,
 }
@@ -45,8 +47,8 @@ impl<T> Loops<T> {
 impl<T: DeserializeOwned> From<BTreeMap<String, Value>> for Answers<T> {
     /// Converts the registered results. A result with `results` comes from a loop over hosts, with the host in `item`.
     fn from(registered: BTreeMap<String, Value>) -> Self {
-        let (found, [unexpected, failed, unreachable]) = Default::default();
-        let mut answers = Self { found, unexpected, failed, unreachable };
+        let (found, invalid, [unexpected, failed, unreachable]) = Default::default();
+        let mut answers = Self { found, unexpected, failed, invalid, unreachable };
         for (host, result) in registered {
             match result.get("results").and_then(Value::as_array) {
                 Some(results) => {
@@ -76,6 +78,7 @@ impl<T: DeserializeOwned> Answers<T> {
         if result["unreachable"] == true {
             self.unreachable.insert(host.to_owned(), cause().unwrap_or_default());
         } else if result["failed"] == true {
+            self.invalid.extend((result["error"]["kind"] == "invalid_option").then(|| host.to_owned()));
             self.failed.insert(host.to_owned(), cause().unwrap_or_else(|| "quorum.etcd.etcd_info failed".into()));
         }
     }

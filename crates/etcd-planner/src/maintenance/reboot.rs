@@ -79,15 +79,21 @@ impl ClusterStatus<'_> {
         steps: &mut StepList<Action>,
         findings: &mut Findings,
     ) {
-        let (mut due, mut done, mut unknown) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut due, mut done, mut unknown, mut invalid) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for member in members {
             let host = member.host.as_str();
             match inspections.found.get(host) {
+                None if inspections.invalid.contains(host) => {
+                    invalid.extend(inspections.failed.get(host).map(|cause| (cause, host)));
+                }
                 None => unknown.push((inspections.why_unknown(host), host)),
                 Some(inspection) if inspection.progress == Some(Progress::Done) => done.push(host),
                 Some(inspection) => due.extend(change(inspection).map(|change| (*member, inspection, change))),
             }
             steps.add(Action::FinishReboots, host);
+        }
+        for (cause, hosts) in grouped(invalid) {
+            findings.problems.push(refusal!(InvalidVariable, hosts.join(","); "{cause}"));
         }
         for (cause, hosts) in grouped(unknown) {
             findings.problems.push(refusal!(RebootUnsafe, hosts.join(","); "{} {cause}", listed(&hosts)));

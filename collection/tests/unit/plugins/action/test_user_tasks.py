@@ -36,7 +36,8 @@ def problem(place, files, *skipped):
     ({"top.yml": ROLE, MAIN: "[]", "roles/r/meta/main.yml": "dependencies: [s]", "roles/s/tasks/main.yaml": NEVER}, "roles/s/tasks/main.yaml has"),
     ({"top.yml": "[{import_role: {name: r, tasks_from: b}}]", MAIN: "[]", "roles/r/tasks/b.yml": NEVER}, "roles/r/tasks/b.yml has"),
     ({"top.yml": "[{include_tasks: '{{ family }}.yml'}]"}, "top.yml includes {{ family }}.yml"),
-    ({"top.yml": ROLE}, "top.yml includes r,"),
+    ({"top.yml": "[{include_role: {name: '{{ r }}'}}]"}, "top.yml includes the role {{ r }}"),
+    ({"top.yml": "[{raw: wipe, tags: '{{ mine }}'}]"}, "top.yml has a template in its tags"),
 ])
 def test_a_task_with_the_tag_never_cannot_run_unnoticed(tmp_path, files, start):
     found = problem(tmp_path, files)
@@ -47,6 +48,7 @@ def test_a_task_with_the_tag_never_cannot_run_unnoticed(tmp_path, files, start):
 @pytest.mark.parametrize(("files", "part"), [
     ({"top.yml": "[{import_tasks: a.yml, when: x}]", "a.yml": TYPO}, "a.yml cannot be read: couldn't resolve module/action 'ansible.builtin.atp'"),
     ({"top.yml": ROLE, MAIN: "[{block: [{meta: end_host}]}]"}, f"{MAIN} has meta: end_host"),
+    ({"top.yml": ROLE}, "add its directory to roles_path"),
     ({"top.yml": "[{meta: end_role}]"}, "top.yml has meta: end_role"),
     ({"top.yml": "[{include_tasks: a.yml}]", "a.yml": "[{hosts: all}]"}, "a.yml is no list of tasks"),
 ])
