@@ -1,6 +1,11 @@
 ---
 reboot: [-t, etcd_reboot]
 patch: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml]
+# The repository has only the package in /srv/new/same.
+offer: |
+  cd /srv/new; dpkg-deb -Znone --build same same.deb
+  { cat same/DEBIAN/control; printf 'Filename: ./same.deb\nSize: %s\nSHA256: %.64s\n' $(wc -c <same.deb) "$(sha256sum same.deb)"; } >Packages
+  apt-get update
 functions: |
   # A boot empties /run.
   begin() { all sh -c 'touch /run/old; : >/var/log/patches; rm -f /root/patch'; lead etcd-1 etcd-{1..3}; }
@@ -38,6 +43,7 @@ steps:
       on etcd-2 systemd-run --unit bystander --collect sleep infinity
       member=$(pid etcd) bystander=$(pid bystander)
       on etcd-2 sh -c "$replace_libc"
+      on etcd-2 sh -c 'printf "Package: etcd-server\nPin: version *\nPin-Priority: 1001\n" >/etc/apt/preferences.d/mine'
       on etcd-2 unattended-upgrade --verbose
       on etcd-2 sh -c 'dpkg-query --show other etcd-server | xargs | grep -x "etcd-server 3.* other 2"; dpkg --install /srv/new/other-1.deb'
       [[ $(pid etcd) == "$member" && $(pid bystander) != "$bystander" ]]
@@ -80,6 +86,7 @@ steps:
     fails: true
     leaves: []
     says: [ansible.builtin.atp, use when on a block, add --skip-tags never]
+    omits: [cannot be inspected]
     restore: rm {{ bed_dir }}/group_vars/etcd/etcd_maintain_tasks.yml
 
   - name: The handlers of a role run in the turn of each host
@@ -207,6 +214,20 @@ steps:
   - name: The holds return
     set: {etcd_hold_packages: true}
     leaves: []
+
+  - name: A member whose package was removed does not get another series
+    prepare: |
+      on etcd-3 sh -ec 'cd /srv/new; mkdir -p same/DEBIAN same/usr/bin; cp /usr/bin/etcd same/usr/bin; apt-get --yes remove etcd-server
+        printf "Package: etcd-server\nVersion: 3.7.0\nArchitecture: all\nMaintainer: test\nDescription: test\n" >same/DEBIAN/control'
+      on etcd-3 sh -ec {{ offer | quote }}
+    fails: true
+    says: ["nothing was installed: the packages have etcd 3.7.0, and the cluster has 3."]
+    proves: on etcd-3 sh -c 'test ! -e /usr/bin/etcd && test -s /etc/apt/preferences.d/00-quorum-etcd'
+
+  - name: It gets another version of its own series, although its pin is there
+    prepare: |
+      on etcd-3 sh -ec 'cd /srv/new; sed -i "s/3.7.0/$(same/usr/bin/etcd --version | sed -n "s/^etcd Version: //p")-99/" same/DEBIAN/control'
+      on etcd-3 sh -ec {{ offer | quote }}
 
   - name: A removal leaves none, and can remove the packages
     playbook: etcd-rm.yml

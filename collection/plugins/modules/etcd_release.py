@@ -55,6 +55,14 @@ options:
         The requested version, such as V(3.6.14), or its series, such as V(3.6). The task fails for an
         archive or packages of another version. By default, that of the archive or the packages.
     type: str
+  series:
+    description:
+      - >
+        The series of etcd that the host's cluster has, such as V(3.6). The task fails for O(packages) of
+        another one; with C(apt-get), before it installs them.
+    type: list
+    elements: str
+    default: []
   sha256:
     description:
       - The SHA-256 of O(archive), in hexadecimal. The task fails for another one.
@@ -175,6 +183,11 @@ def main():
             },
             "version": {
                 "type": "str",
+            },
+            "series": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
             },
             "sha256": {
                 "type": "str",

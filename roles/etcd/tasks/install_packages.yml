@@ -3,6 +3,7 @@
   quorum.etcd.etcd_release:
     packages: "{{ _etcd_parsed_packages }}"
     version: "{{ _etcd_parsed_version | default(omit, true) }}"
+    series: "{{ _etcd_this.series | default(omit) }}"
     binary: "{{ _etcd_parsed_binary }}"
   environment: "{{ _etcd_proxy_env }}"
   when: inventory_hostname in _etcd_step.hosts

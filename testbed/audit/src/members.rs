@@ -47,6 +47,6 @@ pub(crate) fn release(bed: &Bed, member: &Member) -> Result<()> {
 pub(crate) fn holds(bed: &Bed, member: &Member) -> Result<()> {
     let policy = bed.on(&member.host, &["apt-cache", "policy", "etcd-server"])?;
     let Some(installed) = policy.lines().find(|line| line.starts_with(" *** ")) else { return Ok(()) };
-    ensure!(installed.ends_with(" 1001") == (member.holds_packages != Some(false)), "apt says:\n{policy}");
+    ensure!(installed.ends_with(" 30000") == (member.holds_packages != Some(false)), "apt says:\n{policy}");
     Ok(())
 }

@@ -18,9 +18,10 @@ const OF_TASKS: [&str; 2] =
     ["/etc/apt/preferences.d/00-quorum-etcd-reboot", "/etc/needrestart/conf.d/zz-quorum-etcd.conf"];
 const PACKAGES: &str = "etcd*";
 
-/// It selects the installed version, so a package that is missing can still be installed.
+/// It selects the installed version, so a package that is missing can still be installed. Users pin with 1001, and apt gives a tie
+/// to the newer version.
 fn pin(packages: &str) -> String {
-    format!("Package: {packages}\nPin: release a=now\nPin-Priority: 1001\n")
+    format!("Package: {packages}\nPin: release a=now\nPin-Priority: 30000\n")
 }
 
 /// What a member has between runs, on a host with these programs.
@@ -54,6 +55,21 @@ pub fn write_for_tasks(executable: &Path, until: i64) -> Result<(), Failure> {
         write_public(path, format!("{HEADER} while -t etcd_reboot runs its tasks.\n{settings}"))?;
     }
     Ok(())
+}
+
+/// Runs an installation without the member's pin, which also selects the version of a package that was removed but not purged. The
+/// repository may no longer have that one.
+///
+/// # Errors
+///
+/// That of the installation, or if the pin cannot be changed.
+pub fn without_pin<T>(install: impl FnOnce() -> Result<T, Failure>) -> Result<T, Failure> {
+    let path = Path::new(OF_MEMBER[0]);
+    let Some(text) = std::fs::read_to_string(path).ok().filter(|_| mark::is_ours(path)) else { return install() };
+    remove(path).map_err(|error| unwritten(path, error))?;
+    let result = install();
+    write_public(path, text)?;
+    result
 }
 
 fn package_of(executable: &Path) -> Option<String> {

@@ -8,6 +8,7 @@ use crate::release::{distribution, user};
 use ansible_protocol::{Context, Failure, Fault, Outcome};
 use etcd_advice::{Setting, refused};
 use etcd_config::version::Version;
+use etcd_host::patching::drop_ins;
 use etcd_host::release::PROGRAMS;
 use etcd_host::systemd::{self, systemctl};
 use etcd_host::{files, programs};
@@ -41,7 +42,7 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
     let mut missing = distribution::packages(names, manager.packages(), |name| manager.has(name));
     missing.retain(|name| !manager.has(name));
     if context.check_mode && !missing.is_empty() {
-        manager.refuse_old(&missing)?;
+        manager.refuse_offered(&missing, params)?;
     }
     // Packages create their user themselves, so that is no change of its own.
     let create_user = Step::CreateUser(params.user.clone());
@@ -55,7 +56,7 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
     };
     if !context.check_mode {
         if !missing.is_empty() {
-            manager.install(&missing)?;
+            drop_ins::without_pin(|| manager.install(&missing, params))?;
         }
         if !user::exists(&params.user) {
             user::create(&params.user)
@@ -75,6 +76,7 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
 /// Refuses packages without etcd, with one that is too old, or with another version than the requested one.
 fn check(etcd: Option<&Path>, version: Option<Version>, params: &Params) -> Result<(), Failure> {
     distribution::refuse_old("the packages have", version)?;
+    distribution::refuse_series("remove the packages again: they have", version, &params.series)?;
     let next = format!("set {} to packages of that version, or set {}", Setting::Packages, Setting::ArchiveMethod);
     let problem = match (etcd.zip(version), params.version) {
         (None, _) => format!(
@@ -122,14 +124,16 @@ impl Manager {
         }
     }
 
-    /// Refuses apt's packages before they are installed, if their etcd is too old, as in Ubuntu 22.04.
-    fn refuse_old(self, packages: &[&str]) -> Result<(), Failure> {
+    /// Refuses apt's packages before they are installed, if their etcd is too old, as in Ubuntu 22.04, or not the cluster's.
+    fn refuse_offered(self, packages: &[&str], params: &Params) -> Result<(), Failure> {
         if self != Self::Apt {
             return Ok(());
         }
         // If this fails, so does the installation, which reports why.
         let simulation = self.run(&["--simulate", "install"], packages).unwrap_or_default();
-        distribution::refuse_old("nothing was installed: the packages have", distribution::offered(&simulation))
+        let (subject, offered) = ("nothing was installed: the packages have", distribution::offered(&simulation));
+        distribution::refuse_old(subject, offered)?;
+        distribution::refuse_series(subject, offered, &params.series)
     }
 
     /// The arguments before the names of packages. Configuration files that were changed on the host are kept.
@@ -163,9 +167,9 @@ impl Manager {
         })
     }
 
-    fn install(self, packages: &[&str]) -> Result<(), Failure> {
+    fn install(self, packages: &[&str], params: &Params) -> Result<(), Failure> {
         let outdated = self.update();
-        self.refuse_old(packages)?;
+        self.refuse_offered(packages, params)?;
         let masked = mask()?;
         let Err(complaint) = self.run(self.arguments(), packages) else { return sync() };
         // Without its lists, apt knows no package.

@@ -13,6 +13,8 @@ pub struct Params {
     pub(crate) archive: Option<PathBuf>,
     pub(crate) packages: Option<Vec<String>>,
     pub(crate) version: Option<Asked>,
+    #[serde(default)]
+    pub(crate) series: Vec<Asked>,
     pub(crate) sha256: Option<String>,
     pub(crate) directory: PathBuf,
     pub(crate) bin_dir: PathBuf,

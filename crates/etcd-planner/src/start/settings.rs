@@ -20,6 +20,9 @@ pub(crate) struct Settings {
     pub(super) token: String,
     /// The version that the configuration is written for. `None` if only the host can tell, after the installation.
     pub(super) version: Option<String>,
+    /// The option `series` of `etcd_release`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    series: Vec<String>,
     /// Paths that stay as they are: directories on a missing disk, and a password that the cluster does not have.
     pub(super) keeps: Vec<String>,
     /// What happens to files of others.
@@ -95,6 +98,7 @@ impl ClusterStart<'_> {
             initial_cluster: self.initial_cluster(member),
             token: self.token.clone(),
             version: installed.or_else(|| member.version.clone().filter(|_| scope.check_mode || !scope.steps.install)),
+            series: self.series_to_install(member, seen),
             keeps: directories.chain(passwords::is_kept(seen, scope).then(|| PASSWORD_FILE.to_owned())).collect(),
             foreign_files: self.foreign_files(member, seen, scope),
             deletes: Vec::from_iter(self.forgets(member, seen, scope).then(|| File::absent(MEMBER_RECORD))),

@@ -95,6 +95,18 @@ impl ClusterStart<'_> {
         })
     }
 
+    /// The series that a package may bring to a host without etcd, unless `etcd_version` says it. Empty for a new cluster.
+    pub(super) fn series_to_install(&self, member: &Member, seen: &Observed) -> Vec<String> {
+        if seen.version.is_some() || member.version.is_some() || self.cleans() {
+            return Vec::new();
+        }
+        let of_data =
+            seen.unit_etcd.as_ref().and_then(|etcd| etcd.cluster.as_deref()).filter(|_| self.stays(member, seen));
+        let versions = self.versions().chain(of_data).filter_map(|version| version.parse().ok());
+        let series: BTreeSet<_> = versions.map(Version::series).collect();
+        series.into_iter().map(|(major, minor)| format!("{major}.{minor}")).collect()
+    }
+
     fn missing_while_serving(&self) -> impl Iterator<Item = Refusal> {
         self.members_seen().filter(|(_, seen)| is_not_found(seen)).map(|(member, seen)| {
             let mut processes = seen.host.processes.known().into_iter().flatten();

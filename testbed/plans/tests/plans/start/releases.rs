@@ -129,6 +129,8 @@ fn a_missing_etcd_is_installed_only_in_the_series_of_the_data() {
         &["10.0.0.1 has the data of etcd 3.6 but no etcd, and etcd_version asks for 3.7.4"],
     );
     assert!(super::installs(&plan("3.6.17").unwrap()));
+    let unversioned = planned(three(), &[(HOSTS[0], seen.clone())]).unwrap();
+    assert_eq!(unversioned.values["hosts"][HOSTS[0]]["series"], json!(["3.6"]));
 }
 
 #[test]
