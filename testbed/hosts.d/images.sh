@@ -51,7 +51,7 @@ find_image() {
     recipe=$(declare -f "build_$([[ $etcd == @(repository|clients|monitoring|firewalls|patching) ]] && echo "$etcd" || echo layer)")
     if [[ $etcd == 3.* ]]; then recipe+=$(readlink "$cache/etcd/$etcd"); fi
     if [[ $etcd == kubeadm ]]; then recipe=$(kubeadm_inputs); fi
-    layer=$base+etcd-$etcd-$(hash_of <<<"$recipe")
+    layer=$base+etcd-$etcd-$(hash_of <<<"$recipe$(declare -f open_apt close_apt)")
     make_image "$layer" _layer "$etcd" "$images/$base"
     lower=$images/$layer:$lower
     if [[ $flavour+$etcd == debian-12+package ]]; then

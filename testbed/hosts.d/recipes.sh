@@ -67,18 +67,34 @@ SSHD
   ln -sf /dev/null "$root/etc/systemd/system-generators/systemd-ssh-generator"
 }
 
+# Lets apt work in a mounted host.  Packages start no service.
+open_apt() {
+  local root=$1
+  mount -t proc proc "$root/proc"
+  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
+  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
+  chmod +x "$root/usr/sbin/policy-rc.d"
+  chroot "$root" apt-get -q update
+}
+
+# Undoes that, and deletes what apt has downloaded.
+close_apt() {
+  local root=$1
+  chroot "$root" apt-get clean
+  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/*
+  umount "$root/etc/resolv.conf" "$root/proc"
+}
+
 # Adds an apt repository with Debian's packages of etcd to a mounted host.  The
 # host's apt has not read it yet.
 build_repository() {
   local root=$1
-  mount -t proc proc "$root/proc"
-  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
+  open_apt "$root"
   mkdir -p "$root/srv/packages/partial"
-  chroot "$root" apt-get -q update
   chroot "$root" apt-get -q install -y --no-install-recommends --download-only \
     -o Dir::Cache::archives=/srv/packages etcd-server etcd-client
-  umount "$root/etc/resolv.conf" "$root/proc"
-  rm -rf "$root"/srv/packages/{partial,lock} "$root"/var/lib/apt/lists/* "$root"/etc/apt/sources.list*
+  close_apt "$root"
+  rm -rf "$root"/srv/packages/{partial,lock} "$root"/etc/apt/sources.list*
   (cd "$root/srv/packages" && dpkg-scanpackages --multiversion . >Packages)
   echo 'deb [trusted=yes] file:/srv/packages ./' >"$root/etc/apt/sources.list"
 }
@@ -86,20 +102,14 @@ build_repository() {
 # Adds applications that use etcd to a mounted host.
 build_clients() {
   local root=$1
-  mount -t proc proc "$root/proc"
-  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
-  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
-  chmod +x "$root/usr/sbin/policy-rc.d"
-  chroot "$root" apt-get -q update
+  open_apt "$root"
   # Patroni makes its own cluster.
   mkdir -p "$root/etc/postgresql-common"
   echo 'create_main_cluster = false' >"$root/etc/postgresql-common/createcluster.conf"
   DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get -q install -y --no-install-recommends \
     patroni postgresql python3-etcd haproxy
   chroot "$root" systemctl disable postgresql.service patroni.service haproxy.service
-  chroot "$root" apt-get clean
-  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/*
-  umount "$root/etc/resolv.conf" "$root/proc"
+  close_apt "$root"
   # Its other dependencies are those of Debian's.
   "$here/../.venv/bin/pip" install --quiet --no-deps --target "$root/opt/patroni" patroni==4.1.5
 }
@@ -108,57 +118,41 @@ build_clients() {
 # which other hosts can install from there.
 build_monitoring() {
   local root=$1
-  mount -t proc proc "$root/proc"
-  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
-  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
-  chmod +x "$root/usr/sbin/policy-rc.d"
-  chroot "$root" apt-get -q update
+  open_apt "$root"
   # Debian 13 has promtool in a package of its own.
   DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get -q install -y --no-install-recommends \
     '?exact-name(promtool)' prometheus victoria-metrics
   chroot "$root" sh -c 'cd /srv && apt-get -q download prometheus-node-exporter && mv ./*.deb node-exporter.deb'
   chroot "$root" systemctl disable prometheus.service victoria-metrics.service
-  chroot "$root" apt-get clean
-  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/*
-  umount "$root/etc/resolv.conf" "$root/proc"
+  close_apt "$root"
 }
 
 # Adds Debian's etcd, firewalld and ufw to a mounted host.  None of them runs.
 build_firewalls() {
   local root=$1
-  mount -t proc proc "$root/proc"
-  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
-  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
-  chmod +x "$root/usr/sbin/policy-rc.d"
-  chroot "$root" apt-get -q update
+  open_apt "$root"
   chroot "$root" apt-get -q install -y --no-install-recommends --download-only etcd-server etcd-client firewalld ufw
   # In a network of its own, so that no script of these packages can reach the firewall of this machine.
   DEBIAN_FRONTEND=noninteractive unshare --net chroot "$root" \
     apt-get -q install -y --no-install-recommends etcd-server etcd-client firewalld ufw
   chroot "$root" systemctl disable etcd.service firewalld.service
-  chroot "$root" apt-get clean
-  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/* "$root"/var/lib/etcd/*
-  umount "$root/etc/resolv.conf" "$root/proc"
+  rm -rf "$root"/var/lib/etcd/*
+  close_apt "$root"
 }
 
 # Adds Debian's etcd to a mounted host, and what upgrades packages and restarts
 # services unasked, with the settings that Ubuntu has.  The timers stay masked.
 build_patching() {
   local root=$1
-  mount -t proc proc "$root/proc"
-  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
-  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
-  chmod +x "$root/usr/sbin/policy-rc.d"
-  chroot "$root" apt-get -q update
+  open_apt "$root"
   DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 chroot "$root" \
     apt-get -q install -y --no-install-recommends etcd-server etcd-client needrestart unattended-upgrades
   chroot "$root" systemctl disable etcd.service unattended-upgrades.service
   # shellcheck disable=SC2016  # this is Perl
   echo '$nrconf{restart} = "a";' >"$root/etc/needrestart/conf.d/automatic.conf"
   echo 'Unattended-Upgrade::Origins-Pattern { "origin=*"; };' >"$root/etc/apt/apt.conf.d/52origins"
-  chroot "$root" apt-get clean
-  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/* "$root"/var/lib/etcd/*
-  umount "$root/etc/resolv.conf" "$root/proc"
+  rm -rf "$root"/var/lib/etcd/*
+  close_apt "$root"
 }
 
 # Adds etcd to a mounted host.
@@ -166,17 +160,12 @@ build_layer() {
   local etcd=$1 root=$2
   case $etcd in
     package)
-      mount -t proc proc "$root/proc"
-      mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
-      printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
-      chmod +x "$root/usr/sbin/policy-rc.d"
-      chroot "$root" apt-get -q update
+      open_apt "$root"
       DEBIAN_FRONTEND=noninteractive chroot "$root" \
         apt-get -q install -y --no-install-recommends etcd-server etcd-client
       chroot "$root" systemctl disable etcd.service
-      chroot "$root" apt-get clean
-      rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/* "$root"/var/lib/etcd/*
-      umount "$root/etc/resolv.conf" "$root/proc"
+      rm -rf "$root"/var/lib/etcd/*
+      close_apt "$root"
       ;;
     *)
       install -m 755 -t "$root/usr/bin" "$cache/etcd/$etcd"/{etcd,etcdctl,etcdutl}

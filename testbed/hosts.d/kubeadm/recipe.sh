@@ -15,15 +15,9 @@ kubeadm_inputs() {
 build_kubeadm() {
   local root=$1 files=$here/hosts.d/kubeadm programs
   programs=$("$here/kubernetes")
-  mount -t proc proc "$root/proc"
-  mount --bind /etc/resolv.conf "$root/etc/resolv.conf"
-  printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
-  chmod +x "$root/usr/sbin/policy-rc.d"
-  chroot "$root" apt-get -q update
+  open_apt "$root"
   DEBIAN_FRONTEND=noninteractive chroot "$root" apt-get -q install -y --no-install-recommends containerd runc
-  chroot "$root" apt-get clean
-  rm -rf "$root/usr/sbin/policy-rc.d" "$root"/var/lib/apt/lists/*
-  umount "$root/etc/resolv.conf" "$root/proc"
+  close_apt "$root"
 
   install -m 755 -t "$root/usr/bin" "$programs"/{kubelet,kubeadm,kubectl}
   install -m 755 -t "$root/usr/local/sbin" "$files"/{runc-rootless,kubelet-kernel}
