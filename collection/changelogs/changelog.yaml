@@ -111,7 +111,7 @@ releases:
         ``mitogen_linear``. The default ``etcd_packages`` covers ``dnf`` and ``zypper``.
       - Hosts - services with ``Requires=etcd.service`` or ``BindsTo=etcd.service``
         no longer stay stopped after an upgrade or a restore.
-      - Installation - a host without etcd no longer gets packages with another minor
+      - Installation - a host without etcd no longer gets a release of another minor
         version than its cluster or its data has.
       - Maintenance - defragmentation, snapshots, drills and upgrades check the free
         space first, and leave room for etcd's WAL.

@@ -14,12 +14,19 @@ cases:
     leaves: []
     says: [Unable to locate package no-such-etcd, set etcd_packages to packages that]
 
-  - name: Packages of another version than etcd_version are refused before anything is started
+  - name: Packages of another series than etcd_version are not installed
     host: 0
     args: [-e, etcd_version=3.99]
     fails: true
+    leaves: []
+    says: ["nothing was installed: the packages have etcd 3.5.", "and etcd_version asks for 3.99", set etcd_packages to packages of that version]
+
+  - name: Packages of another patch release are refused before anything is started
+    host: 0
+    args: [-e, etcd_version=3.5.1]
+    fails: true
     leaves: [etcd-1 (packages|user|unit|link|directory /etc/etcd|directory /var/lib/etcd)]
-    says: ["and etcd_version asks for 3.99", set etcd_packages to packages of that version]
+    says: ["and etcd_version asks for 3.5.1", set etcd_packages to packages of that version]
     # The package's own server was not started.
     restore: on etcd-1 sh -c '! pgrep -x etcd'
 

@@ -224,6 +224,21 @@ steps:
     says: ["nothing was installed: the packages have etcd 3.7.0, and the cluster has 3."]
     proves: on etcd-3 sh -c 'test ! -e /usr/bin/etcd && test -s /etc/apt/preferences.d/00-quorum-etcd'
 
+  - name: Check mode predicts that
+    args: [--check]
+    fails: true
+    says: ["nothing was installed: the packages have etcd 3.7.0, and the cluster has 3."]
+
+  - name: Nor does it get an archive of another series
+    prepare: |
+      mkdir {{ bed_dir }}/etcd-linux
+      printf '#!/bin/sh\necho etcd Version: 3.7.0\n' | tee {{ bed_dir }}/etcd-linux/etcd{,ctl,utl}
+      tar --create --gzip --file {{ bed_dir }}/etcd.tar.gz --directory {{ bed_dir }} etcd-linux
+    args: [-e, etcd_install_method=archive, -e, "etcd_archive={{ bed_dir }}/etcd.tar.gz"]
+    fails: true
+    says: ["nothing was installed: the archive has etcd 3.7.0, and the cluster has 3."]
+    proves: on etcd-3 test ! -e /usr/local/bin/etcd
+
   - name: It gets another version of its own series, although its pin is there
     prepare: |
       on etcd-3 sh -ec 'cd /srv/new; sed -i "s/3.7.0/$(same/usr/bin/etcd --version | sed -n "s/^etcd Version: //p")-99/" same/DEBIAN/control'

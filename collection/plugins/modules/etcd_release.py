@@ -58,8 +58,9 @@ options:
   series:
     description:
       - >
-        The series of etcd that the host's cluster has, such as V(3.6). The task fails for O(packages) of
-        another one; with C(apt-get), before it installs them.
+        The series of etcd that the host's cluster has, such as V(3.6). The task fails for a release of
+        another one, unless it is only staged. With C(dnf) and C(zypper), that is known only after the
+        installation.
     type: list
     elements: str
     default: []

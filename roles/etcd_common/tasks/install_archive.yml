@@ -3,6 +3,7 @@
   quorum.etcd.etcd_release: &release
     archive: "{{ _etcd_archive_copy }}"
     version: "{{ _etcd_release_version | default(omit, true) }}"
+    series: "{{ _etcd_this.series | default(omit) }}"
     binary: "{{ _etcd_parsed_binary }}"
     state: "{{ _etcd_release_state }}"
   check_mode: true

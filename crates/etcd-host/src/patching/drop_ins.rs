@@ -3,13 +3,14 @@
 //! Debian's package of etcd restarts `etcd.service`, whoever has written that unit. A pin stops that as `apt-mark hold` would. But a
 //! file has our mark, needs no lock of dpkg, and lets a task install a version that it names.
 
-use crate::files::{existing, parent, remove, unwritten, write_public};
+use crate::files::{entries, existing, parent, remove, unwritten, write_public};
 use crate::mark;
 use crate::programs::{command, run};
 use crate::unit_file::HEADER;
 use ansible_protocol::Failure;
 use etcd_facts::File;
 use std::path::Path;
+use tempfile::TempDir;
 
 /// Those of a member. Of several pins, apt takes the first.
 pub const OF_MEMBER: [&str; 2] = ["/etc/apt/preferences.d/00-quorum-etcd", "/etc/needrestart/conf.d/quorum-etcd.conf"];
@@ -57,19 +58,24 @@ pub fn write_for_tasks(executable: &Path, until: i64) -> Result<(), Failure> {
     Ok(())
 }
 
-/// Runs an installation without the member's pin, which also selects the version of a package that was removed but not purged. The
-/// repository may no longer have that one.
+/// A directory that stands in for apt's `preferences.d`, with links to all files there but the member's pin. That one also selects the
+/// version of a package that was removed but not purged, which the repository may no longer have. `None` if there is no such pin.
 ///
 /// # Errors
 ///
-/// That of the installation, or if the pin cannot be changed.
-pub fn without_pin<T>(install: impl FnOnce() -> Result<T, Failure>) -> Result<T, Failure> {
-    let path = Path::new(OF_MEMBER[0]);
-    let Some(text) = std::fs::read_to_string(path).ok().filter(|_| mark::is_ours(path)) else { return install() };
-    remove(path).map_err(|error| unwritten(path, error))?;
-    let result = install();
-    write_public(path, text)?;
-    result
+/// If the directory cannot be made.
+pub fn preferences_without_pin() -> Result<Option<TempDir>, Failure> {
+    let pin = Path::new(OF_MEMBER[0]);
+    let others = mark::is_ours(pin).then(|| links_to_others(pin)).transpose();
+    others.map_err(|error| Failure::io("make a temporary directory with the preferences of apt", error))
+}
+
+fn links_to_others(file: &Path) -> std::io::Result<TempDir> {
+    let links = tempfile::tempdir()?;
+    for other in entries(parent(file)).filter(|entry| entry.path() != file) {
+        std::os::unix::fs::symlink(other.path(), links.path().join(other.file_name()))?;
+    }
+    Ok(links)
 }
 
 fn package_of(executable: &Path) -> Option<String> {

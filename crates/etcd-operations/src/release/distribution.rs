@@ -1,8 +1,7 @@
 //! What differs between distributions: the names of etcd's packages, and the release that they have.
 
-use crate::release::params::Asked;
 use ansible_protocol::Failure;
-use etcd_advice::{Setting, refused};
+use etcd_advice::refused;
 use etcd_config::version::{KNOWN, Version};
 use etcd_host::release;
 
@@ -36,17 +35,6 @@ pub(crate) fn refuse_old(subject: &str, version: Option<Version>) -> Result<(), 
          {options}, or better put these variables into the inventory"))
 }
 
-/// Refuses a release that belongs to none of these series, unless there are none. `subject` is the start of the message.
-pub(crate) fn refuse_series(subject: &str, version: Option<Version>, series: &[Asked]) -> Result<(), Failure> {
-    let Some((version, newest)) = version.zip(series.last()) else { return Ok(()) };
-    if series.iter().any(|series| series.fits(version)) {
-        return Ok(());
-    }
-    Err(refused!(ReleaseMissing;
-        "{subject} etcd {version}, and the cluster has {newest}: set {} to packages of {newest}, or set {} to a release \
-         archive of it", Setting::Packages, Setting::MethodAndArchive))
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -58,14 +46,6 @@ mod tests {
     fn the_default_means_the_packages_of_the_distribution(names: &[&str], own: &[&str], has: bool, wanted: &[&str]) {
         let names: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
         assert_eq!(packages(&names, own, |_| has), wanted);
-    }
-
-    #[test_case(&[], true; "a new cluster")]
-    #[test_case(&["3.5"], false; "another series")]
-    #[test_case(&["3.6", "3.7"], true; "within an upgrade")]
-    fn packages_need_a_series_of_the_cluster(series: &[&str], fits: bool) {
-        let series = Vec::from_iter(series.iter().map(|one| Asked::try_from((*one).to_owned()).unwrap()));
-        assert_eq!(refuse_series("the packages have", "3.7.4".parse().ok(), &series).is_ok(), fits);
     }
 
     #[test_case("Inst etcd-client (3.5.16-4 x)\nInst etcd-server (3.3.25+dfsg-7ubuntu0.22.04.2 Ubuntu:22.04/jammy [amd64])", true; "of Ubuntu 22.04")]

@@ -1,7 +1,7 @@
 //! Installs the distribution's packages with its package manager.
 
 use crate::release::complaint::{Cause, Complaint};
-use crate::release::params::Params;
+use crate::release::params::{Asked, Params};
 use crate::release::report::{Installed, outcome};
 use crate::release::steps::Step;
 use crate::release::{distribution, user};
@@ -15,6 +15,7 @@ use etcd_host::{files, programs};
 use std::ffi::OsStr;
 use std::path::Path;
 use std::time::{Duration, Instant};
+use tempfile::TempDir;
 
 /// The unit of the packages.
 const UNIT: &str = "etcd.service";
@@ -41,8 +42,10 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
     })?;
     let mut missing = distribution::packages(names, manager.packages(), |name| manager.has(name));
     missing.retain(|name| !manager.has(name));
+    let preferences = if missing.is_empty() { None } else { drop_ins::preferences_without_pin()? };
+    let request = Request { packages: &missing, preferences: preferences.as_ref().map(TempDir::path) };
     if context.check_mode && !missing.is_empty() {
-        manager.refuse_offered(&missing, params)?;
+        manager.refuse_offered(request, params)?;
     }
     // Packages create their user themselves, so that is no change of its own.
     let create_user = Step::CreateUser(params.user.clone());
@@ -56,7 +59,7 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
     };
     if !context.check_mode {
         if !missing.is_empty() {
-            drop_ins::without_pin(|| manager.install(&missing, params))?;
+            manager.install(request, params)?;
         }
         if !user::exists(&params.user) {
             user::create(&params.user)
@@ -76,22 +79,42 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
 /// Refuses packages without etcd, with one that is too old, or with another version than the requested one.
 fn check(etcd: Option<&Path>, version: Option<Version>, params: &Params) -> Result<(), Failure> {
     distribution::refuse_old("the packages have", version)?;
-    distribution::refuse_series("remove the packages again: they have", version, &params.series)?;
-    let next = format!("set {} to packages of that version, or set {}", Setting::Packages, Setting::ArchiveMethod);
-    let problem = match (etcd.zip(version), params.version) {
-        (None, _) => format!(
+    refuse_series("remove the packages again: they have", version, params)?;
+    match (etcd.zip(version), params.version) {
+        (None, _) => Err(refused!(ReleaseMissing;
             "the packages are installed, and there is still no {}: set {packages} to packages that have it, or \
              correct {binary}",
-            params.binary,
-            packages = Setting::Packages,
-            binary = Setting::Binary
-        ),
+            params.binary, packages = Setting::Packages, binary = Setting::Binary)),
         (Some((path, found)), Some(asked)) if !asked.fits(found) => {
-            format!("{} is etcd {found}, and {} asks for {asked}: {next}", path.display(), Setting::Version)
+            Err(not_as_asked(&format!("{} is", path.display()), found, asked))
         }
-        _ => return Ok(()),
+        _ => Ok(()),
+    }
+}
+
+/// Refuses a release of another series than the cluster has. `subject` is the start of the message.
+fn refuse_series(subject: &str, version: Option<Version>, params: &Params) -> Result<(), Failure> {
+    let Some((version, series)) = version.and_then(|version| Some((version, params.other_series(version)?))) else {
+        return Ok(());
     };
-    Err(refused!(ReleaseMissing; "{problem}"))
+    Err(refused!(ReleaseMissing;
+        "{subject} etcd {version}, and the cluster has {series}: set {} to packages of {series}, or set {} to a release \
+         archive of it", Setting::Packages, Setting::MethodAndArchive))
+}
+
+/// `subject` is the start of the message.
+fn not_as_asked(subject: &str, found: Version, asked: Asked) -> Failure {
+    refused!(ReleaseMissing;
+        "{subject} etcd {found}, and {} asks for {asked}: set {} to packages of that version, or set {}",
+        Setting::Version, Setting::Packages, Setting::ArchiveMethod)
+}
+
+/// What the package manager is asked for.
+#[derive(Clone, Copy, Debug, Default)]
+struct Request<'a> {
+    packages: &'a [&'a str],
+    /// Stands in for apt's `preferences.d`.
+    preferences: Option<&'a Path>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -124,16 +147,19 @@ impl Manager {
         }
     }
 
-    /// Refuses apt's packages before they are installed, if their etcd is too old, as in Ubuntu 22.04, or not the cluster's.
-    fn refuse_offered(self, packages: &[&str], params: &Params) -> Result<(), Failure> {
+    /// Refuses apt's packages before they are installed, if their etcd is too old, as in Ubuntu 22.04, or of another series.
+    fn refuse_offered(self, request: Request, params: &Params) -> Result<(), Failure> {
         if self != Self::Apt {
             return Ok(());
         }
         // If this fails, so does the installation, which reports why.
-        let simulation = self.run(&["--simulate", "install"], packages).unwrap_or_default();
+        let simulation = self.run(&["--simulate", "install"], request).unwrap_or_default();
         let (subject, offered) = ("nothing was installed: the packages have", distribution::offered(&simulation));
         distribution::refuse_old(subject, offered)?;
-        distribution::refuse_series(subject, offered, &params.series)
+        refuse_series(subject, offered, params)?;
+        // Only the executable can tell its patch release.
+        let other = offered.zip(params.version).filter(|(offered, asked)| offered.series() != asked.series());
+        other.map_or(Ok(()), |(offered, asked)| Err(not_as_asked(subject, offered, asked)))
     }
 
     /// The arguments before the names of packages. Configuration files that were changed on the host are kept.
@@ -167,11 +193,11 @@ impl Manager {
         })
     }
 
-    fn install(self, packages: &[&str], params: &Params) -> Result<(), Failure> {
+    fn install(self, request: Request, params: &Params) -> Result<(), Failure> {
         let outdated = self.update();
-        self.refuse_offered(packages, params)?;
+        self.refuse_offered(request, params)?;
         let masked = mask()?;
-        let Err(complaint) = self.run(self.arguments(), packages) else { return sync() };
+        let Err(complaint) = self.run(self.arguments(), request) else { return sync() };
         // Without its lists, apt knows no package.
         let complaint = outdated.filter(|_| complaint.cause == Cause::Unknown).unwrap_or(complaint);
         // With another cause, some packages may be there, and must not start a server later.
@@ -179,7 +205,7 @@ impl Manager {
             // If this fails, the mask does no harm.
             let _ = systemctl(&["unmask", "--runtime", UNIT]);
         }
-        Err(complaint.failure(self.program(), &packages.join(" ")))
+        Err(complaint.failure(self.program(), &request.packages.join(" ")))
     }
 
     /// Updates apt's package lists, if they are missing or old. Returns why some could not be updated. The other
@@ -190,13 +216,16 @@ impl Manager {
         }
         // For unreachable sources, apt-get only prints warnings.
         let warnings = |output: String| Some(Complaint::of(&output)).filter(|warning| warning.cause == Cause::Network);
-        self.run(&["--quiet", "update"], &[]).map_or_else(Some, warnings)
+        self.run(&["--quiet", "update"], Request::default()).map_or_else(Some, warnings)
     }
 
     /// Runs the package manager, and waits if another process uses it. Returns its output.
-    fn run(self, arguments: &[&str], packages: &[&str]) -> Result<String, Complaint> {
+    fn run(self, arguments: &[&str], request: Request) -> Result<String, Complaint> {
         let mut command = programs::command(self.program());
-        command.args(arguments).args(packages).envs(ENVIRONMENT);
+        if let Some(directory) = request.preferences.filter(|_| self == Self::Apt) {
+            command.arg(format!("--option=Dir::Etc::PreferencesParts={}", directory.display()));
+        }
+        command.args(arguments).args(request.packages).envs(ENVIRONMENT);
         let until = Instant::now() + PATIENCE;
         loop {
             let output = command.output().map_err(|error| Complaint::of(&error.to_string()))?;

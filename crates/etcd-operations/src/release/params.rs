@@ -52,6 +52,11 @@ impl Asked {
         }
     }
 
+    pub(crate) fn series(self) -> (u16, u16) {
+        let (Self::Version(version) | Self::Series(version)) = self;
+        version.series()
+    }
+
     /// The version, if only one fits.
     pub(crate) fn version(self) -> Option<Version> {
         match self {
@@ -73,6 +78,11 @@ impl TryFrom<String> for Asked {
 }
 
 impl Params {
+    /// The newest series of the cluster, if this version belongs to none of them.
+    pub(crate) fn other_series(&self, found: Version) -> Option<Asked> {
+        self.series.last().copied().filter(|_| !self.series.iter().any(|series| series.fits(found)))
+    }
+
     pub(crate) fn releases(&self) -> Releases {
         Releases { directory: self.directory.clone(), bin_dir: self.bin_dir.clone() }
     }

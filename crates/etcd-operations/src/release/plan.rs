@@ -55,6 +55,7 @@ pub(crate) fn plan(params: &Params, observed: &Observed, unpacked: Option<&Relea
     }
     plan.unpack(params, observed, unpacked)?;
     if params.state == State::Present {
+        check_series(params, plan.version)?;
         check_places(params, observed)?;
         plan.switch(params, observed);
     }
@@ -121,6 +122,16 @@ fn completes(params: &Params, observed: &Observed, version: Version, unpacked: O
 fn expected(version: Option<Version>) -> Executables {
     let has_etcdutl = version.is_none_or(|version| version.series() >= WITH_ETCDUTL);
     PROGRAMS.into_iter().filter(|name| has_etcdutl || *name != "etcdutl").collect()
+}
+
+/// Refuses a release of another series than the cluster has.
+fn check_series(params: &Params, version: Option<Version>) -> Result<(), Failure> {
+    let Some((version, series)) = version.and_then(|version| Some((version, params.other_series(version)?))) else {
+        return Ok(());
+    };
+    Err(refused!(InvalidArchive;
+        "nothing was installed: the archive has etcd {version}, and the cluster has {series}: set {} to an archive of {series}",
+        Setting::Archive))
 }
 
 /// Refuses to install a release that members would not use, and to replace what is no file.

@@ -46,6 +46,16 @@ fn a_staged_release_gets_the_etcdutl_that_it_lacks() {
     assert!(plan(&params, &observed, Some(&without)).unwrap().steps.is_empty());
 }
 
+#[test]
+fn only_a_release_of_a_series_of_the_cluster_becomes_the_current_one() {
+    let planned = |changes| plan(&params(changes), &host(&[]), Some(&release(VERSIONS[2])));
+    let refusal = planned(json!({ "series": ["3.4", "3.5"] })).unwrap_err().msg;
+    assert!(refusal.contains("the archive has etcd 3.6.14, and the cluster has 3.5"), "{refusal}");
+    for changes in [json!({ "series": ["3.5", "3.6"] }), json!({ "series": ["3.5"], "state": "staged" }), json!({})] {
+        assert!(planned(changes).unwrap().unpacks());
+    }
+}
+
 /// The host after the steps.
 fn after(before: &Observed, steps: &[Step]) -> Observed {
     let mut host = before.clone();

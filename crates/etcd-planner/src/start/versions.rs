@@ -95,7 +95,7 @@ impl ClusterStart<'_> {
         })
     }
 
-    /// The series that a package may bring to a host without etcd, unless `etcd_version` says it. Empty for a new cluster.
+    /// The series that a package or an archive may bring to a host without etcd, unless `etcd_version` says it. Empty for a new cluster.
     pub(super) fn series_to_install(&self, member: &Member, seen: &Observed) -> Vec<String> {
         if seen.version.is_some() || member.version.is_some() || self.cleans() {
             return Vec::new();
