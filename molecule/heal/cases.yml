@@ -18,7 +18,7 @@ cases:
     says: [start its member]
 
   - name: All hosts get a setting with which members reject each other
-    args: [-t, etcd_conf, -e, '{"etcd_config_extra": {"peer-transport-security": {"allowed-cn": "nobody"}}}']
+    args: [-t, etcd_conf, -e, '{"etcd_config_extra": {"peer-transport-security": {"trusted-ca-file": "/etc/ssl/certs/ca-certificates.crt"}}}']
 
   - name: Once it is corrected, one run restarts all members
     prepare: |

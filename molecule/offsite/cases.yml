@@ -90,7 +90,7 @@ steps:
     args: "{{ ['-t', 'etcd_fetch,etcd_drill', '-e', '@' ~ bed_dir ~ '/object.yml'] + identity }}"
     says: ["restored {{ bucket }}/etcd-etcd-", the restored data matches the snapshot, unpacked and verified]
     proves: |
-      on etcd-1 sh -c 'cat >/root/x.db; etcdutl snapshot status /root/x.db' <{{ bed_dir }}/files/backups/etcd-*.db
+      on etcd-1 sh -c 'cat >/root/x.db; $(command -v etcdutl || command -v etcdctl) snapshot status /root/x.db' <{{ bed_dir }}/files/backups/etcd-*.db
       {{ shared }}/play {{ bed }} etcd-status.yml 2>&1 | tr -s ' \n' ' ' | grep 'last restore drill: 20[^ ]*, from {{ bucket }}: 20'
 
   - name: A drill of the newest snapshot notices another private key
@@ -169,7 +169,7 @@ steps:
     says: ["restored {{ bucket }}/recording", "restored {{ addresses[0] }}:/var/backups/etcd/recording"]
     unaudited: likewise
     proves: |
-      on etcd-1 sh -c 'cat >/root/x.db; etcdutl snapshot restore /root/x.db --data-dir /root/x' \
+      on etcd-1 sh -c 'cat >/root/x.db; $(command -v etcdutl || command -v etcdctl) snapshot restore /root/x.db --data-dir /root/x' \
         <{{ bed_dir }}/files/backups/etcd-*-$(($(<{{ bed_dir }}/deleted) - 1)).db
       all sh -c '! ls /var/backups/etcd/.quorum-restore-*'
 
