@@ -22,9 +22,11 @@ interrupted: |
   # $begun has the arguments of the run. The first argument names the task to wait for.
   begin() {
     rm -f {{ bed_dir }}/cut.log
+    touch {{ bed_dir }}/cut.log
     setsid {{ shared }}/play {{ bed }} etcd-restore.yml --timeout 3 "${begun[@]}" >{{ bed_dir }}/cut.log 2>&1 & playing=$!
     # The next task may begin a tenth of a second later.
-    pause=0.01 await grep -qF "$1" {{ bed_dir }}/cut.log
+    grep -qF "$1" <(tail --follow --lines=+1 --sleep-interval=0.01 --pid=$playing {{ bed_dir }}/cut.log) ||
+      { cat {{ bed_dir }}/cut.log; echo "the run has ended before: $1"; return 1; }
   }
   # A run that completes was not interrupted, and proves nothing.
   ended() { if wait $playing; then echo 'it was not interrupted' >&2; return 1; fi; }
