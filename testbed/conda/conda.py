@@ -3,6 +3,7 @@
 # The type checker's environment does not have it.
 # mypy: disable-error-code="import-not-found"
 import asyncio
+import os
 import sys
 
 from rattler import VirtualPackage, install, solve
@@ -14,3 +15,5 @@ async def main(prefix: str, packages: list[str]) -> None:
 
 
 asyncio.run(main(sys.argv[1], sys.argv[2:]))
+# The threads of rattler cannot be stopped, and may crash while Python finalizes: PyO3/pyo3-async-runtimes#40.
+os._exit(0)
