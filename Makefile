@@ -29,10 +29,11 @@ test:  ## lint, unit and journeys, and what each part took
 lint: stage  ## formatting, lints, licences, generated files, and the tests of plugins and alerts
 	@testbed/setup cargo-deny
 	@cargo xtask check
+	@.ci/gates units
 	@$(MAKE) --no-print-directory gates
 
 gates:
-	@.ci/gates shell python protoc yaml alerts dashboard reuse changelog guides units lint
+	@.ci/gates shell python protoc yaml alerts dashboard reuse changelog guides lint
 
 unit: tools  ## the Rust tests: those of cargo test, and the live ones with real etcd on loopback
 	@testbed/setup cargo-nextest tests

@@ -63,7 +63,8 @@ def playing(place, steps, files, *options, after=(), stream=subprocess.PIPE, **e
     (place / "ansible.cfg").write_text("[defaults]\ninternal_poll_interval = 0.01")
     environment = {"PATH": os.environ["PATH"], "HOME": str(place), "LANG": "C.UTF-8", "TERM": "xterm", "ANSIBLE_COLLECTIONS_PATH": str(place),
                    "ANSIBLE_STDOUT_CALLBACK": "quorum.etcd.brief", "QUORUM_ETCD_PROGRESS_INTERVAL": "0", **environment}
-    command = ["timeout", "--foreground", "300", sys.executable, "-m", "ansible", "playbook", "-i", "db1,db2,db3,", "-c", "local", "play.yml", *options]
+    command = ["timeout", "--verbose", "--foreground", "300",
+               sys.executable, "-m", "ansible", "playbook", "-i", "db1,db2,db3,", "-c", "local", "play.yml", *options]
     if stream != subprocess.PIPE:
         command = ["setsid", "--ctty", *command]
     with subprocess.Popen(command, cwd=place, env=environment, stdin=stream, stdout=stream, stderr=subprocess.STDOUT, text=True) as process:
