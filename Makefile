@@ -93,7 +93,7 @@ release: tools  ## everything up to the upload: KEY=ADDRESS; docs/releasing.md s
 
 changelog:  ## moves the fragments to the version that galaxy.yml names, and writes CHANGELOG.rst
 	@requirements/venv quality
-	@cd collection && ../target/venv/quality/bin/antsibull-changelog release --update-existing --reload-plugins
+	@cd collection && PATH="$(CURDIR)/target/venv/quality/bin:$$PATH" antsibull-changelog release --update-existing --reload-plugins
 
 clean: demo-down  ## everything built in the checkout
 	@rm -rf target .venv
