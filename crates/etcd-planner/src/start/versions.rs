@@ -5,7 +5,7 @@ use crate::observed::{Live, Observed, is_wanted_version};
 use crate::{hosts, releases};
 use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_config::version::{KNOWN, Version};
-use etcd_facts::{DataState, InstallMethod, Member};
+use etcd_facts::{DataState, InstallMethod, Member, UnitEtcd};
 use etcd_host::release;
 use std::collections::BTreeSet;
 
@@ -102,13 +102,21 @@ impl ClusterStart<'_> {
         }
         let of_data =
             seen.unit_etcd.as_ref().and_then(|etcd| etcd.cluster.as_deref()).filter(|_| self.stays(member, seen));
-        let versions = self.versions().chain(of_data).filter_map(|version| version.parse().ok());
+        // In the middle of an upgrade, the newer series would upgrade this member without any check.
+        let of_others = self.versions().filter(|_| of_data.is_none());
+        let versions = of_others.chain(of_data).filter_map(|version| version.parse().ok());
         let series: BTreeSet<_> = versions.map(Version::series).collect();
         series.into_iter().map(|(major, minor)| format!("{major}.{minor}")).collect()
     }
 
     fn missing_while_serving(&self) -> impl Iterator<Item = Refusal> {
         self.members_seen().filter(|(_, seen)| is_not_found(seen)).map(|(member, seen)| {
+            if let Some(UnitEtcd { binary, version: None, running: Some(running), .. }) = &seen.unit_etcd {
+                return refusal!(BinaryNotFound, member.host;
+                    "the member of {} serves, but {} is missing or does not run, so it would not start again: install etcd \
+                     {running} there again",
+                    member.host, binary.display());
+            }
             let mut processes = seen.host.processes.known().into_iter().flatten();
             let own = processes.find(|process| process.pid == seen.unit.main_pid);
             let path = own.and_then(|process| process.command.first()).map_or("its path", String::as_str);
@@ -132,8 +140,8 @@ impl ClusterStart<'_> {
                     member.host, wanted.unwrap_or_default()))
             }
             InstallMethod::Archive if !releases::names_archive(member) => Some(refusal!(ExecutableMissing, member.host;
-                "{} needs etcd, and etcd_archive has {{version}}: set etcd_version to the release, such as 3.6.14",
-                member.host)),
+                "{} needs etcd, and etcd_archive has {{version}}: set etcd_version to the release, such as {}",
+                member.host, self.versions().min_by_key(|version| version.parse::<Version>().ok()).unwrap_or("3.6.14"))),
             _ => None,
         })
     }

@@ -92,6 +92,10 @@ fn a_member_keeps_an_etcd_that_is_not_found() {
         &[Code::BinaryNotFound],
         &["the member of 10.0.0.1 serves, but its etcd is not found", "set etcd_binary to"],
     );
+    let mut deleted = serving(0, Value::Null);
+    deleted["unit_etcd"] = json!({ "binary": "/a/etcd", "version": null, "running": "3.6.14", "cluster": "3.6.0" });
+    let advice = ["/a/etcd is missing", "install etcd 3.6.14 there again"];
+    refused(planned(three(), &[(HOSTS[0], deleted)]), &[Code::BinaryNotFound], &advice);
 }
 
 /// The versions are those of `etcd_binary`, of the unit's etcd, of the running process, and of the cluster in the data.
@@ -131,6 +135,10 @@ fn a_missing_etcd_is_installed_only_in_the_series_of_the_data() {
     assert!(super::installs(&plan("3.6.17").unwrap()));
     let unversioned = planned(three(), &[(HOSTS[0], seen.clone())]).unwrap();
     assert_eq!(unversioned.values["hosts"][HOSTS[0]]["series"], json!(["3.6"]));
+    seen["unit_etcd"]["cluster"] = json!("3.5.0");
+    let upgrading =
+        [(HOSTS[0], seen), (HOSTS[1], serving(1, json!("3.6.14"))), (HOSTS[2], serving(2, json!("3.5.16")))];
+    assert_eq!(planned(three(), &upgrading).unwrap().values["hosts"][HOSTS[0]]["series"], json!(["3.5"]));
 }
 
 #[test]
