@@ -18,8 +18,8 @@ read_shape() {
   done
   [[ $count =~ ^([1-9][0-9]?)?$ ]] || die "--count is a number from 1 to 99, not '$count'"
   [[ $flavour =~ ^debian-1[23]$ ]] || die "--flavour is debian-12 or debian-13, not '$flavour'"
-  [[ $etcd =~ ^(none|repository|package|clients|monitoring|firewalls|patching|kubeadm|3\.[567])$ ]] ||
-    die "--etcd is none, repository, package, clients, monitoring, firewalls, patching, kubeadm, 3.5, 3.6 or 3.7, not '$etcd'"
+  [[ $etcd =~ ^(none|repository|package|clients|monitoring|firewalls|patching|rpm|kubeadm|3\.[567])$ ]] ||
+    die "--etcd is none, repository, package, clients, monitoring, firewalls, patching, rpm, kubeadm, 3.5, 3.6 or 3.7, not '$etcd'"
   [[ $etcd != kubeadm || $flavour == debian-13 ]] || die "--etcd kubeadm needs --flavour debian-13"
   [[ $subnet =~ ^([0-9]{1,3})?$ ]] || die "--subnet is a number, not '$subnet'"
 }

@@ -30,7 +30,7 @@ _layer() {
   mkdir "$work/upper" "$work/work" "$work/root"
   mount -t overlay -o "lowerdir=$base,upperdir=$work/upper,workdir=$work/work" overlay "$work/root"
   case $etcd in
-    repository | clients | monitoring | firewalls | patching | kubeadm) "build_$etcd" "$work/root" ;;
+    repository | clients | monitoring | firewalls | patching | rpm | kubeadm) "build_$etcd" "$work/root" ;;
     *) build_layer "$etcd" "$work/root" ;;
   esac
   umount "$work/root"
@@ -48,7 +48,7 @@ find_image() {
   lower=$images/$base
   make_image "$base" _base "$flavour"
   if [[ $etcd != none ]]; then
-    recipe=$(declare -f "build_$([[ $etcd == @(repository|clients|monitoring|firewalls|patching) ]] && echo "$etcd" || echo layer)")
+    recipe=$(declare -f "build_$([[ $etcd == @(repository|clients|monitoring|firewalls|patching|rpm) ]] && echo "$etcd" || echo layer)")
     if [[ $etcd == 3.* ]]; then recipe+=$(readlink "$cache/etcd/$etcd"); fi
     if [[ $etcd == kubeadm ]]; then recipe=$(kubeadm_inputs); fi
     layer=$base+etcd-$etcd-$(hash_of <<<"$recipe$(declare -f open_apt close_apt)")

@@ -155,6 +155,23 @@ build_patching() {
   close_apt "$root"
 }
 
+# Gives a mounted host the package managers of other distributions, and what it
+# takes to make packages of etcd for them.
+build_rpm() {
+  local root=$1
+  open_apt "$root"
+  DEBIAN_FRONTEND=noninteractive chroot "$root" \
+    apt-get -q install -y --no-install-recommends createrepo-c dnf dnf-plugins-core rpm zypper
+  chroot "$root" sh -ec 'cd /srv; apt-get -q download etcd-server etcd-client
+    dpkg-deb -x etcd-server_*.deb etcd; dpkg-deb -x etcd-client_*.deb etcd; rm ./*.deb'
+  close_apt "$root"
+  # Fedora packages these plugins separately.
+  rm "$root/usr/bin/apt-get" "$root"/usr/lib/python3/dist-packages/dnf-plugins/{local,system_upgrade}.py
+  # Debian's rpm has its database in the home directory.
+  mkdir -p "$root/etc/rpm"
+  echo '%_dbpath /var/lib/rpm' >"$root/etc/rpm/macros"
+}
+
 # Adds etcd to a mounted host.
 build_layer() {
   local etcd=$1 root=$2

@@ -43,10 +43,10 @@ options:
   packages:
     description:
       - >
-        The packages to install instead of an archive. With C(apt-get) and C(zypper), a version can follow
-        the name, as in V(etcd-server=3.5.16*). V([etcd-server, etcd-client]) stands for V(etcd) with C(dnf),
-        and for V(etcd), V(etcdctl) and V(etcdutl) with C(zypper). Packages with an etcd before 3.4 are
-        refused.
+        The packages to install instead of an archive. A version can follow the name:
+        V(etcd-server=3.5.16*) with C(apt-get), V(etcd-3.5.*) with C(dnf), V(etcd=3.5.16) with C(zypper). V([etcd-server,
+        etcd-client]) stands for V(etcd) with C(dnf), and for V(etcd), V(etcdctl) and V(etcdutl) with C(zypper).
+        Packages with an etcd before 3.4 are refused.
     type: list
     elements: str
   version:
@@ -59,8 +59,7 @@ options:
     description:
       - >
         The series of etcd that the host's cluster has, such as V(3.6). The task fails for a release of
-        another one, unless it is only staged. With C(dnf) and C(zypper), that is known only after the
-        installation.
+        another one, unless it is only staged.
     type: list
     elements: str
     default: []

@@ -24,9 +24,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         .choices(&["present", "staged", "absent"])
         .default(Default::Str("present")),
         Opt::new("archive", Kind::Path, &["The release archive on the host, such as V(/root/etcd-v3.6.14-linux-amd64.tar.gz). It need not exist if a release with O(version) is already unpacked."]),
-        Opt::new("packages", Kind::List(&Kind::Str), &["The packages to install instead of an archive. With C(apt-get) and C(zypper), a version can follow the name, as in V(etcd-server=3.5.16*). V([etcd-server, etcd-client]) stands for V(etcd) with C(dnf), and for V(etcd), V(etcdctl) and V(etcdutl) with C(zypper). Packages with an etcd before 3.4 are refused."]),
+        Opt::new("packages", Kind::List(&Kind::Str), &["The packages to install instead of an archive. A version can follow the name: V(etcd-server=3.5.16*) with C(apt-get), V(etcd-3.5.*) with C(dnf), V(etcd=3.5.16) with C(zypper). V([etcd-server, etcd-client]) stands for V(etcd) with C(dnf), and for V(etcd), V(etcdctl) and V(etcdutl) with C(zypper). Packages with an etcd before 3.4 are refused."]),
         Opt::new("version", Kind::Str, &["The requested version, such as V(3.6.14), or its series, such as V(3.6). The task fails for an archive or packages of another version. By default, that of the archive or the packages."]),
-        Opt::new("series", Kind::List(&Kind::Str), &["The series of etcd that the host's cluster has, such as V(3.6). The task fails for a release of another one, unless it is only staged. With C(dnf) and C(zypper), that is known only after the installation."]).default(Default::Strs(&[])),
+        Opt::new("series", Kind::List(&Kind::Str), &["The series of etcd that the host's cluster has, such as V(3.6). The task fails for a release of another one, unless it is only staged."]).default(Default::Strs(&[])),
         Opt::new("sha256", Kind::Str, &["The SHA-256 of O(archive), in hexadecimal. The task fails for another one."]),
         Opt::new("directory", Kind::Path, &["The directory of all releases. Each has a subdirectory with its version, and the link C(current) points to the current one. The task fails if another user than root can change it, a directory above it, or O(bin_dir)."])
             .default(Default::Str("/opt/etcd")),

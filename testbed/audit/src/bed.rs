@@ -48,8 +48,8 @@ impl Bed {
     pub(crate) fn series(&self, named: &str) -> Result<String> {
         let host = self.host(named)?;
         let series = match (host.etcd.as_str(), host.flavour.as_str()) {
-            ("package" | "repository" | "firewalls" | "patching", "debian-12") => "3.4",
-            ("package" | "repository" | "firewalls" | "patching", _) => "3.5",
+            ("package" | "repository" | "firewalls" | "patching" | "rpm", "debian-12") => "3.4",
+            ("package" | "repository" | "firewalls" | "patching" | "rpm", _) => "3.5",
             ("kubeadm", _) => "3.6",
             (series, _) => series,
         };

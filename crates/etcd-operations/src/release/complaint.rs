@@ -55,6 +55,8 @@ pub(crate) struct Complaint {
     pub(crate) cause: Cause,
     /// Its own message.
     line: String,
+    /// All that it has printed.
+    pub(crate) output: String,
 }
 
 impl Complaint {
@@ -66,7 +68,7 @@ impl Complaint {
             Some((*cause, line))
         });
         let (cause, line) = known.unwrap_or_else(|| (Cause::Other, lines().next().unwrap_or("nothing")));
-        Self { cause, line: line.to_owned() }
+        Self { cause, line: line.to_owned(), output: output.to_owned() }
     }
 
     /// The message for the user.

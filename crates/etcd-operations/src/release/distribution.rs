@@ -19,11 +19,24 @@ pub(crate) fn packages<'a>(names: &'a [String], own: &[&'a str], has: impl Fn(&s
 }
 
 /// The version of etcd in the output of `apt-get --simulate install`.
-pub(crate) fn offered(simulation: &str) -> Option<Version> {
+pub(crate) fn offered_by_apt(simulation: &str) -> Option<Version> {
     let line = simulation.lines().find_map(|line| line.strip_prefix("Inst etcd-server "))?;
-    let version = line.split_once('(')?.1.split([' ', '+', '-', '~']).next()?;
-    // A version may start with an epoch.
-    version.rsplit(':').next()?.parse().ok()
+    upstream(line.split_once('(')?.1)
+}
+
+/// The same in dnf's table, whose rows begin with name, architecture and version. A long column continues in the next line.
+pub(crate) fn offered_by_dnf(simulation: &str) -> Option<Version> {
+    upstream(simulation.split_once("\n etcd ")?.1.split_whitespace().nth(1)?)
+}
+
+/// The same in the output of `zypper --xmlout install --dry-run`.
+pub(crate) fn offered_by_zypper(simulation: &str) -> Option<Version> {
+    upstream(simulation.split_once(r#" name="etcd" edition=""#)?.1)
+}
+
+/// The text begins with the version of a package, which may have an epoch before that of etcd, and a revision after it.
+fn upstream(text: &str) -> Option<Version> {
+    text.split([' ', '+', '-', '~', '^']).next()?.rsplit(':').next()?.parse().ok()
 }
 
 /// Refuses a release that is too old. `subject` is the start of the message.
@@ -52,7 +65,7 @@ mod tests {
     #[test_case("Inst etcd-server [3.3.25-1] (1:3.4.23-4+b4 Debian:12 [arm64])", false; "of Debian 12")]
     #[test_case("Inst other (1.0.0 x)", false; "unknown")]
     fn packages_that_are_too_old_are_refused(simulation: &str, refused: bool) {
-        let failure = refuse_old("the packages have", offered(simulation)).err();
+        let failure = refuse_old("the packages have", offered_by_apt(simulation)).err();
         assert_eq!(failure.is_some_and(|failure| failure.msg.contains("-e etcd_install_method=archive")), refused);
     }
 }

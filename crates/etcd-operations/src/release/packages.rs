@@ -147,14 +147,22 @@ impl Manager {
         }
     }
 
-    /// Refuses apt's packages before they are installed, if their etcd is too old, as in Ubuntu 22.04, or of another series.
+    /// The version of etcd that an installation would bring. If that cannot be simulated, the installation reports why.
+    fn offered(self, request: Request) -> Option<Version> {
+        let (arguments, parse): (&[&str], fn(&str) -> _) = match self {
+            Self::Apt => (&["--simulate", "install"], distribution::offered_by_apt),
+            Self::Dnf => (&["--assumeno", "install"], distribution::offered_by_dnf),
+            Self::Zypper => {
+                (&["--non-interactive", "--xmlout", "install", "--dry-run"], distribution::offered_by_zypper)
+            }
+        };
+        // For dnf, the answer no is a failure.
+        parse(&self.run(arguments, request).unwrap_or_else(|complaint| complaint.output))
+    }
+
+    /// Refuses packages before they are installed, if their etcd is too old, as in Ubuntu 22.04, or of another series.
     fn refuse_offered(self, request: Request, params: &Params) -> Result<(), Failure> {
-        if self != Self::Apt {
-            return Ok(());
-        }
-        // If this fails, so does the installation, which reports why.
-        let simulation = self.run(&["--simulate", "install"], request).unwrap_or_default();
-        let (subject, offered) = ("nothing was installed: the packages have", distribution::offered(&simulation));
+        let (subject, offered) = ("nothing was installed: the packages have", self.offered(request));
         distribution::refuse_old(subject, offered)?;
         refuse_series(subject, offered, params)?;
         // Only the executable can tell its patch release.
@@ -181,8 +189,7 @@ impl Manager {
     /// Whether the package is installed. A version may follow its name, as in `etcd-server=3.5.16*`.
     fn has(self, package: &str) -> bool {
         if self != Self::Apt {
-            let output = programs::command("rpm").args(["--query", &package.replacen('=', "-", 1)]).output();
-            return output.is_ok_and(|output| output.status.success());
+            return has_rpm(&package.replacen('=', "-", 1));
         }
         let (name, version) = package.split_once('=').unwrap_or((package, "*"));
         let format = "--showformat=${db:Status-Status} ${Version}";
@@ -240,6 +247,13 @@ impl Manager {
             std::thread::sleep(POLL);
         }
     }
+}
+
+/// Unlike dnf, rpm takes no pattern for the version.
+fn has_rpm(package: &str) -> bool {
+    let (query, start) = package.strip_suffix('*').map_or((package, ""), |start| ("--all", start));
+    let listed = programs::run(programs::command("rpm").args(["--query", query]));
+    listed.is_ok_and(|listed| listed.is_ok_and(|names| names.lines().any(|name| name.starts_with(start))))
 }
 
 /// Syncs what a package manager has written: rpm and the scripts of packages do not.

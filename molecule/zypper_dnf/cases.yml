@@ -1,0 +1,97 @@
+---
+# The last host has zypper, and the others have dnf.
+patch: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml]
+functions: |
+  offer() { all sh -c "$(<{{ root }}/molecule/zypper_dnf/offer)" offer "$@"; }
+  has() { [[ $(all rpm --query --queryformat '%{VERSION}-%{RELEASE}\n' $1 | sort -u) == "$2" ]]; }
+  locks() { all sh -c 'dnf --quiet versionlock list || zypper --quiet locks' 2>/dev/null; }
+  script() { all sh -c 'echo "$1" >/root/patch' script "$1"; }
+versionlock: /usr/lib/python3/dist-packages/dnf-plugins/versionlock.py
+
+steps:
+  - name: Packages that are too old are not installed
+    prepare: |
+      on etcd-1 rm /usr/bin/zypper
+      on etcd-2 rm /usr/bin/zypper
+      on etcd-3 rm /usr/bin/dnf
+      {{ functions }} offer 3.3.11 1
+    fails: true
+    leaves: []
+    says: ["nothing was installed: the packages have etcd 3.3.11"]
+    proves: all test ! -e /usr/bin/etcd
+
+  - name: An unknown package
+    args: [-e, '{"etcd_packages": ["no-such-etcd"]}']
+    fails: true
+    leaves: []
+    says: ["dnf reports: Error: Unable to find a match", "zypper reports: No provider of", set etcd_packages to packages that]
+
+  - name: The default names stand for those of each distribution
+    prepare: "{{ functions }} offer 3.5.16 1"
+    proves: on etcd-3 rpm --query etcd etcdctl etcdutl
+
+  - name: A package is found with its version, as each package manager writes that
+    playbook: ansible
+    set: {versioned: !unsafe "{{ 'etcd=3.5.16' if etcd_seq == 3 else 'etcd-3.5.*' }}"}
+    args: [etcd, -m, quorum.etcd.etcd_release, -a, !unsafe "packages={{ versioned }}"]
+    says: [SUCCESS]
+    omits: [CHANGED]
+    unaudited: nothing has changed
+
+  - name: No host is patched if one cannot lock packages
+    prepare: on etcd-2 mv {{ versionlock }} /root
+    playbook: etcd-maintain.yml
+    args: "{{ patch }}"
+    fails: true
+    leaves: []
+    says: [python3-dnf-plugin-versionlock]
+    restore: on etcd-2 mv /root/versionlock.py {{ versionlock }}
+    proves: all test ! -e /var/log/patches
+
+  - name: All packages but those of etcd are upgraded, and the locks are those of the user again
+    prepare: |
+      {{ functions }} all sh -c 'rpm --install /srv/rpms/*/other-*; touch /run/old'
+      offer 3.5.16 2
+      on etcd-1 dnf versionlock add etcd
+      on etcd-2 dnf versionlock exclude --raw 'etcd-0:3.7.0-1.*'
+      on etcd-3 zypper addlock --comment 'as old as etcd' etcdctl
+      locks >{{ bed_dir }}/locks
+      script 'dnf --assumeyes upgrade || zypper --non-interactive update'
+    playbook: etcd-maintain.yml
+    args: "{{ patch }}"
+    writer: [etcd-1]
+    omits: [was stopped or restarted]
+    proves: |
+      {{ functions }} has other 3.5.16-2; has etcd 3.5.16-1
+      all test ! -e /run/old
+      locks | diff {{ bed_dir }}/locks -
+
+  - name: Tasks that fail leave no lock
+    prepare: "{{ functions }} script false"
+    playbook: etcd-maintain.yml
+    args: "{{ patch + ['-l', addresses[1]] }}"
+    fails: true
+    proves: "{{ functions }} locks | diff {{ bed_dir }}/locks -"
+
+  - name: A member that still serves needs its removed package again
+    prepare: on etcd-2 rpm --erase etcd
+    fails: true
+    leaves: []
+    says: ["/usr/bin/etcd is missing or does not run, so it would not start again: install etcd 3.5.16 there again"]
+    restore: on etcd-2 dnf --assumeyes install etcd-3.5.16
+
+  - name: One that is down does not get another series
+    prepare: |
+      {{ functions }} offer 3.6.0 1
+      on etcd-3 sh -ec 'systemctl stop etcd; rpm --erase etcd'
+    fails: true
+    says: ["nothing was installed: the packages have etcd 3.6.0, and the cluster has 3.5"]
+    proves: on etcd-3 test ! -e /usr/bin/etcd
+
+  - name: Check mode predicts that
+    args: [--check]
+    fails: true
+    says: ["nothing was installed: the packages have etcd 3.6.0, and the cluster has 3.5"]
+
+  - name: It gets its own series
+    prepare: "{{ functions }} offer 3.5.16 3"
