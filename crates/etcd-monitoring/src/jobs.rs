@@ -6,6 +6,7 @@ use crate::entries::{Entry, items};
 use ansible_protocol::Object;
 use etcd_facts::Monitored;
 use serde_json::{Value, json};
+use sha2::{Digest, Sha256};
 use std::path::Path;
 
 const LIST: &str = "scrape_configs";
@@ -61,6 +62,16 @@ impl Jobs<'_> {
             "relabel_configs": ([&own, more].concat()),
         });
         Entry { list: LIST, name, value: Some(value) }
+    }
+}
+
+/// Makes a job change with the content of its CA file, through a parameter that etcd ignores. Older releases of VictoriaMetrics, such as
+/// Debian 12's 1.79, read that file again only then, and not for a mere reload.
+pub(crate) fn follow_ca(entry: &mut Entry) {
+    let Some(job) = &mut entry.value else { return };
+    if let Some(ca) = job.pointer("/tls_config/ca_file").and_then(|path| std::fs::read(path.as_str()?).ok()) {
+        job["params"] =
+            json!({ "ca": [format!("sha256-{}", base16ct::lower::encode_string(&Sha256::digest(ca)[..8]))] });
     }
 }
 

@@ -132,6 +132,9 @@ impl<'a> Plan<'a> {
                 self.client_files.extend(files.iter().flatten().cloned());
                 members =
                     jobs.members(files.map(|files| files.map(|file| shown(&file).display().to_string())).as_ref());
+                if self.server.daemon.as_ref().is_some_and(|daemon| daemon.program != "prometheus") {
+                    jobs::follow_ca(&mut members);
+                }
             }
             if params.sets_up(cluster) {
                 self.expected.add_targets(name, cluster);
@@ -287,7 +290,7 @@ fn obsolete(server: &Server, params: &Params) -> Vec<PathBuf> {
 /// An existing job with what has to follow its cluster: the place of the targets, and TLS.
 fn following(mut entry: Entry, config: &Object) -> Option<Entry> {
     let (mut job, wanted) = (entry.present(config)?.clone(), entry.value?);
-    for key in ["file_sd_configs", "scheme", "tls_config"].into_iter().filter(|key| !wanted[key].is_null()) {
+    for key in ["file_sd_configs", "params", "scheme", "tls_config"].into_iter().filter(|key| !wanted[key].is_null()) {
         job[key] = wanted[key].clone();
     }
     entry.value = Some(job);
