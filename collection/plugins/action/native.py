@@ -16,12 +16,14 @@ import contextlib
 import functools
 import json
 import os
+import re
 import shlex
 import subprocess
 
 from ansible import constants, context, template
 from ansible.module_utils.json_utils import _filter_non_json_lines
 from ansible.plugins.action import ActionBase
+from ansible.utils.vars import load_extra_vars
 
 PLUGINS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 BIN_DIR = os.path.join(PLUGINS, "plugin_utils", "_bin")
@@ -98,6 +100,11 @@ def command_line() -> dict[str, object]:
             "scripts": os.path.join(os.path.dirname(PLUGINS), "scripts")}
 
 
+def forced(loader: object) -> list[str]:
+    """The words in -e etcd_force. Those in the inventory may be meant for single hosts."""
+    return re.findall(r"\w+", str(load_extra_vars(loader).get("etcd_force", "")))
+
+
 class Refusal(Exception):
     """The module cannot be run; the text is for the user, and the kind one of those that modules have."""
 
@@ -140,7 +147,7 @@ class ActionModule(ActionBase):
                                            for name in (self._templar.template(group) if isinstance(group, str) else group)]
         # Elsewhere, messages name the module's options instead of the variables of the roles.
         args["_ansible_in_role"] = self._task._role is not None and "_etcd_variables" in task_vars
-        args["_ansible_command_line"] = command_line()
+        args["_ansible_command_line"] = {**command_line(), "forced": forced(self._loader) if "etcd_force" in task_vars else []}
         self.args = json.dumps(args, default=lambda value: rare().plain(value)).encode()
         own_vars = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to) or task_vars
         cache_dir = own_vars.get("quorum_etcd_cache_dir")

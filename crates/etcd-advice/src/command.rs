@@ -139,6 +139,15 @@ impl Command {
         (self.playbook.is_none() && self.member.is_none() && !options.is_empty()).then(|| options.join(" and "))
     }
 
+    /// A second `-e etcd_force` replaces the first, so one that is added to the user's last command repeats its values.
+    fn forces(&self, invocation: &Invocation) -> impl Iterator<Item = &Force> {
+        let replaces = self.playbook.is_none() && self.member.is_none() && !self.force.is_empty();
+        let given = Force::ALL
+            .iter()
+            .filter(|force| invocation.forced.iter().any(|word| force.words().contains(&word.as_str())));
+        self.force.iter().chain(given.filter(move |force| replaces && !self.force.contains(force)))
+    }
+
     /// The command line, which can be pasted into a shell; or the options for the user's own task.
     #[must_use]
     pub fn render(&self, invocation: &Invocation) -> String {
@@ -160,7 +169,7 @@ impl Command {
                 format!("./{}", playbook.file_name())
             });
         }
-        let force: Vec<String> = self.force.iter().map(Force::to_string).collect();
+        let force: Vec<String> = self.forces(invocation).map(Force::to_string).collect();
         let limit = self.limit.iter().map(|hosts| ("-l", hosts.clone()));
         let tags = (!self.tags.is_empty()).then(|| ("-t", self.tags.join(",")));
         let variables = self.variables.iter().map(|(name, value)| ("-e", assignment(name, value)));
@@ -233,6 +242,14 @@ mod tests {
             format!("ansible-playbook quorum.etcd.etcd_rm {options} -i 'my hosts.yml' -i prod")
         );
         assert_eq!(Command::from(Force::InUse).render(&installed), "-e etcd_force=in_use");
+    }
+
+    #[test]
+    fn an_added_override_keeps_those_of_the_last_command() {
+        let last = Invocation { forced: vec!["downgrade".into(), "release".into()], ..Invocation::default() };
+        assert_eq!(Command::from(Force::Release).render(&last), "-e etcd_force=release,downgrade");
+        assert_eq!(Command::wait_longer().render(&last), "-e etcd_timeout=SECONDS");
+        assert_eq!(Playbook::Etcd.run().force(Force::Restart).render(&last), "./etcd.yml -e etcd_force=restart");
     }
 
     #[test]

@@ -29,6 +29,9 @@ pub struct Invocation {
     pub inventories: Vec<String>,
     /// The directory `scripts` of the installed collection, if it is known.
     pub scripts: Option<String>,
+    /// The words in `-e etcd_force`.
+    #[serde(default)]
+    pub forced: Vec<String>,
     /// The options of the module, for a task on which the variables of the roles have no effect. Otherwise none.
     #[serde(skip)]
     pub options: Vec<&'static str>,
