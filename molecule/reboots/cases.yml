@@ -176,12 +176,20 @@ steps:
       kill_run $!
       # As from another controller.
       refused '-e etcd_force=resume' unshare --pid --fork --mount-proc
+      refused '-e etcd_force=resume,restart' unshare --pid --fork --mount-proc sh -c '"$@" -e etcd_force=restart' forced
       on etcd-3 rm /root/patch
     playbook: etcd-maintain.yml
     args: "{{ patch + ['-l', addresses[0], '-e', 'etcd_timeout=10'] }}"
     fails: true
     says: ["has been doing the reboot of {{ addresses[2] }}", within 900 s]
-    proves: "{{ functions }} rebooted etcd-2; patched 0 1 3"
+    proves: |
+      {{ functions }} rebooted etcd-2; patched 0 1 3
+      # Whether needrestart, which reads its settings as Perl, would pause in so many hours.
+      pauses() {
+        on etcd-3 perl -e 'BEGIN { *CORE::GLOBAL::time = sub () { CORE::time + 3600 * $ARGV[0] } }
+          do "/etc/needrestart/conf.d/zz-quorum-etcd.conf"; print $nrconf{override_rc} ? "yes" : "no"' $1
+      }
+      [[ $(pauses 23) == yes && $(pauses 25) == no ]]
 
   - name: The next one takes it over, and stops at a host that does not return
     prepare: |
@@ -199,13 +207,21 @@ steps:
     says: [a host reboots only while all voters do]
     proves: on etcd-1 test -e /run/old
 
-  - name: Once it is back, the same command does the rest
+  - name: Once it is back, check mode predicts that it does not reboot again
     prepare: |
       {{ testbed }} power-on {{ bed }} etcd-3
       on etcd-3 rm /usr/local/bin/systemctl
       await own etcd-3 endpoint health
       on etcd-2 touch /run/old
       on etcd-3 touch /run/old
+    playbook: etcd-maintain.yml
+    args: "{{ patch + ['--check'] }}"
+    says: ["{{ addresses[2] }} has rebooted in an earlier run", "{{ addresses[0] }} would reboot"]
+    leaves: []
+    recap: 1
+    unaudited: nothing has changed
+
+  - name: The same command does the rest
     playbook: etcd-maintain.yml
     args: "{{ patch }}"
     says: ["{{ addresses[2] }} has rebooted in an earlier run"]

@@ -43,7 +43,8 @@ class ActionModule(Native):
     def _update_module_args(self, module_name: str, module_args: dict[str, Any], task_vars: dict[str, Any]) -> None:
         super()._update_module_args(module_name, module_args, task_vars)
         module_args["controller"] = controller()
-        if module_args.get("tasks") and module_args.get("state") in (None, "inspected", "prepared"):
+        # Later states follow the host's record. Check mode writes none, so it compares the full path with that of an earlier run.
+        if module_args.get("tasks") and (self._task.check_mode or module_args.get("state") in (None, "inspected", "prepared")):
             module_args["tasks"] = _user_tasks.checked(str(module_args["tasks"]), self._loader, task_vars)
 
     def _call(self) -> Any:
