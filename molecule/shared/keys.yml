@@ -43,6 +43,25 @@
       ignore_errors: true
       register: rejected
 
+    - name: Read with a password in the URL
+      ansible.builtin.debug:
+        msg: "{{ lookup('quorum.etcd.etcd_kv', '/play/none', **dict(ours, endpoints='https://root:' ~ password ~ '@127.0.0.1:1')) }}"
+      ignore_errors: true
+      register: embedded
+
+    - name: Read the key of an empty variable
+      ansible.builtin.debug:
+        msg: "{{ lookup('quorum.etcd.etcd_kv', none, default=1, **ours) }}"
+      ignore_errors: true
+      register: nameless
+
+    - name: Read with the password in the name, as etcdctl has it
+      quorum.etcd.etcd_kv:
+        key: /play/empty
+        state: read
+        login_user: root:{{ password }}
+        login_password: ''
+
     - name: Read without the CA
       ansible.builtin.debug:
         msg: "{{ lookup('quorum.etcd.etcd3', '/play/none', endpoints=endpoints) }}"
@@ -79,3 +98,5 @@
           - missing is failed and 'etcd has no key /play/none' in missing.msg
           - rejected is failed and 'login_password' in rejected.msg
           - unverified is failed and 'set ca_cert' in unverified.msg
+          - embedded is failed and 'has a login in its URL' in embedded.msg and password not in embedded.msg
+          - nameless is failed and 'the name of a key is null' in nameless.msg

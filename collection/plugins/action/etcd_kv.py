@@ -20,6 +20,9 @@ class ActionModule(Native):
     def _update_module_args(self, module_name: str, module_args: dict[str, Any], task_vars: dict[str, Any]) -> None:
         super()._update_module_args(module_name, module_args, task_vars)
         check(module_args)
+        # As in ETCDCTL_USER and the lookup. Messages have the name, and only the password is masked.
+        if ":" in str(module_args.get("login_user")) and not module_args.get("login_password"):
+            module_args["login_user"], module_args["login_password"] = str(module_args["login_user"]).split(":", 1)
         if module_args.get("safeguard") is None:
             module_args["safeguard"] = any(map(protects, self._safeguards(task_vars)))
 

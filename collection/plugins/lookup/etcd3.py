@@ -104,7 +104,7 @@ class LookupModule(LookupBase):
         if unknown := sorted(kwargs.keys() - {*OPTIONS, *OPTIONS.values(), *OTHERS}):
             Display().warning(f"the lookup etcd3 has no option {', '.join(unknown)}, and ignores that")
         self.set_options(var_options=variables, direct=kwargs)
-        options, names = self._connection() | _keys.login(self, kwargs, "user", "password") | {"encoding": "base64"}, [str(term) for term in terms]
+        options, names = self._connection() | _keys.login(self, kwargs, "user", "password") | {"encoding": "base64"}, _keys.names(terms)
         if self.get_option("prefix"):
             entries = [entry for name in names for entry in _keys.read({**options, "prefix": name}).items()]
         else:

@@ -107,7 +107,7 @@ class LookupModule(LookupBase):
             raise AnsibleLookupError(f"etcd_kv has no option {', '.join(unknown)}: its options are {', '.join(OWN + PASSED)}")
         self.set_options(var_options=variables, direct=kwargs)
         options = {name: self.get_option(name) or None for name in PASSED} | _keys.login(self, kwargs, "login_user", "login_password")
-        names = [str(term) for term in self._flatten(terms)]
+        names = _keys.names(self._flatten(terms))
         if self.get_option("prefix"):
             found = {name: keys for name in names if (keys := _keys.read({**options, "prefix": name}))}
         else:

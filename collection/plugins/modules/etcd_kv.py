@@ -45,7 +45,7 @@ options:
       - Without O(key) and O(keys), O(state=absent) and O(state=read) apply to all keys that begin with it.
       - >
         O(state=absent) refuses it together with those, so that a missing name cannot delete the whole
-        prefix.
+        prefix. An option with the value C(omit) counts as not given.
     type: str
   exclusive:
     description:

@@ -40,6 +40,12 @@ def login(lookup: Any, given: dict[str, Any], user_option: str, password_option:
     return {"login_user": user or None, "login_password": password or None}
 
 
+def names(terms: list[Any]) -> list[str]:
+    if None in terms:
+        raise AnsibleLookupError("the name of a key is null: give its variable a value")
+    return [str(term) for term in terms]
+
+
 def read(options: dict[str, Any]) -> dict[str, str]:
     """The values of the keys that exist."""
     arguments = {**options, "state": "read", "_ansible_lookup": True, "_ansible_in_role": False, "_ansible_command_line": native.command_line()}

@@ -4,6 +4,7 @@ use crate::channel::TokenCell;
 use crate::membership::address::{join, parts};
 use crate::tls::Tls;
 use ansible_protocol::{Default, Failure, Fragment, Kind, Opt};
+use etcd_advice::Setting;
 use etcd_facts::ClientFiles;
 use itertools::Itertools;
 use secrecy::SecretString;
@@ -209,6 +210,13 @@ impl Session {
 
 /// Normalizes a client URL: with a scheme, and without a trailing slash.
 pub(crate) fn normalise(url: &str) -> Result<String, Failure> {
+    // The message must not have the password.
+    if let Some((_, address)) = url.rsplit_once('@') {
+        return Err(Failure::invalid_option(format!(
+            "the endpoint {address:?} has a login in its URL: remove it there, and set {}",
+            Setting::Login
+        )));
+    }
     let trimmed = url.trim().trim_end_matches('/');
     let full = if trimmed.contains("://") { trimmed.to_owned() } else { format!("https://{trimmed}") };
     let (scheme, host, port) = parts(&full).map_err(|wrong| {

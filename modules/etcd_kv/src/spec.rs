@@ -26,7 +26,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             &[
                 "The start of each name. No slash is added.",
                 "Without O(key) and O(keys), O(state=absent) and O(state=read) apply to all keys that begin with it.",
-                "O(state=absent) refuses it together with those, so that a missing name cannot delete the whole prefix.",
+                "O(state=absent) refuses it together with those, so that a missing name cannot delete the whole prefix. An option with the value C(omit) counts as not given.",
             ],
         ),
         Opt::new("exclusive", Kind::Bool, &["Whether all other keys that begin with O(prefix) are deleted."])
