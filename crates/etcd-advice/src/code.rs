@@ -201,7 +201,7 @@ codes! {
         SeriesMismatch: Conflict, "a host that would join with another series of etcd than its cluster has",
             "etcd does not let it join, and its old member would be removed by then; the message names the variables to set";
         BinaryNotFound: Conflict, "a member that serves while its etcd is not found",
-            "its unit would start another release; the message names the path for `etcd_binary`";
+            "its unit would start another release; the message names the path for `etcd_binary`, or the release to install again";
         ReleaseChanged: Conflict, "an `etcd_binary` with another release than the member has",
             "only `./etcd-upgrade.yml` checks the way to a release, and can go back; another path to the same release is accepted";
         InvalidConsumer: InvalidOption, "an application in `etcd_consumers` that contradicts itself, or logs in without a password although etcd does not read names in certificates; kube-apiserver with a password, or as a static pod",
@@ -224,8 +224,8 @@ codes! {
             "the cluster could lose its quorum while a member does not answer";
         Alarm: Conflict, "defragmenting or upgrading a cluster that has an alarm",
             "it needs attention first; `./etcd-recover.yml` repairs it";
-        UpgradeUnfinished: Conflict, "defragmenting while an upgrade is not finished",
-            "finish it first with `./etcd-upgrade.yml`";
+        UpgradeUnfinished: Conflict, "defragmenting, patching or rebooting while an upgrade is not finished",
+            "first finish it, or go back, with `./etcd-upgrade.yml`";
         NoLeader: Conflict, "maintaining, upgrading or removing members of a cluster whose leader cannot be found",
             "without a quorum, nothing can be changed safely; the message says how to bring the cluster back";
         CertificateExpired: Conflict, "maintaining a cluster whose certificates or authority have expired",

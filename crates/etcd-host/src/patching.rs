@@ -32,7 +32,8 @@ pub fn refusal(host: &str, obstacle: &Obstacle) -> Refusal {
         Obstacle::Release { running, installed } => refusal!(RebootChangesRelease, host,
             upgrade = Playbook::Upgrade.run().set("etcd_version", "VERSION");
             "the member of {host} had etcd {running}, but the installed release is now {installed}, and a package may have \
-             restarted it with that: install {running} there again; to change the release of all members, use their own \
-             installer, or set etcd_install_method to archive, and etcd_archive, and run {upgrade}"),
+             restarted it with that: unless all members run the new one by now, install {running} there again; to change \
+             the release of adopted members, use their own installer; for others, set etcd_install_method to archive, and \
+             etcd_archive, and run {upgrade}"),
     }
 }

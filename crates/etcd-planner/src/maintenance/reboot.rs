@@ -48,7 +48,7 @@ impl ClusterStatus<'_> {
     fn not_ready_to_reboot(&self, members: &[&Member]) -> Vec<Refusal> {
         let (name, outage) = (&self.cluster.name, self.outage());
         let Some(live) = self.live.as_ref().filter(|_| outage.is_empty()) else { return outage };
-        let mut problems: Vec<Refusal> = self.mixed().into_iter().chain(self.alarms()).collect();
+        let mut problems = self.alarms();
         let down = live.members.iter().filter(|listed| !listed.healthy && !listed.is_learner);
         problems.extend(down.filter(|_| !self.cluster.is_forced(Force::Restart)).map(|listed| {
             refusal!(RestartVoterDown, name, status = Playbook::Status.run().limit(name);
@@ -104,6 +104,10 @@ impl ClusterStatus<'_> {
                 listed(&done)
             )
         }));
+        // Tasks that have given one member another release would go on with the next. A run that only ends a turn does no harm.
+        if due.iter().any(|(_, Inspection { work, .. }, _)| !work.tasks.is_empty() || work.reboot_when != When::Never) {
+            findings.problems.extend(self.mixed());
+        }
         // A host that was interrupted may still have the turn.
         due.sort_by_key(|(member, inspection, _)| (inspection.progress.is_none(), self.leads(member)));
         let mut rebooting = Vec::new();

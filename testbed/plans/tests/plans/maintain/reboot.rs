@@ -71,3 +71,14 @@ fn the_cluster_has_to_spare_each_member() {
     two_voters.refused(&[Code::SingleVoter], &["-e etcd_force=restart"]);
     assert_eq!(waves(&two_voters.force("restart").plan()).as_array().unwrap().len(), 3);
 }
+
+#[test]
+fn an_unfinished_upgrade_stops_reboots_and_tasks_but_not_the_end_of_a_turn() {
+    let mixed = |scene: Scene| scene.with(2, |member| member.version = "3.5.33".parse().unwrap());
+    let advice = ["finish the upgrade with", "-e etcd_version=3.5.33 -e etcd_force=downgrade"];
+    mixed(inspected("always", "", |_| {})).refused(&[Code::UpgradeUnfinished], &advice);
+    mixed(inspected("never", "/patch.yml", |_| {})).refused(&[Code::UpgradeUnfinished], &advice);
+    assert!(mixed(cluster()).try_plan().is_ok());
+    let interrupted = inspected("never", "", |all| all[1]["etcd"]["progress"] = json!("begun"));
+    assert_eq!(waves(&mixed(interrupted).plan()), json!([["10.0.0.2"]]));
+}
