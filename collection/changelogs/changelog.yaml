@@ -123,9 +123,13 @@ releases:
         watchers or writes does.
       - Members - with etcd before 3.5.20, runs are no longer refused after a member
         has moved to another address.
+      - Messages - a suggested ``-e etcd_force`` keeps the values that the command
+        already has.
       - Modules - the defaults of ``group/quorum.etcd.etcd`` reach ``etcd_cert``,
         ``etcd_conf``, ``etcd_data`` and ``etcd_inventory`` again. The result ``archive``
         of ``etcd_diagnose`` is plain base64, as documented.
+      - Monitoring (later build of 1.0.0) - Debian 12's VictoriaMetrics goes on scraping
+        after a rotation of the CA.
       - Monitoring - ``EtcdLeaderChanges`` no longer fires for restarts. Scrape targets
         are valid with IPv6, and those of removed members are deleted.
       - Patroni - removals and restarts wait until it knows a member that stays up,
@@ -328,4 +332,4 @@ releases:
       - description: Reads keys of an etcd cluster
         name: etcd_kv
         namespace: null
-    release_date: '2026-12-30'
+    release_date: '2026-12-31'
