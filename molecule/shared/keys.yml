@@ -34,25 +34,25 @@
     - name: Read a missing key
       ansible.builtin.debug:
         msg: "{{ lookup('quorum.etcd.etcd_kv', '/play/none', **ours) }}"
-      ignore_errors: true
+      ignore_errors: true  # The last task checks the failure.
       register: missing
 
     - name: Read with a wrong password
       ansible.builtin.debug:
         msg: "{{ lookup('quorum.etcd.etcd_kv', '/play/none', default=1, **dict(ours, login_user='root:wrong')) }}"
-      ignore_errors: true
+      ignore_errors: true  # The last task checks the failure.
       register: rejected
 
     - name: Read with a password in the URL
       ansible.builtin.debug:
         msg: "{{ lookup('quorum.etcd.etcd_kv', '/play/none', **dict(ours, endpoints='https://root:' ~ password ~ '@127.0.0.1:1')) }}"
-      ignore_errors: true
+      ignore_errors: true  # The last task checks the failure.
       register: embedded
 
     - name: Read the key of an empty variable
       ansible.builtin.debug:
         msg: "{{ lookup('quorum.etcd.etcd_kv', none, default=1, **ours) }}"
-      ignore_errors: true
+      ignore_errors: true  # The last task checks the failure.
       register: nameless
 
     - name: Read with the password in the name, as etcdctl has it
@@ -65,7 +65,7 @@
     - name: Read without the CA
       ansible.builtin.debug:
         msg: "{{ lookup('quorum.etcd.etcd3', '/play/none', endpoints=endpoints) }}"
-      ignore_errors: true
+      ignore_errors: true  # The last task checks the failure.
       register: unverified
 
     - name: Delete the keys of an empty variable
@@ -73,7 +73,7 @@
         prefix: /play/
         keys:
         state: absent
-      ignore_errors: true
+      ignore_errors: true  # The last task checks the failure.
       register: unnamed
 
     - name: Delete them, at first with the safeguard
@@ -83,7 +83,7 @@
       vars:
         etcd_safeguard: "{{ item }}"
       loop: [true, false]
-      ignore_errors: true
+      ignore_errors: true  # The last task checks the failure.
       register: deleting
 
     - name: Check the results
