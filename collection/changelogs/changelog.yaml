@@ -102,6 +102,11 @@ releases:
       - Certificates (later build of 1.0.0) - with ``etcd_cert_remote_src``, members
         follow renewals in place. Runs connect with P-521 keys and with certificates
         that are their own CA.
+      - Hosts - a package's ``etcd.service`` that is stopped but enabled is no longer
+        started instead of the member's unit.
+      - Hosts - before systemd 257, as in Debian 12, the first drop-in of a unit did
+        not take effect. So etcd could be started during a restore, and an application
+        could miss its endpoints.
       - Hosts - enabled units, installed packages and new directories survive a power
         cut right after a run.
       - Hosts - runs no longer replace or delete files that the collection has not

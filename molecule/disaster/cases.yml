@@ -6,8 +6,13 @@ as_in_the_snapshot: cp {{ bed_dir }}/it.ledger {{ bed_dir }}/etcd.ledger
 
 steps:
   - name: The cluster is created, and one member has a disk for its data
-    # The mount is gone after a boot.
-    prepare: on etcd-1 sh -c 'mkdir /disk /data; mount --bind /disk /data'
+    prepare: |
+      # The mount is gone after a boot.
+      on etcd-1 sh -c 'mkdir /disk /data; mount --bind /disk /data'
+      # systemd has loaded the unit of a package, which is stopped but still enabled.
+      on etcd-2 sh -ec 'cd /lib/systemd/system
+        test -e etcd.service || printf "%s\n" "[Service]" ExecStart=/bin/false "[Install]" WantedBy=multi-user.target >etcd.service
+        systemctl enable etcd'
 
   - name: A schedule that systemd cannot parse
     playbook: etcd-backup.yml
@@ -63,7 +68,9 @@ steps:
       {{ interrupted }}
       all sh -c '{{ waiting_tool }}'
       begun=({{ snapshot | join(' ') }}); slow; killed_inside; noted restoring; fenced
-      if on etcd-1 systemctl start etcd; then exit 1; fi
+      # A member that does start would wait forever for the others.
+      if on etcd-1 timeout 30 systemctl start etcd; then exit 1; fi
+      [[ $(on etcd-1 systemctl show --value --property=AssertResult etcd) == no ]]
     fails: true
     leaves: []
     says: [a restore of cluster etcd was interrupted, "./etcd-restore.yml -t etcd_rollback"]

@@ -1,5 +1,7 @@
 //! Queries systemd with systemctl, which also works on hosts without a D-Bus daemon.
 
+mod unread;
+
 use crate::files::{existing, sync_dir};
 use crate::programs::{command, run};
 use ansible_protocol::clock;
@@ -25,7 +27,7 @@ const SECOND: u64 = 1_000_000;
 ///
 /// Fails with kind `io` if systemd cannot be queried.
 pub fn show(unit: &str) -> Result<Unit, Failure> {
-    Ok(parse(&properties(&[unit])?))
+    Ok(observe(&properties(&[unit])?))
 }
 
 /// Like [`show`] for several units, with one call of systemctl. The result has an entry for each name.
@@ -50,7 +52,13 @@ fn properties(units: &[&str]) -> Result<String, Failure> {
 /// systemctl prints one paragraph for each unit, in the given order. The `Id` of an alias is not its name.
 fn parse_all(units: &[&str], text: &str) -> BTreeMap<String, Unit> {
     let mut paragraphs = text.split("\n\n");
-    units.iter().map(|unit| ((*unit).to_owned(), parse(paragraphs.next().unwrap_or_default()))).collect()
+    units.iter().map(|unit| ((*unit).to_owned(), observe(paragraphs.next().unwrap_or_default()))).collect()
+}
+
+fn observe(properties: &str) -> Unit {
+    let mut unit = parse(properties);
+    unit.need_daemon_reload |= unread::has_files(Path::new("/"), &unit);
+    unit
 }
 
 fn parse(text: &str) -> Unit {
