@@ -93,5 +93,6 @@ steps:
     fails: true
     says: ["nothing was installed: the packages have etcd 3.6.0, and the cluster has 3.5"]
 
-  - name: It gets its own series
+  - name: It gets its own series, also with a pattern that its remaining packages match
+    args: [-e, '{"etcd_packages": ["etcd*"]}']
     prepare: "{{ functions }} offer 3.5.16 3"

@@ -249,9 +249,11 @@ impl Manager {
     }
 }
 
-/// Unlike dnf, rpm takes no pattern for the version.
+/// Unlike dnf, rpm takes no pattern for the version. A pattern for names is never found: it may match more than is installed.
 fn has_rpm(package: &str) -> bool {
-    let (query, start) = package.strip_suffix('*').map_or((package, ""), |start| ("--all", start));
+    let has_version = package.split('-').skip(1).any(|part| part.starts_with(|first: char| first.is_ascii_digit()));
+    let pattern = package.strip_suffix('*').filter(|_| has_version);
+    let (query, start) = pattern.map_or((package, ""), |start| ("--all", start));
     let listed = programs::run(programs::command("rpm").args(["--query", query]));
     listed.is_ok_and(|listed| listed.is_ok_and(|names| names.lines().any(|name| name.starts_with(start))))
 }
