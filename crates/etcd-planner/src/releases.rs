@@ -1,7 +1,7 @@
 //! The release of etcd on hosts that join a running cluster. It has to belong to a series that the cluster has.
 
 use crate::observed::{Live, Observed};
-use etcd_advice::{Command, Refusal, refusal};
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_config::version::Version;
 use etcd_facts::{Cluster, DataState, InstallMethod, Member};
 use etcd_host::release;
@@ -10,6 +10,19 @@ use std::collections::BTreeSet;
 /// An example of `etcd_archive` for the architecture of these hosts, in which the role replaces the version.
 pub(crate) fn archive<'a>(hosts: impl IntoIterator<Item = &'a Observed>) -> String {
     release::url(hosts.into_iter().next().map_or(release::ARCHITECTURE, |seen| &seen.architecture))
+}
+
+/// The command that gives the cluster this release. It needs archives, also for members that have packages.
+pub(crate) fn upgrade<'a>(
+    cluster: &Cluster,
+    hosts: impl IntoIterator<Item = &'a Observed>,
+    version: &impl ToString,
+) -> Command {
+    let mut upgrade = Playbook::Upgrade.run().limit(&cluster.name);
+    if cluster.members.iter().any(|member| member.install_method != InstallMethod::Archive) {
+        upgrade = upgrade.set("etcd_install_method", InstallMethod::Archive).set("etcd_archive", archive(hosts));
+    }
+    upgrade.set("etcd_version", version.to_string())
 }
 
 /// The directory with the links to unpacked releases.

@@ -161,7 +161,7 @@ impl ClusterStart<'_> {
             format!(
                 "the members of cluster {} have etcd {oldest} to {newest}: finish the upgrade with {upgrade}",
                 self.cluster.name,
-                upgrade = Playbook::Upgrade.run().set("etcd_version", newest.to_string())
+                upgrade = releases::upgrade(self.cluster, self.seen.values(), newest)
             )
         })
     }

@@ -13,10 +13,10 @@ use crate::releases;
 use crate::report::{Finding, Urgency};
 use crate::restoring::under_way;
 use ansible_protocol::{clock, grouped};
-use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
+use etcd_advice::{Code, Playbook, Refusal, refusal};
 use etcd_cluster::guard::quorum;
 use etcd_config::version::Version;
-use etcd_facts::{AlarmKind, DataState, Force, InstallMethod, Job, Member};
+use etcd_facts::{AlarmKind, DataState, Force, Job, Member};
 use etcd_host::kubernetes::QUOTA_OF_PODS;
 use itertools::Itertools;
 use std::collections::{BTreeMap, BTreeSet};
@@ -379,21 +379,11 @@ impl ClusterStatus<'_> {
             return Some(refusal!(UpgradeUnfinished, name;
                 "the members of cluster {name} have etcd {oldest} to {newest}: give all the same release with their installer"));
         }
+        let upgrade_to = |version| releases::upgrade(self.cluster, self.seen.values(), version);
         Some(
-            refusal!(UpgradeUnfinished, name, upgrade = self.upgrade_to(newest), back = self.upgrade_to(oldest).force(Force::Downgrade);
+            refusal!(UpgradeUnfinished, name, upgrade = upgrade_to(newest), back = upgrade_to(oldest).force(Force::Downgrade);
             "the members of cluster {name} have etcd {oldest} to {newest}: finish the upgrade with {upgrade}, or go back with {back}"),
         )
-    }
-
-    /// An upgrade needs archives, also for members that have packages.
-    fn upgrade_to(&self, version: &impl ToString) -> Command {
-        let mut upgrade = Playbook::Upgrade.run().limit(&self.cluster.name);
-        if self.cluster.members.iter().any(|member| member.install_method != InstallMethod::Archive) {
-            upgrade = upgrade
-                .set("etcd_install_method", InstallMethod::Archive)
-                .set("etcd_archive", releases::archive(self.seen.values()));
-        }
-        upgrade.set("etcd_version", version.to_string())
     }
 
     /// A release with known security problems.
@@ -404,10 +394,10 @@ impl ClusterStatus<'_> {
             1 => "a known security problem".to_owned(),
             count => format!("{count} known security problems"),
         };
-        let next = seen
-            .security_floor
-            .as_ref()
-            .map_or_else(|| "upgrade it to a newer series".to_owned(), |floor| self.upgrade_to(floor).to_string());
+        let next = seen.security_floor.as_ref().map_or_else(
+            || "upgrade it to a newer series".to_owned(),
+            |floor| releases::upgrade(self.cluster, [seen], floor).to_string(),
+        );
         let next = if seen.pod().is_some() {
             "upgrade it with kubeadm".to_owned()
         } else if seen.host.has_other_installer() {

@@ -49,7 +49,8 @@ fn between_two_runs_of_an_upgrade_nothing_is_installed() {
     // The version may only have been passed to the upgrade.
     for variables in [json!({ "etcd_version": "3.7.4" }), json!({ "etcd_version": "3.6.17" }), json!({})] {
         let outcome = planned(with(&variables), &observed).unwrap();
-        let next = "finish the upgrade with ./etcd-upgrade.yml -e etcd_version=3.7.4";
+        let next = "finish the upgrade with ./etcd-upgrade.yml -l etcd -e etcd_install_method=archive -e etcd_archive=\
+                    https://github.com/etcd-io/etcd/releases/download/v{version}/etcd-v{version}-linux-amd64.tar.gz -e etcd_version=3.7.4";
         let unfinished = outcome.warnings.iter().filter(|warning| warning.contains(next)).count();
         assert_eq!((unfinished, super::installs(&outcome)), (1, false), "{variables}");
     }
