@@ -49,6 +49,12 @@
       ignore_errors: true  # The last task checks the failure.
       register: embedded
 
+    - name: Read with a password before the host
+      ansible.builtin.debug:
+        msg: "{{ lookup('quorum.etcd.etcd3', '/play/none', endpoints='root:' ~ password ~ '@127.0.0.1:1') }}"
+      ignore_errors: true  # The last task checks the failure.
+      register: prefixed
+
     - name: Read the key of an empty variable
       ansible.builtin.debug:
         msg: "{{ lookup('quorum.etcd.etcd_kv', none, default=1, **ours) }}"
@@ -99,4 +105,5 @@
           - rejected is failed and 'login_password' in rejected.msg
           - unverified is failed and 'set ca_cert' in unverified.msg
           - embedded is failed and 'has a login in its URL' in embedded.msg and password not in embedded.msg
+          - prefixed is failed and 'has a login in its URL' in prefixed.msg and password not in prefixed.msg
           - nameless is failed and 'the name of a key is null' in nameless.msg

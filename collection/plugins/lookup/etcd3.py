@@ -115,6 +115,9 @@ class LookupModule(LookupBase):
         return [{"key": key, "value": b64decode(value).decode(errors="surrogateescape")} for key, value in entries]
 
     def _connection(self) -> dict[str, object]:
+        # An error of the parser would quote the password.
+        if any("@" in str(self.get_option(name)) for name in ("endpoints", "host")):
+            raise AnsibleLookupError("an endpoint has a login in its URL: remove it there, and set user and password")
         options = {ours: self.get_option(theirs) or None for ours, theirs in OPTIONS.items()}
         options["endpoints"] = [self._url(split(endpoint)) for endpoint in self.get_option("endpoints").split(",")]
         if options["client_cert"] and not options["ca_cert"]:

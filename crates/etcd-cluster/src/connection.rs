@@ -114,6 +114,8 @@ impl Session {
     ///
     /// Fails with kind `tls` if a certificate file is missing or not PEM, and with kind `invalid_option` for a malformed endpoint.
     pub fn new(connection: &Connection) -> Result<Self, Failure> {
+        // From the end, because commas in a password make endpoints of its first parts, which no message may quote.
+        connection.endpoints.iter().rev().try_for_each(|url| refuse_login(url))?;
         let urls = connection.endpoints.iter().map(|url| normalise(url));
         let endpoints = urls.process_results(|urls| urls.unique().collect_vec())?;
         if endpoints.is_empty() {
@@ -208,15 +210,18 @@ impl Session {
     }
 }
 
+/// The message does not have the password.
+fn refuse_login(url: &str) -> Result<(), Failure> {
+    let Some((_, address)) = url.rsplit_once('@') else { return Ok(()) };
+    Err(Failure::invalid_option(format!(
+        "the endpoint {address:?} has a login in its URL: remove it there, and set {}",
+        Setting::Login
+    )))
+}
+
 /// Normalizes a client URL: with a scheme, and without a trailing slash.
 pub(crate) fn normalise(url: &str) -> Result<String, Failure> {
-    // The message must not have the password.
-    if let Some((_, address)) = url.rsplit_once('@') {
-        return Err(Failure::invalid_option(format!(
-            "the endpoint {address:?} has a login in its URL: remove it there, and set {}",
-            Setting::Login
-        )));
-    }
+    refuse_login(url)?;
     let trimmed = url.trim().trim_end_matches('/');
     let full = if trimmed.contains("://") { trimmed.to_owned() } else { format!("https://{trimmed}") };
     let (scheme, host, port) = parts(&full).map_err(|wrong| {
@@ -255,6 +260,14 @@ mod tests {
         };
         let session = Session::new(&connection).unwrap().avoiding(&["https://10.0.0.1:2379/".to_owned()]);
         assert_eq!(session.endpoints(), ["https://10.0.0.2:2379", "https://10.0.0.3:2379", "https://10.0.0.1:2379"]);
+    }
+
+    #[test_case("https://root:secret,secret@127.0.0.1:1"; "with a comma")]
+    #[test_case("https://root:secret@secret,secret@127.0.0.1:1,127.0.0.1:2"; "with an at sign too")]
+    fn no_part_of_a_password_is_quoted(given: &str) {
+        let endpoints = given.split(',').map(str::to_owned).collect();
+        let msg = Session::new(&Connection { endpoints, ..Connection::default() }).unwrap_err().msg;
+        assert!(msg.starts_with("the endpoint \"127.0.0.1:1\" has a login") && !msg.contains("secret"), "{msg}");
     }
 
     #[test_case("https://10.0.0.1"; "no port")]
