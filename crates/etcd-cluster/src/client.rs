@@ -18,7 +18,7 @@ pub use etcd_facts::AuthState;
 
 use crate::channel::{self, Token, TokenCell};
 use crate::connection::{Login, Session, normalise};
-use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, status_of, wants_login};
+use crate::errors::{etcd_failure, is_refused, is_refused_by_learner, is_wrong_login, status_of, wants_login};
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::Setting;
 use etcd_client::{Channel, Client, ConnectOptions, Error, GetOptions, MemberListResponse};
@@ -232,7 +232,14 @@ impl MemberClient {
         };
         let what = format!("log in as {}", login.user);
         let token = self.ask_token(&what, &login.user, &login.password).await?;
-        let token = token.map_err(|status| self.refused(&what, &status))?;
+        let token = token.map_err(|status| {
+            let mut failure = self.refused(&what, &status);
+            // With authentication, root always exists.
+            if is_wrong_login(&status) && login.user != "root" {
+                failure.msg.push_str("; or the cluster has no such user: correct the name");
+            }
+            failure
+        })?;
         self.session_token.set(Some(token.clone()));
         self.token.set(Some(token));
         Ok(())
@@ -309,7 +316,7 @@ impl MemberClient {
         match self.ask_token(&what, user, password).await? {
             Ok(token) => Ok(Ok(token)),
             Err(status) if status.message().contains("no password user") => Ok(Err(PasswordCheck::NoPassword)),
-            Err(status) if status.message().contains("invalid user ID or password") => Ok(Err(PasswordCheck::Wrong)),
+            Err(status) if is_wrong_login(&status) => Ok(Err(PasswordCheck::Wrong)),
             Err(status) => Err(self.refused(&what, &status)),
         }
     }
@@ -350,9 +357,7 @@ impl MemberClient {
         let what = "read the authentication status";
         match self.ask_token(what, "", &SecretString::default()).await? {
             Err(status) if status.message().contains("authentication is not enabled") => Ok(AuthState::Off),
-            Err(status) if !status.message().contains("invalid user ID or password") => {
-                Err(self.refused(what, &status))
-            }
+            Err(status) if !is_wrong_login(&status) => Err(self.refused(what, &status)),
             Ok(_) | Err(_) => Ok(AuthState::On),
         }
     }

@@ -46,6 +46,11 @@ pub(crate) fn is_refused(status: &Status) -> bool {
     wants_login(status) || is_permission_denied(status) || refusals.iter().any(|part| status.message().contains(part))
 }
 
+/// Whether the password is wrong or the user unknown, which etcd does not tell apart.
+pub(crate) fn is_wrong_login(status: &Status) -> bool {
+    status.message().contains("invalid user ID or password")
+}
+
 /// The error for a rejected call: `cannot list the members on https://10.0.0.1:2379: …`, with the next step.
 pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failure {
     let message = status.message();
@@ -57,7 +62,7 @@ pub(crate) fn etcd_failure(endpoint: &str, what: &str, status: &Status) -> Failu
     if has("authentication is not enabled") {
         refused!(RequestRejected, enable = Playbook::Etcd.run().tag("etcd_auth");
             "{cause}; authentication is off on this cluster: enable it with {enable}")
-    } else if has("invalid user ID or password") {
+    } else if is_wrong_login(status) {
         let password = Setting::RootPassword;
         Failure::new(Fault::Auth, format!("{cause}; the password differs from the cluster's: correct {password}"))
     } else if wants_login(status) || status.code() == Code::Unauthenticated {

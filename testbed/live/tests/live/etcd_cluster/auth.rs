@@ -130,6 +130,8 @@ fn a_wrong_and_a_missing_password_have_different_messages() {
         let wrong = "cannot log in as root on https://HOST: etcdserver: authentication failed, invalid user ID or \
                      password; the password differs from the cluster's: correct etcd_root_password";
         assert_eq!(list(login("root", "wrong")), wrong, "{version:?}");
+        let unknown = list(login("reader", "secret"));
+        assert!(unknown.ends_with("or the cluster has no such user: correct the name"), "{version:?}: {unknown}");
         cluster.etcdctl(&["user", "add", "reader:secret"]);
         let denied = "cannot list the users on https://HOST: etcdserver: permission denied; \
                       log in as a user whose role permits it, such as root";
