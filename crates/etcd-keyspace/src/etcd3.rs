@@ -1,6 +1,6 @@
 //! One key, with the options and the results of `community.general.etcd3`.
 
-use crate::kv::{State, refuse_rounded, write};
+use crate::kv::{State, refuse_empty, refuse_rounded, write};
 use crate::{Keys, Live, Stored, differences};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;
@@ -71,6 +71,7 @@ fn text(value: Value) -> Result<String, Failure> {
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let (connection, Params { key, value, state, .. }) = (params.connection()?, params);
+    refuse_empty(&key)?;
     refuse_rounded(&key, &value)?;
     let stored = Stored { value: text(value)?.into_bytes(), ..Stored::default() };
     let desired = Keys::from_iter((state == State::Present).then(|| (key.clone().into_bytes(), stored)));

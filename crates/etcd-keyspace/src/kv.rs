@@ -8,7 +8,7 @@ mod report;
 mod request;
 
 pub use request::Params;
-pub(crate) use request::{State, refuse_rounded};
+pub(crate) use request::{State, refuse_empty, refuse_rounded};
 
 use crate::{Difference, Keys, Live, Unwritten, Writer, keys, too_large};
 use ansible_protocol::{Context, Failure, Outcome};

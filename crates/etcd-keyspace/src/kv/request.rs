@@ -56,9 +56,8 @@ impl<'a> Request<'a> {
         let (prefix, mut named) = (params.prefix.as_deref().unwrap_or_default(), Keys::new());
         for (name, value) in params.entries()? {
             let key = format!("{prefix}{name}");
-            if key.is_empty() {
-                return Err(Failure::invalid_option("a key is empty, which etcd does not allow: give it a name"));
-            } else if key.starts_with(PREFIX) && params.state != State::Read {
+            refuse_empty(&key)?;
+            if key.starts_with(PREFIX) && params.state != State::Read {
                 let msg = format!("{key} is below {PREFIX}, where runs keep their locks and records: use another key");
                 return Err(Failure::invalid_option(msg));
             }
@@ -148,6 +147,13 @@ pub(crate) fn refuse_rounded(key: &str, value: &Value) -> Result<(), Failure> {
         Value::Object(items) => items.values().try_for_each(|item| refuse_rounded(key, item)),
         _ => Ok(()),
     }
+}
+
+pub(crate) fn refuse_empty(key: &str) -> Result<(), Failure> {
+    if key.is_empty() {
+        return Err(Failure::invalid_option("a key is empty, which etcd does not allow: give it a name"));
+    }
+    Ok(())
 }
 
 /// A string as it is, and anything else as JSON.

@@ -195,6 +195,13 @@ fn etcd3_returns_the_old_value() {
 }
 
 #[test]
+fn etcd3_refuses_an_empty_key_before_it_connects() {
+    let result =
+        call("etcd3", &json!({ "host": "127.0.0.1", "port": 1, "key": "", "value": "", "state": "absent" })).unwrap();
+    assert!(result["msg"].as_str().unwrap().starts_with("a key is empty"), "{result}");
+}
+
+#[test]
 fn etcd3_names_the_option_that_turns_tls_on() {
     let cluster = &Cluster::start(Version::V3_6, 1, Options::tls());
     let endpoint = cluster.endpoints().remove(0);
