@@ -38,7 +38,7 @@
             exec 3< <(exec setsid {{ shared }}/play {{ bed }} etcd.yml {{ join | join(' ') }} 2>&1)
             run=$!
             while read -r line <&3 && [[ $line != 'TASK '*'Run the member and wait until it serves'* ]]; do :; done
-            kill -KILL -- -$run
+            kill_run $run
             etcdctl etcd-1 member list | grep -F '{{ unstarted }}'
           args: "{{ join + ['-e', 'etcd_learner=true'] }}"
           leaves: "{{ elsewhere }}"

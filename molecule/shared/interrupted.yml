@@ -30,14 +30,14 @@ interrupted: |
   }
   # A run that completes was not interrupted, and proves nothing.
   ended() { if wait $playing; then echo 'it was not interrupted' >&2; return 1; fi; }
-  sever() { kill -KILL -- -$playing; ended; }
+  sever() { kill_run $playing; ended; }
   killed() { begin "$@"; sever; }
   killed_inside() { begin 'Restore the member'; await waits; sever; }
   # The run is stopped meanwhile, so that it does not reach its next task.
   unpowered() {
     begin "$@"
     kill -STOP -- -$playing
-    {{ testbed }} power-cut {{ bed }} etcd-2 || { kill -KILL -- -$playing; return 1; }
+    {{ testbed }} power-cut {{ bed }} etcd-2 || { kill_run $playing; return 1; }
     kill -CONT -- -$playing
     ended
     {{ testbed }} power-on {{ bed }} etcd-2
