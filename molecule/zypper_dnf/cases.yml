@@ -93,6 +93,12 @@ steps:
     fails: true
     says: ["nothing was installed: the packages have etcd 3.6.0, and the cluster has 3.5"]
 
-  - name: It gets its own series, also with a pattern that its remaining packages match
-    args: [-e, '{"etcd_packages": ["etcd*"]}']
+  - name: A pattern is not satisfied by the remaining packages, of which the user has locked one
     prepare: "{{ functions }} offer 3.5.16 3"
+    args: &pattern [-e, '{"etcd_packages": ["etcd*"]}']
+    fails: true
+    says: [remove lock to allow, of etcdctl-3.5.16, remove it with zypper removelock]
+
+  - name: It gets its own series
+    prepare: on etcd-3 zypper removelock etcdctl
+    args: *pattern

@@ -21,7 +21,7 @@ pub(crate) enum Cause {
 /// Parts of the messages of apt-get, dnf and zypper in the C locale.
 const SIGNS: &[(Cause, &[&str])] = &[
     (Cause::Locked, &["Could not get lock", "System management is locked"]),
-    (Cause::Held, &["Held packages were changed"]),
+    (Cause::Held, &["Held packages were changed", "remove lock to allow"]),
     (
         Cause::Network,
         &[
@@ -60,14 +60,16 @@ pub(crate) struct Complaint {
 }
 
 impl Complaint {
-    /// The last line with a known cause, otherwise the last line.
+    /// The last line with a known cause, otherwise the problem of zypper's solver, or the last line.
     pub(crate) fn of(output: &str) -> Self {
         let lines = || output.lines().rev().map(str::trim).filter(|line| !line.is_empty());
         let known = lines().find_map(|line| {
             let (cause, _) = SIGNS.iter().find(|(_, signs)| signs.iter().any(|sign| line.contains(sign)))?;
             Some((*cause, line))
         });
-        let (cause, line) = known.unwrap_or_else(|| (Cause::Other, lines().next().unwrap_or("nothing")));
+        // zypper ends with a question. dnf indents this heading, and ends with the cause.
+        let other = output.lines().find(|line| line.starts_with("Problem: ")).or_else(|| lines().next());
+        let (cause, line) = known.unwrap_or((Cause::Other, other.unwrap_or("nothing")));
         Self { cause, line: line.to_owned(), output: output.to_owned() }
     }
 
@@ -81,6 +83,9 @@ impl Complaint {
         );
         let next = match self.cause {
             Cause::Locked => "wait until the other process has ended, and run again",
+            Cause::Held if program == "zypper" => {
+                "find that lock with zypper locks, and remove it with zypper removelock"
+            }
             Cause::Held => &unhold,
             Cause::Network => "correct the host's connection to its package sources",
             Cause::Unknown => &sources,
@@ -112,6 +117,11 @@ mod tests {
     #[test_case("Reading package lists...\nE: Unable to locate package etcdd\n", Cause::Unknown, "etcdd"; "unknown to apt")]
     #[test_case("No match for argument: etcdd\nError: Unable to find a match: etcdd\n", Cause::Unknown, "Error: "; "unknown to dnf")]
     #[test_case("dpkg: error\nE: Sub-process /usr/bin/dpkg returned an error code (1)\n\n", Cause::Other, "code (1)"; "another cause")]
+    #[test_case(
+        "Problem: 1: nothing provides 'a'\n Solution 1: do not install etcd\n\nChoose from above solutions by number or cancel [1/c/d/?] (c): c\n",
+        Cause::Other, "nothing provides"; "a dependency in zypper"
+    )]
+    #[test_case("Error: \n Problem: conflicting requests\n  - nothing provides a\n", Cause::Other, "nothing provides"; "a dependency in dnf")]
     #[test_case("", Cause::Other, "nothing"; "no output")]
     fn the_message_has_the_line_with_the_cause(output: &str, cause: Cause, part: &str) {
         let complaint = Complaint::of(output);
