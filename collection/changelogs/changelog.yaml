@@ -150,6 +150,8 @@ releases:
         chooses. ``-t etcd_keys`` keeps to the quota and to the limits of requests.
       - Restores - a snapshot that exceeds the quota is refused, unless it was taken
         with the alarm ``NOSPACE``. So is a host that is configured for another address.
+      - Restores - after a snapshot with another root password, members keep their
+        check against a start without their disk.
       - Status - losing the last spare voter is critical, so ``etcd_status_strict``
         now fails with one of three members down.
       - Upgrades - a run through sudo without ``/usr/local/bin`` in ``secure_path``

@@ -67,10 +67,7 @@ steps:
     prepare: |
       {{ interrupted }}
       all sh -c '{{ waiting_tool }}'
-      begun=({{ snapshot | join(' ') }}); slow; killed_inside; noted restoring; fenced
-      # A member that does start would wait forever for the others.
-      if on etcd-1 timeout 30 systemctl start etcd; then exit 1; fi
-      [[ $(on etcd-1 systemctl show --value --property=AssertResult etcd) == no ]]
+      begun=({{ snapshot | join(' ') }}); slow; killed_inside; noted restoring; fenced; stays_down
     fails: true
     leaves: []
     says: [a restore of cluster etcd was interrupted, "./etcd-restore.yml -t etcd_rollback"]

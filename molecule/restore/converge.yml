@@ -68,10 +68,17 @@
           playbook: etcd.yml
           args: [-e, etcd_root_password=Other.Pass1, -e, etcd_root_password_previous=Etcd.Root]
 
-        - name: A restore reports another root password
+        - name: A restore reports another root password, and still records the members and starts what is bound to them
+          prepare: |
+            on etcd-1 sh -ec 'printf "%s\n" "[Unit]" BindsTo=etcd.service After=etcd.service "[Service]" "ExecStart=/bin/sleep infinity" \
+              >/run/systemd/system/bound.service; systemctl daemon-reload; systemctl start bound'
           playbook: etcd-restore.yml
           args: [-e, "etcd_snapshot={{ bed_dir }}/it.db", -e, etcd_root_password=Other.Pass1]
           says: [its root password is that of the snapshot, "./etcd.yml -e etcd_root_password_previous="]
+          proves: |
+            all test -e /etc/etcd/member.json
+            await on etcd-1 systemctl is-active bound
+            on etcd-1 systemctl stop bound
 
         - name: The command in its message solves that
           playbook: etcd.yml

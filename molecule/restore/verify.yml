@@ -78,8 +78,7 @@
         - name: No other run starts a member
           prepare: |
             {{ interrupted }}
-            tidy; fresh; begun=({{ snapshot }}); slow; killed_inside
-            if on etcd-1 systemctl start etcd; then exit 1; fi
+            tidy; fresh; begun=({{ snapshot }}); slow; killed_inside; stays_down
           playbook: etcd.yml
           fails: true
           leaves: []

@@ -45,6 +45,11 @@ interrupted: |
 
   noted() { all grep -q "\"phase\": \"$1\"" /var/lib/etcd-restore/restore.json; }
   fenced() { all test -e /etc/systemd/system/etcd.service.d/restore.conf; }
+  stays_down() {
+    # A member that does start would wait forever for the others.
+    if on etcd-1 timeout 30 systemctl start etcd; then return 1; fi
+    [[ $(on etcd-1 systemctl show --value --property=AssertResult etcd) == no ]]
+  }
   open() { all test ! -e /etc/systemd/system/etcd.service.d/restore.conf; }
   # If the previous data was moved, the restored data is in its place.
   data() {

@@ -62,18 +62,28 @@ pub(super) async fn carry_out(params: &Params, mut plan: Plan, context: &Context
     if !params.wait {
         return Ok(outcome);
     }
-    let (view, id) = until_serving(params, &plan, &session).await?;
+    let (view, id) = until_serving(params, &plan, &session).await.map_err(|mut failure| {
+        // A member that rejects the login does serve, as after a restore of a snapshot with another password.
+        if failure.kind == ErrorKind::Auth {
+            failure.warnings.extend(finish_start(params));
+        }
+        failure
+    })?;
     if plan.has(Step::Unmark) {
         datadir::unmark_force_new_cluster(&params.data_dir)
             .map_err(|error| Failure::io(format!("unmark {}", params.data_dir.display()), error))?;
     }
     upgrade::finish(params, view.member(id));
-    outcome.warnings.extend(record::write(params));
-    outcome.warnings.extend(bound::resume(&params.host, &params.name));
+    outcome.warnings.extend(finish_start(params));
     Ok(outcome
         .with("member", view.member_facts(id))
         .with_fields(plan.restart(view.leader == Some(id)))
         .with("cluster_id", etcd_cluster::hex(view.id)))
+}
+
+/// Records the member that serves, and starts the units that were stopped with it. Returns the warnings.
+fn finish_start(params: &Params) -> impl Iterator<Item = String> {
+    record::write(params).into_iter().chain(bound::resume(&params.host, &params.name))
 }
 
 /// Waits until the member serves. If a process that was started before this call exits, it may have read an old
