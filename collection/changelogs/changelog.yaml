@@ -143,6 +143,9 @@ releases:
         is now on in etcd 3.4 too.
       - Playbooks - they fail if the inventory is empty or unreadable, or if ``-l``
         selects no member. Before, they succeeded and did nothing.
+      - Recovery - a former leader that waits for a dead host now exits instead of
+        being killed (with Linux 5.6 or newer). With older releases of etcd, ``etcd_recover_from``
+        was then refused.
       - Recovery - a member is no longer removed if it could not join again, as for
         lack of a certificate.
       - Restores (later build of 1.0.0) - ``latest`` and times no longer choose a

@@ -163,10 +163,14 @@
           unasked: true
           prepare: |
             own etcd-1 snapshot save /var/tmp/kept.db
+            # The leader asks its peers for their versions every four seconds, and the missing answer then blocks its exit.
+            lead etcd-1 etcd-2 etcd-3
+            sleep 5
+            {{ testbed }} power-cut {{ bed }} etcd-3
+            sleep 5
             own etcd-1 put /last words
             on etcd-2 sh -c 'systemctl stop etcd; f=$(ls /data/etcd/member/wal/*.wal | head -n 1)
               dd if=/dev/urandom of=$f bs=1 count=200 conv=notrunc'
-            {{ testbed }} power-cut {{ bed }} etcd-3
             rm -f {{ bed_dir }}/connections/*
           args: "{{ soon }}"
           fails: true

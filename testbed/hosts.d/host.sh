@@ -129,6 +129,7 @@ spawn() {
     --machine="$(basename "$bed")-$(<"$host/name")" --hostname="$(<"$host/name")" \
     --register=no --keep-unit --settings=no --link-journal=no \
     --resolv-conf=off --timezone=off --capability=CAP_NET_ADMIN \
+    --system-call-filter=pidfd_getfd \
     --network-namespace-path="/run/netns/$(net_of "$bed")-$(<"$host/seq")"
 }
 

@@ -8,6 +8,8 @@
 mod apply;
 /// Units that stop with the member.
 mod bound;
+/// Connections that keep a member from exiting.
+mod dead_peers;
 /// The time limit for a member's exit.
 mod exit;
 /// The state `force_new_cluster`: one start with `force-new-cluster`.

@@ -2,7 +2,7 @@
 
 use super::params::{Params, State};
 use super::transient::Transient;
-use super::{force_new_cluster, outcome_of, password_reset, restart, wait};
+use super::{dead_peers, force_new_cluster, outcome_of, password_reset, restart, wait};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Fault, Outcome};
 use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::connection::Session;
@@ -58,6 +58,7 @@ async fn stop(params: &Params, pod: &MemberPod, context: &Context) -> Result<Out
     let _turn = if asks { Some(restart::prepare_stop(params).await?) } else { None };
     // Only containerd provides them once the pod is down. A step that needs them reports a failure.
     let _ = programs::provided_etcd(&params.binary);
+    let _disconnecting = pod.pid().and_then(dead_peers::disconnect);
     kubelet::stop(&[pod], if params.kill { Duration::ZERO } else { GRACE })?;
     Ok(outcome)
 }
