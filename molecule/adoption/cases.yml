@@ -95,6 +95,8 @@ reboot:
 
   - name: Its hosts reboot without a takeover
     prepare: |
+      {{ tools }}
+      events | cmp - {{ pki }}/events
       all touch /run/old
       on etcd-2 sh -c 'systemctl daemon-reload && systemctl restart etcd.service'
     playbook: etcd-maintain.yml
@@ -102,7 +104,12 @@ reboot:
     foreign: true
     # These do not start at boot.
     restore: all systemctl start app bound behind
-    proves: all test ! -e /run/old
+    proves: |
+      {{ tools }}
+      all test ! -e /run/old
+      # A second cluster on these hosts is back, with new processes.
+      [[ $(events | grep -c =0) == "$(grep -c =0 {{ pki }}/events)" ]]
+      events >{{ pki }}/events
 
 pod:
   - name: A static pod is not taken over
