@@ -4,7 +4,7 @@ use super::params::{Params, State};
 use super::plan::{Plan, plan};
 use super::step::Step;
 use super::wait::{self, Run};
-use super::{bound, dead_peers, record, restart, start, stop, upgrade};
+use super::{bound, record, restart, start, stop, upgrade};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
 use etcd_advice::Command;
 use etcd_cluster::connection::Session;
@@ -17,9 +17,7 @@ use etcd_host::systemd::{self, systemctl};
 pub(super) async fn carry_out(params: &Params, mut plan: Plan, context: &Context) -> Result<Outcome, Failure> {
     let mut outcome = plan.outcome();
     if params.state == State::Stopped {
-        // Without force, the guard comes first, and may refuse the stop.
-        let _disconnecting = (params.force && !context.check_mode).then(|| dead_peers::disconnect(plan.unit.main_pid));
-        outcome.warnings.extend(stop::carry_out(params, &plan.steps, context, &mut systemctl).await?);
+        outcome.warnings.extend(stop::carry_out(params, &plan.unit, &plan.steps, context, &mut systemctl).await?);
         return Ok(outcome);
     }
     if context.check_mode {

@@ -95,7 +95,7 @@ pub(super) fn remember(member: &str, unit: &str, mut units: Units) -> Result<(),
 /// Stops `unit`. Those that require it keep running, and those that are bound to it are recorded.
 pub(super) async fn stop(member: &str, unit: &str) -> Result<(), Failure> {
     remember(member, unit, observe(unit, &mut systemctl)?)?;
-    exit::release_clients(unit).await?;
+    exit::before_stop(unit).await?;
     let unit = unit.to_owned();
     // In another thread, because this one closes the connections to the member. For an open one, etcd waits a second.
     let stopped = tokio::task::spawn_blocking(move || systemctl(&["stop", systemd::ALONE, &unit])).await;

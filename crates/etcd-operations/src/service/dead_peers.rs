@@ -8,25 +8,24 @@ use std::collections::BTreeSet;
 use std::io;
 use std::net::{Shutdown, TcpStream};
 use std::os::fd::{AsRawFd, OwnedFd};
-use std::path::PathBuf;
-use std::sync::mpsc::{self, RecvTimeoutError, Sender};
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 const POLL: Duration = Duration::from_secs(2);
 /// After so many retransmissions in a row, which take more than a second, a host counts as dead.
 const RETRANSMISSIONS: u32 = 3;
 
-/// Ends such connections of the process until the result is dropped. Where that fails, as before Linux 5.6 and in most
-/// containers, the process is killed after the usual timeout.
-pub(super) fn disconnect(pid: u32) -> Option<Sender<()>> {
-    let process = pidfd_open(Pid::from_raw(pid.try_into().ok()?)?, PidfdFlags::empty()).ok()?;
-    let (guard, dropped) = mpsc::channel();
+/// Ends such connections of a process that is told to exit, in the background, until it is gone. Where that fails, as before
+/// Linux 5.6 and in most containers, the process is killed after the usual timeout.
+pub(super) fn disconnect(pid: u32) {
+    let process = i32::try_from(pid).ok().and_then(Pid::from_raw).map(|pid| pidfd_open(pid, PidfdFlags::empty()));
+    let Some(Ok(process)) = process else { return };
     std::thread::spawn(move || {
-        while dropped.recv_timeout(POLL) == Err(RecvTimeoutError::Timeout) {
+        while Path::new(&format!("/proc/{pid}")).exists() {
+            std::thread::sleep(POLL);
             let _ = shut_down(pid, &process);
         }
     });
-    Some(guard)
 }
 
 fn shut_down(pid: u32, process: &OwnedFd) -> io::Result<()> {

@@ -1,5 +1,6 @@
 //! Limits the time that a member takes to exit, where others cannot wait for systemd's timeout.
 
+use super::dead_peers;
 use ansible_protocol::Failure;
 use etcd_host::programs::etcd_version;
 use etcd_host::systemd::{self, Unit, systemctl};
@@ -15,13 +16,14 @@ const POLL: Duration = Duration::from_millis(50);
 
 /// Whether the unit runs etcd 3.4, whose gateway answers with errors while it exits. Patroni then tries no other member, and
 /// demotes PostgreSQL if the exit hangs. Later releases refuse connections.
-pub(super) fn holds_clients(unit: &Unit) -> bool {
+fn holds_clients(unit: &Unit) -> bool {
     etcd_version(format!("/proc/{}/exe", unit.main_pid).as_ref()).is_some_and(|version| version.series() == (3, 4))
 }
 
-/// Begins the stop of a unit that holds its clients, and ends its process in time.
-pub(super) async fn release_clients(name: &str) -> Result<(), Failure> {
+/// Sees to it that the stop that follows does not hang. If the unit holds its clients, this begins it, and ends the process in time.
+pub(super) async fn before_stop(name: &str) -> Result<(), Failure> {
     let unit = systemd::show(name)?;
+    dead_peers::disconnect(unit.main_pid);
     if holds_clients(&unit) {
         systemctl(&["stop", "--no-block", systemd::ALONE, name])?;
         wait(&unit).await?;
@@ -29,10 +31,21 @@ pub(super) async fn release_clients(name: &str) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Begins the restart of a unit. If that is `urgent`, or the unit holds its clients, its process is ended in time.
+pub(super) async fn restart(unit: &Unit, urgent: bool) -> Result<(), Failure> {
+    let limited = urgent || holds_clients(unit);
+    systemctl(&["restart", "--no-block", &unit.name])?;
+    dead_peers::disconnect(unit.main_pid);
+    if limited {
+        wait(unit).await?;
+    }
+    Ok(())
+}
+
 /// Waits until the process exits, and kills it if that takes too long. If a peer has just died, a member may hang at
 /// its exit until systemd kills it (observed with 3.5.16), and the cluster has no quorum meanwhile. Acknowledged writes
 /// are on the disk.
-pub(super) async fn wait(unit: &Unit) -> Result<(), Failure> {
+async fn wait(unit: &Unit) -> Result<(), Failure> {
     let until = Instant::now() + EXIT_TIMEOUT;
     let mut poll = etcd_cluster::polling(POLL);
     while unit.main_pid != 0 && systemd::show(&unit.name)?.main_pid == unit.main_pid {

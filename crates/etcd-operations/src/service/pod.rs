@@ -58,7 +58,9 @@ async fn stop(params: &Params, pod: &MemberPod, context: &Context) -> Result<Out
     let _turn = if asks { Some(restart::prepare_stop(params).await?) } else { None };
     // Only containerd provides them once the pod is down. A step that needs them reports a failure.
     let _ = programs::provided_etcd(&params.binary);
-    let _disconnecting = pod.pid().and_then(dead_peers::disconnect);
+    if let Some(pid) = pod.pid() {
+        dead_peers::disconnect(pid);
+    }
     kubelet::stop(&[pod], if params.kill { Duration::ZERO } else { GRACE })?;
     Ok(outcome)
 }

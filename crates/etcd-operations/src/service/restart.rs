@@ -8,7 +8,7 @@ use etcd_cluster::turn::{self, Asked, Purpose, Turn};
 use etcd_cluster::view::{self, ClusterView};
 use etcd_cluster::{guard, hex, leader};
 use etcd_facts::Force;
-use etcd_host::systemd::{Unit, systemctl};
+use etcd_host::systemd::Unit;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -107,11 +107,7 @@ pub(crate) async fn restart(unit: &Unit, session: &Session, guarded: &Guarded) -
         Err(failure) => return Err(failure),
     };
     guarded.proved()?;
-    let limited = guarded.forced || exit::holds_clients(unit);
-    systemctl(&["restart", "--no-block", &unit.name])?;
-    if limited {
-        exit::wait(unit).await?;
-    }
+    exit::restart(unit, guarded.forced).await?;
     Ok(warning)
 }
 

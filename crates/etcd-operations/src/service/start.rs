@@ -188,9 +188,11 @@ pub(crate) async fn start(params: &Params, name: &str, unit: &Unit) -> Result<()
         systemctl(&["reset-failed", name])?;
     }
     // If systemd waits before an automatic restart, `start` has no effect.
-    let verb = if unit.is_running() { "restart" } else { "start" };
-    systemctl(&[verb, "--no-block", name])?;
-    exit::wait(unit).await?;
+    if unit.is_running() {
+        exit::restart(unit, true).await?;
+    } else {
+        systemctl(&["start", "--no-block", name])?;
+    }
     until_started(name, &unit.invocation_id).await
 }
 

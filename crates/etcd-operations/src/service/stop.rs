@@ -1,7 +1,7 @@
 //! Stops a member, also after it has left its cluster.
 
 use crate::service::restart::{guard, prepare_stop};
-use crate::service::{Params, Step, bound, exit};
+use crate::service::{Params, Step, bound, dead_peers, exit};
 use ansible_protocol::{Context, Failure};
 use etcd_host::systemd::{ALONE, Unit};
 
@@ -23,6 +23,7 @@ pub(crate) fn steps(enabled: bool, force: bool, unit: &Unit) -> Vec<Step> {
 /// Returns the refusal of the guard, kind `conflict` if another run does not finish in time, and failures of systemctl.
 pub(crate) async fn carry_out(
     params: &Params,
+    unit: &Unit,
     steps: &[Step],
     context: &Context,
     systemctl: &mut impl FnMut(&[&str]) -> Result<String, Failure>,
@@ -51,7 +52,9 @@ pub(crate) async fn carry_out(
         warnings.extend(bound::warning(&params.host, &units));
         bound::remember(name, name, units)?;
         if asks && !params.kill {
-            exit::release_clients(name).await?;
+            exit::before_stop(name).await?;
+        } else {
+            dead_peers::disconnect(unit.main_pid);
         }
         // If all members stopped at the same time, each would wait for another one to take the leadership. A removed
         // member may have exited in the meantime, so `kill` may fail.
@@ -147,7 +150,9 @@ mod tests {
             let context = Context { check_mode, ..Context::default() };
             let steps = steps(false, true, &unit);
             block_on(async {
-                carry_out(&params, &steps, &context, &mut |words: &[&str]| self.systemctl(words)).await
+                // Without a process, because only systemctl is simulated.
+                carry_out(&params, &Unit::default(), &steps, &context, &mut |words: &[&str]| self.systemctl(words))
+                    .await
             })?;
             Ok(steps)
         }

@@ -134,7 +134,7 @@ async fn after_tasks(params: &Params, record: &mut Record, warnings: &mut Vec<St
     record.write()?;
     let unit = record.launcher.unit.clone().filter(|_| !record.launcher.is_pod());
     if let Some(unit) = &unit {
-        exit::release_clients(unit).await?;
+        exit::before_stop(unit).await?;
     }
     let Err(failure) = systemctl(&["reboot"]) else { return Ok(()) };
     // The shutdown may have ended systemctl itself.
