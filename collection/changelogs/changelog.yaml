@@ -106,7 +106,8 @@ releases:
         started instead of the member's unit.
       - Hosts - before systemd 257, as in Debian 12, the first drop-in of a unit did
         not take effect. So etcd could be started during a restore, and an application
-        could miss its endpoints.
+        could miss its endpoints. The next run also loads your own drop-ins that systemd
+        has never read, which may restart the member.
       - Hosts - enabled units, installed packages and new directories survive a power
         cut right after a run.
       - Hosts - runs no longer replace or delete files that the collection has not

@@ -1,9 +1,8 @@
 //! Finds drop-ins of a unit, and their directives that change the command, the user or the environment. Only the
 //! effective value of a directive counts, after all drop-ins.
 
-use crate::unit_file::DIRECTORIES;
+use crate::unit_file;
 use etcd_facts::{DropIn, Fact};
-use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -48,26 +47,7 @@ type Reader<'a> = &'a dyn Fn(&str) -> io::Result<String>;
 ///
 /// Fails if a directory of drop-ins cannot be read.
 pub(super) fn observe(unit: &str, loaded: &[PathBuf]) -> io::Result<Vec<DropIn>> {
-    let mut found: BTreeMap<PathBuf, PathBuf> = BTreeMap::new();
-    // A drop-in of the unit hides one of the same name for all services.
-    for below in [format!("{unit}.d"), "service.d".to_owned()] {
-        for above in DIRECTORIES {
-            let directory = Path::new("/").join(above).join(&below);
-            let entries = match std::fs::read_dir(&directory) {
-                Err(error) if crate::files::is_missing(&error) => continue,
-                entries => entries
-                    .map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", directory.display())))?,
-            };
-            for path in entries.flatten().map(|entry| entry.path()) {
-                if path.extension().is_some_and(|extension| extension == "conf")
-                    && let Some(name) = path.file_name()
-                {
-                    found.entry(name.into()).or_insert(path);
-                }
-            }
-        }
-    }
-    let mut paths: Vec<PathBuf> = found.into_values().collect();
+    let mut paths = unit_file::drop_ins(Path::new("/"), unit)?;
     // Add loaded drop-ins from other directories, such as that of `systemctl set-property`. Those that no longer exist
     // are unloaded with the next daemon-reload.
     let is_new = |path: &&PathBuf| path.exists() && paths.iter().all(|other| other.file_name() != path.file_name());

@@ -1,7 +1,7 @@
 //! Finds the new files of a unit that its property `NeedDaemonReload` does not report.
 
 use super::Unit;
-use crate::unit_file::DIRECTORIES;
+use crate::unit_file::{self, DIRECTORIES};
 use itertools::Itertools;
 use std::path::Path;
 
@@ -21,18 +21,14 @@ fn has_unit_file(root: &Path, unit: &Unit) -> bool {
 fn has_drop_in(root: &Path, unit: &Unit) -> bool {
     // A path with spaces is there in pieces.
     let loaded = unit.drop_in_paths.iter().map(|path| path.display()).join(" ");
-    let directories = DIRECTORIES.map(|directory| root.join(directory).join(format!("{}.d", unit.name)));
-    let entries = directories.into_iter().flat_map(std::fs::read_dir).flatten().flatten();
-    entries
-        .filter(|entry| is_drop_in(&entry.path()))
-        .any(|entry| !loaded.contains(&format!("/{}", entry.file_name().display())))
-}
-
-/// Whether systemd would read settings from it.
-fn is_drop_in(path: &Path) -> bool {
-    path.extension().is_some_and(|extension| extension == "conf")
-        && path.file_name().is_some_and(|name| !name.as_encoded_bytes().starts_with(b"."))
-        && path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0)
+    let found = unit_file::drop_ins(root, &unit.name).unwrap_or_default();
+    found
+        .iter()
+        // Before version 244, those of all services are never loaded.
+        .filter(|path| unit_file::is_own_drop_in(unit, path))
+        .filter(|path| path.metadata().is_ok_and(|file| file.is_file() && file.len() > 0))
+        .filter_map(|path| path.file_name())
+        .any(|name| !loaded.contains(&format!("/{}", name.display())))
 }
 
 #[cfg(test)]
@@ -45,6 +41,7 @@ mod tests {
     #[test_case("a.service.d/new.conf", "DropInPaths=/run/a.service.d/renew.conf", true; "beside another")]
     #[test_case("a.service.d/old.conf", "DropInPaths=/etc/a.service.d/old.conf", false; "loaded")]
     #[test_case("a.service.d/my own.conf", "DropInPaths=\"/etc/a.service.d/my own.conf\"", false; "loaded with a space")]
+    #[test_case("service.d/new.conf", "", false; "of all services")]
     #[test_case("a.service.d/.new.conf", "", false; "hidden")]
     #[test_case("a.service.d/new.conf.bak", "", false; "a copy")]
     #[test_case("a.service.d/new.conf", "LoadState=masked", false; "of a masked unit")]
@@ -54,7 +51,7 @@ mod tests {
     fn a_file_needs_a_reload(file: &str, property: &str, expected: bool) {
         let root = tempfile::tempdir().unwrap();
         let units = root.path().join("etc/systemd/system");
-        std::fs::create_dir_all(units.join("a.service.d")).unwrap();
+        std::fs::create_dir_all(units.join(file).parent().unwrap()).unwrap();
         std::fs::write(units.join(file), "[Unit]\n").unwrap();
         let property = property.replace("ROOT", root.path().to_str().unwrap());
         let unit = parse(&format!("Id=a.service\nLoadState=loaded\n{property}"));
