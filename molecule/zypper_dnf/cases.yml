@@ -102,3 +102,14 @@ steps:
   - name: It gets its own series
     prepare: on etcd-3 zypper removelock etcdctl
     args: *pattern
+
+  - name: The pattern is satisfied now
+    playbook: ansible
+    args: [etcd, -m, quorum.etcd.etcd_release, -a, packages=etcd*]
+    says: [SUCCESS]
+    omits: [CHANGED]
+    unaudited: nothing has changed
+
+  - name: The default names bring a removed package back, too
+    prepare: on etcd-3 sh -ec 'systemctl stop etcd; rpm --erase etcd'
+    proves: on etcd-3 rpm --query etcd

@@ -249,10 +249,13 @@ impl Manager {
     }
 }
 
-/// Unlike dnf, rpm takes no pattern for the version. A pattern for names is never found: it may match more than is installed.
+/// Unlike dnf, rpm takes no pattern for the version. One for names may match more than is installed, so it counts
+/// only if no program is missing.
 fn has_rpm(package: &str) -> bool {
     let has_version = package.split('-').skip(1).any(|part| part.starts_with(|first: char| first.is_ascii_digit()));
-    let pattern = package.strip_suffix('*').filter(|_| has_version);
+    let pattern = package
+        .strip_suffix('*')
+        .filter(|_| has_version || PROGRAMS.into_iter().all(|name| programs::find(name).is_some()));
     let (query, start) = pattern.map_or((package, ""), |start| ("--all", start));
     let listed = programs::run(programs::command("rpm").args(["--query", query]));
     listed.is_ok_and(|listed| listed.is_ok_and(|names| names.lines().any(|name| name.starts_with(start))))
