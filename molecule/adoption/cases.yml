@@ -27,6 +27,8 @@ tools: |
   }
 takeover: [-t, etcd_takeover]
 dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
+# After a takeover, an old unit with another name only requires the member. What is bound to that name keeps running.
+stays_bound: "{{ layout != 'hardened' }}"
 log_remedy: chgrp etcd /var/log/etcd.log && chmod g+w /var/log/etcd.log
 series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
 upgrading: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
@@ -292,10 +294,12 @@ upgrade:
       etcd_version: "{{ series }}"
     playbook: etcd-upgrade.yml
     args: "{{ upgrading + ['--check'] }}"
-    says: ["systemd stops behind.service, bound.service"]
+    says: "{{ ['systemd stops behind.service, bound.service'] if stays_bound else [] }}"
+    omits: "{{ [] if stays_bound else ['systemd stops'] }}"
     unaudited: the inventory has the release of the next step
 
   - name: The cluster is upgraded
+    prepare: all systemctl show bound behind --property=InvocationID >{{ pki }}/bound
     playbook: etcd-upgrade.yml
     args: "{{ upgrading }}"
     writer: [client]
@@ -303,6 +307,7 @@ upgrade:
     proves: |
       {{ tools }}
       dependents
+      [[ $(all systemctl show bound behind --property=InvocationID) {{ '!=' if stays_bound else '==' }} "$(<{{ pki }}/bound)" ]]
 
 described:
   - name: Another description says that the first one is better, and names no link of the takeover
