@@ -151,7 +151,7 @@ codes! {
         RestartMemberNeeded: QuorumRisk, "a restart of a running member that does not answer and has a newer configuration to read, while the others have no quorum without it or do not answer either",
             "they may need it; `-e etcd_force=restart` overrides it";
         TurnTaken: Conflict, "a restart, stop, removal or defragmentation while another run does one in the same cluster",
-            "only one member goes down at a time, across all runs: a run waits for its turn, up to `etcd_timeout`, and then names the run that has it; the turn of a run that died expires within 20 s, that of a reboot within 15 minutes";
+            "only one member goes down at a time, across all runs: a run waits for its turn, up to `etcd_timeout`, and then names the run that has it; the turn of a run that died expires within 20 s, that of a reboot after 15 minutes with the same leader, or with the command in the message";
         UnsafeStrategy: InvalidOption, "a strategy in which hosts do not wait for each other, such as `free`, in a play of your own",
             "members could go down together; our playbooks use `linear`, whatever `ansible.cfg` says";
         SerialBatches: Conflict, "`serial` in a play of your own, while the cluster does not run",

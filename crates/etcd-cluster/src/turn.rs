@@ -14,6 +14,7 @@ use ansible_protocol::clock;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::refused;
 use etcd_client::KeyValue;
+use reserved::Reservation;
 use serde_json::{Value, json};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::JoinHandle;
@@ -109,11 +110,11 @@ pub async fn take(session: &Session, purpose: Purpose<'_>) -> Result<Asked, Fail
     }
 }
 
-/// Returns the lease, and when it was requested. `reserved` is the duration of one that nobody renews.
+/// Returns the lease, and when it was requested. Nobody renews one that is `reserved`.
 async fn wait_for(
     session: &Session,
     purpose: Purpose<'_>,
-    reserved: Option<Duration>,
+    reserved: Option<Reservation>,
 ) -> Result<Asked<(i64, Instant)>, Failure> {
     let begun = Instant::now();
     let mut heard = begun;
@@ -123,10 +124,10 @@ async fn wait_for(
         let asked = Instant::now();
         match Box::pin(attempt(&session.with_deadline(asked + LASTS / 2), purpose, reserved)).await {
             Ok(Tried::Taken(lease)) => return Ok(Asked::Mine((lease, asked))),
-            Ok(Tried::Held(holder)) if asked >= session.deadline() => {
-                return Err(waited_in_vain(purpose, &holder, begun.elapsed()));
+            Ok(Tried::Held(holder, lease)) if asked >= session.deadline() => {
+                return Err(waited_in_vain(purpose, &holder, lease, begun.elapsed()));
             }
-            Ok(Tried::Held(_)) => heard = asked,
+            Ok(Tried::Held(..)) => heard = asked,
             Err(reason) if takes_no_claims(&reason) => return Ok(Asked::Untaken { reason, serves: true }),
             Err(reason) if !reason.is_passing() || heard.elapsed() >= ELECTION => {
                 return Ok(Asked::Untaken { reason, serves: false });
@@ -143,13 +144,14 @@ pub async fn until_free(session: &Session) {
     loop {
         poll.tick().await;
         let asked = Instant::now();
-        let holder = async {
-            let session = session.with_deadline(asked + LASTS / 2);
-            holder(&session.connect_any().await?).await
+        let is_free = async {
+            let client = session.with_deadline(asked + LASTS / 2).connect_any().await?;
+            let Some(held) = holder(&client).await? else { return Ok(true) };
+            reserved::is_orphaned(&client, &held).await
         };
-        match holder.await {
-            Ok(None) => return,
-            Ok(Some(_)) => heard = asked,
+        match is_free.await {
+            Ok(true) => return,
+            Ok(false) => heard = asked,
             Err(reason) if !reason.is_passing() || heard.elapsed() >= ELECTION => return,
             Err(_) => {}
         }
@@ -161,11 +163,12 @@ pub async fn until_free(session: &Session) {
 
 enum Tried {
     Taken(i64),
-    Held(Value),
+    /// The value of the key, and its lease.
+    Held(Value, i64),
 }
 
 /// Tries the members one by one. The first one with a quorum decides.
-async fn attempt(session: &Session, purpose: Purpose<'_>, reserved: Option<Duration>) -> Result<Tried, Failure> {
+async fn attempt(session: &Session, purpose: Purpose<'_>, reserved: Option<Reservation>) -> Result<Tried, Failure> {
     let mut trouble: Option<Failure> = None;
     for endpoint in session.endpoints() {
         let answer = async {
@@ -186,22 +189,29 @@ async fn attempt(session: &Session, purpose: Purpose<'_>, reserved: Option<Durat
     Err(trouble.unwrap_or_else(|| Failure::new(Fault::Unreachable, "there is no member to query")))
 }
 
-async fn attempt_at(client: &MemberClient, purpose: Purpose<'_>, reserved: Option<Duration>) -> Result<Tried, Failure> {
+async fn attempt_at(
+    client: &MemberClient,
+    purpose: Purpose<'_>,
+    reserved: Option<Reservation>,
+) -> Result<Tried, Failure> {
     let held = holder(client).await?;
-    if let Some(other) = held.as_ref().filter(|held| reserved.is_none() || !purpose.is_that_of(held)) {
-        return Ok(Tried::Held(described(other)));
+    if let Some(other) = held.as_ref().filter(|held| reserved.is_none() || !purpose.is_that_of(held))
+        && !reserved::is_orphaned(client, other).await?
+    {
+        return Ok(Tried::Held(described(other), other.lease()));
     }
-    let (key, lasts, revision) = (key(), reserved.unwrap_or(LASTS), held.as_ref().map_or(0, KeyValue::mod_revision));
+    let lasts = reserved.map_or(LASTS, |reserved| reserved.lasts);
+    let (key, revision) = (key(), held.as_ref().map_or(0, KeyValue::mod_revision));
     let value = json!({
         "host": host(), "operation": purpose.operation, "member": purpose.member, "since": clock::now().to_string(),
-        "lasts": lasts.as_secs(),
+        "lasts": lasts.as_secs(), "member_id": reserved.and_then(|reserved| reserved.member_id).map(crate::hex),
     });
     let claimed = claim::claim(client, "take the turn", lasts, (&key, value.to_string()), &[(&key, revision)]).await?;
     if let Some(earlier) = claimed.and(held) {
         // It has no key any more, and expires by itself if this fails.
         let _ = claim::give_back(client, earlier.lease()).await;
     }
-    Ok(claimed.map_or(Tried::Held(Value::Null), |claim| Tried::Taken(claim.lease)))
+    Ok(claimed.map_or(Tried::Held(Value::Null, 0), |claim| Tried::Taken(claim.lease)))
 }
 
 /// The run that has the turn.
@@ -281,16 +291,24 @@ fn takes_no_claims(failure: &Failure) -> bool {
     ["space exceeded", "corrupt cluster"].iter().any(|part| failure.msg.contains(part))
 }
 
-fn waited_in_vain(purpose: Purpose<'_>, holder: &Value, waited: Duration) -> Failure {
+fn waited_in_vain(purpose: Purpose<'_>, holder: &Value, lease: i64, waited: Duration) -> Failure {
     let text = |name: &str, otherwise: &'static str| match holder[name].as_str() {
         Some(text) if !text.is_empty() => text.to_owned(),
         _ => otherwise.to_owned(),
     };
+    let lasts = holder["lasts"].as_u64().unwrap_or(LASTS.as_secs());
+    let sooner = if lasts > LASTS.as_secs() {
+        format!(
+            ", and that time begins again with a new leader; if the run has died, end its turn now: etcdctl lease revoke {lease:x}"
+        )
+    } else {
+        String::new()
+    };
     refused!(TurnTaken;
         "the {} of {} has waited {} s for its turn, because one member of a cluster goes down at a time, and since \
          {} a run on {} has been doing the {} of {}: the member was not changed; run the same command again once \
-         that run has ended; the turn of a run that died expires within {} s (key {})",
-        purpose.operation, purpose.member, waited.as_secs(), text("since", "an unknown time"), text("host", "an unknown host"), text("operation", "change"), text("member", "another member"), holder["lasts"].as_u64().unwrap_or(LASTS.as_secs()), key()).with("holder", holder)
+         that run has ended; the turn of a run that died expires within {lasts} s (key {}){sooner}",
+        purpose.operation, purpose.member, waited.as_secs(), text("since", "an unknown time"), text("host", "an unknown host"), text("operation", "change"), text("member", "another member"), key()).with("holder", holder)
 }
 
 #[cfg(test)]
@@ -303,7 +321,7 @@ mod tests {
         let holder = json!({
             "host": "etcd-2", "operation": "removal", "member": "etcd-3 (abc)", "since": "2026-11-21T01:04:47Z",
         });
-        let failure = waited_in_vain(purpose, &holder, Duration::from_secs(60));
+        let failure = waited_in_vain(purpose, &holder, 1, Duration::from_secs(60));
         assert_eq!(failure.kind, ErrorKind::Conflict);
         assert_eq!(
             failure.msg,
@@ -312,6 +330,6 @@ mod tests {
              again once that run has ended; the turn of a run that died expires within 20 s (key /quorum.etcd/turn)"
         );
         // Unexpected content of the key must not cause another error.
-        assert!(waited_in_vain(purpose, &Value::Null, Duration::ZERO).msg.contains("the change of another member"));
+        assert!(waited_in_vain(purpose, &Value::Null, 0, Duration::ZERO).msg.contains("the change of another member"));
     }
 }

@@ -92,6 +92,9 @@ async fn claim_turn(
     let others = session.beside(view.members.iter().flat_map(|member| &member.client_urls));
     let label = member.label();
     let purpose = Purpose { operation: "removal", member: &label, avoid: &member.client_urls };
+    if !member.health.is_healthy() {
+        turn::reserved::cancel(&others, member.id, &member.client_urls).await;
+    }
     let asked = turn::take(&others, purpose).await?;
     match asked {
         Asked::Untaken { reason, serves: false } if !desired.force => Err(reason),

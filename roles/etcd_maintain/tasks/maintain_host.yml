@@ -3,7 +3,7 @@
   when: inventory_hostname in _etcd_step.hosts
   vars:
     _etcd_if_interrupted: >-
-      This host may still have the turn, for up to 15 minutes, and the holds of the tasks. The same command takes them over, and goes on.
+      This host may still have the turn, for about 15 minutes, and the holds of the tasks. The same command takes them over, and goes on.
   block:
     - name: Take the turn, and move the leadership away
       quorum.etcd.etcd_reboot:

@@ -1,6 +1,6 @@
 //! Carries a plan out, and waits until the member serves.
 
-use super::params::{Params, State};
+use super::params::{Params, State, own_id};
 use super::plan::{Plan, plan};
 use super::step::Step;
 use super::wait::{self, Run};
@@ -8,7 +8,7 @@ use super::{bound, record, restart, start, stop, upgrade};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
 use etcd_advice::Command;
 use etcd_cluster::connection::Session;
-use etcd_cluster::turn::{Asked, Turn};
+use etcd_cluster::turn::{Asked, Turn, reserved};
 use etcd_cluster::view::ClusterView;
 use etcd_facts::Force;
 use etcd_host::datadir;
@@ -30,6 +30,9 @@ pub(super) async fn carry_out(params: &Params, mut plan: Plan, context: &Context
     let mut session = params.session()?;
     let mut turn = None;
     if plan.takes_turn() {
+        if let Some(id) = own_id(params) {
+            reserved::cancel(&session, id, &params.own_urls()).await;
+        }
         let asked = restart::take_turn(params, "restart", &mut session).await?;
         // The cluster may have changed during the wait: this member may serve now, or another one may be down.
         plan = Box::pin(self::plan(params, systemd::show(&params.name)?, context)).await?;

@@ -75,8 +75,7 @@ impl Guarded {
 ///
 /// Kind `quorum_risk`, with the members that are down, and the override.
 pub async fn guard(params: &Params, session: &Session) -> Result<Guarded, Failure> {
-    let local = local_id(session).await;
-    let id = local.or_else(|| own_id(params));
+    let id = member_id(params, session).await;
     let observed = ClusterView::observe(session).await;
     let verdict = match (&observed, id) {
         (Ok(view), Some(id)) => guard::may_restart(view, id),
@@ -115,6 +114,11 @@ pub(crate) async fn restart(unit: &Unit, session: &Session, guarded: &Guarded) -
 pub async fn hand_over(session: &Session, guarded: &Guarded) -> Result<(), Failure> {
     let (Some(view), Some(id)) = (&guarded.view, guarded.id) else { return Ok(()) };
     leader::hand_over(session, view, id).await.map(drop)
+}
+
+/// The ID of this host's member, also if it is down.
+pub(super) async fn member_id(params: &Params, session: &Session) -> Option<u64> {
+    local_id(session).await.or_else(|| own_id(params))
 }
 
 /// The ID of the member that answers on the first endpoint, which is this host's own.

@@ -7,7 +7,7 @@ use crate::service::{exit, restart, wait};
 use ansible_protocol::{Failure, Outcome, clock};
 use etcd_advice::{Playbook, refused};
 use etcd_cluster::polling;
-use etcd_cluster::turn::reserved;
+use etcd_cluster::turn::reserved::{self, Reservation};
 use etcd_facts::reboot::{Obstacle, Progress};
 use etcd_host::kubernetes::Manifests;
 use etcd_host::patching::{drop_ins, holds, needs, refusal};
@@ -61,7 +61,9 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
     let inspection = super::inspect(params, earlier.as_ref())?;
     refuse(params, &inspection.obstacles)?;
     let has_returned = inspection.progress == Some(Progress::Returned);
-    let outcome = Outcome::new(false).with("tasks", if has_returned { "" } else { &params.work.tasks });
+    // Its own turn and holds do not outlast the run, but it ends those of an interrupted one.
+    let outcome = Outcome::new(inspection.progress == Some(Progress::Begun))
+        .with("tasks", if has_returned { "" } else { &params.work.tasks });
     if check_mode {
         let member = params.restart(None);
         return restart::guard(&member, &member.session()?).await.map(|_| outcome);
@@ -167,7 +169,8 @@ fn refuse(params: &Params, obstacles: &[Obstacle]) -> Result<(), Failure> {
 /// Takes the turn, checks that the cluster can spare the member, and moves the leadership away.
 async fn step_aside(params: &Params, lasts: Duration) -> Result<(), Failure> {
     let member = params.restart(None);
-    reserved::reserve(&member.session()?, params.purpose(), lasts).await?;
+    let member_id = restart::member_id(&member, &member.session()?).await;
+    reserved::reserve(&member.session()?, params.purpose(), Reservation { lasts, member_id }).await?;
     let session = member.session()?;
     restart::hand_over(&session, &restart::guard(&member, &session).await?).await
 }

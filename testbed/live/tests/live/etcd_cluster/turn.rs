@@ -4,6 +4,7 @@ use super::{connection, run, session};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::turn::reserved::{self, Reservation};
 use etcd_cluster::turn::{self, Asked, Purpose};
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -145,4 +146,34 @@ fn without_quorum_or_space_there_is_no_turn() {
     cluster.member(0).kill();
     let asked = run(async { take(&session, "etcd-2").await });
     assert!(matches!(asked, Ok(Asked::Untaken { serves: false, .. })));
+}
+
+#[test]
+fn a_reserved_turn_counts_until_its_member_is_gone_or_it_is_ended() {
+    for version in Version::tested(&[Version::V3_4]) {
+        let cluster = Cluster::start(version, 1, Options::tls());
+        let id = u64::from_str_radix(cluster.etcdctl(&["member", "list"]).split(',').next().unwrap(), 16).unwrap();
+        let reserve = |id| {
+            let reservation = Reservation { lasts: Duration::from_secs(900), member_id: Some(id) };
+            run(reserved::reserve(&session(&cluster), purpose("rebooted"), reservation)).unwrap();
+        };
+        let cancel = |id| {
+            run(async {
+                reserved::cancel(&session(&cluster), id, &[]).await;
+                Ok(())
+            })
+        };
+        let take_now = || run(take(&session(&cluster).with_deadline(Instant::now()), "other"));
+
+        reserve(id);
+        cancel(id + 1).unwrap();
+        let refusal = take_now().map(drop).unwrap_err().msg;
+        cluster.etcdctl(&Vec::from_iter(refusal.split_once("etcdctl ").unwrap().1.split(' ')));
+        assert!(matches!(take_now(), Ok(Asked::Mine(_))), "after the suggested command");
+        reserve(id);
+        cancel(id).unwrap();
+        assert!(matches!(take_now(), Ok(Asked::Mine(_))), "after it was cancelled");
+        reserve(id + 1);
+        assert!(matches!(take_now(), Ok(Asked::Mine(_))), "for a member of another cluster");
+    }
 }
