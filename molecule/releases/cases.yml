@@ -20,7 +20,7 @@ upgrades:
   - name: One member is upgraded to 3.7
     args: &newest "{{ archives + ['-e', 'etcd_version=3.7', '-e', 'etcd_upgrade_pause_after=1'] }}"
     leaves: [revision, process, /opt/etcd]
-    says: [in the next run, "; 3.7."]
+    says: [in the next run, "; 3.7.", the run pauses here]
 
   - name: Meanwhile, etcd.yml leaves the versions as they are
     playbook: etcd.yml
@@ -38,6 +38,7 @@ upgrades:
     leaves: [revision, process, /opt/etcd]
     alters: [link /opt/etcd/current 3.7.]
     says: [cluster etcd has etcd 3.7.]
+    omits: [the run pauses here]
 
 # What the guide says about going back, and the upgrade of a cluster that does not run.
 outages:

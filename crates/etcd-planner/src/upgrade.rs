@@ -183,9 +183,13 @@ pub(crate) fn run(request: &Request, context: &Context, findings: &mut Findings)
     let table = table(&[upgrade.steps.rows(), upgrade.later.clone()].concat());
     let mut tasks = upgrade.steps.tasks(context.check_mode);
     tasks.extend((!context.check_mode).then(|| Task::of_run(Action::PlanAgain)));
+    let mut report = if acts { table.clone() } else { upgrade.versions() };
+    if !acts && !upgrade.steps.is_empty() && request.pause_after > 0 {
+        report.push("the run pauses here, because of etcd_upgrade_pause_after: the same command goes on".to_owned());
+    }
     let planned = Planned {
         steps: if acts { tasks } else { Vec::new() },
-        report: if acts { table.clone() } else { upgrade.versions() },
+        report,
         table,
         hosts: &upgrade.hosts,
         clusters: &upgrade.clusters,

@@ -52,3 +52,12 @@
         _etcd_steps: "{{ _etcd_maintain_plan.steps | default([]) }}"
         _etcd_saves_before: stop
       tags: *maintains
+
+# Without tags, so that it is for a run that has none either.
+- name: Say that the hosts were not patched
+  ansible.builtin.debug:
+    msg: "no host was patched or rebooted: etcd_maintain_tasks and etcd_reboot_when apply only with -t etcd_reboot"
+  run_once: true
+  when:
+    - "'etcd_reboot' not in ansible_run_tags"
+    - _etcd_parsed_maintain_tasks is truthy or _etcd_parsed_reboot_when != 'always'

@@ -100,7 +100,8 @@ impl ClusterStatus<'_> {
         }
         findings.warnings.extend((!done.is_empty()).then(|| {
             format!(
-                "this run skips {}, which an interrupted run has finished; the run after it takes all hosts again",
+                "this run skips {}, which an interrupted run has finished, even if tasks or variables have changed since; \
+                 the run after it takes all hosts again",
                 listed(&done)
             )
         }));
