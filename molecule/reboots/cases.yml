@@ -18,6 +18,13 @@ functions: |
     [[ -z $(all find /etc/needrestart /etc/apt -name 'zz-quorum-etcd.conf' -o -name '*quorum-etcd-reboot') ]]
     [[ -z $(etcdctl etcd-1 get /quorum.etcd/turn) ]]
   }
+  # Starts a run with these options, whose tasks do not end on this host.
+  hang_in_turn() {
+    script $1 'touch /run/patching; while [ -e /root/patch ]; do sleep 1; done; rm /run/patching'
+    setsid {{ shared }}/play {{ bed }} etcd-maintain.yml {{ patch | join(' ') }} "${@:2}" &
+    patience=180 await on $1 test -e /run/patching
+  }
+  kill_in_turn() { hang_in_turn $1 -l $2; kill_run $!; on $1 rm /root/patch; }
   replace_libc='library=$(ls /usr/lib/*/libc.so.6); cp $library $library.new; mv $library.new $library'
   finished() { released; all test ! -e /var/lib/quorum-etcd-reboot.json; }
 
@@ -46,6 +53,8 @@ steps:
       on etcd-2 sh -c 'printf "Package: etcd-server\nPin: version *\nPin-Priority: 1001\n" >/etc/apt/preferences.d/mine'
       on etcd-2 unattended-upgrade --verbose
       on etcd-2 sh -c 'dpkg-query --show other etcd-server | xargs | grep -x "etcd-server 3.* other 2"; dpkg --install /srv/new/other-1.deb'
+      # apt does not notice a change of dpkg's status that keeps its size and its second.
+      on etcd-2 rm -f /var/cache/apt/pkgcache.bin
       [[ $(pid etcd) == "$member" && $(pid bystander) != "$bystander" ]]
       on etcd-2 needrestart -b -r l | grep -x 'NEEDRESTART-SVC: etcd.service'
     leaves: []
@@ -66,6 +75,13 @@ steps:
     says: ["{{ addresses[0] }} run the tasks, and reboot in wave 3"]
     leaves: []
     recap: 3
+    unaudited: nothing has changed
+
+  - name: Without the tag, a run says that it has not patched
+    playbook: etcd-maintain.yml
+    args: "{{ patch[2:] }}"
+    says: [no host was patched or rebooted]
+    recap: 0
     unaudited: nothing has changed
 
   - name: A missing file of tasks is refused
@@ -168,9 +184,7 @@ steps:
 
   - name: No run takes over from one that may go on, and a killed one keeps the turn from other hosts
     prepare: |
-      {{ functions }} script etcd-3 'touch /run/patching; while [ -e /root/patch ]; do sleep 1; done'
-      setsid {{ shared }}/play {{ bed }} etcd-maintain.yml {{ patch | join(' ') }} &
-      patience=180 await on etcd-3 test -e /run/patching
+      {{ functions }} hang_in_turn etcd-3
       refused() { [[ $("${@:2}" {{ shared }}/play {{ bed }} etcd-maintain.yml -t etcd_reboot 2>&1 | tr -s ' \n' ' ') == *"$1"* ]]; }
       refused 'another run on this controller is working on' || { kill_run $!; false; }
       kill_run $!
@@ -226,6 +240,31 @@ steps:
     args: "{{ patch }}"
     says: ["{{ addresses[2] }} has rebooted in an earlier run"]
     proves: "{{ functions }} rebooted etcd-1; patched 1 1 4; finished"
+
+  - name: To end the turn and the holds of a killed run is a change
+    prepare: |
+      {{ functions }} kill_in_turn etcd-2 {{ addresses[1] }}
+      own etcd-1 snapshot save /root/in-turn.db
+    playbook: etcd-maintain.yml
+    args: "{{ reboot + ['-e', 'etcd_reboot_when=never'] }}"
+    recap: 1
+    proves: "{{ functions }} finished"
+    unaudited: the next step would undo its writes
+
+  - name: A snapshot of that time brings the turn back
+    playbook: etcd-restore.yml
+    args: [-e, "etcd_snapshot={{ addresses[0] }}:/root/in-turn.db", -e, etcd_force=in_use, --skip-tags, etcd_pause]
+    proves: etcdctl etcd-1 get /quorum.etcd/turn | grep reboot
+    unaudited: the key of the turn is there
+
+  - name: That keeps no host waiting, and a member that is lost in its own turn is recovered
+    prepare: |
+      {{ functions }} kill_in_turn etcd-3 {{ addresses[2] }}
+      on etcd-3 sh -c 'systemctl stop etcd; rm -r /data/etcd/member /var/lib/quorum-etcd-reboot.json /etc/apt/preferences.d/*-reboot'
+      on etcd-3 find /etc/needrestart -name zz-quorum-etcd.conf -delete
+    playbook: etcd-recover.yml
+    args: [--skip-tags, etcd_pause]
+    proves: "{{ functions }} finished"
 
   - name: The holds return
     set: {etcd_hold_packages: true}
