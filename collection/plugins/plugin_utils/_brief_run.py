@@ -126,9 +126,11 @@ class Run:
 
     def record_foreign_failure(self, task: Any, host: str, state: str) -> None:
         """A user's task fails the step that includes it, unless a rescue follows."""
-        while task is not None and not getattr(task, "rescue", None):
-            task = task._parent
-        if task is None and self._step and self._step.tasks:
+        block = task
+        while block is not None and not getattr(block, "rescue", None):
+            block = block._parent
+        if block is None and self._step and self._step.tasks:
+            self._step.tasks[task._uuid] = task.get_name()
             self._step.record(host, state)
 
     def _fail(self, task: Task, host: str, state: str, data: dict[str, Any], is_for_all: bool) -> None:

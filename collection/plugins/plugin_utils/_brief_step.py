@@ -45,8 +45,11 @@ class Step:
         self._index: int = loop["index0"]
         self.key = (include._uuid, self._index) if include else task._uuid
         self.planned = self._plan[self._index]
+        variables = task.get_vars()
+        # A step whose name says too little has a title on its first task.
+        self._title = str(variables.get("_etcd_title") or self.planned.get("name", "").replace("_", " ").capitalize())
         # What stays if the run is killed in this step.
-        self.if_interrupted = str(task.get_vars().get("_etcd_if_interrupted", ""))
+        self.if_interrupted = str(variables.get("_etcd_if_interrupted", ""))
         self.began = time.monotonic()
         self.states: dict[str, str] = {}
         # The names of the tasks that ran, by their IDs.
@@ -79,7 +82,7 @@ class Step:
     def finished(self) -> str:
         """Its line. The name of a single task says more than that of its step."""
         state, names = self.state(), list(self.tasks.values())
-        title = names[-1] if len(names) == 1 else self.planned["name"].replace("_", " ").capitalize()
+        title = names[-1] if len(names) == 1 else self._title
         transferred = sum(_transfers.read(task_id)[0] for task_id in self.tasks)
         notes = self._members() + ([bytes_to_human(transferred)] if transferred else [])
         notes += [f"{other}: {self.hosts(other)}" for other in STATES if other != state and self.hosts(other)]

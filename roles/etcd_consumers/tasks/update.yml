@@ -6,6 +6,7 @@
     loop_var: _etcd_consumer
     label: "{{ _etcd_consumer.name }}"
   vars:
+    _etcd_title: Update the certificates and endpoints of applications
     _etcd_consumers_place: "{{ _etcd_consumer }}"
 
 - name: Update the consumers one by one

@@ -2,6 +2,8 @@
 - name: Clean up the host
   when: inventory_hostname in _etcd_step.hosts
   tags: [etcd_data]
+  vars:
+    _etcd_title: Remove the configuration and the scheduled jobs
   block:
     - name: Remove the scheduled jobs, with their results and metrics
       quorum.etcd.etcd_jobs:

@@ -1,6 +1,6 @@
 ---
 # A single call, so that a member that does not serve gets its old release back even if the controller has died.
-- name: Upgrade the member, and wait until it serves on {{ _etcd_step.hosts | join(', ') }}
+- name: Change the member's release, and wait until it serves on {{ _etcd_step.hosts | join(', ') }}
   quorum.etcd.etcd_service:
     state: upgraded
     version: "{{ _etcd_upgrade_this.to }}"

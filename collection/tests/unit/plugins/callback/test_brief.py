@@ -159,6 +159,13 @@ def test_failures_and_the_users_tasks_are_visible_and_secrets_are_not(tmp_path):
     assert not re.search("Secret|WARNING", output), output
 
 
+def test_a_failed_task_of_the_user_is_not_blamed_on_the_task_before_it(tmp_path):
+    (tmp_path / "mine.yml").write_text("- fail:")
+    tasks = [returning("Prepare", {}), {"include_tasks": str(tmp_path / "mine.yml")}]
+    files = {"patch": [{"block": tasks, "vars": {"_etcd_title": "Patch the host"}}]}
+    assert "failed TIME db1 Patch the host" in run(tmp_path, [step("patch", "db1")], files).splitlines()
+
+
 def test_verbose_output_is_that_of_the_default_callback(tmp_path):
     def verbose(callback):
         steps, files = [step("show", lines=TABLE), step("join")], {"join": [returning("Join", REFUSED)]}
