@@ -90,11 +90,11 @@
       {{ run.stderr }}
   vars:
     rc: "{{ lookup('ansible.builtin.file', bed_dir ~ '/case.rc') | int }}"
-    # Older versions of ansible-core print messages in YAML's single quotes, which doubles those in them.
-    layout_marks: \s|'(?=\s*')
-    text: "{{ (run.stdout ~ run.stderr) | regex_replace(layout_marks, '') }}"
-    unsaid: "{{ case.says | default([]) | map('regex_replace', layout_marks, '') | reject('in', text) }}"
-    said: "{{ case.omits | default([]) | map('regex_replace', layout_marks, '') | select('in', text) }}"
+    # The oldest ansible-core prints messages in YAML's single quotes, which doubles those in them.
+    printed_quote: "{{ \"''\" if lookup('env', 'CORE') == 'oldest' else \"'\" }}"
+    text: "{{ (run.stdout | replace(printed_quote, \"'\") ~ run.stderr) | regex_replace('\\s', '') }}"
+    unsaid: "{{ case.says | default([]) | map('regex_replace', '\\s', '') | reject('in', text) }}"
+    said: "{{ case.omits | default([]) | map('regex_replace', '\\s', '') | select('in', text) }}"
     recap: "{{ run.stdout | regex_findall('changed=(\\d+)') | map('int') }}"
     before: "{{ lookup('ansible.builtin.file', bed_dir ~ '/before', rstrip=false).splitlines() }}"
     differing: "{{ before | symmetric_difference(after) | reject('match', '^\\S+ leader$') }}"
