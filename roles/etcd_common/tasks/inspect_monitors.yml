@@ -16,4 +16,5 @@
   # A monitoring host may be down or broken for a while, which must not hold up the members or their status.
   ignore_unreachable: "{{ _etcd_sets_up_monitors is undefined }}"
   ignore_errors: "{{ _etcd_sets_up_monitors is undefined }}"
+  any_errors_fatal: false
   register: _etcd_monitors  # noqa: var-naming[no-role-prefix]

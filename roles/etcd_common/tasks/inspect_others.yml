@@ -12,4 +12,5 @@
   # One member that answers is enough. Some may be down, or unable to start anything, for example because of a broken disk.
   ignore_unreachable: true
   ignore_errors: true
+  any_errors_fatal: false
   register: _etcd_asked  # noqa: var-naming[no-role-prefix]

@@ -16,6 +16,7 @@
   delegate_to: "{{ item }}"
   ignore_unreachable: true
   ignore_errors: true
+  any_errors_fatal: false
   register: _etcd_looked_up_outside  # noqa: var-naming[no-role-prefix]
   tags: [always, etcd_assert]
 

@@ -7,6 +7,7 @@
   # A node that is down or broken must not keep the run from finishing. The next task names it.
   ignore_unreachable: true
   ignore_errors: true
+  any_errors_fatal: false
   register: _etcd_kubelets  # noqa: var-naming[no-role-prefix]
 
 - name: Name the nodes that are left

@@ -21,4 +21,5 @@
   become: false
   # The status reports what cannot be inspected.
   ignore_errors: true
+  any_errors_fatal: false
   register: _etcd_consumers_local

@@ -31,6 +31,7 @@
   delegate_to: "{{ item }}"
   ignore_unreachable: true
   ignore_errors: true
+  any_errors_fatal: false
   register: _etcd_restore_control_planes
 
 - name: Refuse what is unsafe
