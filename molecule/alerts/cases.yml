@@ -110,6 +110,20 @@ last:
     fails: true
     says: [member etcd-2 is down, node_exporter of etcd-2 is down]
 
+  - name: The servers get their files while the host of a member is down
+    prepare: |
+      on etcd-4 sh -c 'rm /etc/etcd-monitor/rules/*.yml'
+      {{ testbed }} cut {{ bed }} etcd-2
+      rm -f {{ bed_dir }}/connections/*
+    restore: "{{ testbed }} reconnect {{ bed }} etcd-2"
+    playbook: etcd-monitor.yml
+    args: [-t, etcd_monitor_conf, -e, etcd_timeout=20]
+    fails: true
+    says: [member etcd-2 is down]
+    proves: |
+      on etcd-4 grep -rq EtcdAlarm /etc/etcd-monitor/rules
+      await {{ watch }} up 6
+
   - name: A run that was killed before the reload is finished by the next one
     prepare: |
       on etcd-4 sh -c 'cd /etc/etcd-monitor; sed -i s/EtcdAlarm/Other/ rules/*.yml; systemctl reload prometheus; sleep 2

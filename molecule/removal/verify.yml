@@ -4,6 +4,12 @@
   gather_facts: false
   vars:
     elsewhere: [' member [0-9a-f]+, ', ' revision ']
+    # With these, a removal writes the root password to all members.
+    writes_password: |
+      etcd:
+        vars:
+          etcd_consumers: [{name: tool, endpoints: {path: '{{ bed_dir }}/tool.env'}}]
+          etcd_root_password_previous: Former.Root
   tasks:
     - name: Remove members with problems
       ansible.builtin.include_tasks: ../shared/case.yml
@@ -12,6 +18,15 @@
           playbook: etcd.yml
           args: [-e, etcd_init=existing]
 
+        - name: None leaves if the password cannot be written to a host that is up
+          prepare: on etcd-2 sh -c 'echo Former.Root >/run/former; mount --bind -o ro /run/former /etc/etcd/etcd.pass'
+          restore: on etcd-2 umount /etc/etcd/etcd.pass
+          inventory: "{{ writes_password }}"
+          args: [-l, "{{ addresses[3] }},{{ addresses[4] }}"]
+          fails: true
+          says: ["the root password was not written to {{ addresses[1] }}:"]
+          proves: (($(etcdctl etcd-1 member list | wc -l) == 5))
+
         - name: Two members without network or power
           prepare: |
             {{ testbed }} power-cut {{ bed }} etcd-4
@@ -19,7 +34,9 @@
             rm -f {{ bed_dir }}/connections/*
             for host in etcd-1 etcd-2 etcd-3; do await own $host get /; done
           # The monitoring host may be down too.
-          inventory: "infra: {hosts: {'{{ addresses[3] }}': null}}"
+          inventory: |
+            infra: {hosts: {'{{ addresses[3] }}': null}}
+            {{ writes_password }}
           args: [-l, "{{ addresses[3] }},{{ addresses[4] }}", --timeout, '10']
           leaves: "{{ elsewhere }}"
           alters: [", started, etcd-4, ", ", started, etcd-5, "]

@@ -6,3 +6,4 @@
     files: "{{ _etcd_inventory.password_files }}"
   loop: "{{ _etcd_password_hosts | default(_etcd_peers.hosts) }}"
   delegate_to: "{{ item }}"
+  register: _etcd_password_written  # noqa: var-naming[no-role-prefix]

@@ -16,3 +16,12 @@
       when: _etcd_parsed_root_password_previous is truthy
       # The next run of role etcd writes it there.
       ignore_unreachable: true
+      # Otherwise such a host would end a removal, which has any_errors_fatal.
+      ignore_errors: true  # noqa: ignore-errors
+
+    - name: Fail if it was not written to a host that is up
+      ansible.builtin.fail:
+        msg: "the root password was not written to {{ _etcd_left | join(', ') }}: correct the error, then run the same command again"
+      vars:
+        _etcd_left: "{{ _etcd_password_written.results | select('reachable') | select('failed') | map(attribute='item') }}"
+      when: _etcd_parsed_root_password_previous is truthy and _etcd_left is truthy

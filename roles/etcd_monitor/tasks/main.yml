@@ -21,6 +21,7 @@
       when: "'etcd_metrics' not in _etcd_inventory.tags"
       # The other members show the CA as well.
       ignore_unreachable: true
+      any_errors_fatal: false
       tags: [etcd_monitor_conf]
 
     - name: Inspect the timer that exports its status too
