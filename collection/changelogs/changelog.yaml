@@ -117,6 +117,8 @@ releases:
         ``mitogen_linear``. The default ``etcd_packages`` covers ``dnf`` and ``zypper``.
       - Hosts - services with ``Requires=etcd.service`` or ``BindsTo=etcd.service``
         no longer stay stopped after an upgrade or a restore.
+      - Hosts - with ansible-core 2.21, your plays after a playbook of the collection
+        no longer see the facts of one host on all of them.
       - Installation - a host without etcd no longer gets a release of another minor
         version than its cluster or its data has.
       - Maintenance - defragmentation, snapshots, drills and upgrades check the free

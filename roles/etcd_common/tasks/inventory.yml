@@ -3,6 +3,13 @@
 - name: Read the inventory
   ansible.builtin.import_tasks: ../../etcd_common/tasks/read_inventory.yml
 
+# In ansible-core 2.21, debug and set_fact with run_once give all hosts that have no facts yet the same dictionary. Whatever is
+# gathered afterwards, also by the user's plays, would be that of one host.
+- name: Keep the facts of the hosts apart
+  ansible.builtin.set_fact:
+    _etcd_has_own_facts: true  # noqa: var-naming[no-role-prefix]
+  tags: [always, etcd_assert]
+
 - name: Resolve its host names
   ansible.builtin.include_tasks: ../../etcd_common/tasks/resolve.yml
   when: _etcd_inventory.unresolved is defined
