@@ -2,6 +2,7 @@
 
 use crate::files;
 use crate::process::Process;
+use crate::programs::{command, run};
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
@@ -12,7 +13,7 @@ const FLAGS: [&str; 2] = ["/run/reboot-required", "/run/reboot-needed"];
 #[must_use]
 pub fn all() -> Vec<String> {
     let flag = FLAGS.iter().find(|flag| Path::new(flag).exists()).map(|flag| format!("a package wrote {flag}"));
-    [flag, new_kernel(), replaced_code()].into_iter().flatten().collect()
+    [flag, new_kernel(), replaced_code().or_else(outdated_service)].into_iter().flatten().collect()
 }
 
 /// Microcode comes with a new initrd. A package sets the modification time, but not the change time.
@@ -32,6 +33,13 @@ fn replaced_code() -> Option<String> {
         let path = maps.lines().find_map(deleted_code)?;
         Some(format!("{path} was replaced under {}", process.text("comm")?.trim()))
     })
+}
+
+/// needrestart also knows scripts and their modules, such as those of Patroni. It would restart the service after the next
+/// installation, outside of any turn.
+fn outdated_service() -> Option<String> {
+    let listing = run(command("needrestart").args(["-b", "-l", "-r", "l"])).ok()?.ok()?;
+    listing.lines().find_map(|line| Some(format!("needrestart lists {}", line.strip_prefix("NEEDRESTART-SVC: ")?)))
 }
 
 /// The program or library of the system in a line of `/proc/PID/maps`, if it was deleted.
