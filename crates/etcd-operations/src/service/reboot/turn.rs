@@ -146,7 +146,10 @@ async fn after_tasks(params: &Params, record: &mut Record, warnings: &mut Vec<St
     record.phase = Phase::Patching;
     record.write()?;
     unit.map(|unit| systemctl(&["start", "--no-block", &unit])).transpose()?;
-    Err(failure)
+    // For an inhibitor lock, systemd says only that access is denied.
+    Err(refused!(RebootUnsafe;
+        "{} has not rebooted ({failure}): to see whether a program blocks that, run there: systemd-inhibit --list",
+        params.host))
 }
 
 /// Undoes the preparation after a failure. Once the host shuts down, the turn has to stay.
