@@ -105,12 +105,13 @@ steps:
     omits: [cannot be inspected]
     restore: rm {{ bed_dir }}/group_vars/etcd/etcd_maintain_tasks.yml
 
-  - name: The handlers of a role run in the turn of each host
+  - name: The handlers of a role run in the turn of each host, which has facts of its own
     prepare: |
       mkdir -p {{ bed_dir }}/role/{tasks,handlers}
       echo '[{raw: "true", notify: Patch the host}]' >{{ bed_dir }}/role/tasks/main.yml
       cp {{ shared }}/patch.yml {{ bed_dir }}/role/handlers/main.yml
-      echo '[{include_role: {name: {{ bed_dir }}/role}}]' >{{ bed_dir }}/tasks.yml
+      echo '[{include_role: {name: {{ bed_dir }}/role}},
+        {assert: {that: ansible_facts.own is undefined}}, {set_fact: {own: 1, cacheable: true}}]' >{{ bed_dir }}/tasks.yml
     playbook: etcd-maintain.yml
     args: "{{ reboot + ['-e', 'etcd_maintain_tasks=tasks.yml', '-e', 'etcd_reboot_when=never'] }}"
     says: [has not rebooted]
@@ -125,6 +126,33 @@ steps:
     leaves: []
     says: [systemctl enable etcd.service]
     restore: on etcd-1 systemctl enable etcd
+
+  - name: The status names reboots that others have arranged
+    prepare: |
+      all sh -c 'echo "Unattended-Upgrade::Automatic-Reboot \"yes\";" >/etc/apt/apt.conf.d/99reboot'
+      on etcd-3 sh -c 'echo "Unattended-Upgrade::Automatic-Reboot-Time \"02:00\";" >>/etc/apt/apt.conf.d/99reboot'
+      on etcd-3 sh -ec 'systemctl unmask systemd-logind; systemctl start systemd-logind; shutdown -r +600'
+    playbook: etcd-status.yml
+    says: ["may reboot {{ addresses[0] }}, {{ addresses[1] }} at once", "{{ addresses[2] }} is going to shut down at 20"]
+    restore: all rm /etc/apt/apt.conf.d/99reboot
+    unaudited: the status has these notes
+
+  - name: No host reboots while a shutdown is scheduled
+    playbook: etcd-maintain.yml
+    args: "{{ reboot }}"
+    fails: true
+    leaves: []
+    says: ["run there: shutdown -c"]
+    restore: on etcd-3 shutdown -c
+
+  - name: A reboot that systemd refuses ends the turn
+    prepare: on etcd-3 systemctl mask --runtime reboot.target
+    playbook: etcd-maintain.yml
+    args: "{{ reboot + ['-l', addresses[2]] }}"
+    fails: true
+    says: ["{{ addresses[2] }} has not rebooted (systemctl reboot failed", systemd-inhibit --list]
+    restore: on etcd-3 sh -ec 'systemctl unmask --runtime reboot.target; systemctl mask --now systemd-logind'
+    proves: "{{ functions }} rebooted; finished; await own etcd-3 endpoint health"
 
   - name: All packages but those of etcd are upgraded, and all hosts reboot
     prepare: |
@@ -155,6 +183,16 @@ steps:
     # These hosts have the uptime of the machine.
     restore: on etcd-3 rm /boot/vmlinuz-new
     proves: "{{ functions }} rebooted etcd-1 etcd-3; patched 1 1 1; finished"
+
+  - name: So does one with a replaced script
+    prepare: |
+      {{ functions }} begin
+      on etcd-2 sh -c 'echo sleep >/usr/local/bin/idle.pl; systemd-run --unit idle perl /usr/local/bin/idle.pl'
+      await on etcd-2 sh -c 'touch /usr/local/bin/idle.pl; needrestart -b -r l | grep idle.service'
+    playbook: etcd-maintain.yml
+    args: "{{ reboot + ['-e', 'etcd_reboot_when=needed'] }}"
+    says: ["has rebooted, because needrestart lists idle.service"]
+    proves: "{{ functions }} rebooted etcd-2; finished"
 
   - name: Then none does
     playbook: etcd-maintain.yml

@@ -319,7 +319,8 @@ etcd:
         user etcd cannot enter (C(closed)), and those above programs of root that another user can change
         (C(exposed)); with O(probe), an active C(firewall), with the ports that may be C(open) in its
         C(default) and C(bound) zones, and the C(marked) rules of M(quorum.etcd.etcd_firewall); C(untrusted), the
-        programs that a running fapolicyd denies.
+        programs that a running fapolicyd denies; the times of a C(scheduled_shutdown) and, with O(timers), of an
+        C(automatic_reboot) by unattended-upgrades, if there are any.
       type: dict
       returned: success
     certificate:

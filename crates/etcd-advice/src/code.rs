@@ -246,8 +246,8 @@ codes! {
             "the cluster would have no leader for a while";
         StopWithOtherTags: Conflict, "`etcd_stop`, `etcd_start` or `etcd_reboot` together with other tags",
             "the other operations need a cluster that serves";
-        RebootUnsafe: Conflict, "the reboot of the controller, or of a host whose member is down, would not start at boot, or has a newer configuration to read",
-            "the member might not return";
+        RebootUnsafe: Conflict, "the reboot of the controller, or of a host whose member is down, would not start at boot, or has a newer configuration to read; reboots while a shutdown is scheduled",
+            "the member might not return, or two might be down at once";
         RebootChangesRelease: VersionGate, "the reboot of a host on which another release of etcd was installed",
             "the member would be upgraded without the checks and the snapshot of an upgrade";
         PartialStop: Conflict, "stopping some members of a cluster with `etcd_stop`, by `-l` or because a host is unreachable",

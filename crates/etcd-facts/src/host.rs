@@ -45,6 +45,12 @@ pub struct Host {
     pub firewall: Option<Firewall>,
     /// The programs that its fapolicyd denies.
     pub untrusted: Option<Untrusted>,
+    /// When it is going to shut down, in UTC.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub scheduled_shutdown: Option<String>,
+    /// The time of day at which unattended-upgrades reboots it, if the run asks about timers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub automatic_reboot: Option<String>,
 }
 
 /// The identity of a machine. Cloned machines share `id`, and containers share `boot` with their host. Two hosts are

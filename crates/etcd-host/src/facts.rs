@@ -20,6 +20,7 @@ pub use processes::running;
 
 use crate::datadir::{self, DataDir};
 use crate::kubernetes::MemberPod;
+use crate::patching::unattended;
 use crate::systemd::Unit;
 use crate::{files, mounts};
 use etcd_facts::{Configured, EtcdProcess, Fact, Holds, Host, Machine, Paths};
@@ -65,8 +66,8 @@ pub struct Wanted<'a> {
     pub runtime_dir: &'a Path,
 }
 
-/// Observes the host, except for its member list, paths, firewall and fapolicyd. Runs other programs only if it finds
-/// an etcd process that does not belong to `unit`.
+/// Observes the host, except for its member list, paths, firewall, fapolicyd and automatic reboots. Runs other programs
+/// only if it finds an etcd process that does not belong to `unit`.
 #[must_use]
 pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
     let inside = wanted.data_dir.join("member");
@@ -88,6 +89,8 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
         paths: Paths::default(),
         firewall: None,
         untrusted: None,
+        scheduled_shutdown: unattended::scheduled_shutdown().map(|time| time.to_string()),
+        automatic_reboot: None,
     }
 }
 

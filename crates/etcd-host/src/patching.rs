@@ -6,6 +6,8 @@ pub mod drop_ins;
 pub mod holds;
 /// Why a host needs a reboot.
 pub mod needs;
+/// Reboots that others have arranged.
+pub mod unattended;
 
 use etcd_advice::{Command, Playbook, Refusal, quoted, refusal};
 use etcd_facts::Force;

@@ -12,6 +12,7 @@ use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::Wanted;
 use etcd_host::files::{read_parsed, recorded};
 use etcd_host::kubernetes::MemberPod;
+use etcd_host::patching::unattended;
 use etcd_host::process::file_id;
 use etcd_host::release::{self, Releases};
 use etcd_host::running::{self, Started};
@@ -65,6 +66,7 @@ pub(crate) fn observe(params: &Params) -> Host {
         firewall,
         paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
         untrusted: fapolicyd::observe(binary.as_deref()),
+        automatic_reboot: params.timers.then(unattended::automatic_reboot).flatten(),
         ..etcd_host::facts::observe(&wanted, &unit)
     };
     if let Some(pod) = &mut facts.pod {

@@ -135,6 +135,7 @@ impl ClusterStatus<'_> {
     fn risks_of_reboots(&self, members: &[&Member]) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let mut problems = Vec::from_iter(hosts::paths::all_unstartable(self.cluster, &self.seen));
+        problems.extend(self.scheduled_shutdowns());
         let managed = self.managed().filter(|(host, _)| members.iter().any(|member| member.host == **host));
         let behind =
             managed.filter(|(_, seen)| !seen.pending.is_empty()).map(|(host, seen)| (seen.pending.join(", "), *host));

@@ -81,3 +81,15 @@ fn fragmented(situation: &str) -> Run {
         }
     })
 }
+
+#[test]
+fn the_status_names_hosts_that_reboot_by_themselves_at_the_same_time() {
+    let status = |time: fn(&str) -> String| {
+        let run = Run::on("healthy").edit(|host, facts| facts["host"]["automatic_reboot"] = json!(time(host)));
+        run.status().accepted()["status"].to_string()
+    };
+    let together = status(|_| "02:00".to_owned());
+    assert!(together.contains("may reboot 192.0.2.11, 192.0.2.12, 192.0.2.13 at once"), "{together}");
+    let staggered = status(|host| host.replace("192.0.2.", "02:"));
+    assert!(!staggered.contains("may reboot"), "{staggered}");
+}
