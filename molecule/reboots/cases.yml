@@ -137,9 +137,9 @@ steps:
     restore: all rm /etc/apt/apt.conf.d/99reboot
     unaudited: the status has these notes
 
-  - name: No host reboots while a shutdown is scheduled
+  - name: No host reboots while the shutdown of another is scheduled
     playbook: etcd-maintain.yml
-    args: "{{ reboot }}"
+    args: "{{ reboot + ['-l', addresses[0]] }}"
     fails: true
     leaves: []
     says: ["run there: shutdown -c"]

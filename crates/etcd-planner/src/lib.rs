@@ -63,6 +63,8 @@ mod removal;
 mod restoring;
 /// Free space for a step.
 mod room;
+/// Hosts that go down by themselves.
+mod shutdowns;
 /// Starting members.
 mod start;
 /// How clusters are.

@@ -28,6 +28,8 @@ pub struct Request {
     pub(crate) clusters: BTreeMap<String, Cluster>,
     /// The results of `etcd_info`.
     pub(crate) observed: Answers,
+    /// The same from members that are not in the run.
+    outside: Answers,
     /// The hosts of the run.
     hosts: Vec<String>,
     /// The tags of the run.
@@ -56,6 +58,8 @@ enum Action {
     Snapshot,
     Stop,
     Start,
+    /// Ask the hosts that are not in the run whether they are going to shut down.
+    InspectOthers,
     /// Inspect the hosts, and plan again.
     PlanReboots,
     AwaitConsumers,

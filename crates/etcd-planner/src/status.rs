@@ -16,8 +16,6 @@ mod needs;
 mod pods;
 /// The recorders.
 mod recording;
-/// Hosts that go down by themselves.
-mod shutdowns;
 /// Units and timers.
 mod units;
 

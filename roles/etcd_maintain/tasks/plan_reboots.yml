@@ -10,7 +10,7 @@
       force: "{{ 'restart' in _etcd_member.forced }}"
       resume: "{{ 'resume' in _etcd_member.forced }}"
     # After the first host that fails, no other one begins its turn.
-    _etcd_maintain_goes_on: "{{ _etcd_maintain_plan.steps[0].hosts is subset(ansible_play_hosts) }}"
+    _etcd_maintain_goes_on: "{{ (_etcd_maintain_plan.steps | selectattr('name', 'eq', 'plan_reboots') | first).hosts is subset(ansible_play_hosts) }}"
   block:
     - name: Inspect what a reboot depends on
       quorum.etcd.etcd_reboot:
@@ -24,7 +24,7 @@
         clusters: "{{ _etcd_inventory.clusters }}"
         hosts: "{{ ansible_play_hosts_all }}"
         tags: "{{ ansible_run_tags }}"
-        read: {observed: _etcd_maintain_observed, reboots: _etcd_maintain_inspected}
+        read: {observed: _etcd_maintain_observed, outside: _etcd_asked, reboots: _etcd_maintain_inspected}
       delegate_to: localhost
       connection: local
       become: false

@@ -2,9 +2,10 @@
 
 use super::{Action, Request};
 use crate::answers::Answers;
+use crate::observed::read;
 use crate::status::ClusterStatus;
 use crate::steps::StepList;
-use crate::{hosts, waves};
+use crate::{hosts, shutdowns, waves};
 use ansible_protocol::{grouped, listed};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::reboot::{Inspection, Progress, When};
@@ -15,11 +16,13 @@ pub(super) fn steps(request: &Request, findings: &mut Findings) -> StepList<Acti
     let mut steps = StepList::default();
     for cluster in request.clusters.values() {
         let planner = ClusterStatus::new(cluster, &request.observed, findings);
-        let members = Vec::from_iter(cluster.members.iter().filter(|member| request.hosts.contains(&member.host)));
+        let (members, others): (Vec<_>, Vec<_>) =
+            cluster.members.iter().partition(|member| request.hosts.contains(&member.host));
         if let Some(inspections) = &request.reboots {
-            planner.reboots(&members, inspections, &mut steps, findings);
+            planner.reboots(&members, inspections, &request.outside, &mut steps, findings);
         } else {
             findings.problems.extend(planner.not_ready_to_reboot(&members));
+            steps.add_all(Action::InspectOthers, others.iter().map(|member| &member.host));
             steps.add_all(Action::PlanReboots, members.iter().map(|member| &member.host));
         }
     }
@@ -76,6 +79,7 @@ impl ClusterStatus<'_> {
         &self,
         members: &[&Member],
         inspections: &Answers<Inspection>,
+        outside: &Answers,
         steps: &mut StepList<Action>,
         findings: &mut Findings,
     ) {
@@ -122,6 +126,8 @@ impl ClusterStatus<'_> {
         }
         if !rebooting.is_empty() {
             findings.problems.extend(self.risks_of_reboots(&rebooting));
+            let others = read(self.cluster, outside, findings);
+            findings.problems.extend([&self.seen, &others].into_iter().flat_map(shutdowns::scheduled));
         }
     }
 
@@ -135,7 +141,6 @@ impl ClusterStatus<'_> {
     fn risks_of_reboots(&self, members: &[&Member]) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let mut problems = Vec::from_iter(hosts::paths::all_unstartable(self.cluster, &self.seen));
-        problems.extend(self.scheduled_shutdowns());
         let managed = self.managed().filter(|(host, _)| members.iter().any(|member| member.host == **host));
         let behind =
             managed.filter(|(_, seen)| !seen.pending.is_empty()).map(|(host, seen)| (seen.pending.join(", "), *host));

@@ -64,8 +64,8 @@ impl ClusterStatus<'_> {
         add(Urgency::Note, self.without_backups().into_iter().collect());
         add(Urgency::Note, self.pending());
         add(Urgency::Note, crate::zones::risks(self.cluster, |_| true));
-        add(Urgency::Note, Refusal::messages(&self.scheduled_shutdowns()));
-        add(Urgency::Note, self.automatic_reboots());
+        add(Urgency::Note, Refusal::messages(&crate::shutdowns::scheduled(&self.seen)));
+        add(Urgency::Note, crate::shutdowns::automatic(&self.seen));
         // With the alarm, defragmentation alone does not help.
         if !self.live.as_ref().is_some_and(|live| live.has_alarm(AlarmKind::NoSpace)) {
             add(Urgency::Warning, self.full().into_iter().collect());

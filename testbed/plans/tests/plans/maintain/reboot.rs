@@ -62,6 +62,20 @@ fn no_host_reboots_if_one_member_would_not_return(obstacle: &Value, code: Code, 
 }
 
 #[test]
+fn a_scheduled_shutdown_stops_reboots_but_not_tasks() {
+    let (last, mut observed) = (cluster().host(2), cluster().arguments(&[])["observed"].take());
+    observed[&last]["host"]["scheduled_shutdown"] = json!("2027-01-01T02:00:00Z");
+    let limited = |scene: Scene| scene.ask("hosts", json!(["10.0.0.1", "10.0.0.2"]));
+    let first = limited(cluster()).plan()["steps"][0].take();
+    assert_eq!((&first["name"], &first["hosts"]), (&json!("inspect_others"), &json!([last])));
+    let advice = ["10.0.0.3 is going to shut down at 2027-01-01T02:00:00Z", "shutdown -c"];
+    let reboots = || inspected("always", "", |_| {});
+    reboots().ask("observed", observed.clone()).refused(&[Code::RebootUnsafe], &advice);
+    limited(reboots()).ask("outside", json!({ &last: observed[&last] })).refused(&[Code::RebootUnsafe], &advice);
+    assert!(inspected("never", "/patch.yml", |_| {}).ask("observed", observed).try_plan().is_ok());
+}
+
+#[test]
 fn the_cluster_has_to_spare_each_member() {
     cluster().with(2, |member| *member = down(member.version)).refused(&[Code::RestartVoterDown], &["bring it back"]);
     cluster().with(2, |member| member.reachable = false).refused(&[Code::RebootUnsafe], &["!10.0.0.3"]);
