@@ -33,7 +33,7 @@ cases:
         dd of=$0 bs=1 seek=1000000 conv=notrunc status=none'
       harm etcd-2 'truncate -s -1 $0; for n in 1 2 3 4; do touch -d "-$n days" $(printf %064d $n); done'
       harm etcd-3 "$script >\$0; cp \$0 $(printf %064d 1); chmod 777 \$0 ."
-      harm etcd-4 "chmod 700 .; $script >/root/other; chmod 700 /root/other; ln -s /root/other \$0"
+      harm etcd-4 "chmod 700 .; $script >/root/other; chmod 700 /root/other; ln -sf /root/other \$0"
       for host in etcd-1 etcd-2 etcd-3 etcd-4; do harm $host '! echo "$0  $0" | sha256sum --check --status'; done
     proves: |
       name=$(on etcd-1 ls /root/.ansible/quorum.etcd)
