@@ -21,6 +21,7 @@ import shlex
 import subprocess
 
 from ansible import constants, context, template
+from ansible.errors import AnsibleError
 from ansible.module_utils.json_utils import _filter_non_json_lines
 from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
@@ -175,12 +176,23 @@ class ActionModule(ActionBase):
 
         Then no variable that the inventory has for all hosts, such as ansible_become, makes another one of it.
         """
-        return self._task.delegate_to == "localhost" and self._task.connection == "local" and not self._task.become
+        return self._task.delegate_to == "localhost" and not self._task.become and "local" in (self._task.connection, self._connection_keyword())
+
+    def _connection_keyword(self) -> str | None:
+        """The keyword `connection`, as written or inherited. ansible-core 2.21 overwrites the task's with the plugin that it has chosen."""
+        keyword = self._task.get_ds().get("connection") or self._task._get_parent_attribute("connection", omit=True)
+        try:
+            return self._templar.template(keyword) if isinstance(keyword, str) else None
+        except AnsibleError:  # It is `omit`: any other error has already failed the task.
+            return None
 
     def _run_here(self):
         machine = os.uname().machine
         arch = {"amd64": "x86_64", "arm64": "aarch64"}.get(machine, machine)
-        done = subprocess.run([self.executables.get(arch, ""), self.module, "-"], input=self.args, capture_output=True, check=False)
+        environment: dict[str, object] = {}
+        self._compute_environment_string(environment)
+        done = subprocess.run([self.executables.get(arch, ""), self.module, "-"], input=self.args, capture_output=True, check=False,
+                              env=os.environ | {name: str(value) for name, value in environment.items()})
         return {"rc": done.returncode, "stdout": done.stdout.decode(errors="replace"), "stderr": done.stderr.decode(errors="replace")}
 
     def _takes_stdin(self):

@@ -127,7 +127,8 @@ class Target:
         monkeypatch.setattr(self.native, "BIN_DIR", str(self.bin))
         self.task = SimpleNamespace(action="quorum.etcd.etcd_info", args={"endpoints": ["https://10.0.0.1:2379"]}, async_val=0,
                                     check_mode=False, diff=False, no_log=False, delegate_to=None, environment=[],
-                                    connection="fake", become=True, play=SimpleNamespace(strategy="linear"), module_defaults=[], _role=None)
+                                    connection="fake", become=True, play=SimpleNamespace(strategy="linear"), module_defaults=[], _role=None,
+                                    get_ds=lambda: {"connection": self.task.connection})
         self.vars = {"inventory_hostname": "node-1"}
         self.build(EXECUTABLE)
 
@@ -209,6 +210,32 @@ def test_the_controllers_own_tasks_run_there_whatever_the_connection_is(target):
         setattr(target.task, name, before)
     target.executable.chmod(0o644)
     assert target.run()["by"] == str(target.cached)
+
+
+def test_the_controllers_own_tasks_in_a_real_play(tmp_path):
+    """Each ansible-core has its own way with a task's keywords. Here every connection fails."""
+    executable = tmp_path / "plugin_utils" / "_bin" / MACHINE / "quorum-etcd"
+    executable.parent.mkdir(parents=True)
+    executable.write_text(f'#!/bin/sh\necho "$PROBE" >>{tmp_path}/ran\necho {{}}\n')
+    executable.chmod(0o755)
+    executable.with_suffix(".sha256").write_text(hashlib.sha256(executable.read_bytes()).hexdigest())
+    (tmp_path / "action_plugins").mkdir()
+    shutil.copy(PLUGIN, tmp_path / "action_plugins" / "probe.py")
+
+    def task(probe, **keywords):
+        return {"probe": {}, "delegate_to": "localhost", "environment": {"PROBE": probe}, **keywords}
+
+    tasks = [task("{{ item }}", connection="local", loop=[1, 2]), task("templated", connection="{{ 'local' }}"),
+             {"block": [task("inherited")], "connection": "local"},
+             task("omitted", connection="{{ omit }}", ignore_unreachable=True), task("unsaid", ignore_unreachable=True)]
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+    (tmp_path / "ssh").write_text("#!/bin/sh\nexit 255\n")
+    (tmp_path / "ssh").chmod(0o755)
+    done = subprocess.run([sys.executable, "-m", "ansible.cli.playbook", "-i", "node-1,", "play.yml",
+                           "-e", f"ansible_connection=ssh ansible_ssh_executable={tmp_path}/ssh"],
+                          cwd=tmp_path, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stdout + done.stderr
+    assert (tmp_path / "ran").read_text().split() == ["1", "2", "templated", "inherited"]
 
 
 def test_a_cached_executable_needs_nothing_but_the_plugin(target):
