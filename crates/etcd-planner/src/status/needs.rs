@@ -65,7 +65,7 @@ impl ClusterStatus<'_> {
         add(Urgency::Note, self.pending());
         add(Urgency::Note, crate::zones::risks(self.cluster, |_| true));
         add(Urgency::Note, Refusal::messages(&crate::shutdowns::scheduled(&self.seen)));
-        add(Urgency::Note, crate::shutdowns::automatic(&self.seen));
+        add(Urgency::Note, crate::shutdowns::automatic(&self.seen).into_iter().collect());
         // With the alarm, defragmentation alone does not help.
         if !self.live.as_ref().is_some_and(|live| live.has_alarm(AlarmKind::NoSpace)) {
             add(Urgency::Warning, self.full().into_iter().collect());

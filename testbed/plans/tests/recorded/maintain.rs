@@ -82,14 +82,15 @@ fn fragmented(situation: &str) -> Run {
     })
 }
 
-#[test]
-fn the_status_names_hosts_that_reboot_by_themselves_at_the_same_time() {
-    let status = |time: fn(&str) -> String| {
-        let run = Run::on("healthy").edit(|host, facts| facts["host"]["automatic_reboot"] = json!(time(host)));
-        run.status().accepted()["status"].to_string()
-    };
-    let together = status(|_| "02:00".to_owned());
-    assert!(together.contains("may reboot 192.0.2.11, 192.0.2.12, 192.0.2.13 at once"), "{together}");
-    let staggered = status(|host| host.replace("192.0.2.", "02:"));
-    assert!(!staggered.contains("may reboot"), "{staggered}");
+#[test_case(["02:00", "02:00", "02:00"], Some("192.0.2.11, 192.0.2.12, 192.0.2.13"); "the same time")]
+#[test_case(["02:00", "2:14", "03:00"], Some("192.0.2.11, 192.0.2.12"); "too close")]
+#[test_case(["23:55", "02:00", "00:05"], Some("192.0.2.11, 192.0.2.13"); "around midnight")]
+#[test_case(["02:00", "now", "+5"], Some("192.0.2.12, 192.0.2.13"); "after the upgrade")]
+#[test_case(["2:00", "2:15", "02:30"], None; "staggered")]
+fn the_status_names_hosts_that_reboot_by_themselves_at_the_same_time(times: [&str; 3], together: Option<&str>) {
+    let times = json!({ "192.0.2.11": times[0], "192.0.2.12": times[1], "192.0.2.13": times[2] });
+    let run = Run::on("healthy").edit(|host, facts| facts["host"]["automatic_reboot"] = times[host].clone());
+    let status = run.status().accepted()["status"].to_string();
+    let named = status.split_once("may reboot ").map(|(_, rest)| rest.split_once(" at once").unwrap().0);
+    assert_eq!(named, together, "{status}");
 }
