@@ -14,8 +14,7 @@ Its `as_json` does the same for secrets with a structure, which become one strin
 With `each`, the variables of the `play` that begin with one of these prefixes are read for every host that the play gives another value.
 With `selected`, the option of that name says whether the tags of the run would select the task without its own tags.
 A variable that cannot be rendered does not end the run here, where neither it nor its host would be named: the module gets the
-reason in its place, and reports those of all hosts together. Secrets are passed in hexadecimal: the module hides them, and would
-hide names as well where a secret is the same word.
+reason in its place, and reports those of all hosts together. Secrets are passed as JSON in hexadecimal.
 """
 from __future__ import annotations
 

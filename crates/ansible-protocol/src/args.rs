@@ -146,9 +146,8 @@ impl Check {
         let value = match coerce::coerce(option.kind, value) {
             Ok(value) => value,
             Err(coerce::WrongType { rule, got }) => {
-                let error = if self.hides_values { rule } else { format!("{rule}, got {got}") };
-                // Without the value: the masker does not know the secrets in the options of another module.
-                let error = if option.hidden { "must be a dict with the options of a module" } else { &error };
+                // The masker does not know the secrets in a hidden option.
+                let error = if self.hides_values || option.hidden { rule } else { format!("{rule}, got {got}") };
                 self.problems.push(format!("{name} {error}"));
                 return None;
             }

@@ -158,7 +158,7 @@ impl Opt {
         self
     }
 
-    /// Leaves the option out of the invocation: it has data, or the options of another module with their secrets.
+    /// Leaves the option out of the invocation: it has data, encoded secrets, or the options of another module with their secrets.
     #[must_use]
     pub const fn hidden(mut self) -> Self {
         self.hidden = true;

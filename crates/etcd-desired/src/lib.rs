@@ -82,9 +82,9 @@ pub struct Params {
     /// The variables of jobs that a task of the play sees with another value, by host.
     each: BTreeMap<String, Object>,
     /// Each host's variables with passwords in them, as JSON in hexadecimal.
-    secrets: BTreeMap<String, BTreeMap<String, String>>,
+    secrets: BTreeMap<String, Value>,
     /// The same for one host, as a task of the play sees them.
-    play_secrets: BTreeMap<String, BTreeMap<String, String>>,
+    play_secrets: BTreeMap<String, Value>,
     /// The role that runs.
     role: String,
     /// The names of all variables of the run's hosts that begin with `etcd_`.

@@ -19,12 +19,13 @@ pub const TABLE: ModuleSpec = ModuleSpec {
             .default(Default::EmptyDict),
         Opt::new("each", Kind::Dict, &["For each host, those variables of jobs that have another value in a task of the play than in O(hosts)."])
             .default(Default::EmptyDict),
+        // Masking these digits would change paths and checksums in the result: an empty password is 2222.
         Opt::new("secrets", Kind::Dict, &["The passwords of each host: C(etcd_root_password), C(etcd_root_password_previous), C(etcd_users) and C(etcd_consumers), each as JSON in hexadecimal. A root password that is part of names or paths is refused, because it would be masked there."])
             .default(Default::EmptyDict)
-            .no_log(),
+            .hidden(),
         Opt::new("play_secrets", Kind::Dict, &["The same for O(host) alone, as a task sees them. Passwords and users that the play sets are checked instead of the inventory's."])
             .default(Default::EmptyDict)
-            .no_log(),
+            .hidden(),
         Opt::new("role", Kind::Str, &["The role that runs. Invalid values that only other roles would use cause a warning."]).default(Default::Str("etcd")),
         Opt::new("named", Kind::List(&Kind::Str), &["The variables that the run's hosts have. Those that no role uses cause a warning."]).default(Default::Strs(&[])),
         Opt::new("configures", Kind::Bool, &["Whether the run configures members. If so, problems of passwords and certificate authorities are errors."])

@@ -30,13 +30,16 @@ impl Secrets {
     ///
     /// # Errors
     ///
-    /// Kind `invalid_option` if a value has another format.
-    pub(crate) fn read(given: &BTreeMap<String, BTreeMap<String, String>>) -> Result<Self, Failure> {
+    /// Kind `invalid_option` if a value has another format. The message does not quote it, because nothing would mask it.
+    pub(crate) fn read(given: &BTreeMap<String, Value>) -> Result<Self, Failure> {
         let mut secrets = Self::default();
         for (host, variables) in given {
             let mut values = Map::new();
+            let variables = variables
+                .as_object()
+                .ok_or_else(|| Failure::invalid_option(format!("secrets.{host} must be a dict")))?;
             for (name, text) in variables {
-                let value = decode(text).ok_or_else(|| {
+                let value = text.as_str().and_then(decode).ok_or_else(|| {
                     Failure::new(Fault::InvalidOption, format!("secrets.{host}.{name} is not JSON in hexadecimal"))
                 })?;
                 // A password stays as it is, with its blanks.

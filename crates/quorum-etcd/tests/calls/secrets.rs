@@ -89,3 +89,33 @@ fn a_password_that_is_also_a_word_of_the_result_hides_no_name() {
     let value = call("etcd_info", &options);
     assert_eq!(value["etcd"]["data"]["state"], "absent", "{value}");
 }
+
+/// The result of `etcd_inventory` for one host with these secrets, in the inventory and in the play.
+fn inventory(data: &str, secrets: &Value) -> Value {
+    let host = "192.0.2.1";
+    let options = json!({
+        "groups": { "etcd": [host] }, "play_hosts": [host], "hosts": { host: { "etcd_seq": 1, "etcd_data": data } },
+        "secrets": { host: secrets }, "play_secrets": { host: secrets },
+    });
+    call("etcd_inventory", &talkative(options))
+}
+
+#[test]
+fn encoded_secrets_are_not_shown_and_change_no_path() {
+    // "hunter2", "" and []
+    let (password, empty, nobody) = ("2268756e7465723222", "2222", "5b5d");
+    let secrets = json!({ "etcd_root_password": password, "etcd_root_password_previous": empty, "etcd_users": nobody });
+    let data = format!("/data/{empty}/{nobody}");
+    let value = inventory(&data, &secrets);
+    assert!(value["clusters"].to_string().contains(&data), "{value}");
+    assert!([password, "hunter2", STARS].iter().all(|text| !value.to_string().contains(text)), "{value}");
+}
+
+#[test_case(&json!("7654321"); "no dict")]
+#[test_case(&json!({ "etcd_root_password": 7_654_321 }); "a number")]
+#[test_case(&json!({ "etcd_root_password": "7654321" }); "plain text")]
+fn secrets_that_are_not_encoded_are_not_quoted(secrets: &Value) {
+    let value = inventory("/data/etcd", secrets);
+    assert!(value["msg"].as_str().unwrap().contains("secrets.192.0.2.1"), "{value}");
+    assert!(!value.to_string().contains("7654321"), "{value}");
+}
