@@ -125,6 +125,8 @@ releases:
         space first, and leave room for etcd's WAL.
       - Maintenance - no playbook compacts at a revision that deletes a key and puts
         it again, at which etcd would lose that key.
+      - Members - a dead one can be removed while there are applications and a previous
+        root password, and no longer ends ``-t etcd_monitor_conf``.
       - Members - a quota without its unit, such as ``8``, is refused. It made every
         write fail.
       - Members - an idle cluster with many keys no longer counts as in use. One with
@@ -133,6 +135,9 @@ releases:
         has moved to another address.
       - Messages - a suggested ``-e etcd_force`` keeps the values that the command
         already has.
+      - Modules - a task with ``delegate_to=localhost`` and ``connection=local`` gets
+        its ``environment`` again. With ansible-core 2.21 too, it runs on the controller
+        whatever ``ansible_connection`` and ``ansible_become`` say.
       - Modules - the defaults of ``group/quorum.etcd.etcd`` reach ``etcd_cert``,
         ``etcd_conf``, ``etcd_data`` and ``etcd_inventory`` again. The result ``archive``
         of ``etcd_diagnose`` is plain base64, as documented.
@@ -166,6 +171,8 @@ releases:
         is only on your ``PATH``, set ``etcd_binary``.
       - Upgrades - they work with ``listen-client-http-urls``, with Patroni 4.0.8
         and 3.3.9, and on hosts without ``etcdutl``.
+      - Variables - ``2222`` and ``5b5d`` in a path, a name or a checksum are no longer
+        masked as secrets. A restore could not find a snapshot that was taken at 22:22.
       deprecated_features:
       - etcd_inventory - the options of 0.1.0, which 1.0.0 rejected, work again with
         a warning, until 2.0.0. Use ``secrets`` instead of ``passwords``. Use ``quorum.etcd.etcd_plan``
