@@ -192,7 +192,13 @@ fn a_destination_gets_an_emptied_segment_and_a_lost_base_again() {
         for piece in timelines(shared)[0].pieces().iter().filter(|piece| piece.is_base() == is_base) {
             fs::write(shared.join("recording").join(&piece.name), "").unwrap();
         }
-        let last = put(site, "/b");
+        // Only a change causes a round, and that lists the destination only if the last listing is old.
+        let next = put(site, "/b");
+        wait_for("the repair", || {
+            put(site, "/c");
+            matches!(spans(&timelines(shared))[..], [(1, last)] if last >= next)
+        });
+        let last = put(site, "/d");
         wait_for("all revisions", || spans(&timelines(shared)) == [(1, last)]);
         assert_eq!(timelines(shared).len(), 1);
     }
