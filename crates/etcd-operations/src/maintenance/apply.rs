@@ -215,6 +215,7 @@ impl<'a> Work<'a> {
 
     /// Checks that the member's disk has room for the copy. After a compaction, a member counts the deleted revisions as in
     /// use until it has compacted too, and has committed twice more. With `NOSPACE`, no write does that, but a hash does.
+    /// Not so in etcd 3.4, which therefore needs room for the deleted revisions too.
     async fn until_room(&self, member: &MemberView) -> Result<(), Failure> {
         let mut member = member.clone();
         let in_use = |member: &MemberView| member.status.as_ref().map(|status| status.db_size_in_use);
