@@ -157,9 +157,8 @@ fn a_member_is_defragmented_only_with_room_for_the_copy() {
         let failure = call(&cluster, &with(10_000_000)).unwrap_err();
         assert!(failure.msg.contains("its disk has 10000000 bytes free"), "{version:?} {failure}");
         assert_eq!(file(), before);
-        // Enough for what the compaction has left, which etcd 3.4 does not report. The other members are not in the option.
-        let history = if version == Version::V3_4 { QUOTA } else { 0 };
-        let done = call(&cluster, &with(129_000_000 + history)).unwrap();
+        // Enough for what the compaction has left. The other members are not in the option.
+        let done = call(&cluster, &with(129_000_000)).unwrap();
         assert_eq!(done.values["members"].as_array().unwrap().len(), 1);
         assert_ne!(file(), before);
     }
