@@ -11,6 +11,8 @@ mod compaction;
 mod metrics;
 /// Decides what is allowed, and in which order.
 mod plan;
+/// Makes a member count the bytes in use.
+mod recount;
 /// Which members are defragmented, and whether their disks have room for it.
 mod room;
 

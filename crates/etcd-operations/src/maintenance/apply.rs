@@ -2,7 +2,7 @@
 
 use crate::maintenance::plan::{self, Alarm, Wanted};
 use crate::maintenance::room::Disks;
-use crate::maintenance::{compaction, find_leader};
+use crate::maintenance::{compaction, find_leader, recount};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions};
@@ -11,7 +11,7 @@ use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::quota::Quotas;
 use etcd_cluster::turn::{self, Asked, Purpose};
-use etcd_cluster::view::{self, ClusterView, MemberView};
+use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_cluster::{hex, leader};
 use serde::Serialize;
 use serde_json::Value;
@@ -214,8 +214,7 @@ impl<'a> Work<'a> {
     }
 
     /// Checks that the member's disk has room for the copy. After a compaction, a member counts the deleted revisions as in
-    /// use until it has compacted too, and has committed twice more. With `NOSPACE`, no write does that, but a hash does.
-    /// Not so in etcd 3.4, which therefore needs room for the deleted revisions too.
+    /// use until it has compacted too, and has counted again.
     async fn until_room(&self, member: &MemberView) -> Result<(), Failure> {
         let mut member = member.clone();
         let in_use = |member: &MemberView| member.status.as_ref().map(|status| status.db_size_in_use);
@@ -223,10 +222,8 @@ impl<'a> Work<'a> {
         let mut unchanged = 0;
         while self.wanted.compact && unchanged < 5 && self.disks.check(&member).is_err() {
             poll.tick().await;
-            let client = self.session.connect(member.reached_at().first().map_or("", String::as_str)).await?;
-            client.call("commit the database", async |mut etcd| etcd.hash().await).await?;
             let before = in_use(&member);
-            member.status = Some(view::status(&client).await?.1);
+            member.status = Some(recount::status(self.session, &member).await?);
             unchanged = if in_use(&member) < before { 0 } else { unchanged + 1 };
         }
         self.disks.check(&member)

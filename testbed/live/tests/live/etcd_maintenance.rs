@@ -143,7 +143,7 @@ fn no_member_is_defragmented_while_another_one_is_down() {
 
 #[test]
 fn a_member_is_defragmented_only_with_room_for_the_copy() {
-    for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
+    for version in Version::tested(&[Version::V3_4, Version::V3_5, Version::V3_7]) {
         let cluster = small(version);
         fill(&cluster, false);
         let members: Value = serde_json::from_str(&cluster.etcdctl(&["member", "list", "--write-out=json"])).unwrap();
@@ -153,7 +153,7 @@ fn a_member_is_defragmented_only_with_room_for_the_copy() {
             let id = format!("{:x}", member["ID"].as_u64().unwrap());
             json!({ "compact": true, "defragment": true, "space": { id: { "data": free, "wal": null } } })
         };
-        let before = file();
+        let (before, listed) = (file(), cluster.etcdctl(&["member", "list"]));
         let failure = call(&cluster, &with(10_000_000)).unwrap_err();
         assert!(failure.msg.contains("its disk has 10000000 bytes free"), "{version:?} {failure}");
         assert_eq!(file(), before);
@@ -161,6 +161,10 @@ fn a_member_is_defragmented_only_with_room_for_the_copy() {
         let done = call(&cluster, &with(129_000_000)).unwrap();
         assert_eq!(done.values["members"].as_array().unwrap().len(), 1);
         assert_ne!(file(), before);
+        call(&cluster, &recover()).unwrap();
+        // The members are the same, also after a start has applied the WAL again.
+        cluster.member(cluster.follower()).restart();
+        assert_eq!(cluster.etcdctl(&["member", "list"]), listed, "{version:?}");
     }
 }
 
