@@ -136,8 +136,9 @@ releases:
       - Messages - a suggested ``-e etcd_force`` keeps the values that the command
         already has.
       - Modules - a task with ``delegate_to=localhost`` and ``connection=local`` gets
-        its ``environment`` again. With ansible-core 2.21 too, it runs on the controller
-        whatever ``ansible_connection`` and ``ansible_become`` say.
+        its ``environment`` again, except for ``HOME``, ``PATH`` and ``TMPDIR``. With
+        ansible-core 2.21 too, it runs on the controller whatever ``ansible_connection``
+        and ``ansible_become`` say.
       - Modules - the defaults of ``group/quorum.etcd.etcd`` reach ``etcd_cert``,
         ``etcd_conf``, ``etcd_data`` and ``etcd_inventory`` again. The result ``archive``
         of ``etcd_diagnose`` is plain base64, as documented.
@@ -352,4 +353,4 @@ releases:
       - description: Reads keys of an etcd cluster
         name: etcd_kv
         namespace: null
-    release_date: '2026-12-31'
+    release_date: '2027-01-01'

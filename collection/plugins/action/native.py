@@ -191,8 +191,10 @@ class ActionModule(ActionBase):
         arch = {"amd64": "x86_64", "arm64": "aarch64"}.get(machine, machine)
         environment: dict[str, object] = {}
         self._compute_environment_string(environment)
+        # A play sets these for its hosts. Here, they would move the CA under ~, or name a directory that does not exist.
+        passed = {name: str(value) for name, value in environment.items() if name not in ("HOME", "PATH", "TMPDIR")}
         done = subprocess.run([self.executables.get(arch, ""), self.module, "-"], input=self.args, capture_output=True, check=False,
-                              env=os.environ | {name: str(value) for name, value in environment.items()})
+                              env=os.environ | passed)
         return {"rc": done.returncode, "stdout": done.stdout.decode(errors="replace"), "stderr": done.stderr.decode(errors="replace")}
 
     def _takes_stdin(self):

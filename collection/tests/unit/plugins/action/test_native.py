@@ -216,7 +216,7 @@ def test_the_controllers_own_tasks_in_a_real_play(tmp_path):
     """Each ansible-core has its own way with a task's keywords. Here every connection fails."""
     executable = tmp_path / "plugin_utils" / "_bin" / MACHINE / "quorum-etcd"
     executable.parent.mkdir(parents=True)
-    executable.write_text(f'#!/bin/sh\necho "$PROBE" >>{tmp_path}/ran\necho {{}}\n')
+    executable.write_text(f'#!/bin/sh\necho "$PROBE" >>{tmp_path}/ran\necho "$HOME $PATH $TMPDIR" >{tmp_path}/places\necho {{}}\n')
     executable.chmod(0o755)
     executable.with_suffix(".sha256").write_text(hashlib.sha256(executable.read_bytes()).hexdigest())
     (tmp_path / "action_plugins").mkdir()
@@ -228,7 +228,8 @@ def test_the_controllers_own_tasks_in_a_real_play(tmp_path):
     tasks = [task("{{ item }}", connection="local", loop=[1, 2]), task("templated", connection="{{ 'local' }}"),
              {"block": [task("inherited")], "connection": "local"},
              task("omitted", connection="{{ omit }}", ignore_unreachable=True), task("unsaid", ignore_unreachable=True)]
-    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "tasks": tasks}]))
+    places = dict.fromkeys(("HOME", "PATH", "TMPDIR"), "/of/the/hosts")
+    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "environment": places, "tasks": tasks}]))
     (tmp_path / "ssh").write_text("#!/bin/sh\nexit 255\n")
     (tmp_path / "ssh").chmod(0o755)
     done = subprocess.run([sys.executable, "-m", "ansible.cli.playbook", "-i", "node-1,", "play.yml",
@@ -236,6 +237,7 @@ def test_the_controllers_own_tasks_in_a_real_play(tmp_path):
                           cwd=tmp_path, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert (tmp_path / "ran").read_text().split() == ["1", "2", "templated", "inherited"]
+    assert (tmp_path / "places").read_text() == " ".join(os.environ.get(name, "") for name in places) + "\n"
 
 
 def test_a_cached_executable_needs_nothing_but_the_plugin(target):
