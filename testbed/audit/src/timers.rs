@@ -3,9 +3,10 @@
 
 use crate::bed::Bed;
 use crate::inventory::{Cluster, Member};
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 
 const UNITS: &str = "/etc/systemd/system";
+const DEFRAG: &str = "etcd-defrag.timer";
 
 /// `unscheduled` are jobs of the inventory that the last run leaves to `etcd.yml`.
 pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: &[String]) -> Result<()> {
@@ -27,7 +28,12 @@ pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: 
             ensure!(installed.contains(&timer), "it lacks {timer}, which {} has", other.name());
         }
     }
-    installed.iter().try_for_each(|timer| works(bed, member, timer))
+    installed.iter().filter(|timer| *timer != DEFRAG).try_for_each(|timer| works(bed, member, timer))
+}
+
+/// It is refused during a backup, so it comes after [`check`] has ended on all members.
+pub(crate) fn defragmentation(bed: &Bed, member: &Member) -> Result<()> {
+    timers(bed, member)?.iter().filter(|timer| *timer == DEFRAG).try_for_each(|timer| works(bed, member, timer))
 }
 
 fn works(bed: &Bed, member: &Member, timer: &str) -> Result<()> {
@@ -35,11 +41,14 @@ fn works(bed: &Bed, member: &Member, timer: &str) -> Result<()> {
         bed.on(&member.host, &["systemctl", question, timer]).with_context(|| format!("{timer} would not fire"))?;
     }
     let service = timer.replace(".timer", ".service");
-    // A defragmentation that fails tries again after ten minutes.
-    if bed.on(&member.host, &["timeout", "180", "systemctl", "start", &service]).is_err() {
-        let log = bed.on(&member.host, &["journalctl", "--unit", &service, "--lines=10", "--output=cat"])?;
-        bail!("{service} fails:\n{log}");
+    let succeeds = |verb: &str| bed.on(&member.host, &["timeout", "180", "systemctl", verb, &service]).is_ok();
+    let log = |lines: &str| bed.on(&member.host, &["journalctl", "--unit", &service, "--lines", lines, "--output=cat"]);
+    if succeeds("start") {
+        return Ok(());
     }
+    // A defragmentation that has met the scheduled backup tries again after ten minutes. The restart skips that pause.
+    let has_met_a_backup = log("1")?.contains("takes a backup, which would be interrupted");
+    ensure!(has_met_a_backup && succeeds("restart"), "{service} fails:\n{}", log("10")?);
     Ok(())
 }
 
