@@ -3,7 +3,7 @@
 
 use crate::bed::Bed;
 use crate::inventory::{Cluster, Member};
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 
 const UNITS: &str = "/etc/systemd/system";
 const DEFRAG: &str = "etcd-defrag.timer";
@@ -41,14 +41,11 @@ fn works(bed: &Bed, member: &Member, timer: &str) -> Result<()> {
         bed.on(&member.host, &["systemctl", question, timer]).with_context(|| format!("{timer} would not fire"))?;
     }
     let service = timer.replace(".timer", ".service");
-    let succeeds = |verb: &str| bed.on(&member.host, &["timeout", "180", "systemctl", verb, &service]).is_ok();
-    let log = |lines: &str| bed.on(&member.host, &["journalctl", "--unit", &service, "--lines", lines, "--output=cat"]);
-    if succeeds("start") {
-        return Ok(());
+    // A defragmentation that fails tries again after ten minutes.
+    if bed.on(&member.host, &["timeout", "180", "systemctl", "start", &service]).is_err() {
+        let log = bed.on(&member.host, &["journalctl", "--unit", &service, "--lines=10", "--output=cat"])?;
+        bail!("{service} fails:\n{log}");
     }
-    // A defragmentation that has met the scheduled backup tries again after ten minutes. The restart skips that pause.
-    let has_met_a_backup = log("1")?.contains("takes a backup, which would be interrupted");
-    ensure!(has_met_a_backup && succeeds("restart"), "{service} fails:\n{}", log("10")?);
     Ok(())
 }
 
