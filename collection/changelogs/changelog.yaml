@@ -125,6 +125,8 @@ releases:
         space first, and leave room for etcd's WAL.
       - Maintenance - no playbook compacts at a revision that deletes a key and puts
         it again, at which etcd would lose that key.
+      - Maintenance - the timer's defragmentation waits for a running backup instead
+        of failing.
       - Members - a dead one can be removed while there are applications and a previous
         root password, and no longer ends ``-t etcd_monitor_conf``.
       - Members - a quota without its unit, such as ``8``, is refused. It made every

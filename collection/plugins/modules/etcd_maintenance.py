@@ -51,6 +51,7 @@ options:
       - >
         For timers: defragment only the member on this host, which O(config_file) describes, and not if it
         is the only voter.
+      - It waits for a running backup, for up to half of O(timeout).
     type: bool
     default: false
   space:

@@ -5,6 +5,8 @@
 
 /// Runs the operations.
 mod apply;
+/// Keeps a defragmentation from beginning during a backup.
+mod backups;
 /// The revision to compact at.
 mod compaction;
 /// Metrics of the last run.

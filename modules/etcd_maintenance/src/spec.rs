@@ -33,7 +33,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         .default(Default::Int(10)),
         Opt::new("unused_bytes", Kind::Int, &["The same in bytes: this many must be unused too."])
             .default(Default::Int(0)),
-        Opt::new("only_local", Kind::Bool, &["For timers: defragment only the member on this host, which O(config_file) describes, and not if it is the only voter."])
+        Opt::new("only_local", Kind::Bool, &["For timers: defragment only the member on this host, which O(config_file) describes, and not if it is the only voter.", "It waits for a running backup, for up to half of O(timeout)."])
             .default(Default::Bool(false)),
         Opt::new(
             "space",

@@ -2,11 +2,10 @@
 
 use crate::maintenance::plan::{self, Alarm, Wanted};
 use crate::maintenance::room::Disks;
-use crate::maintenance::{compaction, find_leader, recount};
+use crate::maintenance::{backups, compaction, find_leader, recount};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions};
-use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::quota::Quotas;
@@ -14,7 +13,6 @@ use etcd_cluster::turn::{self, Asked, Purpose};
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_cluster::{hex, leader};
 use serde::Serialize;
-use serde_json::Value;
 use std::collections::BTreeSet;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -69,11 +67,12 @@ pub(crate) struct Work<'a> {
 
 impl<'a> Work<'a> {
     pub(crate) async fn begin(session: &'a Session, wanted: &'a Wanted) -> Result<Self, Failure> {
-        let (view, client) = find_leader(session).await?;
         // To end an alarm, a cluster is defragmented in any state.
-        if wanted.defragment && !wanted.compact && wanted.disarm.is_empty() {
-            plan::may_begin(&view, backup(&client).await?.as_deref())?;
-        }
+        let (view, client) = if wanted.defragment && !wanted.compact && wanted.disarm.is_empty() {
+            backups::until_none_runs(session, wanted).await?
+        } else {
+            find_leader(session).await?
+        };
         let disks = Disks::of(wanted, &view)?;
         let work = Self { session, wanted, view, client, disks, has_missed_a_turn: false, done: Done::default() };
         // Before the first member pauses. What a compaction leaves in use is known only afterwards.
@@ -297,14 +296,6 @@ impl<'a> Work<'a> {
     fn with_completed(&self, failure: Failure) -> Failure {
         failure.with("changed", !self.done.actions().is_empty()).with("actions", self.done.actions())
     }
-}
-
-/// The member that takes a backup.
-async fn backup(client: &MemberClient) -> Result<Option<String>, Failure> {
-    let claim = async |mut etcd: Client| etcd.get(format!("{BACKUPS}claim"), None).await;
-    let found = client.call("read the claim of a backup", claim).await?;
-    let value = found.kvs().first().map(|claim| serde_json::from_slice::<Value>(claim.value()).unwrap_or_default());
-    Ok(value.map(|value| value["member"].as_str().unwrap_or("a member").to_owned()))
 }
 
 fn sizes(member: &MemberView) -> Sizes {

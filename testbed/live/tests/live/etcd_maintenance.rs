@@ -5,6 +5,7 @@ use etcd_maintenance::EtcdMaintenance;
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;
+use std::path::PathBuf;
 
 const QUOTA: u64 = 2 << 20;
 
@@ -172,10 +173,8 @@ fn a_member_is_defragmented_only_with_room_for_the_copy() {
 fn a_timer_leaves_the_only_voter_alone() {
     for (size, defragments) in [(1, false), (2, true)] {
         let cluster = Cluster::start(Version::V3_6, size, Options::auth("Secret.1"));
-        let (member, directory) = (&cluster.members()[0], tempfile::tempdir().unwrap());
-        let config = directory.path().join("etcd.conf");
-        std::fs::write(&config, format!("name: {}\ndata-dir: {}\n", member.name(), member.data_dir().display()))
-            .unwrap();
+        let member = cluster.member(0);
+        let config = local_config(&cluster, member);
         cluster.etcdctl(&["put", "large", &"x".repeat(100_000)]);
         cluster.etcdctl(&["del", "large"]);
         let before = database(member);
@@ -185,6 +184,43 @@ fn a_timer_leaves_the_only_voter_alone() {
         call(&cluster, &options).unwrap();
         assert_eq!(database(member) != before, defragments, "{size} members");
     }
+}
+
+#[test]
+fn only_a_timer_waits_for_a_backup() {
+    let cluster = Cluster::start(Version::V3_6, 2, Options::auth("Secret.1"));
+    let member = cluster.member(cluster.follower());
+    let config = local_config(&cluster, member);
+    let defragment = |only_local: bool, timeout: u64| {
+        let options = json!({
+            "defragment": true, "unused_above": 0, "only_local": only_local, "config_file": config, "timeout": timeout,
+        });
+        call(&cluster, &options)
+    };
+    cluster.etcdctl(&["put", "large", &"x".repeat(100_000)]);
+    cluster.etcdctl(&["del", "large"]);
+    cluster.etcdctl(&["compact", "--physical", "3"]);
+    let (claim, claimant, before) = ("/quorum.etcd/backup/claim", r#"{"member":"etcd-9"}"#, database(member));
+
+    cluster.etcdctl(&["put", claim, claimant]);
+    for (only_local, timeout) in [(false, 3600), (true, 16)] {
+        let failure = defragment(only_local, timeout).unwrap_err();
+        assert!(failure.msg.contains("etcd-9 takes a backup"), "{failure}");
+    }
+    assert_eq!(database(member), before);
+
+    let lease = cluster.etcdctl(&["lease", "grant", "10"]);
+    cluster.etcdctl(&["put", claim, claimant, "--lease", lease.split_whitespace().nth(1).unwrap()]);
+    defragment(true, 3600).unwrap();
+    assert_eq!(cluster.etcdctl(&["get", claim]), "");
+    assert_ne!(database(member), before);
+}
+
+/// A configuration file that makes the member that of this host.
+fn local_config(cluster: &Cluster, member: &Member) -> PathBuf {
+    let config = cluster.directory().join("local.conf");
+    std::fs::write(&config, format!("name: {}\ndata-dir: {}\n", member.name(), member.data_dir().display())).unwrap();
+    config
 }
 
 /// The inode of the database file, which a defragmentation replaces.

@@ -1,0 +1,41 @@
+//! Keeps a defragmentation from beginning during a backup.
+
+use crate::maintenance::find_leader;
+use crate::maintenance::plan::{self, Wanted};
+use ansible_protocol::Failure;
+use etcd_client::Client;
+use etcd_cluster::claim::BACKUPS;
+use etcd_cluster::client::MemberClient;
+use etcd_cluster::connection::Session;
+use etcd_cluster::view::ClusterView;
+use serde_json::Value;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// The cluster and a client for its leader, once [`plan::may_begin`] agrees. Only a timer waits for a backup, because the two schedules
+/// may meet every time. It keeps half of its time for the defragmentation.
+pub(crate) async fn until_none_runs(
+    session: &Session,
+    wanted: &Wanted,
+) -> Result<(ClusterView, MemberClient), Failure> {
+    let now = Instant::now();
+    let patience = now + session.deadline().saturating_duration_since(now) / 2;
+    let mut poll = etcd_cluster::polling(Duration::from_secs(2));
+    loop {
+        poll.tick().await;
+        let (view, client) = find_leader(session).await?;
+        let backup = claimant(&client).await?;
+        if backup.is_none() || !wanted.only_local || Instant::now() >= patience {
+            plan::may_begin(&view, backup.as_deref())?;
+            return Ok((view, client));
+        }
+    }
+}
+
+/// The member that takes a backup.
+async fn claimant(client: &MemberClient) -> Result<Option<String>, Failure> {
+    let claim = async |mut etcd: Client| etcd.get(format!("{BACKUPS}claim"), None).await;
+    let found = client.call("read the claim of a backup", claim).await?;
+    let value = found.kvs().first().map(|claim| serde_json::from_slice::<Value>(claim.value()).unwrap_or_default());
+    Ok(value.map(|value| value["member"].as_str().unwrap_or("a member").to_owned()))
+}
