@@ -89,7 +89,6 @@ fn audit(bed: &Bed, cluster: &Cluster, pending: bool, unscheduled: &[String]) ->
         return results;
     }
     results.extend(on_each(cluster, "timers", |member| timers::check(bed, cluster, member, unscheduled)));
-    results.extend(on_each(cluster, "timers", |member| timers::defragmentation(bed, member)));
     for destination in cluster.first().destinations.iter().filter(|_| !unscheduled.iter().any(|job| job == "backup")) {
         results.push(copies::check(bed, cluster, destination).with_context(|| format!("destination {destination}")));
     }

@@ -6,7 +6,6 @@ use crate::inventory::{Cluster, Member};
 use anyhow::{Context, Result, bail, ensure};
 
 const UNITS: &str = "/etc/systemd/system";
-const DEFRAG: &str = "etcd-defrag.timer";
 
 /// `unscheduled` are jobs of the inventory that the last run leaves to `etcd.yml`.
 pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: &[String]) -> Result<()> {
@@ -28,12 +27,7 @@ pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: 
             ensure!(installed.contains(&timer), "it lacks {timer}, which {} has", other.name());
         }
     }
-    installed.iter().filter(|timer| *timer != DEFRAG).try_for_each(|timer| works(bed, member, timer))
-}
-
-/// It is refused during a backup, so it comes after [`check`] has ended on all members.
-pub(crate) fn defragmentation(bed: &Bed, member: &Member) -> Result<()> {
-    timers(bed, member)?.iter().filter(|timer| *timer == DEFRAG).try_for_each(|timer| works(bed, member, timer))
+    installed.iter().try_for_each(|timer| works(bed, member, timer))
 }
 
 fn works(bed: &Bed, member: &Member, timer: &str) -> Result<()> {
