@@ -6,11 +6,12 @@ use etcd_advice::refused;
 use etcd_cluster::client::AuthState;
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, hex};
+use etcd_config::flags;
 use etcd_config::version::Version;
-use etcd_config::{file, flags};
 use etcd_facts::{Fact, Holds, Installer, Instance, Listed, Settings};
 use etcd_host::access::{User, named};
 use etcd_host::facts::{self, Running, installer};
+use etcd_host::instance::{connect, given, make_absolute};
 use etcd_host::kubernetes::MemberPod;
 use etcd_host::{datadir, programs, systemd, unit_file};
 use etcd_snapshots::member;
@@ -18,9 +19,6 @@ use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-
-/// The values of `log-outputs` that are no files.
-const STREAMS: [&str; 4] = ["default", "stderr", "stdout", "systemd/journal"];
 
 pub(crate) fn instances() -> Result<Vec<Instance>, Failure> {
     if std::fs::metadata("/proc/self").is_ok_and(|own| own.uid() != 0) {
@@ -57,25 +55,19 @@ fn of_pod(pod: &MemberPod) -> Instance {
 }
 
 /// `None` for a process that has no data of a member yet.
-fn instance(running: Running) -> Result<Option<Instance>, Failure> {
-    let Running { process, mut environment, directory, config, data_dir, wal_dir } = running;
-    let Holds::Member { member_id, cluster_id } = process.holds else { return Ok(None) };
-    let executable = PathBuf::from(format!("/proc/{}/exe", process.pid));
+fn instance(mut running: Running) -> Result<Option<Instance>, Failure> {
+    let Holds::Member { member_id, cluster_id } = running.process.holds.clone() else { return Ok(None) };
+    let executable = PathBuf::from(format!("/proc/{}/exe", running.process.pid));
     let version = programs::etcd_version(&executable);
-    let (given, ignored) = match config {
-        None => {
-            let ignored = remove_ignored(&executable, version, &mut environment);
-            (flags::of_command(process.command.get(1..).unwrap_or_default(), &environment), ignored)
-        }
-        Some(text) => {
-            let mut given =
-                text.and_then(|text| file::parse(&text).map_err(|error| error.to_string())).map_err(|problem| {
-                    Failure::io(format!("read the configuration file of process {}", process.pid), problem)
-                })?;
-            let ignored = version.map(|version| flags::remove_ignored(version, &mut given));
-            (given, ignored.unwrap_or_default())
-        }
+    let (given, ignored) = if running.config.is_none() {
+        let ignored = remove_ignored(&executable, version, &mut running.environment);
+        (given(&running)?, ignored)
+    } else {
+        let mut given = given(&running)?;
+        let ignored = version.map(|version| flags::remove_ignored(version, &mut given));
+        (given, ignored.unwrap_or_default())
     };
+    let Running { process, directory, data_dir, wal_dir, .. } = running;
     let (mut config, untranslated) = flags::split(version, &given);
     make_absolute(&mut config, &directory);
     let unit = process.unit.as_deref().map(systemd::show).transpose()?;
@@ -158,23 +150,6 @@ fn name_originals(config: &mut Object) {
     }
 }
 
-/// Paths may start at the working directory of the process.
-fn make_absolute(config: &mut Object, directory: &Path) {
-    for (key, value) in config {
-        if let Some(section) = value.as_object_mut() {
-            make_absolute(section, directory);
-        } else if let Some(path) = value.as_str().filter(|_| key.ends_with("-file") || key == "wal-dir") {
-            *value = directory.join(path).display().to_string().into();
-        } else if let Some(outputs) = value.as_array_mut().filter(|_| key == "log-outputs") {
-            for output in outputs {
-                if let Some(path) = output.as_str().filter(|name| !STREAMS.contains(name) && !name.contains("://")) {
-                    *output = directory.join(path).display().to_string().into();
-                }
-            }
-        }
-    }
-}
-
 /// The path of the executable, unless the default of `etcd_binary` leads there.
 fn binary(executable: &Path) -> Option<PathBuf> {
     let path = PathBuf::from(std::fs::read_link(executable).ok()?.to_string_lossy().trim_end_matches(" (deleted)"));
@@ -184,7 +159,7 @@ fn binary(executable: &Path) -> Option<PathBuf> {
 
 /// Whether authentication is on. Replaces the member list of the database with that of the cluster, unless that needs a login.
 async fn ask(instance: &mut Instance) -> Result<bool, Failure> {
-    let (session, client) = access::connect(instance).await?;
+    let (session, client) = connect(instance).await?;
     instance.learner = client.is_learner().await?;
     if let Ok(view) = ClusterView::observe(&session).await {
         let live = view.facts();
@@ -202,17 +177,4 @@ async fn ask(instance: &mut Instance) -> Result<bool, Failure> {
         access::observe_root(&client, &mut instance.access).await;
     }
     Ok(is_on)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use serde_json::json;
-
-    #[test]
-    fn a_log_is_found_from_the_working_directory() {
-        let mut config = Object::from_iter([("log-outputs".to_owned(), json!(["stderr", "kv.log", "/var/log/kv"]))]);
-        make_absolute(&mut config, Path::new("/srv"));
-        assert_eq!(config["log-outputs"], json!(["stderr", "/srv/kv.log", "/var/log/kv"]));
-    }
 }

@@ -1,6 +1,6 @@
 //! Reads running members, however they were installed, and describes their clusters as an inventory.
 
-/// How a host gets into its member.
+/// How root logs in.
 mod access;
 /// The inventory and the report.
 mod describe;

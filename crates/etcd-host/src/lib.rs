@@ -20,6 +20,8 @@ pub mod fapolicyd;
 pub mod files;
 /// firewalld and ufw.
 pub mod firewall;
+/// The settings of any running etcd, and the connection to it.
+pub mod instance;
 /// kubeadm's static pods.
 pub mod kubernetes;
 /// The mark on the files of the collection.
