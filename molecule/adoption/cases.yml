@@ -29,6 +29,7 @@ takeover: [-t, etcd_takeover]
 dropping: "{{ ['-e', 'etcd_force=settings'] if layout == 'hardened' else [] }}"
 # After a takeover, an old unit with another name only requires the member. What is bound to that name keeps running.
 stays_bound: "{{ layout != 'hardened' }}"
+events_drop_ins: /etc/systemd/system/etcd-events.service.d
 log_remedy: chgrp etcd /var/log/etcd.log && chmod g+w /var/log/etcd.log
 series: "{{ '3.7' if layout == 'kubespray' else '3.6' }}"
 upgrading: "{{ ['-e', 'etcd_upgrade_path=true'] + (['-e', 'etcd_force=release'] if layout == 'kubespray' else []) }}"
@@ -36,7 +37,7 @@ ending: "{{ rotation if layout == 'autobase' else removal }}"
 
 steps: >-
   {{ guest[:1] + server_only + bound if layout == 'server-only' else
-     guest + (pod if layout == 'kubeadm' else (reboot if layout in ['debian', 'kubespray'] else [])
+     guest + (pod if layout == 'kubeadm' else (reboot if layout in ['debian', 'kubespray'] else []) + (events if layout == 'kubespray' else [])
               + (log if layout == 'flags-tls' else []) + owner + (v2 if layout == 'githubixx' else [])
               + upgrade + (growth + hardening if is_plain else described + restore + growth + ending)) }}
 
@@ -111,6 +112,51 @@ reboot:
       all test ! -e /run/old
       # A second cluster on these hosts is back, with new processes.
       [[ $(events | grep -c =0) == "$(grep -c =0 {{ pki }}/events)" ]]
+      events >{{ pki }}/events
+
+events:
+  - name: No host reboots while the second cluster on them lacks a member, or one would not start at boot
+    prepare: |
+      all touch /run/old
+      on etcd-3 systemctl stop etcd-events
+      on etcd-2 systemctl disable etcd-events
+    restore: on etcd-2 systemctl enable etcd-events
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot]
+    fails: true
+    recap: 0
+    says: ["{{ addresses[0] }} also runs etcd-events.service", etcd3-events, systemctl enable etcd-events.service, -e etcd_force=second_instance]
+    proves: all test -e /run/old
+
+  - name: The override for that cluster lets a host reboot
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot, -l, "{{ addresses[0] }}", -e, etcd_force=second_instance]
+    foreign: true
+    restore: |
+      on etcd-3 systemctl start etcd-events
+      on etcd-1 systemctl start etcd-events
+    proves: on etcd-1 test ! -e /run/old
+
+  - name: The run stops at a host whose second instance does not return
+    prepare: |
+      all sh -c 'touch /run/old; mkdir -p $0; printf "[Unit]\nConditionPathExists=/run/old\n" >$0/late.conf' {{ events_drop_ins }}
+    restore: all sh -c 'rm -r {{ events_drop_ins }}; systemctl daemon-reload; systemctl start etcd-events'
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot, -e, etcd_reboot_timeout=60]
+    fails: true
+    says: ["etcd-events.service, a member of another cluster, does not serve within 60 s (it does not run)"]
+    proves: test "$(all sh -c 'test -e /run/old || hostname' | wc -l)" = 1
+
+  - name: Once that serves, the same command goes on
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot, -e, etcd_reboot_timeout=60]
+    says: [has rebooted in an earlier run]
+    foreign: true
+    restore: all systemctl start app bound behind
+    proves: |
+      {{ tools }}
+      all test ! -e /run/old
+      all systemctl is-active etcd-events
       events >{{ pki }}/events
 
 pod:

@@ -10,6 +10,12 @@ pub fn quorum(voters: usize) -> usize {
     voters / 2 + 1
 }
 
+/// The voters that do not serve, except this member.
+#[must_use]
+pub fn other_voters_down(view: &ClusterView, id: u64) -> Vec<&MemberView> {
+    view.voters().filter(|member| member.id != id && !member.health.is_healthy()).collect()
+}
+
 /// Checks whether this member may restart. All other voters must serve: if one is down, a restart would leave no spare
 /// member, and a cluster of three would lose its quorum. While the members' data differs, none may restart, because
 /// comparing it needs all of them.
@@ -24,8 +30,7 @@ pub fn may_restart(view: &ClusterView, id: u64) -> Result<(), Refusal> {
             "member {who} is not restarted: {alarm}; run {recover} first, which finds out whose data is right, then \
              run the same command again"));
     }
-    let down: Vec<&MemberView> =
-        view.voters().filter(|member| member.id != id && !member.health.is_healthy()).collect();
+    let down = other_voters_down(view, id);
     if down.is_empty() {
         return Ok(());
     }

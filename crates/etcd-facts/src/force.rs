@@ -40,6 +40,9 @@ forces! {
     Resume = "resume",
         "going on with a [reboot](../guides/reboots.md#if-the-run-stops) that another controller or user has begun",
         "if that run goes on, its host reboots in the middle of its tasks";
+    SecondInstance = "second_instance",
+        "a reboot that neither checks the cluster of a [second instance](../guides/reboots.md#a-second-etcd-on-the-hosts) nor waits for it",
+        "that cluster may not serve meanwhile";
     ForeignCa = "foreign_ca",
         "replacing certificates of another authority, if all members are down or those that serve reject them",
         "clients of the old authority are locked out";

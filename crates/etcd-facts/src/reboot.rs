@@ -69,4 +69,7 @@ pub enum Obstacle {
     /// The member would return with another release.
     #[expect(missing_docs, reason = "they are versions")]
     Release { running: String, installed: String },
+    /// The host also has a member of another cluster, which may not be able to spare it.
+    #[expect(missing_docs, reason = "the names say it")]
+    SecondInstance { name: String, cause: String },
 }

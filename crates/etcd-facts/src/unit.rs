@@ -85,10 +85,16 @@ impl Unit {
         !matches!(self.result.as_str(), "" | "success") && !self.is_active()
     }
 
-    /// Whether the unit starts at boot.
+    /// Whether the unit is enabled, or needs no enabling.
     #[must_use]
     pub fn is_enabled(&self) -> bool {
         matches!(self.unit_file_state.as_str(), "enabled" | "enabled-runtime" | "static" | "alias" | "generated")
+    }
+
+    /// Whether the next boot starts it. `enabled-runtime` ends with this one.
+    #[must_use]
+    pub fn starts_at_boot(&self) -> bool {
+        self.is_enabled() && self.unit_file_state != "enabled-runtime"
     }
 
     /// Whether it is disabled or masked, so that it does not start at boot.

@@ -86,8 +86,7 @@ pub(crate) fn plan(
     }
     for unit in units.iter().filter(|unit| !is_absent(unit)) {
         let active = shown[unit].is_active() || shown[unit].is_restarting();
-        // `enabled-runtime` ends with the next boot.
-        if !shown[unit].is_enabled() || shown[unit].unit_file_state == "enabled-runtime" {
+        if !shown[unit].starts_at_boot() {
             plan.actions.push(("enable", Some(unit.clone())));
         }
         if !active || changed.iter().any(|path| path.ends_with(unit)) {

@@ -31,6 +31,8 @@ pub fn refusal(host: &str, obstacle: &Obstacle) -> Refusal {
             "{} on {host} was changed after its member started, and a reboot would apply that unchecked: first try it \
              there, while all other members serve: systemctl daemon-reload && systemctl restart {}",
             file.display(), quoted(unit)),
+        Obstacle::SecondInstance { name, cause } => refusal!(RebootUnsafe, host, force = Force::SecondInstance;
+            "{host} also runs {name}, whose cluster could lose its quorum in a reboot: {cause}; to reboot anyway: {force}"),
         Obstacle::Release { running, installed } => refusal!(RebootChangesRelease, host,
             upgrade = Playbook::Upgrade.run().set("etcd_version", "VERSION");
             "the member of {host} had etcd {running}, but the installed release is now {installed}, and a package may have \

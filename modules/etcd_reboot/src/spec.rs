@@ -28,6 +28,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("binary", Kind::Str, &["The etcd executable, if the member was started without its full path."]).default(Default::Str("etcd")),
         Opt::new("force", Kind::Bool, &["Go on while another voter is down."]).default(Default::Bool(false)),
         Opt::new("resume", Kind::Bool, &["Take over from a run of another controller or user."]).default(Default::Bool(false)),
+        Opt::new("ignore_second_instances", Kind::Bool, &["Neither check the clusters of the host's other etcd processes, nor wait for these."])
+            .default(Default::Bool(false)),
         Opt::new("controller", Kind::Dict, &["Tells this run from others. The action plugin sets it."]),
     ],
     fragments: &[&MEMBER, &CONNECTION],

@@ -9,6 +9,7 @@
       reboot_timeout: "{{ _etcd_parsed_reboot_timeout }}"
       force: "{{ 'restart' in _etcd_member.forced }}"
       resume: "{{ 'resume' in _etcd_member.forced }}"
+      ignore_second_instances: "{{ 'second_instance' in _etcd_member.forced }}"
     # After the first host that fails, no other one begins its turn.
     _etcd_maintain_goes_on: "{{ (_etcd_maintain_plan.steps | selectattr('name', 'eq', 'plan_reboots') | first).hosts is subset(ansible_play_hosts) }}"
   block:

@@ -9,6 +9,8 @@ mod launcher;
 mod params;
 /// How far the host has come.
 mod record;
+/// Members of other clusters on the host.
+mod second;
 /// What happens in the host's turn.
 mod turn;
 
@@ -30,7 +32,9 @@ use record::{Phase, Record, boot_id};
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     let record = Record::read()?;
     match params.state {
-        State::Inspected => Ok(Outcome::new(false).with("etcd", inspect(&params, record.as_ref())?)),
+        State::Inspected => {
+            Ok(Outcome::new(false).with("etcd", block_on(Box::pin(inspect(&params, record.as_ref())))?))
+        }
         State::Prepared => block_on(Box::pin(turn::prepare(&params, context.check_mode))),
         State::Rebooted if context.check_mode => turn::predict(&params, record.as_ref()),
         State::Rebooted => block_on(Box::pin(turn::reboot(&params, record))),
@@ -45,7 +49,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
     }
 }
 
-fn inspect(params: &Params, record: Option<&Record>) -> Result<Inspection, Failure> {
+async fn inspect(params: &Params, record: Option<&Record>) -> Result<Inspection, Failure> {
     let (launcher, mut obstacles) = (Launcher::find(params)?, Vec::new());
     if !params.work.tasks.is_empty() {
         // A host that cannot hold packages fails now, before any other has rebooted.
@@ -54,6 +58,7 @@ fn inspect(params: &Params, record: Option<&Record>) -> Result<Inspection, Failu
     if params.work.reboot_when != When::Never {
         obstacles = launcher.obstacles()?;
         obstacles.extend(launcher.unapplied()?);
+        obstacles.extend(second::obstacles(&second::find(params)?).await?);
         obstacles.extend((params.controller.run.boot == boot_id()?).then_some(Obstacle::Controller));
     }
     obstacles.extend(record.map(|record| record.other_run(params)).transpose()?.flatten());

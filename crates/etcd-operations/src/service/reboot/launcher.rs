@@ -74,8 +74,7 @@ impl Launcher {
 
     pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Failure> {
         let Some(name) = &self.unit else { return Ok(vec![Obstacle::NoUnit]) };
-        let unit = systemd::show(name)?;
-        let starts = unit.is_enabled() && unit.unit_file_state != "enabled-runtime";
+        let starts = systemd::show(name)?.starts_at_boot();
         Ok((!starts).then(|| Obstacle::Disabled(name.clone())).into_iter().chain(self.other_release()).collect())
     }
 

@@ -37,6 +37,7 @@ pub struct Params {
     force: bool,
     pub(super) reboot_timeout: u64,
     pub(super) resume: bool,
+    pub(super) ignore_second_instances: bool,
     #[serde(default)]
     pub(super) controller: Controller,
 }

@@ -3,6 +3,7 @@
 use super::Params;
 use super::controller::Run;
 use super::launcher::Launcher;
+use super::second;
 use ansible_protocol::{Failure, clock};
 use etcd_facts::reboot::{Obstacle, Progress, Work};
 use etcd_host::files::{read_parsed, remove, unwritten, write_public};
@@ -29,6 +30,9 @@ pub(super) struct Record {
     pub(super) holds: Vec<String>,
     /// Why it reboots, once that is decided.
     pub(super) reasons: Vec<String>,
+    /// The members of other clusters that ran when the reboot began.
+    #[serde(default)]
+    pub(super) second_instances: Vec<second::Identity>,
     /// Whether it has rebooted in an earlier run.
     #[serde(default)]
     pub(super) is_resumed: bool,

@@ -3,11 +3,13 @@
 use super::Params;
 use super::launcher::Launcher;
 use super::record::{Phase, RESUMABLE, Record, boot_id};
+use super::second;
 use crate::service::{exit, restart, wait};
 use ansible_protocol::{Failure, Outcome, clock};
 use etcd_advice::{Playbook, refused};
 use etcd_cluster::polling;
 use etcd_cluster::turn::reserved::{self, Reservation};
+use etcd_facts::Force;
 use etcd_facts::reboot::{Obstacle, Progress};
 use etcd_host::kubernetes::Manifests;
 use etcd_host::patching::{drop_ins, holds, needs, refusal};
@@ -58,7 +60,7 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
         until_packages_rest(params).await?;
     }
     let earlier = Record::read()?;
-    let inspection = super::inspect(params, earlier.as_ref())?;
+    let inspection = Box::pin(super::inspect(params, earlier.as_ref())).await?;
     refuse(params, &inspection.obstacles)?;
     let has_returned = inspection.progress == Some(Progress::Returned);
     // Its own turn and holds do not outlast the run, but it ends those of an interrupted one.
@@ -83,6 +85,7 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
         launcher: Launcher::find(params)?,
         holds,
         reasons: Vec::new(),
+        second_instances: Vec::new(),
         is_resumed: false,
     };
     let patches = !params.work.tasks.is_empty();
@@ -111,7 +114,7 @@ pub(super) async fn reboot(params: &Params, record: Option<Record>) -> Result<Ou
     }
     let pending = record.phase == Phase::Rebooting && record.boot == boot_id()?;
     if !pending {
-        until_serving(params, &record.launcher).await?;
+        until_serving(params, &record).await?;
         warnings.extend(end_turn(params).await?);
         record.phase = Phase::Done;
         record.write()?;
@@ -132,6 +135,10 @@ async fn after_tasks(params: &Params, record: &mut Record, warnings: &mut Vec<St
     }
     refuse(params, &record.launcher.obstacles()?)?;
     step_aside(params, SHUTDOWN).await?;
+    // Within the turn, because the host of another run may be down until then.
+    let second_instances = second::find(params)?;
+    refuse(params, &second::obstacles(&second_instances).await?)?;
+    record.second_instances = second_instances.into_iter().map(|instance| instance.identity).collect();
     record.phase = Phase::Rebooting;
     record.write()?;
     let unit = record.launcher.unit.clone().filter(|_| !record.launcher.is_pod());
@@ -208,20 +215,35 @@ async fn until_packages_rest(params: &Params) -> Result<(), Failure> {
 
 /// A member serves once it answers a linearizable read, so it has caught up. After a boot, its disk or its address may be
 /// late, and a first start may fail.
-async fn until_serving(params: &Params, launcher: &Launcher) -> Result<(), Failure> {
+async fn until_serving(params: &Params, record: &Record) -> Result<(), Failure> {
     let (until, mut poll) = (Instant::now() + Duration::from_secs(params.reboot_timeout), polling(POLL));
-    let member = params.restart(launcher.unit.as_deref());
     loop {
         poll.tick().await;
-        let Err(cause) = Box::pin(async { wait::serving(&member, &member.session()?).await }).await else {
-            return Ok(());
-        };
+        let Some(failure) = Box::pin(not_serving(params, record)).await? else { return Ok(()) };
         if Instant::now() >= until {
             end_turn(params).await?;
-            return Err(refused!(MemberNotReady as Timeout, status = Playbook::Status;
-                "{} is up, but its member does not serve within {} s ({cause}): see journalctl -u {} there; once it \
-                 serves, the same command goes on with the remaining hosts; this says what it needs: {status}",
-                params.host, params.reboot_timeout, member.name));
+            return Err(failure);
         }
     }
+}
+
+/// What the run fails with if the host stays as it is now. None if all its members serve.
+async fn not_serving(params: &Params, record: &Record) -> Result<Option<Failure>, Failure> {
+    let (host, timeout) = (&params.host, params.reboot_timeout);
+    let member = params.restart(record.launcher.unit.as_deref());
+    if let Err(cause) = Box::pin(async { wait::serving(&member, &member.session()?).await }).await {
+        return Ok(Some(refused!(MemberNotReady as Timeout, status = Playbook::Status;
+            "{host} is up, but its member does not serve within {timeout} s ({cause}): see journalctl -u {} there; once it \
+             serves, the same command goes on with the remaining hosts; this says what it needs: {status}",
+            member.name)));
+    }
+    for instance in record.second_instances.iter().filter(|_| !params.ignore_second_instances) {
+        if let Some(cause) = Box::pin(second::trouble(params, instance)).await? {
+            return Ok(Some(refused!(MemberNotReady as Timeout, force = Force::SecondInstance;
+                "{host} is up, but {}, a member of another cluster, does not serve within {timeout} s ({cause}): once it \
+                 serves, the same command goes on with the remaining hosts; to go on without it: {force}",
+                instance.name)));
+        }
+    }
+    Ok(None)
 }

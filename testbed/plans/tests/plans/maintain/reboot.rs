@@ -57,6 +57,7 @@ fn an_interrupted_run_goes_on_with_the_host_that_has_the_turn() {
 #[test_case(&json!("no_unit"), Code::RebootUnsafe, "give it one"; "started by hand")]
 #[test_case(&json!({ "disabled": "kubelet.service" }), Code::RebootUnsafe, "systemctl enable kubelet.service"; "disabled")]
 #[test_case(&json!({ "release": { "running": "3.6.17", "installed": "3.7.0" } }), Code::RebootChangesRelease, "install 3.6.17"; "upgraded")]
+#[test_case(&json!({ "second_instance": { "name": "kv.service", "cause": "b is down" } }), Code::RebootUnsafe, "-e etcd_force=second_instance"; "another cluster")]
 fn no_host_reboots_if_one_member_would_not_return(obstacle: &Value, code: Code, advice: &str) {
     inspected("always", "", |all| all[2]["etcd"]["obstacles"] = json!([obstacle])).refused(&[code], &[advice]);
 }

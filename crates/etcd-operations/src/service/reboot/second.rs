@@ -1,0 +1,102 @@
+//! Second instances: members of other clusters on the host, such as Kubespray's `etcd-events`. A reboot takes them down too.
+
+use super::Params;
+use crate::service::own_id;
+use ansible_protocol::Failure;
+use etcd_advice::quoted;
+use etcd_cluster::guard;
+use etcd_cluster::view::{ClusterView, MemberView};
+use etcd_config::flags;
+use etcd_facts::Instance;
+use etcd_facts::reboot::Obstacle;
+use etcd_host::facts::{self, Running};
+use etcd_host::{datadir, instance, systemd};
+use etcd_snapshots::member;
+use itertools::Itertools;
+use serde::{Deserialize, Serialize};
+
+/// What finds an instance again after the boot.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Identity {
+    /// Its unit, or else its data directory.
+    pub(super) name: String,
+    member_id: u64,
+}
+
+pub(super) struct SecondInstance {
+    pub(super) identity: Identity,
+    running: Running,
+}
+
+/// Those that run, unless the user has waived their protection.
+pub(super) fn find(params: &Params) -> Result<Vec<SecondInstance>, Failure> {
+    if params.ignore_second_instances {
+        return Ok(Vec::new());
+    }
+    let own = own_id(&params.restart(None));
+    let running = facts::running().map_err(|error| Failure::io("list the processes", error))?;
+    let all = running.into_iter().filter_map(SecondInstance::of);
+    Ok(all.filter(|found| Some(found.identity.member_id) != own && !found.has_no_spare_member()).collect())
+}
+
+/// Why their clusters cannot spare them.
+pub(super) async fn obstacles(instances: &[SecondInstance]) -> Result<Vec<Obstacle>, Failure> {
+    let mut obstacles = Vec::new();
+    for instance in instances {
+        let name = instance.identity.name.clone();
+        obstacles.extend(instance.risk().await?.map(|cause| Obstacle::SecondInstance { name, cause }));
+    }
+    Ok(obstacles)
+}
+
+/// Why this one does not serve. None if it does.
+pub(super) async fn trouble(params: &Params, wanted: &Identity) -> Result<Option<String>, Failure> {
+    let Some(found) = find(params)?.into_iter().find(|found| found.identity.member_id == wanted.member_id) else {
+        return Ok(Some("it does not run".to_owned()));
+    };
+    Ok(match found.cluster().await {
+        Ok(view) => view.member(wanted.member_id).filter(|own| !own.health.is_healthy()).map(MemberView::trouble),
+        Err(failure) => Some(failure.msg),
+    })
+}
+
+impl SecondInstance {
+    fn of(running: Running) -> Option<Self> {
+        let member_id = datadir::observe(&running.data_dir, running.wal_dir.as_deref()).identity()?.member_id;
+        let name = running.process.unit.clone();
+        let name = name.unwrap_or_else(|| format!("the etcd of {}", running.process.data_dir.display()));
+        Some(Self { identity: Identity { name, member_id }, running })
+    }
+
+    /// No order of reboots keeps a cluster of one or two members serving.
+    fn has_no_spare_member(&self) -> bool {
+        let members = member::listed(&self.running.data_dir, self.running.wal_dir.as_deref());
+        members.is_some_and(|members| members.known().is_some_and(|members| members.len() < 3))
+    }
+
+    async fn cluster(&self) -> Result<ClusterView, Failure> {
+        let (mut config, _) = flags::split(None, &instance::given(&self.running)?);
+        instance::make_absolute(&mut config, &self.running.directory);
+        let (session, _) = Box::pin(instance::connect(&mut Instance { config, ..Instance::default() })).await?;
+        ClusterView::observe(&session).await
+    }
+
+    async fn risk(&self) -> Result<Option<String>, Failure> {
+        if let Some(unit) = &self.running.process.unit
+            && !systemd::show(unit)?.starts_at_boot()
+        {
+            return Ok(Some(format!(
+                "it would not start at boot, unless you run there: systemctl enable {}",
+                quoted(unit)
+            )));
+        }
+        Ok(match self.cluster().await {
+            Ok(view) => {
+                let down = guard::other_voters_down(&view, self.identity.member_id);
+                (!down.is_empty())
+                    .then(|| format!("first repair this: {}", down.into_iter().map(MemberView::trouble).join("; ")))
+            }
+            Err(failure) => Some(format!("the state of its members is unknown ({})", failure.msg)),
+        })
+    }
+}
