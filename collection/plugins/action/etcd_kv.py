@@ -23,8 +23,9 @@ class ActionModule(Native):
         # As in ETCDCTL_USER and the lookup. Messages have the name, and only the password is masked.
         if ":" in str(module_args.get("login_user")) and not module_args.get("login_password"):
             module_args["login_user"], module_args["login_password"] = str(module_args["login_user"]).split(":", 1)
-        if module_args.get("safeguard") is None:
-            module_args["safeguard"] = any(map(protects, self._safeguards(task_vars)))
+        # Only the task's own false lets it delete the objects of Kubernetes.
+        if module_args.get("safeguard") is None and any(map(protects, self._safeguards(task_vars))):
+            module_args["safeguard"] = True
 
     def _safeguards(self, task_vars: dict[str, Any]) -> list[object]:
         members = task_vars["groups"].get("etcd", ())

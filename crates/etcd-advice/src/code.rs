@@ -464,8 +464,8 @@ codes! {
             "that write would be lost unnoticed; all other keys are written";
         KeyLeased: Conflict, "overwriting a key that has a lease",
             "it would lose the lease, and a lock would never end";
-        PrefixSafeguard: Conflict, "deleting the keys of a prefix with `etcd_safeguard: true`",
-            "the task does not name them; `-e etcd_safeguard=false` overrides it";
+        PrefixSafeguard: Conflict, "deleting the keys of a prefix with `etcd_safeguard: true`, or of one that contains the namespace `kube-system` of Kubernetes",
+            "the task does not name them; `safeguard: false` on the task overrides it";
         BackupNotTaken: Conflict, "a backup that no member takes or finishes, or whose record cannot be read",
             "there may be no new snapshot";
         RequestRejected: Conflict, "a request that etcd itself rejects",

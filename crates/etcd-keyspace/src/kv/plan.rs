@@ -7,6 +7,9 @@ use ansible_protocol::Failure;
 use etcd_advice::{Command, refused};
 use etcd_cluster::claim::PREFIX;
 
+/// The end of a key that each Kubernetes cluster has, whatever its `--etcd-prefix` is.
+const KUBE_SYSTEM: &[u8] = b"/namespaces/kube-system";
+
 pub(super) struct Plan<'a> {
     /// Deletions come last, so that an interrupted task leaves too many keys, and not too few.
     pub(super) changes: Vec<Difference<'a>>,
@@ -35,12 +38,24 @@ pub(super) fn plan<'a>(params: &Params, request: &'a Request<'_>, now: &'a Keys)
         .iter()
         .filter(|(key, _)| !request.named.contains_key(*key) && !key.starts_with(PREFIX.as_bytes()))
         .partition(|(_, stored)| stored.has_lease);
-    if let Some(keys) = named(extra.iter().map(|(key, _)| key.as_slice())).filter(|_| params.safeguard) {
+    guard_unnamed(params.safeguard, &Vec::from_iter(extra.iter().map(|(key, _)| key.as_slice())))?;
+    plan.leased.extend(leased.into_iter().map(|(key, _)| key.as_slice()));
+    plan.changes.extend(extra.into_iter().map(|(key, now)| Difference { key, then: None, now: Some(now) }));
+    Ok(plan)
+}
+
+/// Refuses to delete these keys, which the task does not name. An empty variable in its prefix is enough to select all of Kubernetes.
+fn guard_unnamed(safeguard: Option<bool>, deleted: &[&[u8]]) -> Result<(), Failure> {
+    let Some(keys) = named(deleted.iter().copied()).filter(|_| safeguard != Some(false)) else { return Ok(()) };
+    if deleted.iter().any(|key| key.ends_with(KUBE_SYSTEM)) {
+        return Err(refused!(PrefixSafeguard;
+            "this task would delete objects of Kubernetes, with the namespace kube-system, among keys that it does not name \
+             ({keys}); no key was changed: correct prefix; to delete them, set safeguard: false on the task"));
+    }
+    if safeguard == Some(true) {
         return Err(refused!(PrefixSafeguard, option = Command::again().set("etcd_safeguard", false);
             "etcd_safeguard is true, and this task would delete keys that it does not name ({keys}); no key was \
              changed: to delete them, set safeguard: false on the task, or use {option}"));
     }
-    plan.leased.extend(leased.into_iter().map(|(key, _)| key.as_slice()));
-    plan.changes.extend(extra.into_iter().map(|(key, now)| Difference { key, then: None, now: Some(now) }));
-    Ok(plan)
+    Ok(())
 }

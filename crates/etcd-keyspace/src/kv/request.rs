@@ -38,7 +38,7 @@ pub struct Params {
     pub(super) encoding: Encoding,
     pub(super) secret: bool,
     #[serde(default)]
-    pub(super) safeguard: bool,
+    pub(super) safeguard: Option<bool>,
 }
 
 pub(super) struct Request<'a> {

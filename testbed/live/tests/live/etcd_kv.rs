@@ -90,6 +90,28 @@ fn leases_and_the_safeguard_protect_keys() {
     assert_eq!(stored(cluster), "/quorum.etcd/own 1");
 }
 
+#[test_case("/registry"; "as kubeadm has it")]
+#[test_case("/site-a"; "with another prefix")]
+fn a_prefix_that_contains_kubernetes_is_deleted_only_without_the_safeguard(root: &str) {
+    let cluster = &limited(&[]);
+    for path in ["namespaces/kube-system", "events/default/a"] {
+        cluster.etcdctl(&["put", &format!("{root}/{path}"), "1"]);
+    }
+    let before = stored(cluster);
+    for task in
+        [json!({ "prefix": "/", "keys": { "a": 1 }, "exclusive": true }), json!({ "prefix": root, "state": "absent" })]
+    {
+        let result = kv(cluster, &task);
+        assert_eq!(result["refusals"][0]["code"], "prefix_safeguard");
+        assert!(result["msg"].as_str().unwrap().contains("objects of Kubernetes"), "{result:#}");
+        assert_eq!(stored(cluster), before);
+    }
+    kv(cluster, &json!({ "prefix": format!("{root}/events/"), "state": "absent" }));
+    assert_eq!(stored(cluster), format!("{root}/namespaces/kube-system 1"));
+    kv(cluster, &json!({ "prefix": "/", "state": "absent", "safeguard": false }));
+    assert_eq!(stored(cluster), "");
+}
+
 #[test]
 fn ten_thousand_keys_keep_to_the_limits_of_the_cluster() {
     let cluster = &limited(&[("max-txn-ops", 60), ("max-request-bytes", 20_000), ("quota-backend-bytes", 8 << 20)]);
