@@ -26,6 +26,7 @@ settings! {
     RootPassword: "etcd_root_password", [option("root_password"), option("login_password"), option("password")];
     Login: "etcd_root_password", [option("root_password"), ("login_user", "login_user and login_password"), ("password", "user and password")];
     PreviousPassword: "etcd_root_password_previous", [option("previous_passwords")];
+    ClientCertificate: "etcd_client_cert_file and etcd_client_key_file", [("client_cert", "client_cert and client_key")];
     Tls: "etcd_tls", [("endpoints", "ca_cert, and the scheme in endpoints"), option("ca_cert")];
     Timeout: "etcd_timeout", [option("timeout")];
     PerfLoad: "etcd_perf_load", [option("load")];

@@ -1,6 +1,7 @@
 //! Classifies the errors of a member, and adds the cause and the next step to their messages.
 
 use crate::password;
+use crate::tls::Tls;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Playbook, Setting, refused};
 use etcd_client::Error;
@@ -95,14 +96,15 @@ fn is_transport(status: &Status) -> bool {
     std::error::Error::source(status).is_some() || matches!(status.code(), Code::Unavailable | Code::Unknown)
 }
 
-/// The error for a connection that the member accepts and then closes without an answer. With TLS, `rejection` says why it would.
-pub(crate) fn hung_up(endpoint: &str, rejection: Option<&str>, status: &Status) -> Failure {
+/// The error for a connection that the member accepts and then closes without an answer.
+pub(crate) fn hung_up(endpoint: &str, tls: Option<&Tls>, status: &Status) -> Failure {
     let causes = std::error::Error::source(status).map(causes).unwrap_or_default();
     let closed = ["connection closed", "broken pipe", "Connection reset", "connection error"];
     if !closed.iter().any(|part| causes.iter().any(|cause| cause.contains(part))) {
-        return transport_failure(endpoint, rejection, status);
+        return transport_failure(endpoint, tls, status);
     }
-    closed_by(endpoint, rejection.unwrap_or(&format!("it may use https on this port: check {}", Setting::Tls)))
+    let without_tls = format!("it may use https on this port: check {}", Setting::Tls);
+    closed_by(endpoint, tls.map_or(&without_tls, |tls| &tls.rejection))
 }
 
 fn closed_by(endpoint: &str, cause: &str) -> Failure {
@@ -110,14 +112,17 @@ fn closed_by(endpoint: &str, cause: &str) -> Failure {
 }
 
 /// The error for a failed connection, classified by its cause.
-pub(crate) fn transport_failure(endpoint: &str, rejection: Option<&str>, error: &dyn std::error::Error) -> Failure {
+pub(crate) fn transport_failure(endpoint: &str, tls: Option<&Tls>, error: &dyn std::error::Error) -> Failure {
     let causes = causes(error);
     let all = causes.join(": ");
     let root = causes.last().map_or("", String::as_str);
     let has = |part: &str| all.contains(part);
     // The member's alerts, such as `CertificateExpired`, are about the client certificate.
     if root.starts_with("received fatal alert") && (root.contains("Certificate") || root.contains("UnknownCA")) {
-        return closed_by(endpoint, rejection.unwrap_or("it rejects the client certificate"));
+        return closed_by(endpoint, tls.map_or("it rejects the client certificate", |tls| &tls.rejection));
+    }
+    if has("UnknownIssuer") && tls.is_some_and(|tls| !tls.has_ca) {
+        return Failure::new(Fault::Tls, format!("cannot verify the certificate of {endpoint}: set ca_cert"));
     }
     let (kind, cause) = if has("UnknownIssuer") || has("BadSignature") {
         (Fault::Tls, "its certificate was issued by an authority that ca_cert lacks".to_owned())

@@ -1,7 +1,7 @@
 //! Validates passwords: whether etcd accepts them, and whether programs read them unchanged from files and the environment.
 
 use ansible_protocol::Failure;
-use etcd_advice::{Code, refused};
+use etcd_advice::{Code, Setting, refused};
 
 /// The maximum length for bcrypt in bytes. etcd 3.4 silently truncates longer passwords, later releases reject them.
 pub const LONGEST: usize = 72;
@@ -20,8 +20,8 @@ pub fn problem(password: &str) -> Option<String> {
 #[must_use]
 pub fn none(endpoint: &str, what: &str) -> Failure {
     refused!(LoginRejected as Auth;
-        "cannot {what} on {endpoint}: the user has no password, and logs in only by certificate: set etcd_client_cert_file and \
-         etcd_client_key_file to a certificate with its name as the common name")
+        "cannot {what} on {endpoint}: the user has no password, and logs in only by certificate: set {} to a \
+         certificate with its name as the common name", Setting::ClientCertificate)
 }
 
 /// Whether it is that error.

@@ -2,6 +2,7 @@
 
 use crate::connection::Connection;
 use ansible_protocol::{Failure, Fault, clock};
+use etcd_advice::Setting;
 use etcd_http::{crypto, trust};
 use rustls::client::Resumption;
 use rustls::crypto::CryptoProvider;
@@ -15,7 +16,9 @@ use x509_parser::certificate::X509Certificate;
 use x509_parser::parse_x509_certificate;
 
 /// The next step if the members do not accept the client certificate.
-const NAME_ANOTHER: &str = "name another one with etcd_client_cert_file and etcd_client_key_file";
+fn name_another() -> String {
+    format!("name another one with {}", Setting::ClientCertificate)
+}
 
 /// The TLS configuration of a session.
 #[derive(Clone, Debug)]
@@ -24,6 +27,8 @@ pub(crate) struct Tls {
     pub(crate) config: Result<Arc<ClientConfig>, String>,
     /// Why a member would close the connection after the handshake.
     pub(crate) rejection: String,
+    /// Without a CA, no member is trusted.
+    pub(crate) has_ca: bool,
 }
 
 impl Tls {
@@ -44,7 +49,7 @@ impl Tls {
             Some(identity) => identity.rejection(),
             None => "it requires a client certificate: set client_cert and client_key".to_owned(),
         };
-        Ok(Self { config: config(ca.as_ref(), identity.as_ref()).map(Arc::new), rejection })
+        Ok(Self { config: config(ca.as_ref(), identity.as_ref()).map(Arc::new), rejection, has_ca: ca.is_some() })
     }
 }
 
@@ -109,8 +114,9 @@ impl Identity {
         let key = PrivateKeyDer::from_pem_slice(&self.key.bytes).ok();
         let key = key.and_then(|key| provider.key_provider.load_private_key(key).ok()).ok_or_else(|| {
             format!(
-                "the client key {} is damaged, encrypted, or none of ECDSA, Ed25519 and RSA with 1024 to 8192 bits: {NAME_ANOTHER}",
-                self.key.path.display()
+                "the client key {} is damaged, encrypted, or none of ECDSA, Ed25519 and RSA with 1024 to 8192 bits: {}",
+                self.key.path.display(),
+                name_another()
             )
         })?;
         // rustls would compare the keys too, but refuses X.509 version 1, which `openssl x509 -req` writes without extensions.
@@ -142,11 +148,12 @@ fn defect(certificate: &X509Certificate<'_>) -> String {
     } else if now < validity.not_before.timestamp() {
         "is not valid yet: check the clock of this host".to_owned()
     } else if !is_for_clients(certificate) {
-        format!("lacks the usage clientAuth: {NAME_ANOTHER}")
+        format!("lacks the usage clientAuth: {}", name_another())
     } else {
         format!(
-            "is valid: the member does not trust its issuer \"{}\", or does not allow this certificate; {NAME_ANOTHER}",
-            certificate.issuer()
+            "is valid: the member does not trust its issuer \"{}\", or does not allow this certificate; {}",
+            certificate.issuer(),
+            name_another()
         )
     }
 }

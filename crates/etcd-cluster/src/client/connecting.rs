@@ -34,9 +34,8 @@ impl MemberClient {
         let tls = session.tls.as_ref().filter(|_| endpoint.starts_with("https://"));
         let config = tls.map(|tls| tls.config.clone()).transpose();
         let config = config.map_err(|cause| Failure::new(Fault::Tls, format!("{endpoint} was not asked: {cause}")))?;
-        let rejection = tls.map(|tls| tls.rejection.as_str());
         let connected = within_dial_timeout(endpoint, session, transport::open(endpoint, address, config)).await?;
-        let connected = connected.map_err(|error| transport_failure(endpoint, rejection, error.as_ref()))?;
+        let connected = connected.map_err(|error| transport_failure(endpoint, tls, error.as_ref()))?;
         let token = TokenCell::default();
         let channel = channel::with_token(connected, token.clone());
         // With TLS 1.3, the handshake succeeds on the client before the server rejects its certificate, and without TLS
@@ -45,7 +44,7 @@ impl MemberClient {
         if let Err(status) = within_dial_timeout(endpoint, session, channel::check_health(channel.clone())).await?
             && std::error::Error::source(&status).is_some()
         {
-            return Err(hung_up(endpoint, rejection, &status));
+            return Err(hung_up(endpoint, tls, &status));
         }
         let etcd = Client::from_channel(channel.clone(), None).await;
         Ok(Self {
