@@ -82,7 +82,16 @@ guest:
       {{ tools }}
       theirs | cmp - {{ pki }}/theirs
 
-  - name: And backups, with a recording
+  - name: An application gets its endpoints
+    playbook: etcd-consumers.yml
+    args: [-e, "{{ {'etcd_consumers': [{'name': 'app', 'endpoints': {'path': bed_dir ~ '/app.env'}}]} | to_json }}"]
+    foreign: true
+    proves: |
+      {{ tools }}
+      theirs | cmp - {{ pki }}/theirs
+      grep -F {{ addresses[2] }}:2379 {{ bed_dir }}/app.env
+
+  - name: Backups work too, with a recording
     set: {etcd_recording: true}
     playbook: etcd-backup.yml
     foreign: true

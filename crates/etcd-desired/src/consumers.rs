@@ -101,8 +101,13 @@ pub(crate) fn of(
             }
             let issuer = members.first().map(|member| &member.security).filter(|security| !security.issues());
             if let Some(security) = issuer.filter(|_| one.certificates.iter().any(|(_, options)| options.is_some())) {
-                let cause = if security.tls { "etcd_cert_method is files" } else { "etcd_tls is false" };
-                problems.push(format!("no run can issue its certificate, because {cause}: remove certificate"));
+                let (cause, instead) = if security.tls {
+                    ("etcd_cert_method is files", ", and give the application one of the members' CA yourself")
+                } else {
+                    ("etcd_tls is false", "")
+                };
+                problems
+                    .push(format!("no run can issue its certificate, because {cause}: remove certificate{instead}"));
             }
             let is_patroni = one.consumer.state == State::Present && one.consumer.is_patroni();
             let of = format!("{VARIABLE}[{index}] ({}) of cluster {name}", one.consumer.name);

@@ -16,7 +16,7 @@ use std::path::Path;
 /// The roles that also work with members of other installers, whose hosts have none of the collection's files.
 const GUESTS: [&str; 5] = ["etcd_adopt", "etcd_backup", "etcd_maintain", "etcd_monitor", "etcd_status"];
 
-/// The roles that prefer the collection's files, and also work with static pods. So does a removal.
+/// The roles that prefer the collection's files, and also work with static pods. So do a removal and the update of applications.
 const REPAIRS: [&str; 2] = ["etcd_recover", "etcd_restore"];
 
 /// The result for a host.
@@ -196,7 +196,8 @@ fn options(member: &Member, desired: &Desired, wal_dir: &str, run: &Inventory) -
     let role = run.role.as_str();
     let own = Security { files: ClientFiles::default(), ..member.security.clone() };
     let mut connection = json!(if GUESTS.contains(&role) { &member.security } else { &own }.connection());
-    if (run.removes || REPAIRS.contains(&role)) && own != member.security {
+    let may_lack_files = !GUESTS.contains(&role) && (!run.configures || run.removes || REPAIRS.contains(&role));
+    if may_lack_files && own != member.security {
         connection["fallback_files"] = json!(member.security.connection());
     }
     connection["endpoints"] = json!(desired.jobs.member.endpoints);

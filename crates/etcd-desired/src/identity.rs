@@ -58,6 +58,8 @@ pub(crate) struct Inventory {
     pub(crate) role: String,
     /// The certificate authorities of these hosts.
     pub(crate) authorities: Authorities,
+    /// Whether the run configures members, and so writes the collection's files first.
+    pub(crate) configures: bool,
     /// Whether the run issues certificates, so that problems of the authorities are errors.
     pub(crate) certifies: bool,
     /// Whether it removes members, so that the inventory has more than the cluster will.

@@ -168,6 +168,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         in_tasks,
         targets_dir: params.targets_dir,
         role: params.role.clone(),
+        configures: params.configures,
         certifies: params.configures && steps.certify,
         removes: params.removes,
         resolved: params.resolved,
