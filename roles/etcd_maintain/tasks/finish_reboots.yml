@@ -3,8 +3,8 @@
 - name: Report that hosts are left
   ansible.builtin.fail:
     msg: >-
-      no host began its turn after {{ _etcd_step.hosts | reject('in', ansible_play_hosts) | join(', ') }} had failed or left the play:
-      correct that, and the same command goes on
+      {{ _etcd_step.hosts | reject('in', ansible_play_hosts) | join(', ') }} failed or left the play, so no further host has begun its turn:
+      correct that, and the same command goes on. Nothing is wrong with {{ inventory_hostname }}, for which Ansible counts this message as a failure.
   run_once: true
   when: not _etcd_maintain_goes_on
 

@@ -33,7 +33,7 @@
         timeout: "{{ _etcd_parsed_reboot_timeout }}"
       when: _etcd_maintain_rebooted.control_plane | default(false)
   always:
-    - name: Give the turn back, unless the reboot has begun
+    - name: Give back what is left of the turn
       quorum.etcd.etcd_reboot:
         state: released
       ignore_unreachable: true
