@@ -69,12 +69,17 @@ impl Host {
     /// The process that runs with the member's data, if another installer has set it up.
     #[must_use]
     pub fn unmanaged(&self) -> Option<&EtcdProcess> {
+        self.of_other_installers().find(|process| process.place == Place::Here)
+    }
+
+    /// The processes with data, wherever that is, that the collection has not set up.
+    pub fn of_other_installers(&self) -> impl Iterator<Item = &EtcdProcess> {
         let is_ours = |process: &EtcdProcess| {
             process.unit.as_deref() == Some("etcd.service")
                 && process.config_file.as_deref() == Some(Path::new("/etc/etcd/etcd.conf"))
         };
-        let mut processes = self.processes.known()?.iter();
-        processes.find(|process| process.place == Place::Here && process.holds != Holds::Absent && !is_ours(process))
+        let processes = self.processes.known().into_iter().flatten();
+        processes.filter(move |process| process.holds != Holds::Absent && !is_ours(process))
     }
 
     /// The trace of another installer whose member has no process of its own, because it is down or a part of k3s.

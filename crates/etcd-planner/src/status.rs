@@ -214,6 +214,12 @@ impl<'a> ClusterStatus<'a> {
             && securities.any(|security| !security.tls || security.files != ClientFiles::default())
     }
 
+    /// Whether etcd of another installer runs with other data than the inventory names, and no host has a member of the inventory.
+    fn is_undescribed(&self) -> bool {
+        self.seen.values().all(|seen| !seen.is_set_up() && seen.unmanaged().is_none())
+            && self.seen.values().any(|seen| seen.host.of_other_installers().next().is_some())
+    }
+
     /// Why members that run are not those that the inventory describes.
     fn unmanaged(&self) -> Option<Refusal> {
         let name = &self.cluster.name;

@@ -97,6 +97,11 @@ impl ClusterStatus<'_> {
         let expired = kubernetes::expired(&self.seen).or_else(|| self.expired());
         let denied = self.denied().filter(|_| expired.is_none() && self.live.is_none()).map(|reason| {
             let name = &self.cluster.name;
+            if self.is_undescribed() {
+                return refusal!(AccessDenied, name, adopt = Playbook::Adopt.run().limit(name);
+                    "cannot ask cluster {name} how it is ({reason}), because another installer has set up its etcd: have an \
+                     inventory written that describes it: {adopt}");
+            }
             refusal!(AccessDenied, name;
                 "cannot ask cluster {name} how it is, because the connection or the login fails ({reason}): correct that first")
         });

@@ -33,6 +33,18 @@ fn the_status_does_not_know_a_cluster_that_it_cannot_reach(kind: &str) {
 }
 
 #[test]
+fn the_inventory_of_another_installer_is_sent_to_the_adoption() {
+    let ours = cut_off(&Run::on("healthy"), "tls");
+    ours.maintain("etcd_reboot").refused(&[Code::AccessDenied], &[CAUSE, "correct that first"]);
+    let theirs = ours.edit(|_, facts| {
+        let process = &mut facts["host"]["processes"]["known"][0];
+        (process["config_file"], process["place"]) = (Value::Null, json!("elsewhere"));
+        (facts["certificate"], facts["host"]["configured"]) = (Value::Null, json!({ "known": null }));
+    });
+    theirs.maintain("etcd_reboot").refused(&[Code::AccessDenied], &[CAUSE, "etcd-adopt.yml"]);
+}
+
+#[test]
 fn backups_and_takeovers_are_refused_with_the_cause() {
     let instances = instances(|_| ());
     let run = cut_off(&described(&instances), "unreachable");
