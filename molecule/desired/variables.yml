@@ -287,5 +287,5 @@ of_a_run:
     etcd_perf_seconds, etcd_status_format, etcd_status_html, etcd_status_strict, etcd_rm_data, etcd_rm_pkg, etcd_rm_snapshot,
     etcd_rm_snapshot_dir, etcd_rm_members, etcd_adopt_inventory, etcd_restore_namespace, etcd_usage_since, etcd_usage_top, etcd_usage_dir,
     etcd_kubernetes_workers, etcd_restore_time, etcd_restore_timeline, etcd_history_since, etcd_history_until, etcd_history_limit,
-    etcd_zone, etcd_maintain_tasks, etcd_reboot_when, etcd_reboot_timeout,
+    etcd_zone, etcd_maintain_tasks, etcd_maintain_tasks_after, etcd_reboot_when, etcd_reboot_timeout,
   ]

@@ -3,6 +3,8 @@ tools: . {{ shared }}/kubeadm.sh {{ bed }}
 restoring: [-e, "etcd_snapshot={{ bed_dir }}/saved.db", -e, etcd_force=in_use]
 watch: "{{ shared }}/watch {{ bed }}"
 late: -n late get namespace/late configmap/settings secret/token -o custom-columns=:.metadata.uid,:.data.value,:.status.phase
+api_server: /etc/kubernetes/manifests/kube-apiserver.yaml
+kubelet: /var/lib/kubelet/config.yaml
 encryption: /etc/kubernetes/encryption/config.yaml
 
 steps:
@@ -23,11 +25,61 @@ steps:
     says: [the restored data matches the snapshot]
     foreign: true
 
-  - name: The nodes reboot one by one
-    prepare: all touch /run/old
+  - name: No node reboots if its kubelet is stopped, its runtime would not start, or a pod has two manifests
+    prepare: |
+      all touch /run/old
+      on etcd-1 cp /etc/kubernetes/manifests/kube-scheduler.yaml /etc/kubernetes/manifests/scheduler.bak
+      on etcd-2 systemctl disable containerd
+      on etcd-3 systemctl stop kubelet
+    restore: |
+      on etcd-1 sh -c 'rm /etc/kubernetes/manifests/scheduler.bak; systemctl restart kubelet'
+      on etcd-2 systemctl enable containerd
+      on etcd-3 systemctl start kubelet
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot]
-    proves: all test ! -e /run/old
+    fails: true
+    says: [systemctl enable containerd.service, "the kubelet of {{ addresses[2] }} is not healthy (its unit is inactive)", scheduler.bak]
+    proves: all test -e /run/old
+
+  - name: Tasks that break a kubelet end the run, although its pods go on
+    prepare: |
+      echo '[raw: "cp -p {{ kubelet }} /root && echo maxPods: many >>{{ kubelet }} && systemctl restart kubelet"]' >{{ bed_dir }}/bad.yml
+    restore: all sh -c 'test ! -e /root/config.yaml || { mv /root/config.yaml {{ kubelet }}; systemctl restart kubelet; touch /run/broken; }'
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot, -e, "etcd_maintain_tasks={{ bed_dir }}/bad.yml", -e, etcd_reboot_when=needed]
+    fails: true
+    says: ["is not healthy (http://127.0.0.1:10248/healthz"]
+    proves: test "$(all sh -c 'test ! -e /run/broken || hostname' | wc -l)" = 1
+
+  - name: A node whose API server does not survive the tasks is not finished, and no other one gets a turn
+    prepare: |
+      spoil='cp -p {{ api_server }} /root && sed -i s/--allow-privileged/--unknown/ {{ api_server }} && pkill -KILL -x kube-apiserver'
+      echo "[raw: '$spoil']" >{{ bed_dir }}/bad.yml
+      {{ tools }}
+      ! play etcd-maintain.yml -t etcd_reboot -l {{ addresses[1] }} -e etcd_maintain_tasks={{ bed_dir }}/bad.yml -e etcd_reboot_when=never \
+        -e etcd_reboot_timeout=10 || exit 1
+      on etcd-2 test ! -e /var/lib/quorum-etcd-reboot.json
+    restore: |
+      {{ tools }}
+      on etcd-2 sh -c 'mv /root/kube-apiserver.yaml {{ api_server }}; systemctl restart kubelet'
+      patience=180 await are_ready
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot]
+    fails: true
+    says: ["the API server of another node is not ready (https://{{ addresses[1] }}:6443/readyz"]
+    proves: all test -e /run/old
+
+  - name: The nodes reboot one by one, and each is cordoned until its API server is ready again
+    prepare: |
+      kubectl='kubectl --kubeconfig /etc/kubernetes/admin.conf'
+      echo "[raw: 'test \$($kubectl get nodes | grep -c Disabled) = 0 && $kubectl cordon \$(hostname)']" >{{ bed_dir }}/cordon.yml
+      echo "[raw: 'test ! -e /run/old && $kubectl uncordon \$(hostname) | grep -v already']" >{{ bed_dir }}/uncordon.yml
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot, -e, "etcd_maintain_tasks={{ bed_dir }}/cordon.yml", -e, "etcd_maintain_tasks_after={{ bed_dir }}/uncordon.yml"]
+    proves: |
+      {{ tools }}
+      all test ! -e /run/old
+      test "$(kubectl etcd-1 get nodes | grep -c Disabled)" = 0
     foreign: true
 
   - name: The status knows static pods, and the diagnosis has their logs

@@ -18,8 +18,9 @@ cases:
   - name: A user who may become root patches and reboots a host
     prepare: on etcd-3 touch /run/old
     playbook: etcd-maintain.yml
-    args: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml, -e, ansible_user=admin, -l, "{{ addresses[2] }}"]
-    proves: on etcd-3 test ! -e /run/old -a -s /var/log/patches
+    args: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml, -e, etcd_maintain_tasks_after=molecule/shared/patch.yml,
+           -e, ansible_user=admin, -l, "{{ addresses[2] }}"]
+    proves: on etcd-3 sh -c 'test ! -e /run/old && test $(wc -l </var/log/patches) = 2'
 
   - name: A changed executable is detected before it runs, and replaced
     playbook: &call molecule/no_python/call.yml

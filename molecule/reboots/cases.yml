@@ -1,6 +1,7 @@
 ---
 reboot: [-t, etcd_reboot]
 patch: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml]
+afterwards: [-e, etcd_maintain_tasks_after=molecule/shared/patch.yml]
 # The repository has only the package in /srv/new/same.
 offer: |
   cd /srv/new; dpkg-deb -Znone --build same same.deb
@@ -201,6 +202,21 @@ steps:
     leaves: []
     recap: 0
     unaudited: nothing has changed
+
+  - name: Tasks that fail after the reboot end the run, and its turn
+    prepare: "{{ functions }} begin; script etcd-2 'test -e /run/old'"
+    playbook: etcd-maintain.yml
+    args: "{{ patch + afterwards }}"
+    fails: true
+    says: ["{{ addresses[1] }} failed or left the play", Nothing is wrong with]
+    proves: "{{ functions }} rebooted etcd-2; patched 0 2 0; released"
+
+  - name: The next run repeats only those
+    prepare: on etcd-2 rm /root/patch
+    playbook: etcd-maintain.yml
+    args: "{{ patch + afterwards + ['-l', addresses[1]] }}"
+    says: [has rebooted in an earlier run]
+    proves: "{{ functions }} rebooted etcd-2; patched 0 3 0; finished"
 
   - name: Tasks that fail end the run
     prepare: "{{ functions }} begin; script etcd-3 false"

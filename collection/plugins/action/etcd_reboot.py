@@ -44,8 +44,9 @@ class ActionModule(Native):
         super()._update_module_args(module_name, module_args, task_vars)
         module_args["controller"] = controller()
         # Later states follow the host's record. Check mode writes none, so it compares the full path with that of an earlier run.
-        if module_args.get("tasks") and (self._task.check_mode or module_args.get("state") in (None, "inspected", "prepared")):
-            module_args["tasks"] = _user_tasks.checked(str(module_args["tasks"]), self._loader, task_vars)
+        if self._task.check_mode or module_args.get("state") in (None, "inspected", "prepared"):
+            for option in filter(module_args.get, ("tasks", "tasks_after")):
+                module_args[option] = _user_tasks.checked(str(module_args[option]), self._loader, task_vars, f"etcd_maintain_{option}")
 
     def _call(self) -> Any:
         if self._task.args.get("state") != "rebooted":

@@ -75,6 +75,9 @@ options:
       - Whether the task is refused if it would delete keys that it does not name.
       - By default, that is C(etcd_safeguard) of the task's host, or of the one that it is delegated to.
       - If neither is in the group C(etcd) or has that variable, it is true if any host of the group has it.
+      - >
+        A task that would delete the namespace C(kube-system) of Kubernetes that way is always refused,
+        unless it sets this option to V(false) itself.
     type: bool
 extends_documentation_fragment:
   - quorum.etcd.connection

@@ -23,7 +23,10 @@ options:
         V(prepared) takes the turn, checks that the cluster can spare the member, and moves the leadership
         away.
       - V(rebooted) follows it in the same run. It checks again, reboots, and waits until the member serves.
-      - V(released) undoes V(prepared), unless the reboot has begun.
+      - >
+        V(completed) follows that. It waits for the member again, gives the turn back, and records that the
+        host is finished.
+      - V(released) undoes V(prepared) after a failure. While the host shuts down, the turn stays.
       - V(finished) deletes the record with which a later run would skip the host.
     type: str
     default: inspected
@@ -31,6 +34,7 @@ options:
       - inspected
       - prepared
       - rebooted
+      - completed
       - released
       - finished
   host:
@@ -42,6 +46,11 @@ options:
     description:
       - The file on the controller with the tasks that run between V(prepared) and V(rebooted).
       - With it, the packages of etcd are on hold meanwhile, and needrestart restarts nothing.
+    type: str
+    default: ""
+  tasks_after:
+    description:
+      - The file with the tasks that run between V(rebooted) and V(completed).
     type: str
     default: ""
   reboot_when:
@@ -65,12 +74,17 @@ options:
     default: etcd
   force:
     description:
-      - Go on while another voter is down.
+      - Go on while another voter, or the API server of another node, is down.
     type: bool
     default: false
   resume:
     description:
       - Take over from a run of another controller or user.
+    type: bool
+    default: false
+  ignore_second_instances:
+    description:
+      - Neither check the clusters of the host's other etcd processes, nor wait for these.
     type: bool
     default: false
   controller:
@@ -120,6 +134,10 @@ tasks:
   description: The full path of O(tasks); empty if an interrupted run has done them.
   type: str
   returned: O(state=prepared)
+tasks_after:
+  description: The full path of O(tasks_after).
+  type: str
+  returned: O(state=prepared)
 reasons:
   description: Why the host has rebooted; empty if it has not, or in an earlier run.
   type: list
@@ -148,13 +166,17 @@ def main():
             "state": {
                 "type": "str",
                 "default": "inspected",
-                "choices": ["inspected", "prepared", "rebooted", "released", "finished"],
+                "choices": ["inspected", "prepared", "rebooted", "completed", "released", "finished"],
             },
             "host": {
                 "type": "str",
                 "required": True,
             },
             "tasks": {
+                "type": "str",
+                "default": "",
+            },
+            "tasks_after": {
                 "type": "str",
                 "default": "",
             },
@@ -176,6 +198,10 @@ def main():
                 "default": False,
             },
             "resume": {
+                "type": "bool",
+                "default": False,
+            },
+            "ignore_second_instances": {
                 "type": "bool",
                 "default": False,
             },

@@ -20,13 +20,13 @@ from ansible_collections.quorum.etcd.plugins.action.native import Refusal
 EXTENSIONS = (".yml", ".yaml", ".json", "")
 
 
-def checked(name: str, loader: Any, variables: dict[str, Any]) -> str:
+def checked(name: str, loader: Any, variables: dict[str, Any], named_by: str = "etcd_maintain_tasks") -> str:
     """Returns its full path."""
     directories = (os.environ.get("PWD") or os.getcwd(), variables.get("inventory_dir"), variables["playbook_dir"])
     paths = dict.fromkeys(os.path.abspath(os.path.join(directory, os.path.expanduser(name))) for directory in directories if directory)
     path = next(filter(os.path.isfile, paths), None)
     if not path:
-        raise Refusal(f"the controller has no file {' or '.join(paths)}: correct etcd_maintain_tasks", "invalid_option")
+        raise Refusal(f"the controller has no file {' or '.join(paths)}: correct {named_by}", "invalid_option")
     reader = Reader(loader, set(variables["ansible_skip_tags"]), Path(variables["playbook_dir"]))
     if problem := next(reader.file(Place(Path(path))), None):
         raise Refusal(problem, "invalid_option")

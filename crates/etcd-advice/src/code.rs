@@ -246,7 +246,7 @@ codes! {
             "the cluster would have no leader for a while";
         StopWithOtherTags: Conflict, "`etcd_stop`, `etcd_start` or `etcd_reboot` together with other tags",
             "the other operations need a cluster that serves";
-        RebootUnsafe: Conflict, "the reboot of the controller, or of a host whose member is down, would not start at boot, or has a newer configuration to read; a reboot that the cluster of a second instance may not survive; reboots while a shutdown is scheduled or packages are being changed; one that systemd refuses",
+        RebootUnsafe: Conflict, "the reboot of the controller, or of a host whose member or kubelet is down, would not start at boot, or has a newer configuration to read; a reboot that the cluster of a second instance may not survive, or while another API server is not ready; reboots while a shutdown is scheduled or packages are being changed; one that systemd refuses",
             "the member might not return, or two might be down at once";
         RebootChangesRelease: VersionGate, "the reboot of a host on which another release of etcd was installed",
             "the member would be upgraded without the checks and the snapshot of an upgrade";

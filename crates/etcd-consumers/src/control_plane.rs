@@ -1,9 +1,14 @@
 //! Stops and starts the control plane of Kubernetes on a host, whether it consists of static pods or of units.
 
+/// Whether the kubelet works.
+mod kubelet_health;
 /// Whether the API server is ready.
 mod ready;
 /// A control plane of systemd units.
 mod units;
+
+pub use kubelet_health::kubelet_trouble;
+pub use ready::unready_at;
 
 use ansible_protocol::{Context, Diff, Failure, Outcome};
 use etcd_facts::kubernetes::ControlPlane;

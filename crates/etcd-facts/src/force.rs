@@ -35,7 +35,7 @@ macro_rules! forces {
 
 forces! {
     Restart = "restart",
-        "a restart or reboot while another voter is down or may need the member; defragmenting the only voter",
+        "a restart or reboot while another voter is down or may need the member, or while the API server of another node is not ready; defragmenting the only voter",
         "the cluster may not serve meanwhile";
     Resume = "resume",
         "going on with a [reboot](../guides/reboots.md#if-the-run-stops) that another controller or user has begun",

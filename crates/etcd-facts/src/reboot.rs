@@ -21,8 +21,25 @@ pub struct Inspection {
 pub struct Work {
     /// The user's file of tasks on the controller; empty without one.
     pub tasks: String,
+    /// The same for the tasks that follow the reboot.
+    #[serde(default)]
+    pub tasks_after: String,
     /// `etcd_reboot_when`.
     pub reboot_when: When,
+}
+
+impl Work {
+    /// The user's files of tasks, in the order in which they run.
+    #[must_use]
+    pub fn files(&self) -> Vec<&str> {
+        [&self.tasks, &self.tasks_after].into_iter().map(String::as_str).filter(|file| !file.is_empty()).collect()
+    }
+
+    /// Whether it can at most end the turn of an interrupted run.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.files().is_empty() && self.reboot_when == When::Never
+    }
 }
 
 /// When a host reboots.
@@ -59,6 +76,10 @@ pub enum Obstacle {
     NoUnit,
     /// This unit does not start at boot.
     Disabled(String),
+    /// The kubelet is not healthy, for this reason.
+    KubeletDown(String),
+    /// The API server of another node is not ready, for this reason.
+    ApiServerDown(String),
     /// Another run on this controller works on the host.
     LiveRun,
     /// A run on the controller with this name may still run its tasks.

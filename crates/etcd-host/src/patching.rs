@@ -23,6 +23,12 @@ pub fn refusal(host: &str, obstacle: &Obstacle) -> Refusal {
             "no unit of systemd runs the member of {host}, so it may not start at boot: give it one"),
         Obstacle::Disabled(unit) => refusal!(RebootUnsafe, host;
             "the member of {host} would not start at boot: run there: systemctl enable {}", quoted(unit)),
+        Obstacle::KubeletDown(cause) => refusal!(RebootUnsafe, host;
+            "the kubelet of {host} is not healthy ({cause}), so its member might not start again: see journalctl -u kubelet \
+             there, and correct that; then run there, while all other members serve: systemctl restart kubelet"),
+        Obstacle::ApiServerDown(cause) => refusal!(RebootUnsafe, host, force = Force::Restart;
+            "{host} gets no turn while the API server of another node is not ready ({cause}): repair that node first, for \
+             which you may limit a run to it; to go on anyway: {force}"),
         Obstacle::LiveRun => refusal!(TurnTaken, host;
             "another run on this controller is working on {host}: let it finish, or end it"),
         Obstacle::UnknownRun(controller) => refusal!(TurnTaken, host, force = Force::Resume;

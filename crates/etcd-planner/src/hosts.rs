@@ -137,7 +137,7 @@ fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     if !pods.is_empty() {
         return Some(refusal!(NotTakenOver, pods.join(",");
             "the members of cluster {name} on {} are static pods, so status, monitoring, backups, defragmentation, \
-             restores and recovery work; use kubeadm to add, remove, configure or upgrade them", listed(&pods)));
+             reboots, restores and recovery work; use kubeadm to add, remove, configure or upgrade them", listed(&pods)));
     }
     if let Some(dormant) = foreign::dormant(name, checks) {
         return Some(dormant);

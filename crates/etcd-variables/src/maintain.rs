@@ -20,6 +20,9 @@ pub(crate) const ROLE: Role = Role {
             "A file of tasks that the tag C(etcd_reboot) runs on each host before its reboot, such as a package upgrade.",
             "A relative path starts in the current directory, or else beside the inventory or the playbook.",
         ]).default(Default::Str("")),
+        Variable::new("etcd_maintain_tasks_after", Kind::Str, &[
+            "A second such file, for tasks that follow the reboot, such as C(kubectl uncordon). They also run on a host that needed none.",
+        ]).default(Default::Str("")),
         Variable::new("etcd_reboot_when", Kind::Str, &[
             "Whether the tag C(etcd_reboot) reboots each host, only those that need it after the tasks, or none.",
         ]).default(Default::Str("always")).choices(&["always", "needed", "never"]),

@@ -4,5 +4,6 @@ etcd_defrag_percent: 50  # noqa: var-naming[no-role-prefix]
 etcd_defrag_megabytes: 100  # noqa: var-naming[no-role-prefix]
 etcd_leader_prefer: ""  # noqa: var-naming[no-role-prefix]
 etcd_maintain_tasks: ""
+etcd_maintain_tasks_after: ""
 etcd_reboot_when: always  # noqa: var-naming[no-role-prefix]
 etcd_reboot_timeout: 900  # noqa: var-naming[no-role-prefix]

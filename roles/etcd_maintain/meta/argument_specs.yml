@@ -48,6 +48,13 @@ argument_specs:
           - A relative path starts in the current directory, or else beside the inventory or the playbook.
         type: str
         default: ""
+      etcd_maintain_tasks_after:
+        description:
+          - >
+            A second such file, for tasks that follow the reboot, such as C(kubectl uncordon). They also run on
+            a host that needed none.
+        type: str
+        default: ""
       etcd_reboot_when:
         description:
           - Whether the tag C(etcd_reboot) reboots each host, only those that need it after the tasks, or none.

@@ -60,4 +60,4 @@
   run_once: true
   when:
     - "'etcd_reboot' not in ansible_run_tags"
-    - _etcd_parsed_maintain_tasks is truthy or _etcd_parsed_reboot_when != 'always'
+    - _etcd_parsed_maintain_tasks is truthy or _etcd_parsed_maintain_tasks_after is truthy or _etcd_parsed_reboot_when != 'always'

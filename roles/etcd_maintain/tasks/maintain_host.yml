@@ -32,6 +32,19 @@
         state: ready
         timeout: "{{ _etcd_parsed_reboot_timeout }}"
       when: _etcd_maintain_rebooted.control_plane | default(false)
+
+    - name: Run the tasks of etcd_maintain_tasks_after
+      ansible.builtin.include_tasks: "{{ _etcd_maintain_prepared.tasks_after }}"
+      when: _etcd_maintain_prepared.tasks_after | default('') is truthy
+
+    - name: Run the handlers of those
+      ansible.builtin.meta: flush_handlers
+      when: _etcd_maintain_prepared.tasks_after | default('') is truthy
+
+    - name: Record that the host is finished, and give the turn back
+      quorum.etcd.etcd_reboot:
+        state: completed
+      when: _etcd_maintain_prepared is not skipped
   always:
     - name: Give back what is left of the turn
       quorum.etcd.etcd_reboot:

@@ -5,6 +5,7 @@
   vars:
     _etcd_maintain_work:
       tasks: "{{ _etcd_parsed_maintain_tasks }}"
+      tasks_after: "{{ _etcd_parsed_maintain_tasks_after }}"
       reboot_when: "{{ _etcd_parsed_reboot_when }}"
       reboot_timeout: "{{ _etcd_parsed_reboot_timeout }}"
       force: "{{ 'restart' in _etcd_member.forced }}"

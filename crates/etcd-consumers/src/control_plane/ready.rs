@@ -1,9 +1,9 @@
-//! Waits until the API server of a host reports that it is ready.
+//! Whether API servers report that they are ready.
 
 use super::Node;
 use crate::probe;
 use ansible_protocol::{Failure, Fault};
-use etcd_host::kubernetes::{Arguments, Component, logs};
+use etcd_host::kubernetes::{Arguments, Component, Manifests, logs};
 use etcd_http::address;
 use itertools::Itertools;
 use std::net::{IpAddr, Ipv4Addr};
@@ -11,6 +11,8 @@ use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
 const POLL: Duration = Duration::from_millis(500);
+/// How long the server of another node may take to answer that it is ready. An election of etcd interrupts that briefly.
+const PATIENCE: Duration = Duration::from_secs(10);
 
 pub(super) fn wait(node: &Node, timeout: u64) -> Result<(), Failure> {
     let deadline = Instant::now() + Duration::from_secs(timeout);
@@ -24,11 +26,30 @@ pub(super) fn wait(node: &Node, timeout: u64) -> Result<(), Failure> {
     }
 }
 
+/// Why the API servers at these addresses are not ready, if they have the settings of this host's static pod. Empty without such a pod.
+#[must_use]
+pub fn unready_at(hosts: &[String]) -> Vec<String> {
+    let manifests = Manifests::read();
+    let Some(pod) = manifests.of(Component::KubeApiserver) else { return Vec::new() };
+    let deadline = Instant::now() + PATIENCE;
+    loop {
+        let causes = hosts.iter().filter_map(|host| ask_at(host, &pod.arguments).err()).collect_vec();
+        if causes.is_empty() || Instant::now() >= deadline {
+            return causes;
+        }
+        std::thread::sleep(POLL);
+    }
+}
+
 fn ask(server: &Arguments) -> Result<(), String> {
     let bound = server.flag("bind-address").and_then(|address| address.parse::<IpAddr>().ok());
     let host = bound.filter(|address| !address.is_unspecified()).unwrap_or(Ipv4Addr::LOCALHOST.into());
+    ask_at(&host.to_string(), server)
+}
+
+fn ask_at(host: &str, server: &Arguments) -> Result<(), String> {
     let port = server.flag("secure-port").and_then(|port| port.parse().ok()).unwrap_or(6443);
-    let url = format!("{}/readyz", address::join("https", &host.to_string(), port));
+    let url = format!("{}/readyz", address::join("https", host, port));
     let answer = match probe::request(&url, None) {
         Ok(answer) if matches!(answer.status, 401 | 403) => probe::request(&url, certificate(server).as_ref()),
         answer => answer,

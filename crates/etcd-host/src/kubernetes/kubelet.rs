@@ -18,6 +18,8 @@ use std::time::{Duration, Instant};
 
 /// The kubelet's unit.
 pub const UNIT: &str = "kubelet.service";
+/// The units of container runtimes.
+const RUNTIMES: [&str; 3] = ["containerd.service", "crio.service", "cri-docker.service"];
 const POLL: Duration = Duration::from_millis(50);
 /// How long the kernel may take to end a process that was killed.
 const KILLED: Duration = Duration::from_secs(60);
@@ -27,6 +29,24 @@ const KILLED: Duration = Duration::from_secs(60);
 pub fn obstacle() -> Option<Obstacle> {
     let state = systemd::show(UNIT).map_or_else(|failure| failure.msg, |unit| unit.load_state);
     (state != "loaded").then_some(Obstacle::NoKubelet(state))
+}
+
+/// The unit of a container runtime that runs now, and that nothing would start at boot. The kubelet's unit usually does not.
+///
+/// # Errors
+///
+/// Those of systemctl.
+pub fn disabled_runtime() -> Result<Option<String>, Failure> {
+    for name in RUNTIMES {
+        let unit = systemd::show(name)?;
+        if unit.is_running() && !unit.starts_at_boot() {
+            let starters = systemctl(&["show", name, "--property=WantedBy,RequiredBy,BoundBy,TriggeredBy", "--value"])?;
+            if starters.trim().is_empty() {
+                return Ok(Some(name.to_owned()));
+            }
+        }
+    }
+    Ok(None)
 }
 
 /// Restarts the kubelet if it runs.

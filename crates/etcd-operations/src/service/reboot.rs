@@ -3,6 +3,8 @@
 
 /// The run that calls the module.
 mod controller;
+/// The kubelet and the API servers.
+mod kubeadm;
 /// How the member is started.
 mod launcher;
 /// The options.
@@ -38,7 +40,8 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         State::Prepared => block_on(Box::pin(turn::prepare(&params, context.check_mode))),
         State::Rebooted if context.check_mode => turn::predict(&params, record.as_ref()),
         State::Rebooted => block_on(Box::pin(turn::reboot(&params, record))),
-        State::Released | State::Finished if context.check_mode => Ok(Outcome::new(false)),
+        State::Completed | State::Released | State::Finished if context.check_mode => Ok(Outcome::new(false)),
+        State::Completed => block_on(Box::pin(turn::complete(&params, record))),
         State::Released => block_on(Box::pin(turn::release(&params, record))),
         State::Finished => {
             if record.is_some_and(|record| record.phase == Phase::Done) {
@@ -58,8 +61,12 @@ async fn inspect(params: &Params, record: Option<&Record>) -> Result<Inspection,
     if params.work.reboot_when != When::Never {
         obstacles = launcher.obstacles()?;
         obstacles.extend(launcher.unapplied()?);
+        obstacles.extend(kubeadm::kubelet_down(&launcher).await?);
         obstacles.extend(second::obstacles(&second::find(params)?).await?);
         obstacles.extend((params.controller.run.boot == boot_id()?).then_some(Obstacle::Controller));
+    }
+    if !params.work.is_empty() {
+        obstacles.extend(Box::pin(kubeadm::api_servers_down(params, &launcher)).await?);
     }
     obstacles.extend(record.map(|record| record.other_run(params)).transpose()?.flatten());
     let progress = record.map(|record| record.progress(&params.work)).transpose()?.flatten();

@@ -2,10 +2,10 @@
 
 use super::{Action, Request};
 use crate::answers::Answers;
-use crate::observed::read;
+use crate::observed::{Observed, read};
 use crate::status::ClusterStatus;
 use crate::steps::StepList;
-use crate::{hosts, shutdowns, waves};
+use crate::{hosts, kubernetes, shutdowns, waves};
 use ansible_protocol::{grouped, listed};
 use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::reboot::{Inspection, Progress, When};
@@ -33,12 +33,13 @@ pub(super) fn steps(request: &Request, findings: &mut Findings) -> StepList<Acti
 fn change(inspection: &Inspection) -> Option<(&'static str, String)> {
     let Inspection { work, needs, progress, .. } = inspection;
     let interrupted = ("finish its turn", "an earlier run was interrupted".to_owned());
-    Some(match (progress, work.tasks.is_empty(), work.reboot_when) {
+    let files = work.files().join(", ");
+    Some(match (progress, files.is_empty(), work.reboot_when) {
         (Some(Progress::Done), ..) => return None,
         (Some(Progress::Returned), ..) => interrupted,
-        (_, false, When::Always) => ("run the tasks, and reboot", work.tasks.clone()),
-        (_, false, When::Needed) => ("run the tasks, and reboot if needed", work.tasks.clone()),
-        (_, false, When::Never) => ("run the tasks", work.tasks.clone()),
+        (_, false, When::Always) => ("run the tasks, and reboot", files),
+        (_, false, When::Needed) => ("run the tasks, and reboot if needed", files),
+        (_, false, When::Never) => ("run the tasks", files),
         (_, true, When::Always) => ("reboot", "etcd_reboot_when is always".to_owned()),
         (_, true, When::Needed) if !needs.is_empty() => ("reboot", needs.join("; ")),
         (Some(Progress::Begun), true, _) => interrupted,
@@ -110,7 +111,7 @@ impl ClusterStatus<'_> {
             )
         }));
         // Tasks that have given one member another release would go on with the next. A run that only ends a turn does no harm.
-        if due.iter().any(|(_, Inspection { work, .. }, _)| !work.tasks.is_empty() || work.reboot_when != When::Never) {
+        if due.iter().any(|(_, Inspection { work, .. }, _)| !work.is_empty()) {
             findings.problems.extend(self.mixed());
         }
         // A host that was interrupted may still have the turn.
@@ -141,6 +142,10 @@ impl ClusterStatus<'_> {
     fn risks_of_reboots(&self, members: &[&Member]) -> Vec<Refusal> {
         let name = &self.cluster.name;
         let mut problems = Vec::from_iter(hosts::paths::all_unstartable(self.cluster, &self.seen));
+        for host in members.iter().map(|member| member.host.as_str()) {
+            let obstacles = self.seen.get(host).and_then(Observed::pod).into_iter().flat_map(|pod| &pod.obstacles);
+            problems.extend(obstacles.map(|obstacle| kubernetes::obstructed(host, obstacle)));
+        }
         let managed = self.managed().filter(|(host, _)| members.iter().any(|member| member.host == **host));
         let behind =
             managed.filter(|(_, seen)| !seen.pending.is_empty()).map(|(host, seen)| (seen.pending.join(", "), *host));

@@ -14,20 +14,20 @@ _etcd_variables: >-  # noqa: var-naming[no-role-prefix]
   etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout etcd_fetch_dir etcd_firewall
   etcd_force etcd_heartbeat_interval etcd_history_limit etcd_history_since etcd_history_until
   etcd_hold_packages etcd_init etcd_install_method etcd_key_file etcd_kubernetes_workers
-  etcd_leader_prefer etcd_learner etcd_listen_address etcd_maintain_tasks etcd_monitor_alerts
-  etcd_monitor_ca_file etcd_monitor_cert_file etcd_monitor_dir etcd_monitor_hash_interval etcd_monitor_interval
-  etcd_monitor_key_file etcd_monitor_runbook_url etcd_monitoring etcd_name etcd_node_exporter_port
-  etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file
-  etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds etcd_pki_dir
-  etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes etcd_reboot_timeout
-  etcd_reboot_when etcd_recording etcd_recording_keep etcd_recover_from etcd_restore_bump
-  etcd_restore_delete etcd_restore_dir etcd_restore_namespace etcd_restore_overwrite etcd_restore_prefix
-  etcd_restore_revision etcd_restore_show_values etcd_restore_time etcd_restore_timeline etcd_rm_data
-  etcd_rm_pkg etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard
-  etcd_sandbox etcd_seq etcd_snapshot etcd_snapshot_cluster_id etcd_status_format
-  etcd_status_html etcd_status_strict etcd_targets_dir etcd_timeout etcd_tls
-  etcd_upgrade_path etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since etcd_usage_top
-  etcd_version etcd_zone
+  etcd_leader_prefer etcd_learner etcd_listen_address etcd_maintain_tasks etcd_maintain_tasks_after
+  etcd_monitor_alerts etcd_monitor_ca_file etcd_monitor_cert_file etcd_monitor_dir etcd_monitor_hash_interval
+  etcd_monitor_interval etcd_monitor_key_file etcd_monitor_runbook_url etcd_monitoring etcd_name
+  etcd_node_exporter_port etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file
+  etcd_peer_key_file etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds
+  etcd_pki_dir etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes
+  etcd_reboot_timeout etcd_reboot_when etcd_recording etcd_recording_keep etcd_recover_from
+  etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_namespace etcd_restore_overwrite
+  etcd_restore_prefix etcd_restore_revision etcd_restore_show_values etcd_restore_time etcd_restore_timeline
+  etcd_rm_data etcd_rm_pkg etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles
+  etcd_safeguard etcd_sandbox etcd_seq etcd_snapshot etcd_snapshot_cluster_id
+  etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir etcd_timeout
+  etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since
+  etcd_usage_top etcd_version etcd_zone
 _etcd_secrets: >-  # noqa: var-naming[no-role-prefix]
   etcd_consumers etcd_root_password etcd_root_password_previous etcd_users
 _etcd_play: >-  # noqa: var-naming[no-role-prefix]
@@ -40,20 +40,20 @@ _etcd_play: >-  # noqa: var-naming[no-role-prefix]
   etcd_diagnose_dir etcd_drill_schedule etcd_election_timeout etcd_fetch_dir etcd_firewall
   etcd_force etcd_heartbeat_interval etcd_history_limit etcd_history_since etcd_history_until
   etcd_hold_packages etcd_init etcd_install_method etcd_key_file etcd_kubernetes_workers
-  etcd_leader_prefer etcd_learner etcd_listen_address etcd_maintain_tasks etcd_monitor_alerts
-  etcd_monitor_ca_file etcd_monitor_cert_file etcd_monitor_dir etcd_monitor_hash_interval etcd_monitor_interval
-  etcd_monitor_key_file etcd_monitor_runbook_url etcd_monitoring etcd_name etcd_node_exporter_port
-  etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file etcd_peer_key_file
-  etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds etcd_pki_dir
-  etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes etcd_reboot_timeout
-  etcd_reboot_when etcd_recording etcd_recording_keep etcd_recover_from etcd_restore_bump
-  etcd_restore_delete etcd_restore_dir etcd_restore_namespace etcd_restore_overwrite etcd_restore_prefix
-  etcd_restore_revision etcd_restore_show_values etcd_restore_time etcd_restore_timeline etcd_rm_data
-  etcd_rm_pkg etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard
-  etcd_sandbox etcd_seq etcd_snapshot etcd_snapshot_cluster_id etcd_status_format
-  etcd_status_html etcd_status_strict etcd_targets_dir etcd_timeout etcd_tls
-  etcd_upgrade_path etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since etcd_usage_top
-  etcd_version etcd_zone
+  etcd_leader_prefer etcd_learner etcd_listen_address etcd_maintain_tasks etcd_maintain_tasks_after
+  etcd_monitor_alerts etcd_monitor_ca_file etcd_monitor_cert_file etcd_monitor_dir etcd_monitor_hash_interval
+  etcd_monitor_interval etcd_monitor_key_file etcd_monitor_runbook_url etcd_monitoring etcd_name
+  etcd_node_exporter_port etcd_packages etcd_peer_address etcd_peer_ca_file etcd_peer_cert_file
+  etcd_peer_key_file etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds
+  etcd_pki_dir etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes
+  etcd_reboot_timeout etcd_reboot_when etcd_recording etcd_recording_keep etcd_recover_from
+  etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_namespace etcd_restore_overwrite
+  etcd_restore_prefix etcd_restore_revision etcd_restore_show_values etcd_restore_time etcd_restore_timeline
+  etcd_rm_data etcd_rm_pkg etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles
+  etcd_safeguard etcd_sandbox etcd_seq etcd_snapshot etcd_snapshot_cluster_id
+  etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir etcd_timeout
+  etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since
+  etcd_usage_top etcd_version etcd_zone
 
 # Tasks use these instead of the variables. etcd_inventory returns the values that are not in their plain form, but no secrets.
 _etcd_parsed_backup_copy_to: >-  # noqa: var-naming[no-role-prefix]
@@ -88,6 +88,8 @@ _etcd_parsed_learner: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_learner | default(etcd_learner) | default(false) }}
 _etcd_parsed_maintain_tasks: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_maintain_tasks | default(etcd_maintain_tasks) | default("") }}
+_etcd_parsed_maintain_tasks_after: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_maintain_tasks_after | default(etcd_maintain_tasks_after) | default("") }}
 _etcd_parsed_packages: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_packages | default(etcd_packages) | default(["etcd-server", "etcd-client"]) }}
 _etcd_parsed_perf: >-  # noqa: var-naming[no-role-prefix]

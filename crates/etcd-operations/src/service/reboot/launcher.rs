@@ -75,7 +75,9 @@ impl Launcher {
     pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Failure> {
         let Some(name) = &self.unit else { return Ok(vec![Obstacle::NoUnit]) };
         let starts = systemd::show(name)?.starts_at_boot();
-        Ok((!starts).then(|| Obstacle::Disabled(name.clone())).into_iter().chain(self.other_release()).collect())
+        let runtime = if self.is_pod() { kubelet::disabled_runtime()? } else { None };
+        let disabled = (!starts).then(|| name.clone()).into_iter().chain(runtime);
+        Ok(disabled.map(Obstacle::Disabled).chain(self.other_release()).collect())
     }
 
     /// A file of another installer that was changed since the start. For our own unit, the plan compares the contents.

@@ -16,6 +16,7 @@ pub(super) enum State {
     Inspected,
     Prepared,
     Rebooted,
+    Completed,
     Released,
     Finished,
 }
@@ -34,7 +35,7 @@ pub struct Params {
     pub(super) state: State,
     pub(super) host: String,
     pub(super) binary: String,
-    force: bool,
+    pub(super) force: bool,
     pub(super) reboot_timeout: u64,
     pub(super) resume: bool,
     pub(super) ignore_second_instances: bool,

@@ -3,7 +3,7 @@
 use super::Params;
 use super::launcher::Launcher;
 use super::record::{Phase, RESUMABLE, Record, boot_id};
-use super::second;
+use super::{kubeadm, second};
 use crate::service::{exit, restart, wait};
 use ansible_protocol::{Failure, Outcome, clock};
 use etcd_advice::{Playbook, refused};
@@ -65,7 +65,8 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
     let has_returned = inspection.progress == Some(Progress::Returned);
     // Its own turn and holds do not outlast the run, but it ends those of an interrupted one.
     let outcome = Outcome::new(inspection.progress == Some(Progress::Begun))
-        .with("tasks", if has_returned { "" } else { &params.work.tasks });
+        .with("tasks", if has_returned { "" } else { &params.work.tasks })
+        .with("tasks_after", &params.work.tasks_after);
     if check_mode {
         let member = params.restart(None);
         return restart::guard(&member, &member.session()?).await.map(|_| outcome);
@@ -103,24 +104,36 @@ pub(super) async fn prepare(params: &Params, check_mode: bool) -> Result<Outcome
 
 /// The action plugin calls this again while the result is `pending`, or the host does not answer.
 pub(super) async fn reboot(params: &Params, record: Option<Record>) -> Result<Outcome, Failure> {
-    let Some(mut record) = record.filter(|record| record.run == params.controller.run) else {
-        return Err(refused!(TurnTaken;
-            "this run has not prepared the reboot of {}, or another run has taken it over since: let that one finish",
-            params.host));
-    };
-    let mut warnings = Vec::new();
+    let (mut record, mut warnings) = (of_this_run(params, record)?, Vec::new());
     if record.phase == Phase::Patching {
         Box::pin(after_tasks(params, &mut record, &mut warnings)).await?;
     }
     let pending = record.phase == Phase::Rebooting && record.boot == boot_id()?;
     if !pending {
         until_serving(params, &record).await?;
-        warnings.extend(end_turn(params).await?);
-        record.phase = Phase::Done;
-        record.write()?;
     }
     let outcome = if record.is_resumed { resumed(&params.host) } else { outcome(&params.host, &record.reasons, false) };
     Ok(Outcome { warnings, ..outcome }.with("pending", pending))
+}
+
+/// A host is finished only now, so that the next run begins with one whose API server or last tasks have failed.
+pub(super) async fn complete(params: &Params, record: Option<Record>) -> Result<Outcome, Failure> {
+    let record = of_this_run(params, record)?;
+    until_serving(params, &record).await?;
+    if !params.work.tasks_after.is_empty() {
+        refuse(params, kubeadm::kubelet_down(&record.launcher).await?.as_slice())?;
+    }
+    let warnings = Vec::from_iter(end_turn(params).await?);
+    Record { phase: Phase::Done, ..record }.write()?;
+    Ok(Outcome { warnings, ..Outcome::new(false) })
+}
+
+fn of_this_run(params: &Params, record: Option<Record>) -> Result<Record, Failure> {
+    record.filter(|record| record.run == params.controller.run).ok_or_else(|| {
+        refused!(TurnTaken;
+            "this run has not prepared the reboot of {}, or another run has taken it over since: let that one finish",
+            params.host)
+    })
 }
 
 /// Begins the reboot, if there is a reason. The cluster and the host may have changed during the tasks.
@@ -130,12 +143,17 @@ async fn after_tasks(params: &Params, record: &mut Record, warnings: &mut Vec<St
     if !Launcher::find(params).is_ok_and(|now| now.pid == record.launcher.pid) {
         warnings.push(format!("etcd on {} was stopped or restarted during the tasks", params.host));
     }
+    if !params.work.is_empty() {
+        refuse(params, kubeadm::kubelet_down(&record.launcher).await?.as_slice())?;
+    }
     if record.reasons.is_empty() {
-        return refuse(params, record.launcher.other_release().as_slice());
+        refuse(params, record.launcher.other_release().as_slice())?;
+        return record.write();
     }
     refuse(params, &record.launcher.obstacles()?)?;
     step_aside(params, SHUTDOWN).await?;
     // Within the turn, because the host of another run may be down until then.
+    refuse(params, &Box::pin(kubeadm::api_servers_down(params, &record.launcher)).await?)?;
     let second_instances = second::find(params)?;
     refuse(params, &second::obstacles(&second_instances).await?)?;
     record.second_instances = second_instances.into_iter().map(|instance| instance.identity).collect();
@@ -159,15 +177,18 @@ async fn after_tasks(params: &Params, record: &mut Record, warnings: &mut Vec<St
         params.host))
 }
 
-/// Undoes the preparation after a failure. Once the host shuts down, the turn has to stay.
+/// Undoes the preparation after a failure. While the host shuts down, the turn has to stay. The record of a reboot stays too.
 pub(super) async fn release(params: &Params, record: Option<Record>) -> Result<Outcome, Failure> {
     let mut outcome = Outcome::new(false);
-    if let Some(mut record) =
-        record.filter(|record| record.run == params.controller.run && record.phase == Phase::Patching)
-    {
-        outcome.warnings.extend(end_turn(params).await?);
-        unprotect(params, &mut record).await?;
-        Record::delete()?;
+    let Some(mut record) = record.filter(|record| record.run == params.controller.run) else { return Ok(outcome) };
+    match record.phase {
+        Phase::Patching => {
+            outcome.warnings.extend(end_turn(params).await?);
+            unprotect(params, &mut record).await?;
+            Record::delete()?;
+        }
+        Phase::Rebooting if record.boot != boot_id()? => outcome.warnings.extend(end_turn(params).await?),
+        Phase::Rebooting | Phase::Done => {}
     }
     Ok(outcome)
 }
@@ -221,7 +242,6 @@ async fn until_serving(params: &Params, record: &Record) -> Result<(), Failure> 
         poll.tick().await;
         let Some(failure) = Box::pin(not_serving(params, record)).await? else { return Ok(()) };
         if Instant::now() >= until {
-            end_turn(params).await?;
             return Err(failure);
         }
     }

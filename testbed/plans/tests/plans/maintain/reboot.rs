@@ -41,6 +41,8 @@ fn a_host_that_needs_no_reboot_has_a_turn_only_for_its_tasks() {
     let third = |all: &mut [Value; 3]| all[2]["etcd"]["needs"] = json!(["/run/reboot-required exists"]);
     assert_eq!(waves(&inspected("needed", "", third).plan()), json!([["10.0.0.3"]]));
     assert_eq!(waves(&inspected("needed", "/patch.yml", third).plan()).as_array().unwrap().len(), 3);
+    let after = |all: &mut [Value; 3]| all[1]["etcd"]["work"]["tasks_after"] = json!("/uncordon.yml");
+    assert_eq!(waves(&inspected("needed", "", after).plan()), json!([["10.0.0.2"]]));
 }
 
 #[test]
@@ -58,6 +60,8 @@ fn an_interrupted_run_goes_on_with_the_host_that_has_the_turn() {
 #[test_case(&json!({ "disabled": "kubelet.service" }), Code::RebootUnsafe, "systemctl enable kubelet.service"; "disabled")]
 #[test_case(&json!({ "release": { "running": "3.6.17", "installed": "3.7.0" } }), Code::RebootChangesRelease, "install 3.6.17"; "upgraded")]
 #[test_case(&json!({ "second_instance": { "name": "kv.service", "cause": "b is down" } }), Code::RebootUnsafe, "-e etcd_force=second_instance"; "another cluster")]
+#[test_case(&json!({ "kubelet_down": "its unit is inactive" }), Code::RebootUnsafe, "systemctl restart kubelet"; "a stopped kubelet")]
+#[test_case(&json!({ "api_server_down": "it answers 500" }), Code::RebootUnsafe, "-e etcd_force=restart"; "another API server")]
 fn no_host_reboots_if_one_member_would_not_return(obstacle: &Value, code: Code, advice: &str) {
     inspected("always", "", |all| all[2]["etcd"]["obstacles"] = json!([obstacle])).refused(&[code], &[advice]);
 }
