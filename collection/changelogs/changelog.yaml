@@ -85,6 +85,8 @@ releases:
       - Adoption (later build of 1.0.0) - after a takeover, an old unit with another
         name can no longer start on the member's data. Runs also recognize another
         installer while its member is down.
+      - Applications (later build of 1.0.0) - ``quorum.etcd.etcd_consumers`` no longer
+        fails halfway for an adopted cluster with TLS that is not taken over.
       - Applications - a file with your own settings is no longer replaced or deleted,
         and ``check`` works with ``https`` URLs.
       - 'Applications - the user of ``kube_apiserver`` gets the role ``root``, without
@@ -211,7 +213,7 @@ releases:
       - 'Patching and reboots - ``quorum.etcd.etcd_maintain -t etcd_reboot`` runs
         your tasks (``etcd_maintain_tasks``) and reboots the hosts, one member of
         each cluster at a time, the leader last. ``etcd_reboot_when: needed`` reboots
-        only hosts that need it.'
+        only hosts that need it. ``etcd_maintain_tasks_after`` follows each reboot.'
       - 'Point-in-time recovery - ``etcd_recording: true`` records every change, on
         the members and in each destination. ``quorum.etcd.etcd_restore -t etcd_history``
         finds a mistake, and ``etcd_restore_time`` or ``etcd_restore_revision`` restores
