@@ -111,6 +111,10 @@ pub(super) async fn reboot(params: &Params, record: Option<Record>) -> Result<Ou
     let pending = record.phase == Phase::Rebooting && record.boot == boot_id()?;
     if !pending {
         until_serving(params, &record).await?;
+        if !params.work.tasks_after.is_empty() {
+            // The turn has ended if the boot took long, or if an earlier run has rebooted the host.
+            step_aside(params, PATCHING).await?;
+        }
     }
     let outcome = if record.is_resumed { resumed(&params.host) } else { outcome(&params.host, &record.reasons, false) };
     Ok(Outcome { warnings, ..outcome }.with("pending", pending))
