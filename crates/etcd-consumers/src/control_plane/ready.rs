@@ -1,6 +1,7 @@
 //! Whether API servers report that they are ready.
 
 use super::Node;
+use crate::patience::ask_until;
 use crate::probe;
 use ansible_protocol::{Failure, Fault};
 use etcd_host::kubernetes::{Arguments, Component, Manifests, logs};
@@ -8,22 +9,18 @@ use etcd_http::address;
 use itertools::Itertools;
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::PathBuf;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-const POLL: Duration = Duration::from_millis(500);
 /// How long the server of another node may take to answer that it is ready. An election of etcd interrupts that briefly.
 const PATIENCE: Duration = Duration::from_secs(10);
 
 pub(super) fn wait(node: &Node, timeout: u64) -> Result<(), Failure> {
-    let deadline = Instant::now() + Duration::from_secs(timeout);
-    loop {
-        let Err(cause) = ask(&node.arguments()?.unwrap_or_default()) else { return Ok(()) };
-        if Instant::now() >= deadline {
-            let msg = format!("the API server is not ready after {timeout} s ({cause}): see {}", log(node));
-            return Err(Failure::new(Fault::Timeout, msg));
-        }
-        std::thread::sleep(POLL);
-    }
+    let trouble = || node.arguments().map(|server| ask(&server.unwrap_or_default()).err());
+    let cause = ask_until(Duration::from_secs(timeout), trouble, |answer| !matches!(answer, Ok(Some(_))))?;
+    cause.map_or(Ok(()), |cause| {
+        let msg = format!("the API server is not ready after {timeout} s ({cause}): see {}", log(node));
+        Err(Failure::new(Fault::Timeout, msg))
+    })
 }
 
 /// Why the API servers at these addresses are not ready, if they have the settings of this host's static pod. Empty without such a pod.
@@ -31,14 +28,7 @@ pub(super) fn wait(node: &Node, timeout: u64) -> Result<(), Failure> {
 pub fn unready_at(hosts: &[String]) -> Vec<String> {
     let manifests = Manifests::read();
     let Some(pod) = manifests.of(Component::KubeApiserver) else { return Vec::new() };
-    let deadline = Instant::now() + PATIENCE;
-    loop {
-        let causes = hosts.iter().filter_map(|host| ask_at(host, &pod.arguments).err()).collect_vec();
-        if causes.is_empty() || Instant::now() >= deadline {
-            return causes;
-        }
-        std::thread::sleep(POLL);
-    }
+    ask_until(PATIENCE, || hosts.iter().filter_map(|host| ask_at(host, &pod.arguments).err()).collect(), Vec::is_empty)
 }
 
 fn ask(server: &Arguments) -> Result<(), String> {
