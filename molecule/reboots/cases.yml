@@ -208,7 +208,7 @@ steps:
     playbook: etcd-maintain.yml
     args: "{{ patch + afterwards }}"
     fails: true
-    says: ["{{ addresses[1] }} failed or left the play", Nothing is wrong with]
+    says: ["{{ addresses[1] }} failed or left the play", has not failed]
     proves: "{{ functions }} rebooted etcd-2; patched 0 2 0; released"
 
   - name: The next run repeats only those
@@ -217,6 +217,20 @@ steps:
     args: "{{ patch + afterwards + ['-l', addresses[1]] }}"
     says: [has rebooted in an earlier run]
     proves: "{{ functions }} rebooted etcd-2; patched 0 3 0; finished"
+
+  - name: Those tasks fail on a host that needs no reboot
+    prepare: "{{ functions }} begin; script etcd-3 false"
+    playbook: etcd-maintain.yml
+    args: "{{ reboot + afterwards + ['-e', 'etcd_reboot_when=never', '-l', addresses[2]] }}"
+    fails: true
+    proves: "{{ functions }} patched 0 0 1; released"
+
+  - name: The next run begins with that host
+    prepare: "{{ functions }} on etcd-3 rm /root/patch; script etcd-2 false"
+    playbook: etcd-maintain.yml
+    args: "{{ reboot + afterwards + ['-e', 'etcd_reboot_when=never'] }}"
+    fails: true
+    proves: "{{ functions }} patched 0 1 2; released"
 
   - name: Tasks that fail end the run
     prepare: "{{ functions }} begin; script etcd-3 false"

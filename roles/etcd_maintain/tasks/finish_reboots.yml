@@ -4,7 +4,7 @@
   ansible.builtin.fail:
     msg: >-
       {{ _etcd_step.hosts | reject('in', ansible_play_hosts) | join(', ') }} failed or left the play, so no further host has begun its turn:
-      correct that, and the same command goes on. Nothing is wrong with {{ inventory_hostname }}, for which Ansible counts this message as a failure.
+      correct that, and the same command goes on. {{ inventory_hostname }} has not failed, although Ansible counts this message as its failure.
   run_once: true
   when: not _etcd_maintain_goes_on
 

@@ -43,6 +43,8 @@ pub(super) struct Record {
 pub(super) enum Phase {
     Patching,
     Rebooting,
+    /// The turn has failed without a reboot, and the tasks after it are still due.
+    Failed,
     Done,
 }
 
@@ -80,7 +82,7 @@ impl Record {
         Ok(match self.phase {
             Phase::Done => counts.then_some(Progress::Done),
             Phase::Rebooting if counts && self.boot != boot_id()? => Some(Progress::Returned),
-            Phase::Patching | Phase::Rebooting => Some(Progress::Begun),
+            Phase::Patching | Phase::Rebooting | Phase::Failed => Some(Progress::Begun),
         })
     }
 }

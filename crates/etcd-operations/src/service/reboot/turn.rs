@@ -120,7 +120,7 @@ pub(super) async fn reboot(params: &Params, record: Option<Record>) -> Result<Ou
     Ok(Outcome { warnings, ..outcome }.with("pending", pending))
 }
 
-/// A host is finished only now, so that the next run begins with one whose API server or last tasks have failed.
+/// A host is finished only now, so that the next run does not skip one whose API server or last tasks have failed.
 pub(super) async fn complete(params: &Params, record: Option<Record>) -> Result<Outcome, Failure> {
     let record = of_this_run(params, record)?;
     until_serving(params, &record).await?;
@@ -189,10 +189,15 @@ pub(super) async fn release(params: &Params, record: Option<Record>) -> Result<O
         Phase::Patching => {
             outcome.warnings.extend(end_turn(params).await?);
             unprotect(params, &mut record).await?;
-            Record::delete()?;
+            // The next run begins here then, and does not drain another node while this one is cordoned.
+            if record.work.tasks_after.is_empty() {
+                Record::delete()?;
+            } else {
+                Record { phase: Phase::Failed, ..record }.write()?;
+            }
         }
         Phase::Rebooting if record.boot != boot_id()? => outcome.warnings.extend(end_turn(params).await?),
-        Phase::Rebooting | Phase::Done => {}
+        Phase::Rebooting | Phase::Failed | Phase::Done => {}
     }
     Ok(outcome)
 }
