@@ -56,7 +56,7 @@
 # Without tags, so that it is for a run that has none either.
 - name: Say that the hosts were not patched
   ansible.builtin.debug:
-    msg: "no host was patched or rebooted: etcd_maintain_tasks and etcd_reboot_when apply only with -t etcd_reboot"
+    msg: "no host was patched or rebooted: etcd_maintain_tasks, etcd_maintain_tasks_after and etcd_reboot_when apply only with -t etcd_reboot"
   run_once: true
   when:
     - "'etcd_reboot' not in ansible_run_tags"

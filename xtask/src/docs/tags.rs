@@ -82,7 +82,7 @@ const MAINTAIN: &[Tag] = &[
     ),
     (
         &["etcd_reboot"],
-        "only if named: runs `etcd_maintain_tasks` on one host of each cluster at a time, and reboots it",
+        "only if named: runs `etcd_maintain_tasks` on one host of each cluster at a time, reboots it, and runs `etcd_maintain_tasks_after`",
     ),
     (&["etcd_stop"], "only if named: saves a snapshot to `etcd_backup_dir`, then stops all members of the clusters"),
     (&["etcd_start"], "only if named: starts all members that do not run, together"),
