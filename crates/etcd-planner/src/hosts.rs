@@ -131,6 +131,10 @@ pub(crate) fn not_taken_over(cluster: &Cluster, seen: &BTreeMap<&str, Observed>)
     of_other_installer(&cluster.name, &Vec::from_iter(checks(cluster, seen)))
 }
 
+/// What works for the members of another installer.
+pub(crate) const WITHOUT_TAKEOVER: &str =
+    "status, diagnosis, backups, putting keys back, endpoints for applications, defragmentation and reboots";
+
 fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     let pods = checks.iter().filter(|check| check.seen.pod().is_some() && check.is_unmanaged());
     let pods: Vec<&str> = pods.map(|check| check.member.host.as_str()).collect();
@@ -145,7 +149,7 @@ fn of_other_installer(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
     let hosts: Vec<&str> =
         checks.iter().filter(|check| check.is_unmanaged()).map(|check| check.member.host.as_str()).collect();
     (!hosts.is_empty()).then(|| {
-        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only status, diagnosis, backups, putting keys back, defragmentation and reboots work; all else needs a takeover: {takeover}", listed(&hosts))
+        refusal!(NotTakenOver, hosts.join(","), takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up the members of cluster {name} on {}, so only {WITHOUT_TAKEOVER} work; all else needs a takeover: {takeover}", listed(&hosts))
     })
 }
 

@@ -4,7 +4,7 @@
 mod comparison;
 
 use crate::answers::Answers;
-use crate::hosts::{self, Purpose};
+use crate::hosts::{self, Purpose, WITHOUT_TAKEOVER};
 use crate::observed::{Live, Observed};
 use crate::room;
 use crate::status::{ClusterStatus, size};
@@ -146,9 +146,7 @@ fn members<'a, 'b>(request: &'a Request, status: &'b ClusterStatus<'a>) -> Resul
             continue;
         };
         for why in instance.obstacles().into_iter().filter(|_| !instance.managed) {
-            refuse(format!(
-                "{why}; status, diagnosis, backups, putting keys back, defragmentation and reboots work without a takeover"
-            ));
+            refuse(format!("{why}; {WITHOUT_TAKEOVER} work without a takeover"));
         }
         members.push((member, seen, instance));
     }

@@ -1,6 +1,6 @@
 //! Other instances of etcd on a host: another process, or another member configured for the member's unit.
 
-use super::{HostCheck, Purpose, UNIT};
+use super::{HostCheck, Purpose, UNIT, WITHOUT_TAKEOVER};
 use crate::observed::Observed;
 use ansible_protocol::listed;
 use etcd_advice::{Command, Playbook, Refusal, refusal};
@@ -38,7 +38,7 @@ pub(super) fn dormant(name: &str, checks: &[HostCheck<'_>]) -> Option<Refusal> {
             refusal!(NotTakenOver, subject; "another installer has set up {installer} on {hosts}, which is down, and no run starts or changes such a member: {start}; if Kubernetes is no longer to run etcd there, move that file out of its directory")
         }
         Installer::Unit { .. } => {
-            refusal!(NotTakenOver, subject, takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up {installer} on {hosts}, which is down: start it ({start}); all but status, diagnosis, backups, putting keys back, defragmentation and reboots then needs a takeover: {takeover}")
+            refusal!(NotTakenOver, subject, takeover = Playbook::Adopt.run().limit(name).tag("etcd_takeover"); "another installer has set up {installer} on {hosts}, which is down: start it ({start}); all but {WITHOUT_TAKEOVER} then needs a takeover: {takeover}")
         }
     })
 }
