@@ -71,8 +71,8 @@ cases:
       await on etcd-7 patroni_api replica
       # Writes to PostgreSQL from now on. The first one that fails ends it.
       on etcd-6 su postgres -c 'psql -c "create table written (at timestamptz)"'
-      on etcd-6 systemd-run --quiet --unit writes --uid postgres bash -ec \
-        'while psql --quiet -c "insert into written values (now())"; do sleep 0.1; done; exit 1'
+      on etcd-6 systemd-run --quiet --unit writes --uid postgres bash -c \
+        'psql --quiet --output /dev/null <<<"insert into written values (now()) \watch 0.1"; exit 1'
       {{ settled }}
       knows {{ addresses[0] }} {{ addresses[1] }} {{ addresses[2] }}
 

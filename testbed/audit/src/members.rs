@@ -45,7 +45,10 @@ pub(crate) fn release(bed: &Bed, member: &Member) -> Result<()> {
 
 /// apt keeps the installed version of the package, unless the inventory lets it go.
 pub(crate) fn holds(bed: &Bed, member: &Member) -> Result<()> {
-    let policy = bed.on(&member.host, &["apt-cache", "policy", "etcd-server"])?;
+    // Without the repositories, whose lists take seconds to read, and without replacing apt's cache of them.
+    let sources = ["-oDir::Etc::SourceList=/dev/null", "-oDir::Etc::SourceParts=/dev/null"];
+    let caches = ["-oDir::Cache::pkgcache=", "-oDir::Cache::srcpkgcache="];
+    let policy = bed.on(&member.host, &[&["apt-cache", "policy", "etcd-server"][..], &sources, &caches].concat())?;
     let Some(installed) = policy.lines().find(|line| line.starts_with(" *** ")) else { return Ok(()) };
     ensure!(installed.ends_with(" 30000") == (member.holds_packages != Some(false)), "apt says:\n{policy}");
     Ok(())
