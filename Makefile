@@ -23,8 +23,8 @@ demo:  ## three hosts and a cluster on them; ETCD=3.5, 3.6 or 3.7 instead of the
 demo-down:  ## removes the demo's hosts
 	@testbed/demo down
 
-test:  ## lint, unit and journeys, and what each part took
-	@.ci/suite test
+test:  ## lint, unit and journeys, and what each part took; with ARTIFACT=yes, also artifact
+	@.ci/suite $(if $(filter yes,$(ARTIFACT)),both,test)
 
 lint: stage  ## formatting, lints, licences, generated files, and the tests of plugins and alerts
 	@testbed/setup cargo-deny
