@@ -8,7 +8,7 @@ call: by the digest the first time, and whenever the kernel says that the file h
 standard input.
 
 Every task on every host loads this file anew, and compiles it where its bytecode cannot be stored. So it holds only what
-each of them needs. The rest is in plugin_utils/_native_install.py: uploading, the way without standard input, refusals.
+each of them needs. The rest is in plugin_utils/_native_install.py: unpacking, uploading, the way without standard input, refusals.
 """
 from __future__ import annotations
 
@@ -28,6 +28,7 @@ from ansible.utils.vars import load_extra_vars
 
 PLUGINS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 BIN_DIR = os.path.join(PLUGINS, "plugin_utils", "_bin")
+PACKED = ".xz"  # The ending of the executables in a tarball.
 ANSWER_RC = 99  # The scripts end with it when they answer themselves; the executable ends with 0 or 1.
 
 # After a removal, the executable deletes the directory that is $c here: `uninstall` in crates/quorum-etcd knows its name.
@@ -68,20 +69,24 @@ def rare():
 
 @functools.lru_cache
 def digest_of(path, mtime_ns, size):
-    """The SHA-256 of an executable: as the stage wrote it beside it, unless that is older; computed once otherwise."""
-    with contextlib.suppress(FileNotFoundError), open(path + ".sha256", encoding="utf-8") as sidecar:
+    """The SHA-256 of an executable: as the stage wrote it beside it, unless that is older; computed once otherwise.
+
+    For a packed one, only what was written counts, so a task on a host that has the executable unpacks nothing.
+    """
+    is_packed = path.endswith(PACKED)
+    with contextlib.suppress(OSError, UnicodeError), open(path.removesuffix(PACKED) + ".sha256", encoding="utf-8") as sidecar:
         written = sidecar.read(100).split(maxsplit=1) or [""]
         # Installing a collection does not keep times, and writes the two files in any order.
         if (len(written[0]) == 64 and not written[0].strip("0123456789abcdef")
-                and mtime_ns <= os.fstat(sidecar.fileno()).st_mtime_ns + 2e9):
+                and (is_packed or mtime_ns <= os.fstat(sidecar.fileno()).st_mtime_ns + 2e9)):
             return written[0]
-    return rare().sha256(path)
+    return None if is_packed else rare().sha256(path)
 
 
 def shipped() -> dict[str, str]:
-    """The executables of the collection by architecture. One from git has none."""
+    """The executables of the collection by architecture. One from git has none, and an unpacked one replaces the packed one."""
     return {arch: path for arch in sorted(os.listdir(BIN_DIR) if os.path.isdir(BIN_DIR) else ())
-            if os.path.isfile(path := os.path.join(BIN_DIR, arch, "quorum-etcd"))}
+            for ending in (PACKED, "") if os.path.isfile(path := os.path.join(BIN_DIR, arch, "quorum-etcd" + ending))}
 
 
 def is_mitogen(connection: object) -> bool:
@@ -193,7 +198,7 @@ class ActionModule(ActionBase):
         self._compute_environment_string(environment)
         # A play sets these for its hosts. Here, they would move the CA under ~, or name a directory that does not exist.
         passed = {name: str(value) for name, value in environment.items() if name not in ("HOME", "PATH", "TMPDIR")}
-        done = subprocess.run([self.executables.get(arch, ""), self.module, "-"], input=self.args, capture_output=True, check=False,
+        done = subprocess.run([self.executable(arch), self.module, "-"], input=self.args, capture_output=True, check=False,
                               env=os.environ | passed)
         return {"rc": done.returncode, "stdout": done.stdout.decode(errors="replace"), "stderr": done.stderr.decode(errors="replace")}
 
@@ -238,10 +243,15 @@ class ActionModule(ActionBase):
             if not before:
                 self._connection.set_option("pipelining", before)
 
+    def executable(self, arch: str) -> str:
+        """The file to start or to upload for one architecture. Empty if the collection has none."""
+        path = self.executables.get(arch, "")
+        return rare().unpack(self, path) if path.endswith(PACKED) else path
+
     def digest(self, arch):
         """The SHA-256 of the executable for one architecture."""
         have = os.stat(self.executables[arch])
-        return digest_of(self.executables[arch], have.st_mtime_ns, have.st_size)
+        return digest_of(self.executables[arch], have.st_mtime_ns, have.st_size) or rare().refuse(self, "digest", self.executables[arch])
 
     def fail(self, reason, kind="io"):
         """Ends the task with a reason."""

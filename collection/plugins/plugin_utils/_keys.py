@@ -12,6 +12,7 @@ import subprocess
 from multiprocessing import parent_process
 from typing import Any
 
+from ansible import constants
 from ansible.errors import AnsibleLookupError
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.action import native
@@ -20,12 +21,14 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils import _source_build
 
 def executable() -> str:
     arch, found = os.uname().machine, native.shipped()
-    if not found and (sources := _source_build.find_sources(os.path.dirname(native.BIN_DIR))):
-        run = os.getppid() if parent_process() else os.getpid()
-        try:
+    try:
+        if not found and (sources := _source_build.find_sources(os.path.dirname(native.BIN_DIR))):
+            run = os.getppid() if parent_process() else os.getpid()
             found = _source_build.executables(sources, arch, run, lambda text: Display().display(text, stderr=True))
-        except _source_build.BuildError as error:
-            raise AnsibleLookupError(str(error)) from None
+        if found.get(arch, "").endswith(native.PACKED):
+            return str(_source_build.unpacked(found[arch], constants.DEFAULT_LOCAL_TMP))
+    except _source_build.BuildError as error:
+        raise AnsibleLookupError(str(error)) from None
     if arch not in found:
         raise AnsibleLookupError(f"the collection has no executable for the controller ({arch}): use the module etcd_kv with state=read on a host")
     return str(found[arch])

@@ -1,7 +1,7 @@
 # Copyright: the quorum.etcd contributors
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the action plugin `native` rarely needs: uploading, the way without standard input, refusals, unusual values."""
+"""What the action plugin `native` rarely needs: unpacking, uploading, the way without standard input, refusals, unusual values."""
 from __future__ import annotations
 
 import hashlib
@@ -11,6 +11,7 @@ import re
 import shlex
 from typing import Any
 
+from ansible import constants
 from ansible.utils.display import Display
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _source_build
 
@@ -50,6 +51,7 @@ REASONS = {
     "async": "async needs Python on the target; remove 'async' and 'poll' from the task",
     "relative": "quorum_etcd_cache_dir is '{detail}', which is not an absolute path; start it with /",
     "empty": "this copy of the collection has no executables in {detail}; install a released one, or stage it",
+    "digest": "there is no readable SHA-256 beside {detail}; install the collection again, with --force",
     "windows": "it is a Windows machine, and etcd runs on Linux; take the host out of this play",
     "arch": "the machine is {detail}, and this collection holds executables for {arches}; "
             "build one for {detail}, or take the host out of this play",
@@ -80,6 +82,14 @@ def build(action, arch):
         action.fail(str(error))
 
 
+def unpack(action: Any, packed: str) -> str:
+    """The executable in the controller's cache. If it cannot start there, the controller gets a copy as any host does."""
+    try:
+        return _source_build.unpacked(packed, constants.DEFAULT_LOCAL_TMP, must_start=False)
+    except _source_build.BuildError as error:
+        return action.fail(str(error))
+
+
 def run_nonetheless(action, done):
     """What to do when the executable was not there, or could not be called."""
     word, detail = answer(done)
@@ -105,10 +115,10 @@ def run_nonetheless(action, done):
 
 def in_collection(action):
     """The collection's own executable, if the task may start it there: on the controller, whose user may have no home to copy it to."""
-    connection, executable = action._connection, action.executables.get(os.uname().machine)
-    if connection.transport == "local" and not connection.become and executable and os.access(executable, os.X_OK):
-        return executable
-    return None
+    if action._connection.transport != "local" or action._connection.become:
+        return None
+    executable = action.executable(os.uname().machine)
+    return executable if os.access(executable, os.X_OK) else None
 
 
 def terminal_wanted(options):
@@ -130,9 +140,12 @@ def answer(done):
 
 def upload(action, arch):
     """Puts the executable for an architecture into the target's cache."""
-    with open(action.executables[arch], "rb") as executable:
+    path = action.executable(arch)
+    with open(path, "rb") as executable:
         content = executable.read()
     if hashlib.sha256(content).hexdigest() != action.digest(arch):
+        if path != action.executables[arch]:
+            action.fail(f"{path} on the controller is damaged; delete it, and run again")
         action.fail(f"{action.executables[arch]}.sha256 is not the digest of the executable beside it; "
                     "install or stage the collection again")
     done = action.script(content, PUT)
@@ -156,7 +169,7 @@ def run_from_files(action):
     tmp = shell.tmpdir or action._make_tmp_path()
     try:
         executable, arguments = (shell.join_path(tmp, name) for name in ("quorum-etcd", "args"))
-        action._transfer_file(action.executables[arch], executable)
+        action._transfer_file(action.executable(arch), executable)
         action._transfer_data(arguments, action.args)
         action._remote_chmod([arguments], "0600")
         action._fixup_perms2([arguments], execute=False)

@@ -1,7 +1,7 @@
 # Copyright: the quorum.etcd contributors
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Builds the executable once for a collection that was installed from git, which has only the sources.
+"""The controller's cache of executables. Each is unpacked once from a tarball's collection, or built once from the sources of one from git.
 
 This file decides when and where to build. How to build is up to the crate xtask/stage, as for the tarball.
 The scripts run this file as a program, so it does not import Ansible.
@@ -9,19 +9,23 @@ The scripts run this file as a program, so it does not import Ansible.
 
 from __future__ import annotations
 
+import contextlib
 import fcntl
 import hashlib
 import os
 import re
 import shutil
+import stat
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
+from io import BufferedIOBase
 from pathlib import Path
 
 NAME = "quorum-etcd"
 ARCHES = ("x86_64", "aarch64")
 CACHE_VARIABLE = "QUORUM_ETCD_BUILD_CACHE"
+CACHE_NAME = "quorum.etcd-builds"
 # What the executable is built from.
 SOURCE_FILES = ("Cargo.toml", "Cargo.lock")
 SOURCE_DIRECTORIES = (".cargo", "crates", "modules", "xtask/protoc", "xtask/stage")
@@ -47,7 +51,7 @@ def executables(root: Path, arch: str, pid: int, announce: Callable[[str], None]
     if sys.platform != "linux" or arch not in ARCHES:
         raise BuildError(f"the machine is {sys.platform} on {arch}; use Linux on {' or '.join(ARCHES)}")
     try:
-        entry = cache_directory() / source_key(root)
+        entry = cache_directory(preferred_cache()) / source_key(root)
         if not (entry / arch / NAME).is_file():
             build_once(root, entry / arch, pid, announce)
     except OSError as error:
@@ -55,15 +59,148 @@ def executables(root: Path, arch: str, pid: int, announce: Callable[[str], None]
     return {built: str(entry / built / NAME) for built in ARCHES if (entry / built / NAME).is_file()}
 
 
-def cache_directory() -> Path:
+def preferred_cache() -> Path:
+    """The cache that the user has named, or else the one in Ansible's home."""
+    default = os.path.join(os.environ.get("ANSIBLE_HOME") or "~/.ansible", CACHE_NAME)
+    path = os.path.expanduser(os.environ.get(CACHE_VARIABLE) or default)
+    return Path(path if path.startswith("~") else os.path.realpath(path))
+
+
+def possible_caches(run_directory: str | None) -> list[Path]:
+    """Where to unpack, best first. A container's user may have no home, and unlike a build, this is cheap to repeat."""
+    if os.environ.get(CACHE_VARIABLE):
+        return [preferred_cache()]
+    temporary = filter(None, [os.environ.get("TMPDIR") or "/tmp", run_directory])
+    return [preferred_cache(), *(Path(os.path.realpath(parent), f"{CACHE_NAME}.{os.geteuid()}") for parent in temporary)]
+
+
+def cache_directory(cache: Path) -> Path:
     """Creates the cache. Its files run as root on the hosts, so other users must not be able to replace them."""
-    default = os.path.join(os.environ.get("ANSIBLE_HOME") or "~/.ansible", "quorum.etcd-builds")
-    cache = Path(os.path.expanduser(os.environ.get(CACHE_VARIABLE) or default)).resolve()
+    if not cache.is_absolute():
+        raise FileNotFoundError(f"user {os.geteuid()} has no home directory")
     cache.mkdir(mode=0o700, parents=True, exist_ok=True)
-    status = cache.stat()
-    if status.st_uid != os.geteuid() or status.st_mode & 0o022:
-        raise BuildError(f"other users could replace an executable in {cache}; {USE_OTHER_CACHE}")
+    if not is_protected(cache.lstat()):
+        raise PermissionError(f"other users could replace an executable in {cache}")
     return cache
+
+
+def is_protected(status: os.stat_result) -> bool:
+    """Whether only this user can change the file. Another one may have put a link into /tmp."""
+    return status.st_uid == os.geteuid() and not status.st_mode & 0o022 and not stat.S_ISLNK(status.st_mode)
+
+
+def is_noexec(path: Path) -> bool:
+    """Whether its file system refuses to start programs. Only Linux reports that."""
+    return bool(os.statvfs(path).f_flag & getattr(os, "ST_NOEXEC", 0))
+
+
+def unpacked(packed: str, run_directory: str | None = None, *, must_start: bool = True) -> str:
+    """The executable in a collection's ARCH/quorum-etcd.xz, from the first cache that has it or can take it.
+
+    `run_directory` is the temporary one of Ansible. Without `must_start`, a file system mounted noexec is the last resort.
+    """
+    digest = packed_digest(packed)
+    entries = {cache: cache / digest[:32] / Path(packed).parent.name for cache in possible_caches(run_directory)}
+    problems: dict[Path, str] = {}
+    for accepts_noexec in (False,) if must_start else (False, True):
+        # All are searched first, so that not every task tries a full one again.
+        for cache, entry in entries.items():
+            with contextlib.suppress(OSError):
+                if is_protected(cache.lstat()) and (accepts_noexec or not is_noexec(cache)) and is_intact(entry, digest):
+                    return str(entry / NAME)
+
+        for cache, entry in entries.items():
+            try:
+                cache_directory(cache)
+                if is_noexec(cache) and not accepts_noexec:
+                    raise PermissionError("its file system is mounted noexec")
+                unpack_once(packed, entry, digest)
+                return str(entry / NAME)
+            except OSError as error:
+                problems[cache] = error.strerror or str(error)
+
+    places = " or ".join(f"{cache} ({problem})" for cache, problem in problems.items())
+    raise BuildError(f"cannot unpack the executable on the controller, into {places}; repair that, or {USE_OTHER_CACHE}")
+
+
+def damaged(path: str, cause: object) -> BuildError:
+    """The error for a file of the collection."""
+    return BuildError(f"cannot use {path}: {cause}; install the collection again, with --force")
+
+
+def packed_digest(packed: str) -> str:
+    """The SHA-256 that the executable has once it is unpacked."""
+    sidecar = Path(packed).with_suffix(".sha256")
+    try:
+        digest = sidecar.read_text(encoding="ascii", errors="replace").strip()
+    except OSError as error:
+        raise damaged(str(sidecar), error.strerror) from error
+    if not re.fullmatch("[0-9a-f]{64}", digest):
+        raise damaged(str(sidecar), "it contains no SHA-256")
+    return digest
+
+
+def is_intact(directory: Path, digest: str) -> bool:
+    """Whether the executable there has that digest. As on the hosts, it is read again only if the kernel reports a change."""
+    executable, record = directory / NAME, directory / "verified"
+    try:
+        status = executable.lstat()
+    except FileNotFoundError:
+        return False
+    if not (stat.S_ISREG(status.st_mode) and is_protected(status) and status.st_mode & stat.S_IXUSR):
+        return False
+
+    version = f"{status.st_dev} {status.st_ino} {status.st_size} {status.st_ctime_ns}\n".encode()
+    with contextlib.suppress(OSError):
+        if record.read_bytes() == version:
+            return True
+    if hashlib.sha256(executable.read_bytes()).hexdigest() != digest:
+        return False
+    with contextlib.suppress(OSError):  # The cache may be part of a read-only image.
+        record.write_bytes(version)
+    return True
+
+
+def unpack_once(packed: str, directory: Path, digest: str) -> None:
+    """Unpacks under the lock, unless another process has done so meanwhile."""
+    try:
+        import lzma
+    except ImportError as error:
+        raise BuildError(
+            f"cannot unpack the executable, because {sys.executable} on the controller lacks the module lzma; use another Python, "
+            f"or run this in {os.path.dirname(packed)}: xz --decompress --keep {NAME}.xz && chmod +x {NAME}"
+        ) from error
+    if not os.access(packed, os.R_OK):
+        raise damaged(packed, "it is not readable")
+
+    create_entry(directory)
+    with locked(directory):
+        if is_intact(directory, digest):
+            return
+        try:
+            with lzma.LZMAFile(packed) as content:
+                publish(content, directory, digest)
+        except (lzma.LZMAError, EOFError, ValueError) as error:
+            raise damaged(packed, error) from error
+
+
+def create_entry(directory: Path) -> None:
+    """Creates KEY/ARCH in a cache."""
+    for level in (directory.parent, directory):
+        level.mkdir(mode=0o700, exist_ok=True)
+
+
+@contextlib.contextmanager
+def locked(directory: Path, before_waiting: Callable[[], None] | None = None) -> Iterator[None]:
+    """Holds the lock of an entry, which the kernel releases if the process is killed."""
+    with (directory / "lock").open("wb") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            if before_waiting:
+                before_waiting()
+            fcntl.flock(lock, fcntl.LOCK_EX)
+        yield
 
 
 def source_paths(root: Path) -> Iterator[str]:
@@ -93,20 +230,18 @@ def run_id(pid: int) -> str:
 
 
 def build_once(root: Path, directory: Path, pid: int, announce: Callable[[str], None]) -> None:
-    """Builds under a lock, which the kernel releases if the process is killed."""
-    for level in (directory.parent, directory):
-        level.mkdir(mode=0o700, exist_ok=True)
+    """Builds under the lock, unless another process has done so meanwhile."""
+    create_entry(directory)
     log = directory / "build.log"
     # Exists once the run has told the user about the build. Holds the error if its attempt failed.
     attempt = directory / f"run-{run_id(pid)}"
     first_of_run = create(attempt)
-    with (directory / "lock").open("wb") as lock:
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            if first_of_run:
-                announce(f"quorum.etcd: waiting for a build of the executable. Progress: {log}")
-            fcntl.flock(lock, fcntl.LOCK_EX)
+
+    def announce_wait() -> None:
+        if first_of_run:
+            announce(f"quorum.etcd: waiting for a build of the executable. Progress: {log}")
+
+    with locked(directory, announce_wait):
         if (directory / NAME).is_file():
             return
         if failure := attempt.read_text(encoding="utf-8"):
@@ -118,7 +253,8 @@ def build_once(root: Path, directory: Path, pid: int, announce: Callable[[str], 
                 f"quorum.etcd: building the executable for {directory.name} from source. "
                 f"This happens once and takes a few minutes. Progress: {log}"
             )
-            publish(run_cargo(root, directory.name, environment, log), directory)
+            with run_cargo(root, directory.name, environment, log).open("rb") as built:
+                publish(built, directory)
         except BuildError as error:
             attempt.write_text(str(error), encoding="utf-8")
             raise
@@ -204,29 +340,39 @@ def run_cargo(root: Path, arch: str, environment: dict[str, str], log: Path) -> 
     return Path(os.fsdecode(done.stdout.rstrip(b"\n")))
 
 
-def publish(built: Path, directory: Path) -> None:
+def publish(content: BufferedIOBase, directory: Path, expected_digest: str | None = None) -> None:
     """Puts the executable in place as the last step, because tasks look for it without the lock."""
-    content = built.read_bytes()
-    partial = directory / f"{NAME}.partial"
-    with partial.open("wb") as copy:
-        copy.write(content)
-        copy.flush()
-        os.fsync(copy.fileno())
-    partial.chmod(0o755)
-    (directory / f"{NAME}.sha256").write_text(f"{hashlib.sha256(content).hexdigest()}\n", encoding="utf-8")
-    partial.replace(directory / NAME)
+    partial, digest = directory / f"{NAME}.partial", hashlib.sha256()
+    try:
+        with partial.open("wb") as copy:
+            while block := content.read(1 << 20):
+                digest.update(block)
+                copy.write(block)
+            copy.flush()
+            os.fsync(copy.fileno())
+        if expected_digest not in (None, digest.hexdigest()):
+            raise ValueError(f"its content does not have the SHA-256 in {NAME}.sha256")
+
+        partial.chmod(0o755)
+        (directory / f"{NAME}.sha256").write_text(f"{digest.hexdigest()}\n", encoding="utf-8")
+        partial.replace(directory / NAME)
+    finally:
+        partial.unlink(missing_ok=True)
 
 
 def main(root: str) -> None:
-    """Prints the path of the executable for this machine."""
+    """Prints the path of a collection's executable for this machine."""
     arch = os.uname().machine
+    packed = os.path.join(root, "plugins/plugin_utils/_bin", arch, f"{NAME}.xz")
     try:
-        found = executables(Path(root), arch, os.getpid(), lambda text: print(text, file=sys.stderr))
+        if os.path.exists(packed):
+            print(unpacked(packed))
+        else:
+            print(executables(Path(root), arch, os.getpid(), lambda text: print(text, file=sys.stderr))[arch])
     except BuildError as error:
         raise SystemExit(f"quorum.etcd: {error}") from error
     except KeyboardInterrupt:
-        raise SystemExit("quorum.etcd: the build was interrupted; the next run continues it") from None
-    print(found[arch])
+        raise SystemExit("quorum.etcd: interrupted while preparing the executable; the next run continues") from None
 
 
 if __name__ == "__main__":

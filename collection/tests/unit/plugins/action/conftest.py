@@ -5,6 +5,7 @@
 from __future__ import annotations
 
 import pathlib
+import subprocess
 
 import pytest
 from ansible.plugins.loader import init_plugin_loader
@@ -20,3 +21,20 @@ def plugin_loader(tmp_path_factory):
     namespace.mkdir(parents=True)
     (namespace / "etcd").symlink_to(PLUGIN.parents[2])
     init_plugin_loader([str(collections)])
+
+
+@pytest.fixture
+def mounted():
+    """Mounts small file systems."""
+    mounts = []
+
+    def mount(path, options):
+        path.mkdir(exist_ok=True, parents=True)
+        if subprocess.run(["mount", "-t", "tmpfs", "-o", options, "tmpfs", path], capture_output=True, check=False).returncode:
+            pytest.fail("needs root to mount a file system")
+        mounts.append(path)
+        return path
+
+    yield mount
+    for path in mounts:
+        subprocess.run(["umount", path], check=True)

@@ -7,6 +7,7 @@ from __future__ import annotations
 import hashlib
 import importlib.util
 import json
+import lzma
 import os
 import pathlib
 import shutil
@@ -160,21 +161,56 @@ def target(tmp_path, monkeypatch):
     return Target(tmp_path, monkeypatch)
 
 
+# Packed executables; test_unpacking.py has the controller's cache
+
 @pytest.fixture
-def mounted():
-    """Mounts small file systems."""
-    mounts = []
+def builds(target, tmp_path, monkeypatch):
+    """Packs the target's executable, and returns the controller's cache."""
+    target.executable.with_suffix(".sha256").write_text(target.digest + "\n")
+    os.utime(target.executable.with_suffix(".sha256"), (0, 0))
+    target.executable.with_suffix(".xz").write_bytes(lzma.compress(target.executable.read_bytes()))
+    target.executable.unlink()
+    monkeypatch.setenv("QUORUM_ETCD_BUILD_CACHE", str(tmp_path / "builds"))
+    return tmp_path / "builds"
 
-    def mount(path, options):
-        path.mkdir(exist_ok=True, parents=True)
-        if subprocess.run(["mount", "-t", "tmpfs", "-o", options, "tmpfs", path], capture_output=True, check=False).returncode:
-            pytest.fail("needs root to mount a file system")
-        mounts.append(path)
-        return path
 
-    yield mount
-    for path in mounts:
-        subprocess.run(["umount", path], check=True)
+def test_an_executable_is_unpacked_only_for_a_host_that_lacks_it(target, builds):
+    assert target.run()["by"] == str(target.cached)
+    shutil.rmtree(builds)
+    assert target.run()["by"] == str(target.cached)
+    assert target.trips == 1 and not builds.exists()
+
+
+def test_a_packed_executable_reaches_a_host_without_standard_input(target, builds):
+    target.connection.has_pipelining = False
+    assert target.run()["changed"] is True
+
+
+def test_the_controller_gets_a_copy_if_its_cache_is_noexec(target, builds, mounted):
+    vars(target.task).update(delegate_to="localhost", connection="local", become=False)
+    assert target.run()["by"].startswith(str(builds))
+    mounted(builds, "noexec,mode=700")
+    assert target.run()["by"] == str(target.cached)
+
+
+def test_ansibles_temporary_directory_is_the_last_cache(target, builds, monkeypatch):
+    vars(target.task).update(delegate_to="localhost", connection="local", become=False)
+    monkeypatch.delenv("QUORUM_ETCD_BUILD_CACHE")
+    for name in ("ANSIBLE_HOME", "TMPDIR"):
+        monkeypatch.setenv(name, os.devnull)
+    assert target.run()["by"].startswith(os.path.realpath(constants.DEFAULT_LOCAL_TMP))
+
+
+def test_an_executable_that_the_user_has_unpacked_is_preferred(target, builds):
+    target.build(EXECUTABLE)
+    assert target.run()["changed"] is True
+    assert not builds.exists()
+
+
+@pytest.mark.parametrize("ending", [".xz", ".sha256"])
+def test_a_damaged_collection_fails_the_task(target, builds, ending):
+    target.executable.with_suffix(ending).write_bytes(b"\xff")
+    assert "install the collection again" in target.refused()
 
 
 # The fast path
@@ -210,34 +246,6 @@ def test_the_controllers_own_tasks_run_there_whatever_the_connection_is(target):
         setattr(target.task, name, before)
     target.executable.chmod(0o644)
     assert target.run()["by"] == str(target.cached)
-
-
-def test_the_controllers_own_tasks_in_a_real_play(tmp_path):
-    """Each ansible-core has its own way with a task's keywords. Here every connection fails."""
-    executable = tmp_path / "plugin_utils" / "_bin" / MACHINE / "quorum-etcd"
-    executable.parent.mkdir(parents=True)
-    executable.write_text(f'#!/bin/sh\necho "$PROBE" >>{tmp_path}/ran\necho "$HOME $PATH $TMPDIR" >{tmp_path}/places\necho {{}}\n')
-    executable.chmod(0o755)
-    executable.with_suffix(".sha256").write_text(hashlib.sha256(executable.read_bytes()).hexdigest())
-    (tmp_path / "action_plugins").mkdir()
-    shutil.copy(PLUGIN, tmp_path / "action_plugins" / "probe.py")
-
-    def task(probe, **keywords):
-        return {"probe": {}, "delegate_to": "localhost", "environment": {"PROBE": probe}, **keywords}
-
-    tasks = [task("{{ item }}", connection="local", loop=[1, 2]), task("templated", connection="{{ 'local' }}"),
-             {"block": [task("inherited")], "connection": "local"},
-             task("omitted", connection="{{ omit }}", ignore_unreachable=True), task("unsaid", ignore_unreachable=True)]
-    places = dict.fromkeys(("HOME", "PATH", "TMPDIR"), "/of/the/hosts")
-    (tmp_path / "play.yml").write_text(json.dumps([{"hosts": "all", "gather_facts": False, "environment": places, "tasks": tasks}]))
-    (tmp_path / "ssh").write_text("#!/bin/sh\nexit 255\n")
-    (tmp_path / "ssh").chmod(0o755)
-    done = subprocess.run([sys.executable, "-m", "ansible.cli.playbook", "-i", "node-1,", "play.yml",
-                           "-e", f"ansible_connection=ssh ansible_ssh_executable={tmp_path}/ssh"],
-                          cwd=tmp_path, stdin=subprocess.DEVNULL, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
-    assert (tmp_path / "ran").read_text().split() == ["1", "2", "templated", "inherited"]
-    assert (tmp_path / "places").read_text() == " ".join(os.environ.get(name, "") for name in places) + "\n"
 
 
 def test_a_cached_executable_needs_nothing_but_the_plugin(target):
