@@ -1,8 +1,9 @@
-//! The contents of the tarball: the collection with all executables, the manual, the licences of others, and the SBOM.
+//! The contents of the tarball: the collection with its packed executables, the manual, the licences of others, and the SBOM.
 
 use crate::executable::{self, ARCHES};
-use crate::{docs, docsite, licences, linked, release, root, sbom};
+use crate::{budget, digest, docs, docsite, licences, linked, release, root, sbom, xz};
 use anyhow::Result;
+use std::env::consts::ARCH;
 use std::path::{Path, PathBuf};
 use xtask_stage::collection::Stage;
 
@@ -22,9 +23,16 @@ pub(crate) fn assemble(ships: bool) -> Result<PathBuf> {
         stage.file(&standard_library, Path::new("LICENSES/rust-standard-library.html"))?;
     }
     let dependencies = sbom::auditable(&crates)?;
-    for arch in ARCHES {
-        let executable = executable::build(arch, ships)?;
-        stage.executable(&executable::describe(&executable, arch, &dependencies)?, arch)?;
+
+    // Tests get the executable that `make stage` has built.
+    let arches = if ships { ARCHES } else { &[ARCH] };
+    for arch in arches {
+        let built = executable::build(arch, ships)?;
+        if !ships {
+            budget::check_stage(built.metadata()?.len())?;
+        }
+        let described = executable::describe(&built, arch, &dependencies)?;
+        stage.packed_executable(&xz::pack(&described, arch, ships)?, &digest(&std::fs::read(&described)?), arch)?;
     }
     stage.finish()
 }

@@ -1,5 +1,7 @@
 //! Builds, stages, documents and checks the collection: `cargo xtask stage|dist|docs|check`.
 
+/// How large the tarball may be.
+mod budget;
 /// What must hold of the code.
 mod check;
 /// What the tarball contains.
@@ -24,6 +26,8 @@ mod tarball;
 mod testing;
 /// Tests that would never run.
 mod unreached;
+/// Packs the executables.
+mod xz;
 
 use anyhow::{Context, Result, bail};
 use std::path::{Path, PathBuf};
@@ -33,7 +37,7 @@ use xtask_stage::{collection, digest};
 const USAGE: &str = "usage: cargo xtask COMMAND
   stage            write the generated files, build the executable for this machine and assemble target/collection
   dist             build for every architecture, assemble target/collection-dist, and make its tarball in target/dist
-                   (--quick, for tests: in target/quick, without optimization, which takes minutes)
+                   (--quick, for tests: in target/quick, with only the executable of `stage`)
   docs             write the generated files
   docs --check     fail when a generated file is stale
   check            formatting, lints, licences, generated files, documentation

@@ -1,17 +1,15 @@
 //! The collection's tarball, and what must hold before it is published.
 
-use crate::{contents, digest, output, root, run, tarball, tool};
+use crate::{budget, contents, digest, output, root, run, tarball, tool};
 use anyhow::{Context, Result, bail};
 use std::process::Command;
 
 /// The Rust that releases are built with: another one builds other executables from the same sources.
 const RUST: &str = "1.95.0";
-/// The largest tarball that Galaxy accepts, in bytes.
-const MAX_TARBALL: usize = 20_000_000;
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
-/// Builds for every architecture, and writes the tarball and its checksum to target/dist. What `ships` is optimized as a
-/// whole. The others are for tests, and go to target/quick, so that they never take the place of a release.
+/// Writes the tarball and its checksum to target/dist. What `ships` is for every architecture, and optimized as a whole.
+/// The others are for tests on this machine, and go to target/quick, so that they never take the place of a release.
 pub(crate) fn build(ships: bool) -> Result<()> {
     let stage = contents::assemble(ships)?;
     let dist = root().join(if ships { "target/dist" } else { "target/quick" });
@@ -24,8 +22,8 @@ pub(crate) fn build(ships: bool) -> Result<()> {
     let path = new.path().join(&name);
     tarball::normalize(&path)?;
     let bytes = std::fs::read(&path)?;
-    if ships && bytes.len() > MAX_TARBALL {
-        bail!("{} has {} bytes, more than the {MAX_TARBALL} that Galaxy accepts", path.display(), bytes.len());
+    if ships {
+        budget::check_tarball(path.metadata()?.len())?;
     }
     for file in std::fs::read_dir(&dist)? {
         let file = file?;

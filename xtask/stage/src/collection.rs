@@ -29,6 +29,9 @@ const PARTS: &[(&str, &str)] = &[
     ("roles", "roles"),
 ];
 
+/// Where a collection has a directory for each architecture.
+pub const EXECUTABLES: &str = "plugins/plugin_utils/_bin";
+
 /// Assembles target/collection with the executable for this machine, for runs from the checkout.
 pub fn stage(root: &Path) -> Result<()> {
     let executable = executable::build(root, &Toolchain::install(ARCH)?, Profile::requested()?)?;
@@ -60,13 +63,20 @@ impl Stage {
 
     /// Adds an executable, its digest, and a link for each module that has a documentation stub.
     pub fn executable(&mut self, executable: &Path, arch: &str) -> Result<()> {
-        let place = Path::new("plugins/plugin_utils/_bin").join(arch);
+        let place = Path::new(EXECUTABLES).join(arch);
         let digest = self.file(executable, &place.join(NAME))?;
         self.text(&format!("{digest}\n"), &place.join(format!("{NAME}.sha256")))?;
         let modules = self.directory.join("plugins/modules");
         let stubs = self.kept.iter().filter(|path| path.starts_with(&modules));
         let links: Vec<PathBuf> = stubs.filter_map(|stub| Some(place.join(stub.file_stem()?))).collect();
         links.iter().try_for_each(|link| self.link(NAME, link))
+    }
+
+    /// Adds an executable that is packed with xz, and the digest that it has once it is unpacked.
+    pub fn packed_executable(&mut self, packed: &[u8], digest: &str, arch: &str) -> Result<()> {
+        let path = Path::new(EXECUTABLES).join(arch).join(NAME);
+        self.bytes(packed, 0o644, &path.with_extension("xz"))?;
+        self.text(&format!("{digest}\n"), &path.with_extension("sha256"))
     }
 
     fn tree(&mut self, from: &Path, to: &Path) -> Result<()> {
