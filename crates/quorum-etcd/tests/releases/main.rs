@@ -4,6 +4,8 @@
 
 /// Tasks for earlier releases.
 mod calls;
+/// Recordings, on a member and in a destination.
+mod recordings;
 /// The files on a member.
 mod stored;
 

@@ -5,6 +5,7 @@ use super::{EXECUTABLE, releases};
 use ansible_protocol::{Module, read_arguments};
 use assert_cmd::Command;
 use etcd_backup_program::{Config, backup_status, drill_status, list};
+use etcd_facts::recorder::RecorderStatus;
 use etcd_releases::Release;
 use serde_json::{Value, json};
 use std::fs;
@@ -155,12 +156,16 @@ fn every_other_file_loads() {
                 read_arguments(&etcd_maintenance::EtcdMaintenance::SPEC, options).0.unwrap();
             }
             "backup-credentials.json" => assert_eq!(etcd_snapshots::stores::Credentials::read(&file).unwrap().len(), 1),
+            "recorder.json" => assert!(serde_json::from_value::<RecorderStatus>(json(&file)).unwrap().is_recording),
+            _ if file.parent().unwrap().ends_with("recording") => {}
             "backup.json" | "status.json" | "drill.json" => {}
             name if name.starts_with("etcd-etcd-") => {}
             // Its reader is private, and so is the test: crates/etcd-planner/src/restoring/note.rs.
             "restore.json" => {}
             // So are those of etcd-metrics/src/memory.rs and etcd-operations/src/service/takeover/saved.rs.
             "metrics.json" | "unfinished.json" => {}
+            // And that of etcd-operations/src/service/reboot/record.rs.
+            "quorum-etcd-reboot.json" => {}
             // Caches, which a run replaces if it cannot read them.
             "users.json" | "perf.prom" => {}
             _ => panic!("no test reads {}", file.display()),
