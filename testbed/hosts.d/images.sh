@@ -54,9 +54,10 @@ find_image() {
     layer=$base+etcd-$etcd-$(hash_of <<<"$recipe$(declare -f open_apt close_apt)")
     make_image "$layer" _layer "$etcd" "$images/$base"
     lower=$images/$layer:$lower
-    if [[ $flavour+$etcd == debian-12+package ]]; then
-      publish_etcd_34 "$images/$layer"
-    fi
+    case $flavour+$etcd in
+      debian-12+package) publish_etcd 3.4 "$images/$layer" ;;
+      debian-13+package) publish_etcd debian "$images/$layer" ;;
+    esac
   fi
   # Images of older recipes are deleted, unless a bed uses them.
   for image in "$images/$flavour"-*/; do
@@ -70,19 +71,20 @@ find_image() {
   done
 }
 
-# Tests of etcd 3.4 use the one of Debian 12, because there is no module to build.
-publish_etcd_34() {
-  local layer=$1 version name work
+# Copies the programs of Debian's packages to where testbed/etcd/build finds that
+# series.  They link only glibc, and that of Debian 12 is new enough for both.
+publish_etcd() {
+  local series=$1 layer=$2 version name work
   version=$("$layer/usr/bin/etcd" --version | sed -n 's/^etcd Version: //p')
   name=$version-debian
   if [[ ! -d $cache/etcd/$name ]]; then
     mkdir -p "$cache/etcd"
-    work=$(mktemp -d "$cache/etcd/.3.4.XXXXXX")
+    work=$(mktemp -d "$cache/etcd/.$series.XXXXXX")
     chmod 755 "$work"
-    cp -p "$layer"/usr/bin/{etcd,etcdctl} "$work"
+    cp -p "$layer"/usr/bin/etcd* "$work"
     mv -T "$work" "$cache/etcd/$name"
   fi
-  ln -sfn "$name" "$cache/etcd/3.4"
+  [[ $(readlink "$cache/etcd/$series") == "$name" ]] || ln -sfn "$name" "$cache/etcd/$series"
 }
 
 # Builds the image if necessary, and records that these hosts use it before
