@@ -83,7 +83,7 @@ def step(name, *hosts, **fields):
     return {"name": name, "hosts": hosts or HOSTS, **fields}
 
 
-def role_play(place: Path, name: str, steps: list, files: dict, hosts: list[str] = HOSTS, **keywords: object) -> Play:
+def role_play(place: Path, name: str, steps: list, files: dict, hosts: list[str] | None = None, **keywords: object) -> Play:
     """A play with a role of the collection that has these steps and files."""
     tasks = place / "ansible_collections/quorum/etcd/roles" / name / "tasks"
     tasks.mkdir(parents=True)
@@ -92,7 +92,7 @@ def role_play(place: Path, name: str, steps: list, files: dict, hosts: list[str]
     for file, block in files.items():
         # Ansible knows the origin of a task only in YAML that is no JSON.
         (tasks / f"{file}.yml").write_text("- " + json.dumps({"block": block, "when": "inventory_hostname in _etcd_step.hosts"}))
-    return {"name": "A play", "hosts": [*hosts, "spare"], "connection": "local", "vars": {"_etcd_steps": steps}, "roles": [f"quorum.etcd.{name}"],
+    return {"name": "A play", "hosts": [*(hosts or HOSTS), "spare"], "connection": "local", "vars": {"_etcd_steps": steps}, "roles": [f"quorum.etcd.{name}"],
             "post_tasks": [{"import_role": {"name": f"quorum.etcd.{name}", "tasks_from": "go_on"}}], **keywords}
 
 
