@@ -1,4 +1,4 @@
-//! The scripts with Ansible itself.
+//! The scripts with Ansible itself. CI limits the starts of ansible-playbook, so each of the four here proves several things.
 
 #![expect(clippy::unwrap_used, reason = "test helpers")]
 
@@ -46,12 +46,13 @@ fn seen(output: &str) -> Vec<&str> {
 }
 
 #[test]
-fn hosts_and_variables_are_passed_to_the_playbooks() {
+fn hosts_and_variables_are_passed_to_the_playbooks_with_ansible() {
     let place = Place::checkout();
     for (line, wanted) in [
-        ("etcd-add -i hosts.yml 10.10.10.11", &["10.10.10.11 existing"][..]),
-        ("etcd-add -i hosts.yml FD00:0::12", &["fd00::12 existing"]),
-        ("etcd-add -i hosts.yml fd00::12 10.10.10.13 -- -v", &["db-4 existing", "fd00::12 existing"]),
+        (
+            "etcd-add -i hosts.yml 10.10.10.11 fd00::12 10.10.10.13 -- -v",
+            &["10.10.10.11 existing", "db-4 existing", "fd00::12 existing"][..],
+        ),
         (
             "etcd-rm -i hosts.yml 10.10.10.99 -- -e etcd_init=gone",
             &[
@@ -61,10 +62,6 @@ fn hosts_and_variables_are_passed_to_the_playbooks() {
                 "fd00::12 ['10.10.10.99']",
             ],
         ),
-        (
-            "etcd-rm -i hosts.yml --yes --cluster etcd -- -e etcd_init=whole",
-            &["10.10.10.10 whole", "10.10.10.11 whole", "db-4 whole", "fd00::12 whole"],
-        ),
     ] {
         let (code, out, err) = texts(&run(&place, line));
         assert_eq!(code, Some(0), "{out}{err}");
@@ -73,7 +70,7 @@ fn hosts_and_variables_are_passed_to_the_playbooks() {
 }
 
 #[test]
-fn child_groups_group_variables_and_extra_variables_count() {
+fn child_groups_group_variables_and_extra_variables_count_with_ansible() {
     let place = Place::checkout();
     place.write("here/hosts.yml", "etcd: {children: {alpha: null, beta: null}}");
     place.write(
@@ -89,8 +86,9 @@ beta:
     // Next to the playbook, as in a checkout.
     place.write("checkout/group_vars/beta.yml", "etcd_cluster: beta");
     let inventories = "-i hosts.yml -i alpha.yml";
-    let (code, out, err) = texts(&run(&place, &format!("etcd-rm {inventories} 10.0.0.2 -- -e etcd_rm_data=false")));
-    assert_eq!(code, Some(0), "{out}{err}");
+    let line = format!("etcd-rm {inventories} --yes --cluster alpha -- -e etcd_rm_data=false -e etcd_init=whole");
+    let (code, out, err) = texts(&run(&place, &line));
+    assert_eq!((code, seen(&out)), (Some(0), vec!["10.0.0.1 whole", "10.0.0.2 whole"]), "{out}{err}");
     assert!(
         out.contains(
             "alpha-2 (10.0.0.2): etcd is stopped, its configuration is deleted, its data is kept in /srv/alpha"
@@ -106,7 +104,7 @@ beta:
 }
 
 #[test]
-fn an_inventory_that_ansible_cannot_read_is_refused() {
+fn an_inventory_that_ansible_cannot_read_is_refused_with_ansible() {
     let place = Place::checkout();
     place.write("here/broken.yml", "etcd: [");
     let (code, _, err) = texts(&run(&place, "etcd-rm -i broken.yml 10.10.10.10"));
@@ -115,7 +113,7 @@ fn an_inventory_that_ansible_cannot_read_is_refused() {
 }
 
 #[test]
-fn an_encrypted_inventory_is_read_with_the_playbooks_password() {
+fn an_encrypted_inventory_is_read_with_the_playbooks_password_with_ansible() {
     let place = Place::checkout();
     place.write("here/secret", "a password");
     let vault = std::process::Command::new(programs().join("ansible-vault"))
@@ -128,6 +126,7 @@ fn an_encrypted_inventory_is_read_with_the_playbooks_password() {
     assert!(vault.status.success(), "{vault:?}");
     let (code, _, err) = texts(&run(&place, "etcd-add -i hosts.yml db-4"));
     assert_eq!(code, Some(2), "{err}");
-    let (code, out, err) = texts(&run(&place, "etcd-add -i hosts.yml db-4 -- --vault-password-file secret"));
-    assert_eq!((code, seen(&out)), (Some(0), vec!["db-4 existing"]), "{out}{err}");
+    // A single IPv6 address, because Ansible may split a limit without a comma at its colons.
+    let (code, out, err) = texts(&run(&place, "etcd-add -i hosts.yml FD00:0::12 -- --vault-password-file secret"));
+    assert_eq!((code, seen(&out)), (Some(0), vec!["fd00::12 existing"]), "{out}{err}");
 }
