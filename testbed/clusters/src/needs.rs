@@ -25,3 +25,10 @@ pub fn program(name: &str, package: &str) -> Command {
 pub fn require_root() {
     assert!(nix::unistd::geteuid().is_root(), "this test needs root: run `make unit` as root");
 }
+
+/// Declares that the test needs more than Debian's etcd. In `testbed/unit debian` it then fails on every machine, and not only on one with
+/// an empty cache.
+pub(crate) fn require_others(what: &str, remedy: &str) {
+    let is_debian = std::env::var_os("QUORUM_ETCD_TEST_SET").is_some_and(|set| set == "debian");
+    assert!(!is_debian, "this test needs {what}, but `testbed/unit debian` has only Debian's etcd: {remedy}");
+}

@@ -1,6 +1,6 @@
 //! A real object store on loopback, with rclone as a client that shares no code with the collection.
 
-use crate::{CertFiles, free_port, wait_for};
+use crate::{CertFiles, free_port, needs, wait_for};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use tempfile::TempDir;
@@ -24,9 +24,11 @@ impl Store {
     ///
     /// # Panics
     ///
-    /// When it cannot be installed, or does not start.
+    /// When the test's set has no stores, or it cannot be installed, or does not start.
     #[must_use]
     pub fn start(kind: &str, tls: Option<CertFiles>) -> Self {
+        needs::require_others(kind, "end its name with _with_s3");
+
         let scripts = Path::new(env!("CARGO_MANIFEST_DIR")).join("../stores");
         let programs = PathBuf::from(output(&mut Command::new(scripts.join("install"))).trim());
         let (directory, port) = (tempfile::tempdir().expect("a directory"), free_port());

@@ -1,13 +1,16 @@
 //! The versions of etcd, and the paths of their executables.
 
+use crate::needs;
 use std::path::PathBuf;
 
-/// A minor version of etcd.
+/// A build of etcd. Older ones come first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Version {
     /// 3.4, the version of Debian 12.
     V3_4,
-    /// 3.5.
+    /// 3.5.16, the package of Debian 13. Tests of our own logic use it.
+    Debian,
+    /// A recent 3.5.
     V3_5,
     /// 3.6.
     V3_6,
@@ -16,12 +19,12 @@ pub enum Version {
 }
 
 impl Version {
-    /// All versions, oldest first.
+    /// One of each minor version, oldest first.
     pub const ALL: [Self; 4] = [Self::V3_4, Self::V3_5, Self::V3_6, Self::V3_7];
 
-    /// The versions that a test states, or all four with `ETCD_VERSIONS=all`.
+    /// The versions that a test states. `ETCD_VERSIONS=all` adds those of [`Self::ALL`].
     ///
-    /// A test states one version if it proves our own logic, an old and a new one if it depends on etcd's messages, files or
+    /// A test states `Debian` if it proves our own logic, an old and a new one if it depends on etcd's messages, files or
     /// behaviour, and each version for which it expects something else.
     ///
     /// # Panics
@@ -30,11 +33,11 @@ impl Version {
     #[must_use]
     pub fn tested(stated: &[Self]) -> Vec<Self> {
         assert!(!stated.is_empty(), "a test without a version proves nothing: state at least one");
-        match std::env::var_os("ETCD_VERSIONS").filter(|value| !value.is_empty()) {
-            None => stated.to_vec(),
-            Some(value) if value == "all" => Self::ALL.to_vec(),
-            Some(value) => panic!("ETCD_VERSIONS is {}: set it to `all`, or unset it", value.display()),
+        let mut versions = stated.to_vec();
+        if all_are_requested() {
+            versions.extend(Self::ALL.into_iter().filter(|version| !stated.contains(version)));
         }
+        versions
     }
 
     /// `3.6` and so on.
@@ -42,7 +45,7 @@ impl Version {
     pub const fn series(self) -> &'static str {
         match self {
             Self::V3_4 => "3.4",
-            Self::V3_5 => "3.5",
+            Self::Debian | Self::V3_5 => "3.5",
             Self::V3_6 => "3.6",
             Self::V3_7 => "3.7",
         }
@@ -52,17 +55,34 @@ impl Version {
     ///
     /// # Panics
     ///
-    /// When it has not been built; the message has the script that builds it.
+    /// When it has not been built, or the test's set may not use it; the message has the remedy.
     #[must_use]
     pub fn executable(self, name: &str) -> PathBuf {
+        let build = self.build();
+        if self != Self::Debian && !all_are_requested() {
+            needs::require_others(&format!("etcd {build}"), "use Version::Debian, or end its name with _by_version");
+        }
+
         let path = self.directory().join(name);
-        let series = self.series();
-        assert!(path.is_file(), "{} is missing: build it with `testbed/etcd/build {series}`", path.display());
+        assert!(path.is_file(), "{} is missing: build it with `testbed/etcd/build {build}`", path.display());
         path
     }
 
     fn directory(self) -> PathBuf {
         let cache = std::env::var_os("QUORUM_ETCD_CACHE").unwrap_or_else(|| "/var/cache/quorum.etcd".into());
-        PathBuf::from(cache).join("etcd").join(self.series())
+        PathBuf::from(cache).join("etcd").join(self.build())
+    }
+
+    /// Its name for `testbed/etcd/build`, and in the cache.
+    fn build(self) -> &'static str {
+        if self == Self::Debian { "debian" } else { self.series() }
+    }
+}
+
+fn all_are_requested() -> bool {
+    match std::env::var_os("ETCD_VERSIONS").filter(|value| !value.is_empty()) {
+        None => false,
+        Some(value) if value == "all" => true,
+        Some(value) => panic!("ETCD_VERSIONS is {}: set it to `all`, or unset it", value.display()),
     }
 }

@@ -64,7 +64,7 @@ fn listed(offsite: &Offsite, more: &Value) -> Vec<Value> {
 
 /// MinIO takes no such keys.
 #[test]
-fn a_busy_store_is_waited_for_and_foreign_keys_are_ignored() {
+fn a_busy_store_is_waited_for_and_foreign_keys_are_ignored_with_s3() {
     let offsite = Offsite::start("garage", 0, false);
     for key in ["/x", "a%01b", "a%26b%20c", "below/x"] {
         request(&offsite.store, "PUT", &format!("backups/site/etcd/{key}"), "foreign", "Accept: */*");
@@ -86,7 +86,7 @@ fn a_busy_store_is_waited_for_and_foreign_keys_are_ignored() {
 }
 
 #[test]
-fn a_locked_bucket_is_named_and_gives_back_what_was_deleted_or_overwritten() {
+fn a_locked_bucket_is_named_and_gives_back_what_was_deleted_or_overwritten_with_s3() {
     let offsite = Offsite::start("minio", 0, false);
     let store = &offsite.store;
     request(store, "PUT", "locked", "", "x-amz-bucket-object-lock-enabled: true");
@@ -120,7 +120,7 @@ fn a_locked_bucket_is_named_and_gives_back_what_was_deleted_or_overwritten() {
 }
 
 #[test]
-fn a_store_whose_certificate_is_its_own_ca() {
+fn a_store_whose_certificate_is_its_own_ca_with_s3() {
     let mut offsite = Offsite::start("garage", 0, false);
     let files = CertFiles { cert: offsite.path("store.crt"), key: offsite.path("store.key") };
     let script = r#"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=store -addext subjectAltName=IP:127.0.0.1 -out "$1" -keyout "$2""#;
@@ -136,7 +136,7 @@ fn a_store_whose_certificate_is_its_own_ca() {
 }
 
 #[test]
-fn settings_that_do_not_work_replace_none_that_do() {
+fn settings_that_do_not_work_replace_none_that_do_with_s3() {
     let offsite = Offsite::start("garage", 0, false);
     let (good, wrong) = (keys(Store::SECRET), keys(&Store::SECRET.replace('0', "1")));
     let (bucket, missing) = (offsite.destination(&json!({})), offsite.destination(&json!({ "path": "s3://missing" })));
@@ -155,7 +155,7 @@ fn settings_that_do_not_work_replace_none_that_do() {
 }
 
 #[test]
-fn keys_that_only_read_replace_none_that_write() {
+fn keys_that_only_read_replace_none_that_write_with_s3() {
     let offsite = Offsite::start("garage", 0, false);
     let bucket = [offsite.destination(&json!({}))];
     offsite.configure(&bucket, &keys(Store::SECRET));
@@ -167,7 +167,7 @@ fn keys_that_only_read_replace_none_that_write() {
 }
 
 #[test]
-fn another_store_or_recipient_gets_a_copy_within_the_window() {
+fn another_store_or_recipient_gets_a_copy_within_the_window_with_s3() {
     let mut offsite = Offsite::start("garage", 0, false);
     fs::write(offsite.path("keys.json"), keys(Store::SECRET).to_string()).unwrap();
     let other = shell("age-keygen | age-keygen -y", &[]);
@@ -193,7 +193,7 @@ fn another_store_or_recipient_gets_a_copy_within_the_window() {
 #[test_case(true; "all run at once")]
 #[test_case(false; "the leader does not run")]
 fn followers_know_of_the_copy_in_a_new_destination(with_leader: bool) {
-    let site = Site::start(Version::V3_6, 3, Options::tls());
+    let site = Site::start(Version::Debian, 3, Options::tls());
     site.configure_all(&json!({ "window": 3600 }));
     site.run_all(&[0, 1, 2]);
     let (leader, nas) = (site.cluster.leader(), site.disks.path().join("nas"));
@@ -209,7 +209,7 @@ fn followers_know_of_the_copy_in_a_new_destination(with_leader: bool) {
 
 #[test]
 fn a_member_without_its_cluster_reports_what_the_destination_has() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure(0, &json!({}));
     site.run(0, &[]).ok();
     let (nas, empty, snapshot) = (site.disk(0).join("nas"), site.disk(0).join("empty"), site.snapshots(0).remove(0));

@@ -57,7 +57,7 @@ impl Plan {
 }
 
 #[test]
-fn rebuilt_keys_equal_what_a_client_has_read() {
+fn rebuilt_keys_equal_what_a_client_has_read_with_s3() {
     let seed = std::env::var("RECORDING_SEED").ok().map(|seed| seed.parse().unwrap());
     let mut rng = Rng::with_seed(seed.unwrap_or(1));
     let plan = if seed.is_some() { Plan::full(&mut rng) } else { Plan::short() };

@@ -10,7 +10,7 @@ use std::path::Path;
 #[test]
 fn copies_need_a_mounted_directory() {
     etcd_testbed::require_root();
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let (plain, mounted) = (site.disks.path().join("plain"), site.disks.path().join("mounted"));
     let config = |copy_to: serde_json::Value| site.configure(0, &json!({ "window": 1, "keep": 2, "copy_to": copy_to }));
     fs::create_dir(&plain).unwrap();
@@ -61,7 +61,7 @@ fn run(site: &Site, path: &str) -> Done {
 
 #[test]
 fn copies_go_to_another_host() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let there = site.disks.path().join("the other's disk");
     let to = format!("backup@nas:{}", there.display());
     site.configure(0, &json!({ "window": 1, "keep": 2, "copy_to": [to] }));
@@ -105,7 +105,7 @@ fn copies_go_to_another_host() {
 /// What another cluster, or another member, has on its way to the same place is none of ours.
 #[test]
 fn only_this_members_leftovers_are_removed() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let there = site.disks.path().join("there");
     fs::create_dir(&there).unwrap();
     site.configure(0, &json!({ "window": 1, "copy_to": [format!("nas:{}", there.display())] }));
@@ -129,7 +129,7 @@ fn only_this_members_leftovers_are_removed() {
 /// In addition to the newest `keep` ones, snapshots younger than `keep_days` are kept, and so are their copies.
 #[test]
 fn snapshots_are_kept_for_the_given_days() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let there = site.disks.path().join("there");
     let copy_to = json!([{ "path": there, "anywhere": true }]);
     site.configure(0, &json!({ "window": 1, "keep": 1, "keep_days": 7, "copy_to": copy_to }));
@@ -156,7 +156,7 @@ fn snapshots_are_kept_for_the_given_days() {
 
 #[test]
 fn a_shorter_retention_frees_full_disks() {
-    let site = Site::start(Version::V3_6, 1, Options::default());
+    let site = Site::start(Version::Debian, 1, Options::default());
     let dirs = [site.dir(0), site.disks.path().join("nas")];
     let _disks = dirs.each_ref().map(|dir| {
         fs::create_dir(dir).unwrap();

@@ -51,7 +51,7 @@ fn script(path: &Path, text: &str) {
 }
 
 #[test]
-fn every_version_serves_the_restored_data() {
+fn every_version_serves_the_restored_data_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         for options in [Options::default(), Options::tls(), Options::auth("S3cret!")] {
             let (tls, auth) = (options.tls, options.root_password.is_some());
@@ -89,7 +89,7 @@ fn every_version_serves_the_restored_data() {
 
 #[tokio::test]
 async fn a_recording_is_drilled_and_a_bad_file_of_it_is_named() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let site = Site::start(version, 1, Options::default());
         site.configure_drill(&json!({ "user": "nobody" }));
         let (mut tape, mut files) = (Tape::start(&site.cluster, &site.dir(0)).await.unwrap(), Vec::new());
@@ -138,7 +138,7 @@ async fn a_recording_is_drilled_and_a_bad_file_of_it_is_named() {
 #[test]
 fn etcd_runs_as_its_own_user() {
     etcd_testbed::require_root();
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let site = Site::start(version, 1, Options::default());
         site.configure_drill(&json!({ "user": "nobody" }));
         site.write();
@@ -152,7 +152,7 @@ fn etcd_runs_as_its_own_user() {
 
 /// The tool restores another snapshot than requested: without a key, with another value, with an additional user.
 #[test]
-fn differences_from_the_snapshot_are_found() {
+fn differences_from_the_snapshot_are_found_by_version() {
     for version in [Version::V3_4, Version::V3_6, Version::V3_7] {
         let site = Site::start(version, 1, Options::auth("S3cret!"));
         site.write();
@@ -193,19 +193,19 @@ fn differences_from_the_snapshot_are_found() {
 /// What is on the disk is right, and etcd serves something else.
 #[test]
 fn the_served_data_is_compared_too() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.write();
     site.configure_drill(&json!({}));
     site.run(0, &[]).ok();
     let other = site.disk(0).join("other.db");
     // As many keys and revisions, and one value that is another one.
-    let twin = Site::start(Version::V3_6, 1, Options::tls());
+    let twin = Site::start(Version::Debian, 1, Options::tls());
     twin.write();
     twin.cluster.etcdctl(&["put", "/quorum.etcd/backup/claim", "value"]);
     twin.cluster.etcdctl(&["put", "/quorum.etcd/backup/history", "value"]);
     twin.cluster.etcdctl(&["snapshot", "save", other.to_str().unwrap()]);
     let fake = site.disk(0).join("etcd-fake");
-    let (etcd, tool) = (Version::V3_6.executable("etcd"), Version::V3_6.executable("etcdutl"));
+    let (etcd, tool) = (Version::Debian.executable("etcd"), Version::Debian.executable("etcdutl"));
     script(
         &fake,
         &format!(
@@ -224,7 +224,7 @@ fn the_served_data_is_compared_too() {
 
 #[test]
 fn damage_is_reported_and_the_next_undamaged_one_is_tried() {
-    let site = Site::start(Version::V3_7, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure_drill(&json!({}));
     site.write();
     site.run(0, &[]).ok();
@@ -251,7 +251,7 @@ fn damage_is_reported_and_the_next_undamaged_one_is_tried() {
 }
 
 #[test]
-fn another_root_password_is_reported() {
+fn another_root_password_is_reported_by_version() {
     for version in [Version::V3_4, Version::V3_5, Version::V3_7] {
         let site = Site::start(version, 1, Options::auth("S3cret!"));
         site.configure_drill(&json!({}));
@@ -271,7 +271,7 @@ fn another_root_password_is_reported() {
 
 /// Whoever has logged in and may not read has compared nothing, and the password is not the cause.
 #[test]
-fn a_user_without_read_permission_is_an_error() {
+fn a_user_without_read_permission_is_an_error_by_version() {
     for version in [Version::V3_4, Version::V3_7] {
         let site = Site::start(version, 1, Options::auth("S3cret!"));
         site.cluster.etcdctl(&["user", "add", "app:S3cret!"]);
@@ -287,11 +287,11 @@ fn a_user_without_read_permission_is_an_error() {
 /// Killed while etcd serves: that ends with it, and what it leaves behind goes with the next drill.
 #[test]
 fn a_killed_drill_leaves_no_process() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.write();
     site.configure_drill(&json!({}));
     site.run(0, &[]).ok();
-    let etcd = Version::V3_6.executable("etcd");
+    let etcd = Version::Debian.executable("etcd");
     // So that it never answers.
     let fake = site.disk(0).join("etcd-fake");
     script(
@@ -320,7 +320,7 @@ fn a_killed_drill_leaves_no_process() {
 
 #[test]
 fn the_reason_is_reported_if_etcd_does_not_start() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure_drill(&json!({}));
     site.run(0, &[]).ok();
     let fake = site.disk(0).join("etcd-fake");
@@ -337,7 +337,7 @@ fn the_reason_is_reported_if_etcd_does_not_start() {
 }
 
 #[test]
-fn a_snapshot_from_before_a_downgrade_fails_only_until_there_is_a_later_one() {
+fn a_snapshot_from_before_a_downgrade_fails_only_until_there_is_a_later_one_by_version() {
     let site = Site::start(Version::V3_6, 1, Options::tls());
     let older = Version::V3_5;
     site.configure_drill(&json!({ "etcd": older.executable("etcd"), "tool": older.executable("etcdutl") }));
@@ -351,7 +351,7 @@ fn a_snapshot_from_before_a_downgrade_fails_only_until_there_is_a_later_one() {
 
 #[test]
 fn a_drill_of_a_copy_is_recorded_for_its_destination() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let nas = site.disks.path().join("nas").display().to_string();
     site.configure_drill(&json!({ "copy_to": [{ "path": nas, "anywhere": true }] }));
     site.run(0, &[]).ok();

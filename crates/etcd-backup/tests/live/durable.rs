@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 /// The snapshot, its copy, and what is known of them.
 #[test]
 fn files_are_synced_before_they_are_renamed() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let copies = site.disks.path().join("copies");
     site.configure(0, &json!({ "copy_to": [{ "path": copies, "anywhere": true }] }));
     let events = watch(&site.command(0, &[])).unwrap();

@@ -10,7 +10,7 @@ use std::time::Duration;
 /// Killed at any moment: what looks like a snapshot is whole, and what is known is what was known before or after.
 #[test]
 fn a_killed_run_leaves_no_partial_files() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     for key in 0..30 {
         site.cluster.etcdctl(&["put", &format!("key{key}"), &"x".repeat(100_000)]);
     }
@@ -40,7 +40,7 @@ fn a_killed_run_leaves_no_partial_files() {
 
 /// The leader is killed while it takes the snapshot: its claim ends with the lease, and another one takes over.
 #[test]
-fn another_member_takes_over_from_a_killed_one() {
+fn another_member_takes_over_from_a_killed_one_by_version() {
     for version in [Version::V3_5, Version::V3_7] {
         let site = Site::start(version, 3, Options::tls());
         // It comes as far as the copy, which never ends.

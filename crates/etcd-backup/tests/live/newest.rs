@@ -23,7 +23,7 @@ impl Site {
 
 #[test]
 fn doubts_about_the_newest_are_reported() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure(0, &json!({ "window": 1 }));
     let done = site.run(0, &["--newest"]);
     assert!(done.failed().contains("contains no undamaged snapshot of cluster main"), "{}", done.error);
@@ -65,7 +65,7 @@ fn doubts_about_the_newest_are_reported() {
 /// what is the other's.
 #[test]
 fn snapshots_of_another_cluster_with_the_name_are_kept() {
-    let (old, new) = (Site::start(Version::V3_6, 1, Options::tls()), Site::start(Version::V3_7, 1, Options::tls()));
+    let (old, new) = (Site::start(Version::Debian, 1, Options::tls()), Site::start(Version::Debian, 1, Options::tls()));
     let (dir, copies) = (old.dir(0), old.disks.path().join("copies"));
     let more = json!({ "dir": dir, "window": 1, "keep": 1, "copy_to": [{ "path": copies, "anywhere": true }] });
     old.configure(0, &more);
@@ -88,7 +88,8 @@ fn snapshots_of_another_cluster_with_the_name_are_kept() {
 /// After a rollback, the last backup is from the cluster that is gone.
 #[test]
 fn the_history_of_the_members_data_counts() {
-    let (own, undone) = (Site::start(Version::V3_6, 1, Options::tls()), Site::start(Version::V3_6, 1, Options::tls()));
+    let (own, undone) =
+        (Site::start(Version::Debian, 1, Options::tls()), Site::start(Version::Debian, 1, Options::tls()));
     let shared = json!({ "dir": own.dir(0), "status_dir": own.disk(0), "window": 1 });
     own.configure(0, &shared);
     undone.configure(0, &shared);
@@ -104,7 +105,7 @@ fn the_history_of_the_members_data_counts() {
 /// A restored cluster has the keys of the saved one, and another ID. So has this one.
 #[test]
 fn names_say_which_clusters_the_data_came_from() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure(0, &json!({ "window": 1, "keep": 1 }));
     let first = site.take();
     let id = site.newest().newest.unwrap().cluster_id;
@@ -128,7 +129,7 @@ fn names_say_which_clusters_the_data_came_from() {
 /// After a restore there is the record of the cluster's backup that was: it is none of the new cluster.
 #[test]
 fn the_record_of_another_cluster_is_no_backup_of_this_one() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure(0, &json!({}));
     let now = ansible_protocol::clock::now().to_string();
     let last = json!({ "member": "etcd-1", "cluster_id": "7", "finished_at": now, "taken_at": now });

@@ -93,7 +93,7 @@ fn count(dir: &Path, matches: impl Fn(Record<'_>) -> bool) -> usize {
 }
 
 #[test]
-fn it_records_through_restarts_and_writes_no_key() {
+fn it_records_through_restarts_and_writes_no_key_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let site = &start(version, 1, Options::auth("secret"));
         let (recorder, dir) = (record(site, 0), &site.dir(0));
@@ -116,7 +116,7 @@ fn it_records_through_restarts_and_writes_no_key() {
 
 #[test]
 fn a_compaction_that_overtakes_it_is_a_gap() {
-    let site = &start(Version::V3_6, 1, Options::default());
+    let site = &start(Version::Debian, 1, Options::default());
     let (recorder, dir) = (record(site, 0), &site.dir(0));
     reaches(dir, put(site, "/a"));
     drop(recorder);
@@ -129,7 +129,7 @@ fn a_compaction_that_overtakes_it_is_a_gap() {
 }
 
 #[test]
-fn a_compaction_at_its_last_revision_is_no_gap() {
+fn a_compaction_at_its_last_revision_is_no_gap_by_version() {
     let site = &start(Version::V3_4, 1, Options::default());
     let (recorder, dir) = (record(site, 0), &site.dir(0));
     put(site, "/a");
@@ -145,7 +145,7 @@ fn a_compaction_at_its_last_revision_is_no_gap() {
 
 #[test]
 fn a_long_backlog_comes_from_a_base_and_not_from_the_watch() {
-    let site = &start(Version::V3_6, 1, Options::default());
+    let site = &start(Version::Debian, 1, Options::default());
     let (recorder, dir) = (record(site, 0), &site.dir(0));
     // After large revisions, the limit is a thousand.
     reaches(dir, revision(site, &["put", "/a", &"x".repeat(100_000)]));
@@ -165,7 +165,7 @@ fn a_long_backlog_comes_from_a_base_and_not_from_the_watch() {
 
 #[test]
 fn it_stops_before_the_disk_is_full_and_goes_on_later() {
-    let site = &start(Version::V3_6, 1, Options::default());
+    let site = &start(Version::Debian, 1, Options::default());
     let dir = &site.dir(0);
     fs::create_dir(dir).unwrap();
     let _disk = Tmpfs::mount(dir, "100m");
@@ -181,7 +181,7 @@ fn it_stops_before_the_disk_is_full_and_goes_on_later() {
 
 #[test]
 fn it_waits_as_a_learner_and_ends_with_its_settings() {
-    let mut site = start(Version::V3_6, 1, Options::default());
+    let mut site = start(Version::Debian, 1, Options::default());
     site.add_learner();
     site.configure(1, &json!({}));
     let mut recorder = spawn(&site, 1);
@@ -194,7 +194,7 @@ fn it_waits_as_a_learner_and_ends_with_its_settings() {
 
 #[test]
 fn it_begins_again_when_its_directory_is_deleted() {
-    let site = &start(Version::V3_6, 1, Options::default());
+    let site = &start(Version::Debian, 1, Options::default());
     let (_recorder, dir) = (record(site, 0), &site.dir(0));
     reaches(dir, put(site, "/a"));
     fs::rename(dir, site.disk(0).join("trash")).unwrap();

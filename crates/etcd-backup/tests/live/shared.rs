@@ -7,7 +7,7 @@ use serde_json::json;
 /// On every version, with and without authentication: one member takes it, and all know. Another run at the same scheduled time
 /// takes none, and one at another time does.
 #[test]
-fn one_member_takes_it_and_all_know() {
+fn one_member_takes_it_and_all_know_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let options = if version >= Version::V3_6 { Options::auth("S3cret!") } else { Options::tls() };
         let site = Site::start(version, 3, options);
@@ -53,7 +53,7 @@ fn one_member_takes_it_and_all_know() {
 }
 
 #[test]
-fn a_downgrade_ends_the_window() {
+fn a_downgrade_ends_the_window_by_version() {
     let site = Site::start(Version::V3_6, 1, Options::tls());
     site.configure(0, &json!({ "window": 3600 }));
     site.run(0, &[]).ok();
@@ -71,7 +71,7 @@ fn a_downgrade_ends_the_window() {
 /// Ten slots one after the other, with members that begin now and then: never two, never none.
 #[test]
 fn every_scheduled_run_takes_one() {
-    let site = Site::start(Version::V3_6, 3, Options::tls());
+    let site = Site::start(Version::Debian, 3, Options::tls());
     site.configure_all(&json!({ "window": 2, "keep": 100 }));
     for slot in 1..=10_u64 {
         let mut children = Vec::new();
@@ -89,7 +89,7 @@ fn every_scheduled_run_takes_one() {
 
 #[test]
 fn another_member_takes_it_if_the_leaders_host_does_not_run_it() {
-    let site = Site::start(Version::V3_7, 3, Options::tls());
+    let site = Site::start(Version::Debian, 3, Options::tls());
     site.configure_all(&json!({}));
     let leader = site.cluster.leader();
     let others: Vec<usize> = (0..3).filter(|member| *member != leader).collect();
@@ -105,7 +105,7 @@ fn another_member_takes_it_if_the_leaders_host_does_not_run_it() {
 
 #[test]
 fn a_learner_never_takes_it() {
-    let mut site = Site::start(Version::V3_6, 1, Options::tls());
+    let mut site = Site::start(Version::Debian, 1, Options::tls());
     site.add_learner();
     site.configure_all(&json!({ "grace": 2 }));
     let wanted = "no member has taken a snapshot, and etcd-2 cannot (it is a learner and may lag behind): check that etcd-backup.timer is enabled on the other members";

@@ -135,7 +135,7 @@ impl Offsite {
 
 #[test_case("garage")]
 #[test_case("minio")]
-fn standard_tools_and_ours_unpack_an_upload_and_damage_is_noticed(kind: &str) {
+fn standard_tools_and_ours_unpack_an_upload_and_damage_is_noticed_with_s3(kind: &str) {
     let offsite = Offsite::start(kind, 20, false);
     let mount = json!({ "path": offsite.path("nas"), "anywhere": true, "recipients": offsite.recipient });
     offsite.configure(&[offsite.destination(&json!({})), mount], &keys(Store::SECRET));
@@ -161,7 +161,7 @@ fn standard_tools_and_ours_unpack_an_upload_and_damage_is_noticed(kind: &str) {
 
 #[test_case("garage")]
 #[test_case("minio")]
-fn tiers_apply_to_all_pages_of_a_listing_and_only_to_the_cluster(kind: &str) {
+fn tiers_apply_to_all_pages_of_a_listing_and_only_to_the_cluster_with_s3(kind: &str) {
     let offsite = Offsite::start(kind, 0, false);
     let destination = offsite.destination(&json!({ "keep": 1, "keep_daily": 3, "keep_monthly": 3 }));
     offsite.configure(std::slice::from_ref(&destination), &keys(Store::SECRET));
@@ -189,7 +189,7 @@ fn tiers_apply_to_all_pages_of_a_listing_and_only_to_the_cluster(kind: &str) {
 
 #[test_case("garage")]
 #[test_case("minio")]
-fn a_destination_that_fails_is_named_and_spares_the_others(kind: &str) {
+fn a_destination_that_fails_is_named_and_spares_the_others_with_s3(kind: &str) {
     let offsite = Offsite::start(kind, 0, false);
     let (down, mount) =
         (format!("http://127.0.0.1:{}", free_port()), json!({ "path": offsite.path("nas"), "anywhere": true }));
@@ -226,7 +226,7 @@ fn a_destination_that_fails_is_named_and_spares_the_others(kind: &str) {
 
 #[test]
 fn a_new_destination_gets_a_backup_within_the_window_of_the_last_one() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure(0, &json!({ "window": 3600 }));
     site.run(0, &[]).ok();
     site.configure(0, &json!({ "window": 3600, "copy_to": [{ "path": site.disk(0).join("nas"), "anywhere": true }] }));
@@ -238,7 +238,7 @@ fn a_new_destination_gets_a_backup_within_the_window_of_the_last_one() {
 }
 
 #[test]
-fn a_store_with_its_own_ca_and_encryption() {
+fn a_store_with_its_own_ca_and_encryption_with_s3() {
     let offsite = Offsite::start("minio", 0, true);
     offsite.configure(&[offsite.destination(&json!({}))], &keys(Store::SECRET));
     assert!(offsite.site.run(0, &[]).failed().contains("set ca in its destination"));
@@ -257,7 +257,7 @@ fn a_store_with_its_own_ca_and_encryption() {
 
 /// MinIO answers requests that are meant for a proxy too.
 #[test]
-fn a_proxy_the_bucket_in_the_host_name_and_keys_that_may_not_delete() {
+fn a_proxy_the_bucket_in_the_host_name_and_keys_that_may_not_delete_with_s3() {
     let offsite = Offsite::start("minio", 0, false);
     let keys = offsite.limited_keys(
         &json!({ "Effect": "Allow", "Action": ["s3:PutObject", "s3:ListBucket"], "Resource": ["arn:aws:s3:::*"] }),
@@ -272,7 +272,7 @@ fn a_proxy_the_bucket_in_the_host_name_and_keys_that_may_not_delete() {
 
 #[test_case("garage")]
 #[test_case("minio")]
-fn killed_uploads_leave_no_object_that_looks_whole(kind: &str) {
+fn killed_uploads_leave_no_object_that_looks_whole_with_s3(kind: &str) {
     let offsite = Offsite::start(kind, 10, false);
     let destination = offsite.destination(&json!({ "keep": 100 }));
     // Starts a run, and returns once it has saved the snapshot.

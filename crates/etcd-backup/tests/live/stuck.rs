@@ -13,7 +13,7 @@ const CLAIM: [&str; 3] = ["put", "/quorum.etcd/backup/claim", "{\"member\":\"etc
 /// A key written by hand, or by a mirror, has no lease.
 #[test]
 fn an_abandoned_claim_is_taken_over() {
-    let site = Site::start(Version::V3_6, 3, Options::tls());
+    let site = Site::start(Version::Debian, 3, Options::tls());
     site.configure_all(&json!({ "timeout": 2, "grace": 1 }));
     site.cluster.etcdctl(&CLAIM);
     for done in site.run_all(&[0, 1, 2]) {
@@ -27,7 +27,7 @@ fn an_abandoned_claim_is_taken_over() {
 
 #[test]
 fn a_learner_reports_that_no_member_takes_over() {
-    let mut site = Site::start(Version::V3_6, 1, Options::tls());
+    let mut site = Site::start(Version::Debian, 1, Options::tls());
     site.add_learner();
     site.configure_all(&json!({ "timeout": 2, "grace": 1 }));
     site.cluster.etcdctl(&CLAIM);
@@ -81,7 +81,7 @@ fn call(command: &mut Command) {
 #[test]
 fn a_mount_that_hangs_keeps_no_copy_from_the_next_destination() {
     etcd_testbed::require_root();
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let (frozen, next) = (Frozen::make(&site), site.disks.path().join("next"));
     let copy_to = json!([frozen.dir, { "path": next, "anywhere": true }]);
     site.configure(0, &json!({ "timeout": 12, "grace": 180, "copy_to": copy_to }));
@@ -95,7 +95,7 @@ fn a_mount_that_hangs_keeps_no_copy_from_the_next_destination() {
 #[test]
 fn a_hanging_copy_is_reported_and_another_member_takes_the_backup() {
     etcd_testbed::require_root();
-    let site = Site::start(Version::V3_6, 3, Options::tls());
+    let site = Site::start(Version::Debian, 3, Options::tls());
     let frozen = Frozen::make(&site);
     site.configure_all(&json!({ "timeout": 5 }));
     let leader = site.cluster.leader();
@@ -133,7 +133,7 @@ fn end_all_leases(site: &Site) {
 /// A claim may expire while the cluster has no quorum. Newer records are kept.
 #[test]
 fn an_expired_claim_overwrites_nothing() {
-    let site = Site::start(Version::V3_6, 3, Options::tls());
+    let site = Site::start(Version::Debian, 3, Options::tls());
     let go = site.disks.path().join("go");
     let path = slow_host(&site, &go);
     site.configure_all(&json!({}));
@@ -161,7 +161,7 @@ fn an_expired_claim_overwrites_nothing() {
 /// It is recorded if no other member has taken one since.
 #[test]
 fn a_backup_is_recorded_after_its_claim_has_expired() {
-    let site = Site::start(Version::V3_7, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let go = site.disks.path().join("go");
     let path = slow_host(&site, &go);
     let to = format!("nas:{}", site.disks.path().join("nas").display());
@@ -177,7 +177,7 @@ fn a_backup_is_recorded_after_its_claim_has_expired() {
 /// The time limit of a member includes its copies.
 #[test]
 fn a_destination_that_hangs_leaves_time_for_the_next() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let path = slow_host(&site, Path::new("/nowhere"));
     site.configure(0, &json!({ "timeout": 9, "copy_to": ["nas-a:/srv", "nas-b:/srv"] }));
     let done = wait(site.command(0, &[]).env("PATH", path).spawn().unwrap());

@@ -9,7 +9,7 @@ use std::net::TcpStream;
 
 #[test]
 fn another_member_takes_it_if_the_leader_cannot_write() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let site = Site::start(version, 3, Options::tls());
         // The others must not take over only because the leader's process starts late.
         site.configure_all(&json!({ "grace": 30 }));
@@ -35,7 +35,7 @@ fn another_member_takes_it_if_the_leader_cannot_write() {
 
 #[test]
 fn no_member_can() {
-    let site = Site::start(Version::V3_6, 3, Options::tls());
+    let site = Site::start(Version::Debian, 3, Options::tls());
     site.configure_all(&json!({}));
     (0..3).for_each(|member| fs::write(site.dir(member), "").unwrap());
     for done in site.run_all(&[0, 1, 2]) {
@@ -46,7 +46,7 @@ fn no_member_can() {
 /// The host of a member that is down still learns of the backup, from the others.
 #[test]
 fn a_member_that_is_down_takes_none() {
-    let site = Site::start(Version::V3_6, 3, Options::auth("S3cret!"));
+    let site = Site::start(Version::Debian, 3, Options::auth("S3cret!"));
     site.configure_all(&json!({}));
     let follower = site.cluster.follower();
     site.cluster.member(follower).stop();
@@ -59,7 +59,7 @@ fn a_member_that_is_down_takes_none() {
 }
 
 #[test]
-fn a_cluster_without_a_leader_is_reported() {
+fn a_cluster_without_a_leader_is_reported_by_version() {
     for version in [Version::V3_5, Version::V3_7] {
         let site = Site::start(version, 3, Options::tls());
         site.configure_all(&json!({}));
@@ -87,7 +87,7 @@ fn a_cluster_without_a_leader_is_reported() {
 
 /// Without claims and records every member takes one, even to the same destination for copies.
 #[test]
-fn every_member_takes_one_without_space() {
+fn every_member_takes_one_without_space_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         let quota = vec![("quota-backend-bytes", (2 << 20).to_string())];
         let site = Site::start(version, 3, Options { tls: true, config: quota, ..Options::default() });
@@ -111,7 +111,7 @@ fn every_member_takes_one_without_space() {
 /// All members refuse writes, and all report the next step.
 #[test]
 fn the_alarm_corrupt_is_reported_with_the_next_step() {
-    let site = Site::start(Version::V3_6, 3, Options::default());
+    let site = Site::start(Version::Debian, 3, Options::default());
     site.configure_all(&json!({ "grace": 1 }));
     // etcdctl can only disarm.
     let alarm = r#"{"action":"ACTIVATE","memberID":"7","alarm":"CORRUPT"}"#;
@@ -133,7 +133,7 @@ fn the_alarm_corrupt_is_reported_with_the_next_step() {
 /// The disk changes what is written to it. Good snapshots are kept, and the metrics report the damage.
 #[test]
 fn good_snapshots_are_kept_if_the_disk_damages_new_ones() {
-    let site = Site::start(Version::V3_6, 1, Options::default());
+    let site = Site::start(Version::Debian, 1, Options::default());
     etcd_cluster::block_on(async {
         let mut client = etcd_client::Client::connect(site.cluster.endpoints(), None).await.unwrap();
         for key in 0..20 {
@@ -184,7 +184,7 @@ fn good_snapshots_are_kept_if_the_disk_damages_new_ones() {
 /// Errors of writing a file are reported together with the result of the run, and in the other file.
 #[test]
 fn errors_of_writing_the_status_are_reported() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     let nowhere = site.disks.path().join("no");
     site.configure(0, &json!({ "metrics_dir": nowhere }));
     let done = site.run(0, &[]);
@@ -204,7 +204,7 @@ fn errors_of_writing_the_status_are_reported() {
 
 #[test]
 fn a_host_without_a_member_is_reported() {
-    let site = Site::start(Version::V3_6, 1, Options::tls());
+    let site = Site::start(Version::Debian, 1, Options::tls());
     site.configure(0, &json!({ "member": "etcd-9" }));
     let done = site.run(0, &[]);
     assert!(
@@ -216,7 +216,7 @@ fn a_host_without_a_member_is_reported() {
 
 #[test]
 fn a_wrong_password_is_reported() {
-    let site = Site::start(Version::V3_6, 1, Options::auth("S3cret!"));
+    let site = Site::start(Version::Debian, 1, Options::auth("S3cret!"));
     site.configure(0, &json!({}));
     fs::write(site.disks.path().join("etcd.pass"), "wrong").unwrap();
     let done = site.run(0, &[]);

@@ -63,7 +63,7 @@ fn written(member: &Member, directory: &Path) -> BTreeSet<String> {
 }
 
 #[test]
-fn every_metric_of_an_alert_exists() {
+fn every_metric_of_an_alert_exists_by_version() {
     let needed = needed();
     let mut ours = BTreeSet::new();
     for version in [Version::V3_5, Version::V3_6, Version::V3_7] {

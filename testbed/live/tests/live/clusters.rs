@@ -5,7 +5,7 @@ use std::path::Path;
 use test_case::test_case;
 
 #[test]
-fn every_version_starts_serves_and_leaves_nothing_behind() {
+fn every_version_starts_serves_and_leaves_nothing_behind_by_version() {
     for version in Version::ALL {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         cluster.etcdctl(&["put", "key", "value"]);
@@ -21,7 +21,7 @@ fn every_version_starts_serves_and_leaves_nothing_behind() {
 #[test_case(false; "plain")]
 #[test_case(true; "tls")]
 fn members_stop_and_come_back(tls: bool) {
-    let cluster = Cluster::start(Version::V3_6, 3, Options { tls, ..Options::default() });
+    let cluster = Cluster::start(Version::Debian, 3, Options { tls, ..Options::default() });
     let leader = cluster.leader();
     cluster.member(leader).kill();
     assert!(cluster.member(leader).pid().is_none());
@@ -35,7 +35,7 @@ fn members_stop_and_come_back(tls: bool) {
 
 #[test]
 fn a_spare_joins() {
-    let mut cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let mut cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let spare = cluster.spare("etcd-2");
     cluster.etcdctl(&["member", "add", "etcd-2", "--peer-urls", &spare.peer_url()]);
     let founder = cluster.member(0).initial_cluster();
@@ -50,7 +50,7 @@ fn a_spare_joins() {
 fn a_server_ends_with_a_test_that_panics() {
     let (sender, pids) = std::sync::mpsc::channel();
     let panicked = std::thread::spawn(move || {
-        let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+        let cluster = Cluster::start(Version::Debian, 1, Options::default());
         sender.send(cluster.member(0).pid().unwrap()).unwrap();
         panic!("on purpose");
     })

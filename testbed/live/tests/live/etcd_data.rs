@@ -73,7 +73,7 @@ fn refused(options: &Value, parts: &[&str]) {
 }
 
 #[test]
-fn data_in_use_is_refused_with_the_name_of_the_process() {
+fn data_in_use_is_refused_with_the_name_of_the_process_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let member = cluster.member(0);
@@ -101,7 +101,7 @@ fn data_in_use_is_refused_with_the_name_of_the_process() {
 
 #[test]
 fn data_of_another_member_or_cluster_is_refused() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let (member_id, cluster_id) = ids(&cluster);
         cluster.member(0).stop();
@@ -116,7 +116,7 @@ fn data_of_another_member_or_cluster_is_refused() {
 
 #[test]
 fn a_member_starts_empty_after_its_data_is_removed() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let (member_id, cluster_id) = ids(&cluster);
         cluster.etcdctl(&["put", "key", "value"]);
@@ -136,7 +136,7 @@ fn a_member_starts_empty_after_its_data_is_removed() {
 
 #[test]
 fn renamed_data_is_complete() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let (member_id, _) = ids(&cluster);
         cluster.etcdctl(&["put", "key", "value"]);
@@ -153,7 +153,7 @@ fn renamed_data_is_complete() {
 }
 
 #[test]
-fn a_separate_wal_directory_is_handled_too() {
+fn a_separate_wal_directory_is_handled_too_by_version() {
     for (version, state) in Version::ALL.into_iter().flat_map(|version| [(version, "absent"), (version, "renamed")]) {
         let elsewhere = tempfile::tempdir().unwrap();
         let wal = elsewhere.path().join("wal");
@@ -201,7 +201,7 @@ impl Drop for Mount {
 #[test]
 fn a_mount_point_is_emptied_and_kept() {
     for state in ["absent", "renamed"] {
-        let cluster = Cluster::start(Version::V3_6, 1, Options { only: Some(0), ..Options::default() });
+        let cluster = Cluster::start(Version::Debian, 1, Options { only: Some(0), ..Options::default() });
         let data_dir = cluster.member(0).data_dir();
         let _mount = Mount::new(&data_dir);
         fs::create_dir(data_dir.join("lost+found")).unwrap();
@@ -226,7 +226,7 @@ fn a_mount_point_is_emptied_and_kept() {
 #[test]
 fn other_files_are_kept_with_a_warning() {
     for state in ["absent", "renamed"] {
-        let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+        let cluster = Cluster::start(Version::Debian, 1, Options::default());
         cluster.member(0).stop();
         let data_dir = cluster.member(0).data_dir();
         fs::write(data_dir.join("notes"), "mine").unwrap();
@@ -241,7 +241,7 @@ fn other_files_are_kept_with_a_warning() {
 
 #[test]
 fn an_interrupted_removal_is_finished() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     cluster.member(0).stop();
     let data_dir = cluster.member(0).data_dir();
     fs::rename(data_dir.join("member"), data_dir.join("member.removed.20260101T000000Z")).unwrap();
@@ -251,7 +251,7 @@ fn an_interrupted_removal_is_finished() {
 
 #[test]
 fn without_data_only_an_empty_directory_is_removed() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options { only: Some(0), ..Options::default() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { only: Some(0), ..Options::default() });
     let member = cluster.member(0);
     assert!(!run(&options(member, &json!({}))).unwrap().changed);
     fs::create_dir(member.data_dir()).unwrap();
@@ -262,7 +262,7 @@ fn without_data_only_an_empty_directory_is_removed() {
 
 #[test]
 fn an_invalid_id_is_refused() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options { only: Some(0), ..Options::default() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { only: Some(0), ..Options::default() });
     let failure = run(&options(cluster.member(0), &json!({ "member_id": "etcd-1" }))).unwrap_err();
     assert_eq!(failure.kind, ErrorKind::InvalidOption);
     let wanted = "member_id must be a hexadecimal ID such as 8e9e05c52164694d, got \"etcd-1\"";
@@ -273,7 +273,7 @@ fn an_invalid_id_is_refused() {
 /// the desired state.
 #[test]
 fn data_is_refused_while_a_restore_is_running() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let member = cluster.member(0);
     let (member_id, _) = ids(&cluster);
     member.stop();

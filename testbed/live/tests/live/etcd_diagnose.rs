@@ -29,7 +29,7 @@ fn connect_as_stranger(cluster: &Cluster) {
 }
 
 #[test]
-fn the_shared_log_has_no_stored_values() {
+fn the_shared_log_has_no_stored_values_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_5, Version::V3_7]) {
         let mut config = vec![("log-level", "debug".to_owned())];
         // Every request is slow, and logged as a warning.
@@ -55,7 +55,7 @@ fn the_shared_log_has_no_stored_values() {
 }
 
 #[test]
-fn the_logs_of_real_servers_have_known_problems() {
+fn the_logs_of_real_servers_have_known_problems_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_5, Version::V3_7]) {
         let config = vec![("quota-backend-bytes", QUOTA.to_string())];
         let cluster = Cluster::start(version, 3, Options { config, ..Options::tls() });

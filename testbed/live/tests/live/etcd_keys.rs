@@ -31,7 +31,7 @@ fn put_back(cluster: &Cluster, source: &Value, more: &Value) -> Value {
 
 #[test]
 fn keys_of_another_history_are_refused() {
-    let [own, other] = [Version::V3_6; 2].map(|version| Cluster::start(version, 1, Options::default()));
+    let [own, other] = [Version::Debian; 2].map(|version| Cluster::start(version, 1, Options::default()));
     let history = json!({ "cluster_id": "0000000f" }).to_string();
     other.etcdctl(&["put", "/app/a", "1"]);
     other.etcdctl(&["put", "/quorum.etcd/backup/history", &history]);
@@ -47,7 +47,7 @@ fn keys_of_another_history_are_refused() {
 #[test_case(Version::V3_4, true; "from a snapshot of 3.4")]
 #[test_case(Version::V3_7, true; "from a snapshot of 3.7")]
 #[test_case(Version::V3_5, false; "from a revision")]
-fn only_missing_keys_return_unless_more_is_asked_for(version: Version, from_file: bool) {
+fn only_missing_keys_return_unless_more_is_asked_for_by_version(version: Version, from_file: bool) {
     let cluster = Cluster::start(version, 1, Options::tls());
     let lease = cluster.etcdctl(&["lease", "grant", "600"]).split(' ').nth(1).unwrap().to_owned();
     for key in ["/app/lost", "/app/changed", "/app/same", "/app/gone", "/app0"] {
@@ -101,7 +101,7 @@ fn only_missing_keys_return_unless_more_is_asked_for(version: Version, from_file
 
 #[test]
 fn a_source_without_the_keys_changes_nothing() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     cluster.etcdctl(&["put", "/other", "value"]);
     cluster.etcdctl(&["put", "/app/new", "value"]);
     cluster.etcdctl(&["compact", "2"]);
@@ -127,7 +127,7 @@ fn advised(result: &Value, words: &str) -> String {
 
 #[test_case(Version::V3_4; "3.4, which checks no nested transaction")]
 #[test_case(Version::V3_7; "3.7")]
-fn keys_that_would_exceed_the_quota_are_refused_until_it_is_raised(version: Version) {
+fn keys_that_would_exceed_the_quota_are_refused_until_it_is_raised_by_version(version: Version) {
     let config = vec![("quota-backend-bytes", "20000000".to_owned())];
     let cluster = Cluster::start(version, 1, Options { config, ..Options::tls() });
     for number in 0..30 {
@@ -149,7 +149,7 @@ fn keys_that_would_exceed_the_quota_are_refused_until_it_is_raised(version: Vers
 #[test]
 fn what_a_client_could_write_returns_and_no_key_blocks_the_others() {
     let config = vec![("max-request-bytes", "100000".to_owned()), ("max-txn-ops", "3".to_owned())];
-    let cluster = Cluster::start(Version::V3_6, 1, Options { config, ..Options::tls() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { config, ..Options::tls() });
     let sizes: Vec<usize> = (99_900..100_000).collect();
     let put = |size: usize| cluster.etcdctl_reading(&"x".repeat(size), &["put", "/app/0"]).is_ok();
     let largest = sizes[sizes.partition_point(|size| put(*size)) - 1];
@@ -178,7 +178,7 @@ fn what_a_client_could_write_returns_and_no_key_blocks_the_others() {
 /// The writer creates keys of the same names meanwhile, from the last one down.
 #[test]
 fn ten_thousand_keys_return_and_no_concurrent_write_is_overwritten() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     etcd_trial::filled::small(&cluster, None, 10_000, &mut etcd_trial::chance::Chance::new(1)).unwrap();
     let read =
         || cluster.etcdctl(&["get", "--prefix", "/", "--write-out=json"]).parse::<Value>().unwrap()["kvs"].take();

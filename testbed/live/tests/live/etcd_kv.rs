@@ -21,11 +21,11 @@ fn numbered(count: usize, value: &str) -> Value {
 
 fn limited(limits: &[(&'static str, usize)]) -> Cluster {
     let config = limits.iter().map(|(name, limit)| (*name, limit.to_string())).collect();
-    Cluster::start(Version::V3_6, 1, Options { config, ..Options::default() })
+    Cluster::start(Version::Debian, 1, Options { config, ..Options::default() })
 }
 
 #[test]
-fn a_prefix_gets_exactly_its_keys_as_check_mode_predicts() {
+fn a_prefix_gets_exactly_its_keys_as_check_mode_predicts_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = &Cluster::start(version, 1, Options::tls());
         for key in ["/app/same", "/app/other", "/app/extra", "/apple"] {
@@ -137,7 +137,7 @@ fn a_full_cluster_still_deletes() {
 }
 
 #[test]
-fn a_user_needs_only_the_permission_for_its_keys() {
+fn a_user_needs_only_the_permission_for_its_keys_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_5, Version::V3_6, Version::V3_7]) {
         let cluster = &Cluster::start(version, 1, Options::auth("secret"));
         for command in [
@@ -225,7 +225,7 @@ fn etcd3_refuses_an_empty_key_before_it_connects() {
 
 #[test]
 fn etcd3_names_the_option_that_turns_tls_on() {
-    let cluster = &Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = &Cluster::start(Version::Debian, 1, Options::tls());
     let endpoint = cluster.endpoints().remove(0);
     let (host, port) = endpoint.trim_start_matches("https://").split_once(':').unwrap();
     let task = json!({ "host": host, "port": port, "key": "/a", "value": "", "state": "present", "timeout": 3, "_ansible_in_role": false });

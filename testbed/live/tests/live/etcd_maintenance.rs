@@ -44,7 +44,7 @@ fn alarms(cluster: &Cluster) -> String {
 }
 
 #[test]
-fn a_full_cluster_becomes_writable_again() {
+fn a_full_cluster_becomes_writable_again_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = small(version);
         fill(&cluster, false);
@@ -67,7 +67,7 @@ fn a_full_cluster_becomes_writable_again() {
 
 #[test]
 fn an_alarm_that_would_be_raised_again_is_not_disarmed() {
-    for version in Version::tested(&[Version::V3_7]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = small(version);
         fill(&cluster, true);
         let restart_all = |quota: u64| {
@@ -100,7 +100,7 @@ fn an_alarm_that_would_be_raised_again_is_not_disarmed() {
 }
 
 #[test]
-fn no_compaction_is_at_a_revision_that_deletes_a_key_and_puts_it_again() {
+fn no_compaction_is_at_a_revision_that_deletes_a_key_and_puts_it_again_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::auth("Secret.1"));
         let recreate =
@@ -130,7 +130,7 @@ fn no_compaction_is_at_a_revision_that_deletes_a_key_and_puts_it_again() {
 
 #[test]
 fn no_member_is_defragmented_while_another_one_is_down() {
-    let cluster = small(Version::V3_7);
+    let cluster = small(Version::Debian);
     cluster.etcdctl(&["put", "a", "b"]);
     let files = || cluster.members().iter().filter(|member| member.pid().is_some()).map(database).collect::<Vec<_>>();
     cluster.member(cluster.follower()).kill();
@@ -143,7 +143,7 @@ fn no_member_is_defragmented_while_another_one_is_down() {
 }
 
 #[test]
-fn a_member_is_defragmented_only_with_room_for_the_copy() {
+fn a_member_is_defragmented_only_with_room_for_the_copy_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_5, Version::V3_7]) {
         let cluster = small(version);
         fill(&cluster, false);
@@ -172,7 +172,7 @@ fn a_member_is_defragmented_only_with_room_for_the_copy() {
 #[test]
 fn a_timer_leaves_the_only_voter_alone() {
     for (size, defragments) in [(1, false), (2, true)] {
-        let cluster = Cluster::start(Version::V3_6, size, Options::auth("Secret.1"));
+        let cluster = Cluster::start(Version::Debian, size, Options::auth("Secret.1"));
         let member = cluster.member(0);
         let config = local_config(&cluster, member);
         cluster.etcdctl(&["put", "large", &"x".repeat(100_000)]);
@@ -188,7 +188,7 @@ fn a_timer_leaves_the_only_voter_alone() {
 
 #[test]
 fn only_a_timer_waits_for_a_backup() {
-    let cluster = Cluster::start(Version::V3_6, 2, Options::auth("Secret.1"));
+    let cluster = Cluster::start(Version::Debian, 2, Options::auth("Secret.1"));
     let member = cluster.member(cluster.follower());
     let config = local_config(&cluster, member);
     let defragment = |only_local: bool, timeout: u64| {

@@ -24,7 +24,7 @@ fn operations(result: &Value) -> Vec<&str> {
 }
 
 #[test]
-fn the_leader_writes_and_cleans_up() {
+fn the_leader_writes_and_cleans_up_by_version() {
     let dir = tempfile::tempdir().unwrap();
     for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("Secret.1"));

@@ -98,7 +98,7 @@ impl Host {
 }
 
 #[test]
-fn real_releases_are_installed_kept_and_put_back() {
+fn real_releases_are_installed_kept_and_put_back_by_version() {
     let host = Host::new();
     let archive = host.path("etcd.tar.gz");
     let mut versions = Vec::new();
@@ -235,7 +235,7 @@ fn what_a_killed_run_has_left_is_removed() {
 fn only_an_unused_release_is_removed() {
     let host = Host::new();
     let archive = host.path("etcd.tar.gz");
-    pack(&archive, "etcd-linux", &release(Version::V3_6));
+    pack(&archive, "etcd-linux", &release(Version::Debian));
     host.run(&json!({ "archive": archive })).unwrap();
     let old = host.version();
     let absent = json!({ "state": "absent", "version": old });

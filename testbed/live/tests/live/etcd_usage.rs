@@ -36,7 +36,7 @@ fn decoded(value: &Value) -> i64 {
 #[test_case(Version::V3_5)]
 #[test_case(Version::V3_6)]
 #[test_case(Version::V3_7)]
-fn the_numbers_are_those_of_etcd(version: Version) {
+fn the_numbers_are_those_of_etcd_by_version(version: Version) {
     let cluster = Cluster::start(version, 1, Options::tls());
     varied(&cluster, None, &mut Chance::new(1)).unwrap();
     cluster.etcdctl(&["lease", "grant", "600"]);
@@ -78,7 +78,7 @@ fn the_numbers_are_those_of_etcd(version: Version) {
 
 #[test]
 fn a_file_is_verified_and_needs_no_server() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     for key in ["namespaces/kube-system", "minions/shop", "services/specs/shop/web", "example.com/widgets/shop/a"] {
         cluster.etcdctl(&["put", &format!("/registry/{key}"), "value"]);
     }
@@ -99,7 +99,7 @@ fn a_file_is_verified_and_needs_no_server() {
 #[test]
 fn a_full_database_is_read_and_no_disk_is_filled() {
     let config = vec![("quota-backend-bytes", "1000000".to_owned())];
-    let cluster = Cluster::start(Version::V3_6, 1, Options { config, ..Options::auth("Root.Password") });
+    let cluster = Cluster::start(Version::Debian, 1, Options { config, ..Options::auth("Root.Password") });
     wait_for("NOSPACE", || cluster.exceeds_quota("/app/large", &"x".repeat(100_000)));
     let dir = tempfile::tempdir().unwrap();
     let options = arguments(&cluster, Some("Root.Password"), &json!({ "scratch_dir": dir.path() }));

@@ -106,7 +106,7 @@ fn assert_proved(rebuilt: &Rebuilt) {
 
 #[test_matrix([Version::V3_4, Version::V3_5, Version::V3_6, Version::V3_7])]
 #[tokio::test]
-async fn etcd_works_on_with_the_keys_and_leases_of_the_target(version: Version) {
+async fn etcd_works_on_with_the_keys_and_leases_of_the_target_by_version(version: Version) {
     let mut source = Recorded::start(Cluster::start(version, 1, Options::default())).await;
     let mut old = source.tape.client.clone();
     let early = old.lease_grant(7000, None).await.unwrap().id();
@@ -155,7 +155,7 @@ async fn etcd_works_on_with_the_keys_and_leases_of_the_target(version: Version) 
 
 #[test_matrix([Version::V3_4, Version::V3_5, Version::V3_6, Version::V3_7])]
 #[tokio::test]
-async fn a_key_that_the_target_deletes_and_puts_survives(version: Version) {
+async fn a_key_that_the_target_deletes_and_puts_survives_by_version(version: Version) {
     let mut source = Recorded::start(Cluster::start(version, 1, Options::default())).await;
     let first = source.apply([put("/a", 1, 0)]).await;
     compact(&mut source.tape.client, first).await;
@@ -175,7 +175,7 @@ async fn a_key_that_the_target_deletes_and_puts_survives(version: Version) {
 
 #[test_matrix([Version::V3_4, Version::V3_5, Version::V3_6, Version::V3_7])]
 #[tokio::test]
-async fn hashes_match_without_keys_and_around_compactions(version: Version) {
+async fn hashes_match_without_keys_and_around_compactions_by_version(version: Version) {
     let mut source = Recorded::start(Cluster::start(version, 1, Options::default())).await;
     let mut client = source.tape.client.clone();
     assert_proved(&source.latest().await);
@@ -208,7 +208,7 @@ async fn hashes_match_without_keys_and_around_compactions(version: Version) {
 #[tokio::test]
 async fn history_and_alarms_stay_behind_and_room_is_checked() {
     let options = Options { config: vec![("quota-backend-bytes", "1000000".into())], ..Options::default() };
-    let cluster = Cluster::start(Version::V3_6, 1, options);
+    let cluster = Cluster::start(Version::Debian, 1, options);
     etcd_testbed::wait_for("the alarm", || cluster.exceeds_quota("/a", &"v".repeat(100_000)));
     let mut source = Recorded::start(cluster).await;
     let rebuilt = source.latest().await;

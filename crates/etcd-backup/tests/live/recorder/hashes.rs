@@ -10,7 +10,7 @@ use etcd_trial::{chance::Chance, filled};
 use serde_json::Value;
 
 #[test]
-fn a_large_database_is_proved_without_the_member_hashing_it() {
+fn a_large_database_is_proved_without_the_member_hashing_it_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let site = &start(version, 1, Options::default());
         filled::small(&site.cluster, None, 30_000, &mut Chance::new(1)).unwrap();

@@ -7,7 +7,7 @@ use etcd_testbed::{Options, Version};
 
 #[test]
 fn a_deletion_is_told_from_the_end_of_a_lease_that_only_the_base_has() {
-    let site = start(Version::V3_6, 1, Options::default());
+    let site = start(Version::Debian, 1, Options::default());
     let granted = site.cluster.etcdctl(&["lease", "grant", "3600"]);
     let lease = granted.split(' ').nth(1).unwrap();
     site.cluster.etcdctl(&["put", "/locks/a", "", "--lease", lease]);

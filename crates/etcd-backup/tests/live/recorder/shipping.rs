@@ -62,7 +62,7 @@ impl Gateway {
 }
 
 #[test]
-fn a_store_that_was_down_gets_all_and_an_idle_cluster_leaves_it_alone() {
+fn a_store_that_was_down_gets_all_and_an_idle_cluster_leaves_it_alone_with_s3() {
     let (site, store) = (&start(Version::V3_6, 1, Options::default()), etcd_testbed::Store::start("garage", None));
     let (gateway, credentials) = (Arc::new(Gateway::default()), site.disk(0).join("keys.json"));
     fs::write(&credentials, keys(etcd_testbed::Store::SECRET).to_string()).unwrap();
@@ -86,7 +86,7 @@ fn a_store_that_was_down_gets_all_and_an_idle_cluster_leaves_it_alone() {
 }
 
 #[test]
-fn a_bucket_with_versions_gives_back_what_was_overwritten_or_deleted() {
+fn a_bucket_with_versions_gives_back_what_was_overwritten_or_deleted_with_s3() {
     let (offsite, keys) = (Offsite::start("minio", 0, false), keys(etcd_testbed::Store::SECRET));
     offsite.store.rclone(&["backend", "versioning", "store:backups", "Enabled"]);
     let (site, destination) = (&offsite.site, offsite.destination(&json!({})));
@@ -111,7 +111,7 @@ fn a_bucket_with_versions_gives_back_what_was_overwritten_or_deleted() {
 
 #[test]
 fn a_follower_continues_the_timeline_of_the_leader_and_replaces_lost_segments() {
-    let site = &start(Version::V3_5, 3, Options::default());
+    let site = &start(Version::Debian, 3, Options::default());
     let shared = &share(site, 3600);
     let first = record(site, site.cluster.leader());
     reaches(shared, 1);
@@ -130,7 +130,7 @@ fn a_follower_continues_the_timeline_of_the_leader_and_replaces_lost_segments() 
 
 #[test]
 fn other_data_under_the_same_cluster_id_gets_its_own_timelines() {
-    let site = &start(Version::V3_6, 1, Options::default());
+    let site = &start(Version::Debian, 1, Options::default());
     let (shared, member) = (&share(site, 3600), site.cluster.member(0));
     let recorder = record(site, 0);
     put(site, "/a");
@@ -150,7 +150,7 @@ fn other_data_under_the_same_cluster_id_gets_its_own_timelines() {
 
 #[test]
 fn small_segments_are_merged_and_old_ones_expire() {
-    let site = &start(Version::V3_6, 1, Options::default());
+    let site = &start(Version::Debian, 1, Options::default());
     let shared = &share(site, 12);
     let _recorder = record(site, 0);
     let (mut seen, mut is_merged) = (Vec::<Piece>::new(), false);
@@ -167,7 +167,7 @@ fn small_segments_are_merged_and_old_ones_expire() {
 
 #[test]
 fn a_recorder_that_is_stopped_uploads_what_it_has() {
-    let site = &start(Version::V3_6, 3, Options::default());
+    let site = &start(Version::Debian, 3, Options::default());
     let (shared, follower) = (&site.disks.path().join("shared"), site.cluster.follower());
     site.configure(follower, &json!({ "grace": 300, "copy_to": [{ "path": shared, "anywhere": true }] }));
     let mut recorder = record(site, follower);
@@ -184,7 +184,7 @@ fn a_recorder_that_is_stopped_uploads_what_it_has() {
 
 #[test]
 fn a_destination_gets_an_emptied_segment_and_a_lost_base_again() {
-    let site = &start(Version::V3_6, 1, Options::default());
+    let site = &start(Version::Debian, 1, Options::default());
     let shared = &share(site, 3600);
     let _recorder = record(site, 0);
     reaches(shared, put(site, "/a"));
@@ -205,7 +205,7 @@ fn a_destination_gets_an_emptied_segment_and_a_lost_base_again() {
 }
 
 #[test]
-fn keys_that_list_only_snapshots_get_a_warning_and_another_name_is_noticed() {
+fn keys_that_list_only_snapshots_get_a_warning_and_another_name_is_noticed_with_s3() {
     let offsite = Offsite::start("minio", 0, false);
     let (destination, all) = ([offsite.destination(&json!({}))], keys(etcd_testbed::Store::SECRET));
     offsite.configure(&destination, &all);

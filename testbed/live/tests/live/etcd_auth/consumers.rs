@@ -16,7 +16,7 @@ fn users(done: &Value) -> Vec<&str> {
 /// Hosts get a new password one after the other, and some are down meanwhile.
 #[test]
 fn an_old_password_works_until_its_user_is_retired() {
-    let cluster = single(Version::V3_6);
+    let cluster = single(Version::Debian);
     // Another user with a similar name.
     let other = json!([{ "name": "app-extra", "password": "0ther!" }]);
     let first = converge(
@@ -60,7 +60,7 @@ fn inventory(consumers: &[Value], more: &Value) -> Value {
 
 #[test]
 fn new_names_do_not_depend_on_the_password_and_existing_ones_stay() {
-    let cluster = single(Version::V3_6);
+    let cluster = single(Version::Debian);
     let record = json!({ "record": cluster.directory().join("users.json") });
     let run = |password: &str, more: &Value| ok(&cluster, &inventory(&[consumer(password, "present")], more));
     let retire = json!({ "retire": true });
@@ -86,7 +86,7 @@ fn new_names_do_not_depend_on_the_password_and_existing_ones_stay() {
 
 #[test]
 fn what_the_inventory_no_longer_grants_is_revoked() {
-    let cluster = single(Version::V3_6);
+    let cluster = single(Version::Debian);
     let app = |user: Value| json!({ "name": "app", "hosts": ["a"], "user": user });
     let read = |key: &str| json!({ "permission": "read", "key": key });
     let before = json!({
@@ -113,7 +113,7 @@ fn what_the_inventory_no_longer_grants_is_revoked() {
 
 #[test]
 fn the_user_of_a_certificate_is_retired_once_there_is_a_password() {
-    let cluster = single(Version::V3_6);
+    let cluster = single(Version::Debian);
     let kubernetes = json!({ "name": "app", "hosts": ["a"], "preset": "kube_apiserver", "user": {} });
     let first = converge(&cluster, &inventory(&[kubernetes], &json!({})));
     assert_eq!(first["auth"]["users"][0], json!({ "name": "app", "roles": ["app", "root"] }));

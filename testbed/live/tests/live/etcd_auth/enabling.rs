@@ -22,7 +22,7 @@ fn session(cluster: &Cluster, endpoint: usize, timeout: u64) -> Session {
 
 /// A cluster with the user root, in which two of three members are killed.
 fn without_quorum() -> (Cluster, usize) {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::default());
+    let cluster = Cluster::start(Version::Debian, 3, Options::default());
     for arguments in
         [&["user", "add", "root:secret"] as &[&str], &["role", "add", "root"], &["user", "grant-role", "root", "root"]]
     {
@@ -63,7 +63,7 @@ fn enabling_is_retried_until_there_is_a_leader() {
 
 #[test]
 fn enabling_without_root_fails_without_a_retry() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let failure = try_to_enable(&cluster, 0, 60).unwrap_err();
     assert!(failure.msg.contains("root user does not exist"), "{failure}");
 }

@@ -70,7 +70,7 @@ fn repair(cluster: &Cluster, root: &str, wanted: &[&str]) {
 }
 
 #[test]
-fn no_password_is_set_while_releases_are_mixed() {
+fn no_password_is_set_while_releases_are_mixed_by_version() {
     let cluster = mixed();
     let new_user = json!({ "root_password": "0ld!", "users": [{ "name": "new", "password": "plugh" }] });
     let mut checked = options("n3w!");
@@ -93,7 +93,7 @@ fn no_password_is_set_while_releases_are_mixed() {
 }
 
 #[test]
-fn empty_passwords_are_repaired_before_and_after_the_upgrade() {
+fn empty_passwords_are_repaired_before_and_after_the_upgrade_by_version() {
     let cluster = mixed();
     damage(&cluster, "app", "xyzzy");
     damage(&cluster, "root", "0ld!");

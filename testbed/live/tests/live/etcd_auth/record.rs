@@ -12,7 +12,7 @@ fn logins(cluster: &Cluster) -> u64 {
 }
 
 #[test]
-fn a_run_without_a_change_logs_in_as_root_only() {
+fn a_run_without_a_change_logs_in_as_root_only_by_version() {
     for version in [Version::V3_5, Version::V3_6, Version::V3_7] {
         let cluster = Cluster::start(version, 1, Options::tls());
         let path = cluster.directory().join("users.json");

@@ -5,7 +5,7 @@ use etcd_testbed::{Cluster, Options, Version};
 use serde_json::json;
 
 #[test]
-fn enabling_on_a_fresh_cluster_and_disabling_again() {
+fn enabling_on_a_fresh_cluster_and_disabling_again_by_version() {
     for version in Version::ALL {
         let cluster = single(version);
         let done = converge(&cluster, &json!({ "root_password": "S3cret!" }));
@@ -28,7 +28,7 @@ fn enabling_on_a_fresh_cluster_and_disabling_again() {
 /// In check mode, before the cluster exists: there is nothing to query, and no certificate to connect with.
 #[test]
 fn check_mode_predicts_the_state_of_a_cluster_that_does_not_exist_yet() {
-    let cluster = single(Version::V3_6);
+    let cluster = single(Version::Debian);
     let mut options = json!({
         "root_password": "S3cret!",
         "roles": [{ "name": "app", "permissions": [{ "permission": "read", "key": "/app/", "prefix": true }] }],
@@ -49,7 +49,7 @@ fn check_mode_predicts_the_state_of_a_cluster_that_does_not_exist_yet() {
 }
 
 #[test]
-fn users_roles_and_permissions_are_created_changed_and_deleted() {
+fn users_roles_and_permissions_are_created_changed_and_deleted_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = single(version);
         let role = |permission: &str| {
@@ -100,7 +100,7 @@ fn users_roles_and_permissions_are_created_changed_and_deleted() {
 
 #[test]
 fn roles_in_results_are_valid_options() {
-    let cluster = single(Version::V3_6);
+    let cluster = single(Version::Debian);
     let options = json!({
         "root_password": "S3cret!",
         "roles": [{ "name": "app", "permissions": [
@@ -116,7 +116,7 @@ fn roles_in_results_are_valid_options() {
 }
 
 #[test]
-fn a_password_is_set_only_if_the_user_cannot_log_in_with_it() {
+fn a_password_is_set_only_if_the_user_cannot_log_in_with_it_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = single(version);
         let options =
@@ -131,7 +131,7 @@ fn a_password_is_set_only_if_the_user_cannot_log_in_with_it() {
 }
 
 #[test]
-fn users_switch_between_password_and_certificate() {
+fn users_switch_between_password_and_certificate_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = single(version);
         let options = |user| json!({ "root_password": "S3cret!", "users": [user] });
@@ -147,7 +147,7 @@ fn users_switch_between_password_and_certificate() {
 
 #[test]
 fn enabling_authentication_sets_the_passwords_of_existing_users() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = single(version);
         for arguments in [
             &["user", "add", "app:other"] as &[&str],
@@ -182,7 +182,7 @@ fn enabling_authentication_sets_the_passwords_of_existing_users() {
 
 #[test]
 fn another_administrator_can_reset_the_password_of_root() {
-    for version in Version::tested(&[Version::V3_7]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         cluster.etcdctl(&["user", "add", "admin:adm1n"]);
         cluster.etcdctl(&["user", "grant-role", "admin", "root"]);
@@ -197,7 +197,7 @@ fn another_administrator_can_reset_the_password_of_root() {
 
 #[test]
 fn a_root_without_a_password_stays_as_it_is() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, etcd_testbed::Options::tls());
         let root = cluster.enable_auth_by_certificate();
         let mut options = json!({ "root_password": "S3cret!", "users": [{ "name": "app", "password": "xyzzy" }] });
@@ -211,7 +211,7 @@ fn a_root_without_a_password_stays_as_it_is() {
 
 #[test]
 fn if_enabled_changes_a_password_and_enables_nothing() {
-    let cluster = single(Version::V3_6);
+    let cluster = single(Version::Debian);
     let options = json!({ "root_password": "Sec0nd!", "previous_passwords": ["F1rst!"], "if_enabled": true });
     assert_eq!(ok(&cluster, &options)["changed"], false);
     assert!(cluster.etcdctl_as(None, &["get", "key"]).is_ok());

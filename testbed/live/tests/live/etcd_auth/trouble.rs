@@ -7,7 +7,7 @@ use serde_json::json;
 
 #[test]
 fn a_wrong_password_fails_and_changes_nothing() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         let before = revisions(&cluster);
         let endpoint = &cluster.endpoints()[0];
@@ -31,7 +31,7 @@ fn a_wrong_password_fails_and_changes_nothing() {
 
 #[test]
 fn a_user_without_permission_is_refused() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         cluster.etcdctl(&["user", "add", "app:xyzzy"]);
         let failure = call(&cluster, &json!({ "login_user": "app", "login_password": "xyzzy" })).unwrap_err();
@@ -41,7 +41,7 @@ fn a_user_without_permission_is_refused() {
 }
 
 #[test]
-fn the_password_of_root_is_changed_and_verified() {
+fn the_password_of_root_is_changed_and_verified_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("S3cret!"));
         let options = json!({
@@ -59,7 +59,7 @@ fn the_password_of_root_is_changed_and_verified() {
 }
 
 #[test]
-fn without_a_leader_nothing_is_changed() {
+fn without_a_leader_nothing_is_changed_by_version() {
     for version in [Version::V3_5, Version::V3_6, Version::V3_7] {
         for root_password in [None, Some("S3cret!")] {
             let cluster = Cluster::start(version, 3, Options { tls: true, root_password, ..Options::default() });
@@ -84,7 +84,7 @@ fn without_a_leader_nothing_is_changed() {
 
 #[test]
 fn the_module_waits_for_an_election() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::auth("S3cret!"));
+    let cluster = Cluster::start(Version::Debian, 3, Options::auth("S3cret!"));
     let leader = cluster.leader();
     cluster.member(leader).kill();
     let options =
@@ -94,7 +94,7 @@ fn the_module_waits_for_an_election() {
 
 #[test]
 fn a_single_follower_is_enough_as_endpoint() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let follower = cluster.member(cluster.follower()).client_url();
         let options = json!({
@@ -110,7 +110,7 @@ fn a_single_follower_is_enough_as_endpoint() {
 
 #[test]
 fn an_endpoint_that_is_down_or_hangs_is_skipped() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::auth("S3cret!"));
+    let cluster = Cluster::start(Version::Debian, 3, Options::auth("S3cret!"));
     cluster.member(0).kill();
     let _ = cluster.leader();
     let options = json!({ "root_password": "S3cret!", "dial_timeout": 2 });
@@ -122,7 +122,7 @@ fn an_endpoint_that_is_down_or_hangs_is_skipped() {
 }
 
 #[test]
-fn outdated_tokens_are_renewed() {
+fn outdated_tokens_are_renewed_by_version() {
     // Signed tokens contain the auth revision, which every step raises.
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let directory = std::env::temp_dir().join(format!("etcd-auth-jwt-{}-{version:?}", std::process::id()));
@@ -151,7 +151,7 @@ fn outdated_tokens_are_renewed() {
 #[test]
 fn a_failure_reports_the_completed_steps() {
     // This permission is larger than the largest request that etcd accepts.
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let long = "x".repeat(3 << 20);
     let options = json!({ "root_password": "S3cret!", "roles": [{ "name": "app", "permissions": [
         { "permission": "read", "key": "/small" }, { "permission": "read", "key": format!("/{long}") } ] }] });
@@ -166,7 +166,7 @@ fn a_failure_reports_the_completed_steps() {
 
 #[test]
 fn all_invalid_options_are_reported_before_any_change() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let before = revisions(&cluster);
     let failure = call(
         &cluster,

@@ -56,7 +56,7 @@ fn await_health(scene: &Scene, version: Version, port: u16) {
 }
 
 #[test]
-fn etcd_uses_a_renewed_certificate_without_a_restart() {
+fn etcd_uses_a_renewed_certificate_without_a_restart_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let mut scene = Scene::new();
         if version != Version::V3_6 {

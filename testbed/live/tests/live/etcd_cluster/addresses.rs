@@ -11,7 +11,7 @@ use test_case::test_case;
 #[test_case(false; "plain")]
 #[test_case(true; "tls")]
 fn the_name_of_the_host_leads_to_its_member(tls: bool) {
-    let cluster = Cluster::start(Version::V3_5, 1, Options { tls, only: Some(0), ..Options::default() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { tls, only: Some(0), ..Options::default() });
     let member = cluster.member(0);
     let [named, listener] = ["localhost", "127.0.0.2"].map(|host| member.client_url().replace("127.0.0.1", host));
     member.configure("listen-client-urls", &listener);
@@ -30,7 +30,7 @@ fn the_name_of_the_host_leads_to_its_member(tls: bool) {
 /// If all members advertise `localhost`, each URL leads to the member of the host that asks.
 #[test]
 fn members_are_reached_although_their_urls_lead_to_another_one() {
-    let cluster = Cluster::start(Version::V3_5, 3, Options { only: Some(0), ..Options::tls() });
+    let cluster = Cluster::start(Version::Debian, 3, Options { only: Some(0), ..Options::tls() });
     let first = cluster.member(0).client_url();
     cluster.member(1).configure("advertise-client-urls", &first);
     let own = cluster.member(2).client_url().replace("127.0.0.1", "localhost");

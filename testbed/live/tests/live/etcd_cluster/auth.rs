@@ -8,7 +8,7 @@ use etcd_cluster::view::{self, ClusterView, Health};
 use etcd_testbed::{Cluster, Options, Version};
 
 #[test]
-fn the_authentication_status_needs_no_login_on_any_version() {
+fn the_authentication_status_needs_no_login_on_any_version_by_version() {
     for version in Version::ALL {
         for (root_password, wanted) in [(None, AuthState::Off), (Some("secret"), AuthState::On)] {
             let cluster = Cluster::start(version, 1, Options { tls: true, root_password, ..Options::default() });
@@ -31,7 +31,7 @@ fn the_authentication_status_needs_no_login_on_any_version() {
 
 /// 3.5 passes the call for the status on to all members, and 3.4 crashes at it, also after each restart.
 #[test]
-fn the_authentication_status_crashes_no_old_member() {
+fn the_authentication_status_crashes_no_old_member_by_version() {
     let cluster = Cluster::start(Version::V3_4, 3, Options { tls: true, ..Options::default() });
     cluster.member(0).stop();
     cluster.member(0).set_version(Version::V3_5);
@@ -49,7 +49,7 @@ fn the_authentication_status_crashes_no_old_member() {
 }
 
 #[test]
-fn a_client_logs_in_only_if_required_and_again_after_its_token_expires() {
+fn a_client_logs_in_only_if_required_and_again_after_its_token_expires_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         let session = session(&cluster).with_login(login("root", "secret"));
@@ -69,7 +69,7 @@ fn a_client_logs_in_only_if_required_and_again_after_its_token_expires() {
 }
 
 #[test]
-fn an_expired_token_does_not_prevent_a_new_login() {
+fn an_expired_token_does_not_prevent_a_new_login_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         cluster.etcdctl(&["user", "add", "admin:secret"]);
@@ -96,7 +96,7 @@ fn an_expired_token_does_not_prevent_a_new_login() {
 }
 
 #[test]
-fn there_is_no_login_while_authentication_is_off() {
+fn there_is_no_login_while_authentication_is_off_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         let session = session(&cluster).with_login(login("root", "whatever"));
@@ -112,7 +112,7 @@ fn there_is_no_login_while_authentication_is_off() {
 }
 
 #[test]
-fn a_wrong_and_a_missing_password_have_different_messages() {
+fn a_wrong_and_a_missing_password_have_different_messages_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         let list = |login| {
@@ -140,7 +140,7 @@ fn a_wrong_and_a_missing_password_have_different_messages() {
 }
 
 #[test]
-fn the_cluster_can_be_inspected_with_authentication() {
+fn the_cluster_can_be_inspected_with_authentication_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         cluster.etcdctl(&["user", "add", "reader:secret"]);
@@ -158,7 +158,7 @@ fn the_cluster_can_be_inspected_with_authentication() {
 }
 
 #[test]
-fn without_a_login_the_list_is_returned_or_a_login_required() {
+fn without_a_login_the_list_is_returned_or_a_login_required_by_version() {
     for version in Version::ALL {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         let anonymous = session(&cluster);
@@ -176,7 +176,7 @@ fn without_a_login_the_list_is_returned_or_a_login_required() {
 
 #[test]
 fn a_user_without_a_password_does_not_log_in() {
-    let cluster = Cluster::start(etcd_testbed::Version::V3_6, 1, Options::auth("secret"));
+    let cluster = Cluster::start(etcd_testbed::Version::Debian, 1, Options::auth("secret"));
     let mut only_user = connection(&cluster);
     only_user.login_user = Some("root".into());
     let session = etcd_cluster::connection::Session::new(&only_user).unwrap();

@@ -26,7 +26,7 @@ fn request(directory: &Path, name: &str, key: &str, more: &str) {
 
 /// A cluster whose member does not run yet.
 fn prepared() -> Cluster {
-    Cluster::start(Version::V3_5, 1, Options { only: Some(0), ..Options::default() })
+    Cluster::start(Version::Debian, 1, Options { only: Some(0), ..Options::default() })
 }
 
 /// Starts the member with `server.crt`, and returns the connection with the certificate of this name.

@@ -20,13 +20,13 @@ fn failure(connection: &Connection) -> String {
 #[test_case(false; "plain")]
 #[test_case(true; "tls")]
 fn reads(tls: bool) {
-    let cluster = Cluster::start(Version::V3_6, 1, Options { tls, ..Options::default() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { tls, ..Options::default() });
     read(&connection(&cluster)).unwrap();
 }
 
 #[test]
 fn problems_of_certificates_have_different_messages() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let good = connection(&cluster);
     let same_name = Pki::create(&cluster.directory().join("same-name"), "testbed");
     let foreign = Pki::create(&cluster.directory().join("foreign"), "foreign");
@@ -61,7 +61,7 @@ fn problems_of_certificates_have_different_messages() {
 
 #[test]
 fn ports_that_do_not_serve() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let pki = Pki::create(&cluster.directory().join("pki"), "testbed");
     let good = connection(&cluster);
     let endpoints = vec![good.endpoints[0].replace("http", "https")];
@@ -82,7 +82,7 @@ fn ports_that_do_not_serve() {
 
 #[test]
 fn the_first_endpoint_that_answers_is_used() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 3, Options::tls());
     cluster.member(0).kill();
     let client = run(async { session(&cluster).connect_any().await }).unwrap();
     assert_eq!(client.endpoint(), cluster.endpoints()[1]);
@@ -90,7 +90,7 @@ fn the_first_endpoint_that_answers_is_used() {
 
 #[test]
 fn a_missing_certificate_file_is_reported() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let missing = Connection { ca_cert: Some("/nonexistent/ca.crt".into()), ..connection(&cluster) };
     let wanted = "Tls: cannot read the CA certificate /nonexistent/ca.crt: No such file or directory (os error 2)";
     assert_eq!(failure(&missing), wanted);

@@ -7,7 +7,7 @@ use etcd_testbed::{Cluster, Options, Version, wait_for};
 
 #[test]
 fn a_hand_over_ends_when_another_member_than_the_successor_is_elected() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let view = run(async { ClusterView::observe(&session(&cluster)).await }).unwrap();
         let old = view.leader.unwrap();

@@ -40,7 +40,7 @@ fn memory(then: &dyn Fn()) -> Memory<'_> {
 
 /// A member with more data than fits into the transport buffers, and a session for it.
 fn large(tls: bool) -> (Cluster, Session) {
-    let cluster = Cluster::start(Version::V3_6, 1, Options { tls, ..Options::default() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { tls, ..Options::default() });
     let mut connection = json!({ "endpoints": cluster.endpoints(), "timeout": 60, "dial_timeout": 5 });
     if tls {
         connection["ca_cert"] = json!(cluster.pki().ca_cert());

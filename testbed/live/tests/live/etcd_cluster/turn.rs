@@ -31,7 +31,7 @@ fn root(cluster: &Cluster, password: &str) -> Connection {
 
 #[test]
 fn one_run_has_the_turn_at_a_time_and_releases_it() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let (inside, taken) = (AtomicUsize::new(0), AtomicUsize::new(0));
         std::thread::scope(|scope| {
@@ -58,7 +58,7 @@ fn one_run_has_the_turn_at_a_time_and_releases_it() {
 
 #[test]
 fn others_can_wait_until_nobody_has_it() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let session = Session::new(&connection(&cluster)).unwrap();
     let Ok(Asked::Mine(turn)) = run(async { take(&session, "etcd-1").await }) else { panic!("it was not taken") };
     let over = AtomicBool::new(false);
@@ -85,7 +85,7 @@ fn others_can_wait_until_nobody_has_it() {
 /// It is kept alive while the member behind the first endpoint is down, and outlives a change of the leader.
 #[test]
 fn the_turn_is_kept_while_its_member_is_down() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 3, Options::tls());
     let leader = cluster.leader();
     let mut connection = connection(&cluster);
     connection.endpoints.rotate_left(leader);
@@ -116,7 +116,7 @@ fn the_turn_is_kept_while_its_member_is_down() {
 
 #[test]
 fn the_timeout_names_the_run_with_the_turn_and_turns_of_dead_runs_expire() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     // Written by a run that has died, so its lease is not renewed.
     let lease = cluster.etcdctl(&["lease", "grant", "5"]);
     let id = lease.split_whitespace().nth(1).unwrap();
@@ -135,7 +135,7 @@ fn the_timeout_names_the_run_with_the_turn_and_turns_of_dead_runs_expire() {
 
 #[test]
 fn without_quorum_or_space_there_is_no_turn() {
-    let cluster = Cluster::start(Version::V3_6, 2, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 2, Options::tls());
     let session = session(&cluster);
     let raise = async |mut etcd: Client| etcd.alarm(AlarmAction::Activate, AlarmType::Nospace, None).await;
     let asked = run(async {
@@ -150,7 +150,7 @@ fn without_quorum_or_space_there_is_no_turn() {
 
 #[test]
 fn a_reserved_turn_counts_until_its_member_is_gone_or_it_is_ended() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         let id = u64::from_str_radix(cluster.etcdctl(&["member", "list"]).split(',').next().unwrap(), 16).unwrap();
         let reserve = |id| {

@@ -16,7 +16,7 @@ fn observe(cluster: &Cluster) -> ClusterView {
 
 #[test]
 fn all_members_serve() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let view = observe(&cluster);
         assert_eq!(view.auth, Some(AuthState::Off));
@@ -36,7 +36,7 @@ fn all_members_serve() {
 
 #[test]
 fn a_silent_member_is_not_queried() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 3, Options::tls());
     let (session, silent) = (session(&cluster), observe(&cluster).members[2].id);
     let view = run(async { ClusterView::observe_others(&session, Some(silent)).await }).unwrap();
     let health: Vec<&Health> = view.members.iter().map(|member| &member.health).collect();
@@ -46,7 +46,7 @@ fn a_silent_member_is_not_queried() {
 
 #[test]
 fn one_member_is_down_even_the_first_one() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 3, Options::tls());
     cluster.member(0).kill();
     let _ = cluster.leader();
     let view = observe(&cluster);
@@ -60,7 +60,7 @@ fn one_member_is_down_even_the_first_one() {
 }
 
 #[test]
-fn without_quorum_no_member_is_healthy_but_all_are_listed() {
+fn without_quorum_no_member_is_healthy_but_all_are_listed_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.member(0).kill();
@@ -78,7 +78,7 @@ fn without_quorum_no_member_is_healthy_but_all_are_listed() {
 
 #[test]
 fn a_hanging_member_is_detected_in_time() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 3, Options::tls());
     let follower = cluster.follower();
     cluster.member(follower).freeze();
     let view = observe(&cluster);
@@ -89,7 +89,7 @@ fn a_hanging_member_is_detected_in_time() {
 
 #[test]
 fn a_learner_that_never_started_is_unstarted() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let spare = cluster.spare("etcd-2");
     cluster.etcdctl(&["member", "add", "etcd-2", "--learner", "--peer-urls", &spare.peer_url()]);
     let view = observe(&cluster);
@@ -116,7 +116,7 @@ fn raise_corrupt(cluster: &Cluster, member_id: u64) {
 }
 
 #[test]
-fn with_the_alarm_corrupt_each_member_is_checked_by_itself() {
+fn with_the_alarm_corrupt_each_member_is_checked_by_itself_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let before = observe(&cluster);
@@ -152,7 +152,7 @@ fn with_the_alarm_corrupt_each_member_is_checked_by_itself() {
 
 #[test]
 fn an_alarm_without_a_member_is_reported_as_such() {
-    let cluster = Cluster::start(Version::V3_7, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     raise_corrupt(&cluster, 0);
     let view = observe(&cluster);
     assert_eq!(view.facts().alarms, [Alarm { kind: AlarmKind::Corrupt, member_id: None }]);
@@ -160,7 +160,7 @@ fn an_alarm_without_a_member_is_reported_as_such() {
 }
 
 #[test]
-fn a_refused_login_is_reported_even_if_a_member_is_down() {
+fn a_refused_login_is_reported_even_if_a_member_is_down_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         cluster.member(2).kill();

@@ -16,7 +16,7 @@ use test_case::test_case;
 #[test_case(Version::V3_5)]
 #[test_case(Version::V3_6)]
 #[test_case(Version::V3_7)]
-fn the_table_is_what_the_executable_reads(version: Version) {
+fn the_table_is_what_the_executable_reads_by_version(version: Version) {
     let program = version.executable("etcd");
     let bytes = std::fs::read(&program).unwrap();
     let output = std::process::Command::new(&program).arg("--version").output().unwrap();
@@ -40,7 +40,7 @@ fn the_table_is_what_the_executable_reads(version: Version) {
 }
 
 #[test]
-fn all_versions_accept_all_cipher_suites() {
+fn all_versions_accept_all_cipher_suites_by_version() {
     for version in Version::ALL {
         let config = json!({ "name": "a", "cipher-suites": SUITES }).as_object().cloned().unwrap();
         let owner = (Uid::effective().as_raw(), Gid::effective().as_raw());

@@ -21,7 +21,7 @@ fn passes(url: &str, files: &CertFiles) -> bool {
 }
 
 #[test]
-fn only_certificates_with_the_peer_name_pass_in_all_versions() {
+fn only_certificates_with_the_peer_name_pass_in_all_versions_by_version() {
     for version in Version::ALL {
         let directory = tempfile::tempdir().unwrap();
         let pki = Pki::create(&directory.path().join("pki"), "testbed");

@@ -93,7 +93,7 @@ pub(crate) fn options(directory: &Path, config: Value, version: Version) -> Valu
 /// etcd starts with the written configuration, and reads each value as intended: `on` is a name, `1_000` a token, `24`
 /// hours.
 #[test]
-fn all_versions_read_the_intended_values() {
+fn all_versions_read_the_intended_values_by_version() {
     for version in Version::ALL {
         let directory = tempfile::tempdir().unwrap();
         let pki = Pki::create(&directory.path().join("pki"), "testbed");
@@ -125,7 +125,7 @@ fn all_versions_read_the_intended_values() {
 
 /// The module refuses nothing that etcd accepts.
 #[test]
-fn etcd_refuses_the_same_configurations() {
+fn etcd_refuses_the_same_configurations_by_version() {
     let changes = [
         json!({ "election-timeout": 100 }),
         json!({ "listen-peer-urls": "https://etcd-1.example:2380" }),
@@ -155,7 +155,7 @@ fn etcd_refuses_the_same_configurations() {
 
 /// The reason for this module: etcd silently ignores unknown keys.
 #[test]
-fn etcd_ignores_unknown_keys_and_the_module_refuses_them() {
+fn etcd_ignores_unknown_keys_and_the_module_refuses_them_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         let directory = tempfile::tempdir().unwrap();
         let pki = Pki::create(&directory.path().join("pki"), "testbed");

@@ -17,7 +17,7 @@ fn in_use(directory: &Path, config: &Value, version: Version) -> String {
 
 /// Only etcd itself detects these problems. The file is not changed, and check mode reports the same.
 #[test]
-fn a_configuration_with_which_etcd_does_not_start_is_refused() {
+fn a_configuration_with_which_etcd_does_not_start_is_refused_by_version() {
     let changes = [
         (json!({ "auth-token": "jwt,pub-key=/nope,priv-key=/nope,sign-method=RS256" }), "auth-token"),
         (json!({ "auto-compaction-retention": "24h", "bcrypt-cost": 10, "auth-token": "none" }), "auth-token"),
@@ -45,7 +45,7 @@ fn a_configuration_with_which_etcd_does_not_start_is_refused() {
 /// The test succeeds while the member itself uses its ports.
 #[test]
 fn a_configuration_with_which_etcd_starts_is_written() {
-    for version in Version::tested(&[Version::V3_7]) {
+    for version in Version::tested(&[Version::Debian]) {
         let directory = tempfile::tempdir().unwrap();
         let pki = Pki::create(&directory.path().join("pki"), "testbed");
         let mut config = role_config(directory.path(), &pki, "a");
@@ -63,7 +63,7 @@ fn a_configuration_with_which_etcd_starts_is_written() {
 /// A later step of the same run replaces a damaged certificate, so it must not prevent other changes.
 #[test]
 fn damaged_certificates_do_not_prevent_other_changes() {
-    let version = Version::V3_6;
+    let version = Version::Debian;
     let directory = tempfile::tempdir().unwrap();
     let pki = Pki::create(&directory.path().join("pki"), "testbed");
     let mut config = role_config(directory.path(), &pki, "a");

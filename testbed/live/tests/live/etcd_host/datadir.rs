@@ -24,7 +24,7 @@ fn founding_ids(cluster: &Cluster) -> (Vec<u64>, u64) {
 }
 
 #[test]
-fn finished_and_unfinished_bootstraps_are_distinguished() {
+fn finished_and_unfinished_bootstraps_are_distinguished_by_version() {
     for version in Version::ALL {
         let cluster = Cluster::start(version, 3, Options { only: Some(1), ..Options::tls() });
         assert_eq!(datadir::observe(&cluster.member(1).data_dir(), None), DataDir::Absent);
@@ -59,7 +59,7 @@ fn finished_and_unfinished_bootstraps_are_distinguished() {
 
 #[test]
 fn the_id_of_a_joined_member_does_not_follow_from_its_urls() {
-    let mut cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let mut cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let spare = cluster.spare("etcd-2");
     cluster.etcdctl(&["member", "add", "etcd-2", "--peer-urls", &spare.peer_url()]);
     spare.configure("initial-cluster", &format!("{},{}", cluster.member(0).initial_cluster(), spare.initial_cluster()));
@@ -76,7 +76,7 @@ fn the_id_of_a_joined_member_does_not_follow_from_its_urls() {
 fn a_separate_directory_for_the_log_is_read() {
     let wal = tempfile::tempdir().unwrap();
     let config = vec![("wal-dir", format!("{:?}", wal.path().join("wal")))];
-    let cluster = Cluster::start(Version::V3_6, 1, Options { config, ..Options::tls() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { config, ..Options::tls() });
     let data_dir = cluster.member(0).data_dir();
     assert!(matches!(datadir::observe(&data_dir, Some(&wal.path().join("wal"))), DataDir::Member(_)));
     assert!(matches!(datadir::observe(&data_dir, None), DataDir::Unreadable { .. }));
@@ -85,7 +85,7 @@ fn a_separate_directory_for_the_log_is_read() {
 #[test]
 fn a_long_log_whose_start_was_deleted_is_read() {
     let config = vec![("snapshot-count", "10".into()), ("max-wals", "1".into())];
-    let cluster = Cluster::start(Version::V3_5, 1, Options { config, ..Options::tls() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { config, ..Options::tls() });
     for number in 0..30 {
         cluster.etcdctl(&["put", &format!("key{number}"), "value"]);
     }
@@ -93,7 +93,7 @@ fn a_long_log_whose_start_was_deleted_is_read() {
 }
 
 #[test]
-fn a_failed_start_leaves_no_member_data() {
+fn a_failed_start_leaves_no_member_data_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         let spare = cluster.spare("etcd-2");
@@ -110,7 +110,7 @@ fn a_failed_start_leaves_no_member_data() {
 
 /// etcd writes down a commit with the next entry. Told to end, it writes down the last one, too; killed, it does not.
 #[test]
-fn a_killed_member_may_have_applied_more_than_its_log_has_as_committed() {
+fn a_killed_member_may_have_applied_more_than_its_log_has_as_committed_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::default());
         let member = cluster.member(cluster.follower());

@@ -39,7 +39,7 @@ fn joins(cluster: &Cluster, member: &Member) {
 }
 
 #[test]
-fn a_host_that_was_not_added() {
+fn a_host_that_was_not_added_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let spare = cluster.spare("etcd-2");
@@ -55,7 +55,7 @@ fn a_host_that_was_not_added() {
 }
 
 #[test]
-fn a_host_that_was_added_with_other_urls() {
+fn a_host_that_was_added_with_other_urls_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let (spare, elsewhere) = (cluster.spare("etcd-2"), cluster.spare("elsewhere"));
@@ -66,7 +66,7 @@ fn a_host_that_was_added_with_other_urls() {
 }
 
 #[test]
-fn a_member_without_its_data_and_then_its_peers() {
+fn a_member_without_its_data_and_then_its_peers_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 2, Options::default());
         cluster.member(1).stop();
@@ -79,7 +79,7 @@ fn a_member_without_its_data_and_then_its_peers() {
 }
 
 #[test]
-fn a_member_that_was_removed() {
+fn a_member_that_was_removed_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::default());
         let list = cluster.etcdctl(&["member", "list"]);
@@ -98,7 +98,7 @@ fn a_member_that_was_removed() {
 }
 
 #[test]
-fn members_of_different_clusters() {
+fn members_of_different_clusters_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 2, Options { only: Some(0), ..Options::default() });
         cluster.member(1).configure("initial-cluster-token", "other");
@@ -111,7 +111,7 @@ fn members_of_different_clusters() {
 }
 
 #[test]
-fn an_etcd_that_is_older_than_its_data() {
+fn an_etcd_that_is_older_than_its_data_by_version() {
     for pair in Version::ALL.windows(2) {
         let (old, new) = (pair[0], pair[1]);
         let cluster = Cluster::start(new, 1, Options::default());
@@ -125,7 +125,7 @@ fn an_etcd_that_is_older_than_its_data() {
 }
 
 #[test]
-fn an_address_in_use() {
+fn an_address_in_use_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let spare = cluster.spare("etcd-2");
@@ -136,7 +136,7 @@ fn an_address_in_use() {
 }
 
 #[test]
-fn data_that_belongs_to_another_user() {
+fn data_that_belongs_to_another_user_by_version() {
     etcd_testbed::require_root();
     for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options { only: Some(0), ..Options::default() });
@@ -156,7 +156,7 @@ fn data_that_belongs_to_another_user() {
 }
 
 #[test]
-fn a_database_that_another_process_has_open() {
+fn a_database_that_another_process_has_open_by_version() {
     // All at once, because etcd only reports it after ten seconds.
     let clusters = Version::ALL.map(|version| Cluster::start(version, 1, Options::default()));
     let second = |cluster: &Cluster| {
@@ -193,7 +193,7 @@ fn whole(version: Version) -> Cluster {
 type Damage = fn(&mut Vec<u8>);
 
 #[test]
-fn damage_of_each_file_is_reported() {
+fn damage_of_each_file_is_reported_by_version() {
     let damages: [(&str, Damage); 4] = [
         ("a log with other bytes", |log| log[3000..3008].fill(0xFF)),
         ("a database without a beginning", |db| db[..8192].fill(0)),
@@ -228,7 +228,7 @@ fn started_under(member: &Member, prefix: &[&str]) -> Vec<String> {
 }
 
 #[test]
-fn problems_of_the_host_are_not_damage() {
+fn problems_of_the_host_are_not_damage_by_version() {
     etcd_testbed::require_root();
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = whole(version);
@@ -255,7 +255,7 @@ fn problems_of_the_host_are_not_damage() {
 }
 
 #[test]
-fn different_data_is_reported_and_not_damage() {
+fn different_data_is_reported_and_not_damage_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         // Up to 3.5, a member that has taken no snapshot does not know its peers yet when it is to ask them.
         let config = vec![("snapshot-count", "5".to_owned())];

@@ -9,7 +9,7 @@ use std::process::Command;
 const ALL: [&str; 3] = ["etcd-1", "etcd-2", "etcd-3"];
 
 #[test]
-fn keys_of_the_v2_api_are_reported() {
+fn keys_of_the_v2_api_are_reported_by_version() {
     for (version, tls) in [(Version::V3_4, false), (Version::V3_5, true)] {
         let config = vec![("enable-v2", "true".to_owned())];
         let cluster = Cluster::start(version, 1, Options { tls, config, ..Options::default() });
@@ -22,7 +22,7 @@ fn keys_of_the_v2_api_are_reported() {
 
 #[test]
 fn three_members_serve_and_hold_the_same() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.etcdctl(&["put", "key", "value"]);
         let facts = observe(&cluster, 1, &json!({ "hash": true }));
@@ -60,7 +60,7 @@ fn three_members_serve_and_hold_the_same() {
 }
 
 #[test]
-fn what_a_cluster_holds_is_told_as_of_a_revision() {
+fn what_a_cluster_holds_is_told_as_of_a_revision_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         cluster.etcdctl(&["put", "one", "1"]);
@@ -78,7 +78,7 @@ fn what_a_cluster_holds_is_told_as_of_a_revision() {
 }
 
 #[test]
-fn authentication_is_told_with_and_without_a_login() {
+fn authentication_is_told_with_and_without_a_login_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let login = json!({ "login_user": "root", "login_password": "secret", "hash": true });
@@ -97,7 +97,7 @@ fn authentication_is_told_with_and_without_a_login() {
 
 #[test]
 fn a_member_that_is_down_is_named_with_the_reason_on_its_own_host_too() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.member(0).kill();
         let _ = cluster.leader();
@@ -117,7 +117,7 @@ fn a_member_that_is_down_is_named_with_the_reason_on_its_own_host_too() {
 
 #[test]
 fn without_quorum_every_member_is_named_with_its_own_trouble() {
-    for version in Version::tested(&[Version::V3_7]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.member(0).kill();
         cluster.member(1).kill();
@@ -133,7 +133,7 @@ fn without_quorum_every_member_is_named_with_its_own_trouble() {
 
 #[test]
 fn members_that_hang_do_not_keep_it() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 3, Options::tls());
     cluster.member(0).freeze();
     cluster.member(1).freeze();
     wait_for("the loss of the leader", || cluster.member(2).metric("etcd_server_has_leader") == Some(0.0));
@@ -148,7 +148,7 @@ fn members_that_hang_do_not_keep_it() {
 
 #[test]
 fn a_cluster_that_is_down_is_no_failure() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 3, Options::tls());
     cluster.members().iter().for_each(etcd_testbed::Member::kill);
     let mut options = super::options(&cluster, 0);
     options["hash"] = json!(true);
@@ -161,7 +161,7 @@ fn a_cluster_that_is_down_is_no_failure() {
 
 #[test]
 fn an_authority_that_did_not_issue_the_certificates_is_the_reason() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let foreign = Pki::create(&cluster.directory().join("foreign"), "foreign");
     let facts = observe(&cluster, 0, &json!({ "ca_cert": foreign.ca_cert() }));
     assert_eq!((&facts["cluster"], &facts["cluster_error"]["kind"]), (&Value::Null, &json!("tls")), "{facts:#}");
@@ -177,7 +177,7 @@ fn logins(cluster: &Cluster) -> f64 {
 }
 
 #[test]
-fn a_host_that_looks_at_itself_logs_in_nowhere_and_at_its_cluster_once() {
+fn a_host_that_looks_at_itself_logs_in_nowhere_and_at_its_cluster_once_by_version() {
     for version in Version::tested(&[Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let login = json!({ "login_user": "root", "login_password": "secret" });
@@ -208,7 +208,7 @@ fn a_host_that_looks_at_itself_logs_in_nowhere_and_at_its_cluster_once() {
 #[test]
 fn a_member_with_an_alarm_does_not_count_as_serving() {
     let config = vec![("quota-backend-bytes", "1000000".to_owned())];
-    let cluster = Cluster::start(Version::V3_6, 3, Options { config, ..Options::tls() });
+    let cluster = Cluster::start(Version::Debian, 3, Options { config, ..Options::tls() });
     let serving = || observe(&cluster, 0, &json!({ "cluster": false }))["serving"] == true;
     assert!(serving());
     let value = "x".repeat(100_000);
@@ -219,7 +219,7 @@ fn a_member_with_an_alarm_does_not_count_as_serving() {
 /// One that lost its newest revisions is equal to the others at its own.
 #[test]
 fn a_member_that_is_behind_is_told_by_its_revision() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.etcdctl(&["put", "key", "value"]);
         let (leader, behind) = (cluster.leader(), cluster.follower());

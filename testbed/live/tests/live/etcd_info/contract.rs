@@ -44,7 +44,7 @@ fn is_read_whole(facts: &Value) {
 
 #[test]
 fn a_member_is_told_and_read_whole() {
-    let cluster = Cluster::start(Version::V3_6, 2, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 2, Options::tls());
     let member = cluster.member(0);
     own::write(&member.config_file(), &member.data_dir(), None).unwrap();
     let restore = cluster.directory().join("restore.json");

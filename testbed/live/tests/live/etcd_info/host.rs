@@ -45,7 +45,7 @@ fn a_host_where_nothing_is_yet() {
 
 #[test]
 fn a_fresh_host_finds_out_what_already_runs_there() {
-    let cluster = Cluster::start(Version::V3_6, 2, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 2, Options::tls());
     let fresh = cluster.directory().join("fresh");
     fs::create_dir(&fresh).unwrap();
     let dead = cluster.spare("dead");
@@ -62,7 +62,7 @@ fn a_fresh_host_finds_out_what_already_runs_there() {
 #[test]
 fn data_of_another_cluster_is_recognised() {
     let (cluster, other) =
-        (Cluster::start(Version::V3_6, 1, Options::tls()), Cluster::start(Version::V3_6, 1, Options::tls()));
+        (Cluster::start(Version::Debian, 1, Options::tls()), Cluster::start(Version::Debian, 1, Options::tls()));
     let facts = observe(&cluster, 0, &json!({ "data_dir": other.member(0).data_dir() }));
     assert_eq!(facts["data"]["state"], "member");
     assert_ne!(facts["data"]["cluster_id"], facts["cluster"]["id"]);
@@ -71,7 +71,7 @@ fn data_of_another_cluster_is_recognised() {
 
 #[test]
 fn data_that_cannot_be_read_is_told_with_the_reason() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let directory = cluster.directory().join("odd");
     let wal = directory.join("member/wal");
     fs::create_dir_all(&wal).unwrap();
@@ -89,7 +89,7 @@ fn data_that_cannot_be_read_is_told_with_the_reason() {
 
 #[test]
 fn a_certificate_tells_how_long_it_lasts() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let of = |files: &etcd_testbed::CertFiles| {
         observe(&cluster, 0, &json!({ "cert_file": files.cert }))["certificate"].clone()
     };
@@ -115,7 +115,7 @@ fn a_log_that_is_left_beside_data_that_is_gone_is_told() {
     let wal = tempfile::tempdir().unwrap();
     let wal = wal.path().join("wal");
     let config = vec![("wal-dir", format!("{wal:?}"))];
-    let cluster = Cluster::start(Version::V3_6, 1, Options { config, ..Options::tls() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { config, ..Options::tls() });
     let look = || {
         let mut options = super::options(&cluster, 0);
         options.as_object_mut().unwrap().extend([

@@ -12,7 +12,7 @@ fn logins(cluster: &Cluster, password: &str) -> Value {
 }
 
 #[test]
-fn passwords_are_tried_on_the_member() {
+fn passwords_are_tried_on_the_member_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         let found = |enabled, has_root, accepted, empty: &[&str]| json!({ "enabled": enabled, "has_root": has_root, "accepted": accepted, "empty_password": empty });
@@ -36,7 +36,7 @@ fn passwords_are_tried_on_the_member() {
 }
 
 #[test]
-fn every_version_reports_a_wrong_password() {
+fn every_version_reports_a_wrong_password_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));
         let with = |password: &str| observe(&cluster, 0, &json!({ "login_user": "root", "login_password": password }));
@@ -48,7 +48,7 @@ fn every_version_reports_a_wrong_password() {
 }
 
 #[test]
-fn a_root_without_a_password_logs_in_by_its_certificate() {
+fn a_root_without_a_password_logs_in_by_its_certificate_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         let root = cluster.enable_auth_by_certificate();

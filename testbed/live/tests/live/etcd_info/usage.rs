@@ -36,7 +36,7 @@ fn fill(cluster: &Cluster, prefix: &str, count: usize) {
 
 #[test]
 fn nobody_uses_a_fresh_cluster() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let leases = json!({ "count": 0, "sample": [] });
         let wanted = json!({ "leases": leases, "watchers": 0, "writes": 0, "clients": [], "keys": 0, "complete": true, "revision": 1 });
@@ -47,7 +47,7 @@ fn nobody_uses_a_fresh_cluster() {
 }
 
 #[test]
-fn leases_and_clients_are_named() {
+fn leases_and_clients_are_named_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let lease = cluster.etcdctl(&["lease", "grant", "600"]);
@@ -78,7 +78,7 @@ fn leases_and_clients_are_named() {
 /// They come back with a backup, and its claim does so with its lease.
 #[test]
 fn what_this_collection_keeps_in_a_cluster_is_no_use_of_it() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let lease = |key: &str| {
             let granted = cluster.etcdctl(&["lease", "grant", "600"]);
@@ -121,7 +121,7 @@ fn usage_during_claims(cluster: &Cluster, key: &str, most: usize) -> Value {
 
 /// Backups and turns come at any time, and a claim that a restore has brought back expires.
 #[test]
-fn claims_that_begin_and_end_count_only_if_they_are_a_clients() {
+fn claims_that_begin_and_end_count_only_if_they_are_a_clients_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let own = usage_during_claims(&cluster, "/quorum.etcd/backup/claim", 50);
@@ -133,7 +133,7 @@ fn claims_that_begin_and_end_count_only_if_they_are_a_clients() {
 
 #[test]
 fn whoever_may_not_read_everything_is_told_so() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::auth("secret"));
+    let cluster = Cluster::start(Version::Debian, 1, Options::auth("secret"));
     cluster.etcdctl(&["user", "add", "guest:guest"]);
     let guest = json!({ "usage": true, "login_user": "guest", "login_password": "guest" });
     let facts = observe(&cluster, 0, &guest);
@@ -144,7 +144,7 @@ fn whoever_may_not_read_everything_is_told_so() {
 
 #[test]
 fn many_keys_are_looked_through_page_by_page() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::default());
         fill(&cluster, "/first/", 2100);
         fill(&cluster, "/registry/pods/", 2100);
@@ -158,7 +158,7 @@ fn many_keys_are_looked_through_page_by_page() {
 
 #[test]
 fn a_large_cluster_is_judged_by_known_prefixes() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     fill(&cluster, "/data/", 12_000);
     cluster.etcdctl(&["put", "/service/pg-main/initialize", "1"]);
     let usage = usage(&cluster, 0, &json!({}));
@@ -167,7 +167,7 @@ fn a_large_cluster_is_judged_by_known_prefixes() {
 }
 
 #[test]
-fn watchers_and_writes_are_counted() {
+fn watchers_and_writes_are_counted_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         let mut options = options(&cluster, 0);
@@ -194,7 +194,7 @@ fn watchers_and_writes_are_counted() {
 
 #[test]
 fn without_a_leader_nothing_is_claimed() {
-    let cluster = Cluster::start(Version::V3_6, 2, Options::default());
+    let cluster = Cluster::start(Version::Debian, 2, Options::default());
     cluster.member(0).kill();
     wait_for("the loss of the leader", || cluster.member(1).metric("etcd_server_has_leader") == Some(0.0));
     assert_eq!(usage(&cluster, 1, &json!({})), Value::Null);
@@ -202,7 +202,7 @@ fn without_a_leader_nothing_is_claimed() {
 
 #[test]
 fn the_cluster_has_to_be_asked_for() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let mut options = options(&cluster, 0);
     (options["usage"], options["cluster"]) = (json!(true), json!(false));
     let before = revisions(&cluster);

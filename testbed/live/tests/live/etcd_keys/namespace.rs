@@ -32,7 +32,7 @@ fn put(cluster: &Cluster, key: &str, metadata: &Value) {
 
 #[test_case(Version::V3_4, "", false; "from a revision")]
 #[test_case(Version::V3_7, "/site.a/k8s", true; "from a snapshot, with another prefix")]
-fn its_objects_return_owners_first_and_nothing_else(version: Version, prefix: &str, from_file: bool) {
+fn its_objects_return_owners_first_and_nothing_else_by_version(version: Version, prefix: &str, from_file: bool) {
     // Each key gets a revision of its own.
     let config = vec![("max-txn-ops", "1".to_owned())];
     let cluster = Cluster::start(version, 1, Options { config, ..Options::default() });
@@ -64,7 +64,7 @@ fn its_objects_return_owners_first_and_nothing_else(version: Version, prefix: &s
 
 #[test]
 fn a_namespace_that_is_terminating_or_unknown_is_refused() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     put(&cluster, "/registry/namespaces/shop", &json!({ "uid": "a" }));
     put(&cluster, "/registry/namespaces/shop", &json!({ "uid": "a", "deletionTimestamp": "2026-01-02T03:04:05Z" }));
     for (namespace, at, cause) in [
@@ -82,7 +82,7 @@ fn a_namespace_that_is_terminating_or_unknown_is_refused() {
 
 #[test]
 fn a_claim_keeps_its_volume() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let claim = "/registry/persistentvolumeclaims/shop/data";
     put(&cluster, "/registry/namespaces/shop", &json!({ "uid": "a" }));
     for metadata in [json!({ "uid": "old" }), json!({ "uid": "new" }), json!({ "uid": "new", "labels": {} })] {

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn members_are_added_while_clients_write() {
+fn members_are_added_while_clients_write_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let mut cluster = start(version, 1);
         for name in ["etcd-2", "etcd-3"] {
@@ -55,7 +55,7 @@ fn members_are_added_while_clients_write() {
 
 #[test]
 fn one_call_adds_a_member_and_waits_until_it_has_started() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = start(version, 1);
         let member = cluster.spare("etcd-2");
         let result = std::thread::scope(|scope| {
@@ -73,7 +73,7 @@ fn one_call_adds_a_member_and_waits_until_it_has_started() {
 
 #[test]
 fn a_learner_that_does_not_start_is_removed_and_the_next_run_can_continue() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = start(version, 1);
         let member = cluster.spare("etcd-2");
         let before = fixed(&cluster);
@@ -98,7 +98,7 @@ fn a_learner_that_does_not_start_is_removed_and_the_next_run_can_continue() {
 
 #[test]
 fn a_learner_is_promoted_only_if_requested() {
-    let cluster = start(Version::V3_6, 1);
+    let cluster = start(Version::Debian, 1);
     let member = cluster.spare("etcd-2");
     prepare(&member, &ok(&cluster, &member_options("announced", &member)));
     member.spawn();
@@ -115,7 +115,7 @@ fn a_learner_is_promoted_only_if_requested() {
 
 #[test]
 fn a_learner_that_hangs_is_not_promoted() {
-    let cluster = start(Version::V3_6, 1);
+    let cluster = start(Version::Debian, 1);
     let member = cluster.spare("etcd-2");
     prepare(&member, &ok(&cluster, &member_options("announced", &member)));
     member.spawn();
@@ -135,7 +135,7 @@ fn a_learner_that_hangs_is_not_promoted() {
 }
 
 #[test]
-fn a_dead_member_is_replaced_at_the_same_address() {
+fn a_dead_member_is_replaced_at_the_same_address_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = start(version, 3);
         let dead = cluster.follower();
@@ -163,7 +163,7 @@ fn a_dead_member_is_replaced_at_the_same_address() {
 
 /// Right after its start, etcd counts no peer as connected, and refuses changes.
 #[test]
-fn the_module_waits_for_a_cluster_that_has_just_started() {
+fn the_module_waits_for_a_cluster_that_has_just_started_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = start(version, 3);
         let follower = cluster.member(cluster.follower());
@@ -176,7 +176,7 @@ fn the_module_waits_for_a_cluster_that_has_just_started() {
 /// An ID is a hash of the URLs and the current second, and a removed one cannot be used again.
 #[test]
 fn a_member_can_join_again_right_after_its_removal() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = start(version, 1);
         let member = cluster.spare("etcd-2");
         for _ in 0..3 {
@@ -189,7 +189,7 @@ fn a_member_can_join_again_right_after_its_removal() {
 
 #[test]
 fn concurrent_runs_add_one_member() {
-    for version in Version::tested(&[Version::V3_7]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = start(version, 1);
         let member = cluster.spare("etcd-2");
         let results = std::thread::scope(|scope| {
@@ -205,7 +205,7 @@ fn concurrent_runs_add_one_member() {
 
 #[test]
 fn only_one_of_two_members_can_join_at_a_time() {
-    let cluster = start(Version::V3_6, 1);
+    let cluster = start(Version::Debian, 1);
     let members = [cluster.spare("etcd-2"), cluster.spare("etcd-3")];
     let results = std::thread::scope(|scope| {
         let cluster = &cluster;
@@ -221,7 +221,7 @@ fn only_one_of_two_members_can_join_at_a_time() {
 
 #[test]
 fn peer_urls_are_updated() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = start(version, 3);
         let member = cluster.member(cluster.follower());
         let more = json!({ "state": "present", "name": member.name(), "peer_urls": [member.peer_url(), "https://127.0.0.1:19"] });
@@ -238,7 +238,7 @@ fn peer_urls_are_updated() {
 }
 
 #[test]
-fn new_urls_do_not_promote_a_learner() {
+fn new_urls_do_not_promote_a_learner_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = start(version, 1);
         let member = cluster.spare("etcd-2");

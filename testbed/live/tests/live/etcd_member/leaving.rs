@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn the_leader_is_removed_while_clients_write() {
+fn the_leader_is_removed_while_clients_write_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = start(version, 3);
         let leader = cluster.leader();
@@ -37,7 +37,7 @@ fn the_leader_is_removed_while_clients_write() {
 }
 
 #[test]
-fn members_are_removed_until_one_is_left() {
+fn members_are_removed_until_one_is_left_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = start(version, 3);
         // First a stopped member, by its URL and with all endpoints; then a running one, by its ID.
@@ -65,7 +65,7 @@ fn members_are_removed_until_one_is_left() {
 
 #[test]
 fn a_learner_is_removed_before_and_after_it_has_started() {
-    for version in Version::tested(&[Version::V3_7]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = start(version, 1);
         let member = cluster.spare("etcd-2");
         let absent = json!({ "state": "absent", "peer_urls": [member.peer_url()] });
@@ -85,7 +85,7 @@ fn a_learner_is_removed_before_and_after_it_has_started() {
 
 #[test]
 fn no_member_is_removed_without_a_quorum() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let kept = cluster.leader();
         let down = cluster.member(cluster.follower());
@@ -113,7 +113,7 @@ fn no_member_is_removed_without_a_quorum() {
 
 /// Without a leader, logging in is impossible, and since 3.5.28 and 3.6.9 the member list requires a login.
 #[test]
-fn nothing_is_done_without_a_leader_if_authentication_is_enabled() {
+fn nothing_is_done_without_a_leader_if_authentication_is_enabled_by_version() {
     let cluster = start(Version::V3_6, 3);
     let kept = cluster.leader();
     (0..3).filter(|index| *index != kept).for_each(|index| cluster.member(index).kill());
@@ -127,7 +127,7 @@ fn nothing_is_done_without_a_leader_if_authentication_is_enabled() {
 
 #[test]
 fn a_serving_member_is_not_removed_while_another_one_is_down() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = start(version, 3);
         let down = cluster.member(cluster.follower());
         down.kill();
@@ -151,7 +151,7 @@ fn a_serving_member_is_not_removed_while_another_one_is_down() {
 
 #[test]
 fn with_two_of_five_members_down_one_is_removed_only_with_force() {
-    let cluster = start(Version::V3_6, 5);
+    let cluster = start(Version::Debian, 5);
     let leader = cluster.leader();
     let down: Vec<&Member> =
         (0..5).filter(|index| *index != leader).take(2).map(|index| cluster.member(index)).collect();
@@ -171,7 +171,7 @@ fn with_two_of_five_members_down_one_is_removed_only_with_force() {
 
 #[test]
 fn members_of_another_cluster_are_not_changed() {
-    let cluster = start(Version::V3_6, 1);
+    let cluster = start(Version::Debian, 1);
     let id = etcd_cluster::hex(view(&cluster).id);
     let member = cluster.spare("etcd-2");
     for state in ["announced", "present", "absent"] {
@@ -186,7 +186,7 @@ fn members_of_another_cluster_are_not_changed() {
 
 #[test]
 fn all_invalid_options_are_reported_together() {
-    let cluster = start(Version::V3_6, 1);
+    let cluster = start(Version::Debian, 1);
     let wanted = json!({ "name": "a,b", "peer_urls": ["https://10.0.0.1"], "id": "xyz", "cluster_id": "" });
     let parts = ["\"a,b\" is not a valid", "has no port", "id \"xyz\" is not an ID", "cluster_id \"\" is not an ID"];
     refused(&cluster, &wanted, ErrorKind::InvalidOption, &parts);

@@ -28,7 +28,7 @@ fn urls(urls: &[&str]) -> Vec<String> {
 }
 
 #[test]
-fn refusals_for_learners() {
+fn refusals_for_learners_by_version() {
     for version in Version::ALL {
         let cluster = start(version, 1);
         let founder = view(&cluster).members[0].id;
@@ -52,7 +52,7 @@ fn refusals_for_learners() {
 }
 
 #[test]
-fn refusals_for_the_same_member_in_the_same_second() {
+fn refusals_for_the_same_member_in_the_same_second_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = start(version, 1);
         let add = async |client: &MemberClient| calls::add(client, "add", &urls(&[URL]), true).await;
@@ -73,7 +73,7 @@ fn refusals_for_the_same_member_in_the_same_second() {
 }
 
 #[test]
-fn refusals_of_a_cluster_with_unstarted_voters() {
+fn refusals_of_a_cluster_with_unstarted_voters_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = start(version, 1);
         // After the first one, the quorum is two, and only one member has started.
@@ -88,7 +88,7 @@ fn refusals_of_a_cluster_with_unstarted_voters() {
 }
 
 #[test]
-fn refusals_of_a_cluster_with_disconnected_members() {
+fn refusals_of_a_cluster_with_disconnected_members_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = start(version, 3);
         let down = cluster.follower();

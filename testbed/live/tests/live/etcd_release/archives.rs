@@ -64,7 +64,7 @@ pub(crate) fn script(version: &str) -> Files {
 /// The header of an executable for a machine on which no test runs.
 pub(crate) fn for_another_machine() -> Files {
     let mut header = vec![0; 64];
-    File::open(Version::V3_6.executable("etcd")).unwrap().read_exact(&mut header).unwrap();
+    File::open(Version::Debian.executable("etcd")).unwrap().read_exact(&mut header).unwrap();
     // RISC-V.
     header[18..20].copy_from_slice(&243_u16.to_le_bytes());
     ["etcd", "etcdctl"].map(|name| (name.to_owned(), Content::Bytes(header.clone()))).into()

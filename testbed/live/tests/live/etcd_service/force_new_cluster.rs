@@ -9,7 +9,7 @@ use serde_json::json;
 /// The member becomes the only one of its cluster, with all keys and the same IDs, also after later starts without the
 /// flag.
 #[test]
-fn a_surviving_member_becomes_the_only_one() {
+fn a_surviving_member_becomes_the_only_one_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("Secret.1"));
         cluster.etcdctl(&["put", "kept", "value"]);
@@ -73,7 +73,7 @@ fn a_surviving_member_becomes_the_only_one() {
 
 /// All acknowledged and all later writes are kept. If etcd would lose some, the module refuses, and names another way.
 #[test]
-fn a_surviving_member_that_was_killed_loses_no_writes() {
+fn a_surviving_member_that_was_killed_loses_no_writes_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let survivor = cluster.member(cluster.follower());

@@ -5,7 +5,7 @@ use etcd_testbed::{Cluster, Options, Version};
 use serde_json::json;
 
 #[test]
-fn root_gets_a_new_password_on_all_members() {
+fn root_gets_a_new_password_on_all_members_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let members = if version == Version::V3_4 { 1 } else { 3 };
         let cluster = Cluster::start(version, members, Options::auth("Lost.1"));

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 /// A member that does not serve is dispensable only if the others are a quorum without it.
 #[test]
 fn a_member_with_a_leader_is_needed() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
         let quorum_role = |member: usize, unit: &Unit, changes: &Value| {
             let params = params(&cluster, member, changes);
@@ -46,7 +46,7 @@ fn a_member_with_a_leader_is_needed() {
 /// have a leader.
 #[test]
 fn a_member_that_does_not_answer_may_be_needed() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::auth("secret"));
+    let cluster = Cluster::start(Version::Debian, 1, Options::auth("secret"));
     let runtime = tempfile::tempdir().unwrap();
     let config = cluster.member(0).config_file();
     let quorum_role = |force: bool| {
@@ -69,7 +69,7 @@ fn a_member_that_does_not_answer_may_be_needed() {
 /// other.
 #[test]
 fn no_member_restarts_with_a_new_ca_before_it_has_a_new_certificate() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let places = tempfile::tempdir().unwrap();
     let replacement = Pki::create(&places.path().join("pki"), "replacement").ca_cert();
     std::fs::copy(cluster.pki().ca_cert(), places.path().join("ca.crt")).unwrap();

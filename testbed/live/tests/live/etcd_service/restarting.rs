@@ -9,7 +9,7 @@ use serde_json::json;
 
 #[test]
 fn no_other_member_restarts_while_one_is_down() {
-    for version in Version::tested(&[Version::V3_5]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let always = json!({ "state": "restarted", "restart_when": "always" });
         assert_eq!(run(&cluster, 0, &always, true).unwrap().values["actions"], json!(["restart"]));
@@ -34,7 +34,7 @@ fn no_other_member_restarts_while_one_is_down() {
 
 #[test]
 fn no_member_restarts_if_the_cluster_does_not_answer() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let other = json!({ "endpoints": [cluster.spare("dead").client_url(), cluster.endpoints()[0]], "data_dir": "/x" });
     refused(guarded(&cluster, 0, &other), &["unknown which member", "/x contains no data", FORCE]);
     cluster.member(0).kill();
@@ -47,7 +47,7 @@ fn no_member_restarts_if_the_cluster_does_not_answer() {
 
 #[test]
 fn no_member_restarts_without_a_quorum() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 2, Options::tls());
         cluster.member(0).kill();
         wait_for("the loss of the leader", || cluster.member(1).metric("etcd_server_has_leader") == Some(0.0));
@@ -63,7 +63,7 @@ fn no_member_restarts_without_a_quorum() {
 /// All members keep serving, but none restarts before it is known which data is right.
 #[test]
 fn with_the_alarm_corrupt_members_start_but_do_not_restart() {
-    for version in Version::tested(&[Version::V3_6]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let params = params(&cluster, 0, &json!({}));
         let mut of = AlarmOptions::new();
@@ -86,7 +86,7 @@ fn with_the_alarm_corrupt_members_start_but_do_not_restart() {
 }
 
 #[test]
-fn leadership_is_transferred_to_a_serving_member_without_lost_writes() {
+fn leadership_is_transferred_to_a_serving_member_without_lost_writes_by_version() {
     let login = json!({ "login_user": "root", "login_password": "secret" });
     for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::auth("secret"));
@@ -102,7 +102,7 @@ fn leadership_is_transferred_to_a_serving_member_without_lost_writes() {
 
 #[test]
 fn a_forced_restart_of_the_leader_transfers_leadership_to_a_serving_member() {
-    for version in Version::tested(&[Version::V3_7]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         let (leader, down) = (cluster.leader(), cluster.follower());
         cluster.member(down).kill();
@@ -119,7 +119,7 @@ fn a_forced_restart_of_the_leader_transfers_leadership_to_a_serving_member() {
 
 #[test]
 fn with_two_members_the_other_one_becomes_the_leader() {
-    let cluster = Cluster::start(Version::V3_6, 2, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 2, Options::tls());
     let before = cluster.leader();
     hand_over_from(&cluster, before, &json!({})).unwrap();
     assert_eq!(cluster.leader(), 1 - before);
@@ -127,7 +127,7 @@ fn with_two_members_the_other_one_becomes_the_leader() {
 
 #[test]
 fn learners_never_lead_and_do_not_prevent_a_restart() {
-    let mut cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let mut cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let learner = cluster.spare("etcd-2");
     cluster.etcdctl(&["member", "add", "etcd-2", "--learner", "--peer-urls", &learner.peer_url()]);
     guarded(&cluster, 0, &json!({})).unwrap();
@@ -143,7 +143,7 @@ fn learners_never_lead_and_do_not_prevent_a_restart() {
 
 #[test]
 fn a_single_member_may_restart() {
-    for version in Version::tested(&[Version::V3_4]) {
+    for version in Version::tested(&[Version::Debian]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         hand_over_from(&cluster, 0, &json!({})).unwrap();
         assert_eq!(cluster.leader(), 0, "{version:?}");

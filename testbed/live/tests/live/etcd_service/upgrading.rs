@@ -111,7 +111,7 @@ fn release(version: Version) -> Release {
 }
 
 #[test]
-fn members_are_upgraded_one_by_one_without_lost_writes() {
+fn members_are_upgraded_one_by_one_without_lost_writes_by_version() {
     let cluster = Cluster::start(Version::V3_5, 3, Options::auth("secret"));
     let new = release(Version::V3_6);
     let hosts = [0, 1, 2].map(|member| Host::new(&cluster, member));
@@ -143,7 +143,7 @@ fn members_are_upgraded_one_by_one_without_lost_writes() {
 
 /// The client URLs then serve only gRPC, and no host knows the ports of the other members.
 #[test]
-fn members_with_separate_listeners_for_http_are_upgraded() {
+fn members_with_separate_listeners_for_http_are_upgraded_by_version() {
     let cluster = Cluster::start(Version::V3_5, 2, Options::auth("secret"));
     let new = release(Version::V3_6);
     let hosts = [0, 1].map(|member| Host::new(&cluster, member));
@@ -159,7 +159,7 @@ fn members_with_separate_listeners_for_http_are_upgraded() {
 }
 
 #[test]
-fn members_are_downgraded_one_by_one_without_lost_writes() {
+fn members_are_downgraded_one_by_one_without_lost_writes_by_version() {
     let cluster = Cluster::start(Version::V3_5, 3, Options::auth("secret"));
     let (old, new) = (release(Version::V3_5), release(Version::V3_6));
     let hosts = [0, 1, 2].map(|member| Host::new(&cluster, member));
@@ -180,7 +180,7 @@ fn members_are_downgraded_one_by_one_without_lost_writes() {
 }
 
 #[test]
-fn a_release_that_does_not_start_is_put_back() {
+fn a_release_that_does_not_start_is_put_back_by_version() {
     let cluster = Cluster::start(Version::V3_5, 3, Options::auth("secret"));
     let old = release(Version::V3_5);
     let host = Host::new(&cluster, 0);
@@ -203,7 +203,7 @@ fn a_release_that_does_not_start_is_put_back() {
 /// has no leader to ask.
 #[test_case(3, false; "in a cluster")]
 #[test_case(1, true; "the only member")]
-fn an_interrupted_upgrade_is_put_back_too(members: usize, force: bool) {
+fn an_interrupted_upgrade_is_put_back_too_by_version(members: usize, force: bool) {
     let cluster = Cluster::start(Version::V3_5, members, Options::auth("secret"));
     let old = release(Version::V3_5);
     let host = Host::new(&cluster, 0);
@@ -218,7 +218,7 @@ fn an_interrupted_upgrade_is_put_back_too(members: usize, force: bool) {
 
 /// The record of the old release may be left from an upgrade that was interrupted long ago.
 #[test]
-fn a_release_that_the_cluster_has_outgrown_is_not_put_back() {
+fn a_release_that_the_cluster_has_outgrown_is_not_put_back_by_version() {
     let cluster = Cluster::start(Version::V3_5, 1, Options::auth("secret"));
     let old = release(Version::V3_5);
     let host = Host::new(&cluster, 0);
@@ -235,7 +235,7 @@ fn a_release_that_the_cluster_has_outgrown_is_not_put_back() {
 
 /// An interrupted downgrade may have continued on the host after this upgrade was planned.
 #[test]
-fn a_member_is_never_moved_by_two_minor_versions() {
+fn a_member_is_never_moved_by_two_minor_versions_by_version() {
     let cluster = Cluster::start(Version::V3_5, 1, Options::auth("secret"));
     let host = Host::new(&cluster, 0);
     let pid = cluster.member(0).pid();
@@ -245,7 +245,7 @@ fn a_member_is_never_moved_by_two_minor_versions() {
 }
 
 #[test]
-fn an_etcd_binary_that_never_changes_is_refused() {
+fn an_etcd_binary_that_never_changes_is_refused_by_version() {
     let cluster = Cluster::start(Version::V3_5, 1, Options::auth("secret"));
     let host = Host::new(&cluster, 0);
     let pid = cluster.member(0).pid();
@@ -256,7 +256,7 @@ fn an_etcd_binary_that_never_changes_is_refused() {
 
 /// A client still uses the v2 API of one member. All members store what it writes.
 #[test]
-fn content_of_the_v2_store_is_deleted_if_that_is_allowed() {
+fn content_of_the_v2_store_is_deleted_if_that_is_allowed_by_version() {
     let cluster = Cluster::start(Version::V3_5, 3, Options::auth("secret"));
     let new = release(Version::V3_6);
     let old_client = cluster.member(2);
@@ -302,7 +302,7 @@ fn content_of_the_v2_store_is_deleted_if_that_is_allowed() {
 
 /// Only the old release can check that, once the member is stopped.
 #[test]
-fn data_with_content_of_the_v2_store_keeps_the_old_release() {
+fn data_with_content_of_the_v2_store_keeps_the_old_release_by_version() {
     let cluster = Cluster::start(Version::V3_5, 3, Options::auth("secret"));
     let old = release(Version::V3_5);
     let host = Host::new(&cluster, 0);

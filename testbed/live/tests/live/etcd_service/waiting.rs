@@ -19,7 +19,7 @@ fn until_serving(cluster: &Cluster, changes: &Value, run: Run<'_>, state: impl F
 }
 
 #[test]
-fn started_means_that_the_member_serves() {
+fn started_means_that_the_member_serves_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options { only: Some(1), ..Options::tls() });
         cluster.member(0).wait_up();
@@ -40,7 +40,7 @@ fn started_means_that_the_member_serves() {
 
 /// A learner rejects tokens from before its start, because it does not get them from its leader.
 #[test]
-fn a_new_login_is_used_for_a_learner() {
+fn a_new_login_is_used_for_a_learner_by_version() {
     for version in [Version::V3_6, Version::V3_7] {
         let mut cluster = Cluster::start(version, 1, Options::auth("secret"));
         // After a hundred changes, 3.6 and newer send a snapshot instead of the log.
@@ -73,7 +73,7 @@ fn a_new_login_is_used_for_a_learner() {
 
 #[test]
 fn a_serving_member_is_not_changed() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 3, Options::tls());
     for member in 0..3 {
         let outcome = run(&cluster, member, &json!({ "state": "restarted" }), false).unwrap();
         assert!(!outcome.changed && outcome.diff.is_empty());
@@ -86,7 +86,7 @@ fn a_serving_member_is_not_changed() {
 
 #[test]
 fn waiting_ends_when_the_unit_has_failed() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     cluster.member(0).kill();
     // With a timeout of an hour, waiting would block the test.
     let failure =
@@ -98,7 +98,7 @@ fn waiting_ends_when_the_unit_has_failed() {
 
 #[test]
 fn waiting_for_a_member_without_quorum_ends_at_the_deadline() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options { only: Some(1), ..Options::tls() });
+    let cluster = Cluster::start(Version::Debian, 3, Options { only: Some(1), ..Options::tls() });
     cluster.member(0).wait_up();
     let failure = until_serving(&cluster, &json!({ "timeout": 2 }), Run::Any, || unit(cluster.member(0))).unwrap_err();
     assert!(failure.msg.contains("is active but the member does not serve in time"), "{failure}");
@@ -107,7 +107,7 @@ fn waiting_for_a_member_without_quorum_ends_at_the_deadline() {
 
 #[test]
 fn after_a_restart_answers_of_the_old_process_are_ignored() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let asked = Cell::new(0);
     let id = until_serving(&cluster, &json!({}), Run::Replaced("1"), || {
         asked.set(asked.get() + 1);
@@ -121,7 +121,7 @@ fn after_a_restart_answers_of_the_old_process_are_ignored() {
 /// An earlier process may have read a configuration that was corrected since, a later one has not.
 #[test]
 fn only_the_failure_of_a_later_process_is_final() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     cluster.member(0).kill();
     let params = params(&cluster, 0, &json!({ "timeout": 3600 }));
     let ended = |run: &str| Unit {

@@ -8,7 +8,7 @@ use std::path::Path;
 
 #[test]
 fn a_snapshot_is_synced_before_and_after_it_gets_its_name() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("saved.db");
     let old = dir.path().join("etcd-main-20200101T000000Z-5.db");

@@ -14,7 +14,7 @@ const CALL: &str = "QUORUM_TEST_CALL";
 
 /// A cluster with one member and a database of this size.
 pub(super) fn large(megabytes: usize) -> Cluster {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     etcd_cluster::block_on(async {
         let mut client = Client::connect(cluster.endpoints(), None).await.unwrap();
         for key in 0..megabytes {
@@ -48,7 +48,7 @@ fn interrupt(cluster: &Cluster, options: &Value, dir: &Path, meanwhile: impl FnO
 
 #[test]
 fn no_file_is_left_if_the_member_is_killed() {
-    let cluster = large(200);
+    let cluster = large(60);
     let dir = tempfile::tempdir().unwrap();
     let failure =
         interrupt(&cluster, &json!({ "dir": dir.path() }), dir.path(), || cluster.member(0).kill()).unwrap_err();
@@ -59,7 +59,7 @@ fn no_file_is_left_if_the_member_is_killed() {
 
 #[test]
 fn no_file_is_left_after_a_timeout() {
-    let cluster = large(200);
+    let cluster = large(60);
     let dir = tempfile::tempdir().unwrap();
     let options = json!({ "dir": dir.path(), "timeout": 5 });
     let failure = interrupt(&cluster, &options, dir.path(), || {}).unwrap_err();

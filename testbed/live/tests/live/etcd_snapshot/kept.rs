@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 /// Only older snapshots of the same series are deleted, and check mode predicts that.
 #[test]
 fn the_number_of_snapshots_is_limited() {
-    let cluster = Cluster::start(Version::V3_7, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let dir = tempfile::tempdir().unwrap();
     let others = [
         "db",
@@ -57,7 +57,7 @@ fn the_number_of_snapshots_is_limited() {
 /// In addition to the counted ones, recent snapshots are kept.
 #[test]
 fn the_age_of_snapshots_is_limited() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     let dir = tempfile::tempdir().unwrap();
     let [young, old] = [6, 8].map(|days| {
         let taken = ansible_protocol::clock::now() - jiff::SignedDuration::from_hours(days * 24);

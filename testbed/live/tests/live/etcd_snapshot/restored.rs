@@ -149,7 +149,7 @@ fn saved_members(cluster: &Cluster) -> Value {
 }
 
 #[test]
-fn restored_clusters_of_all_versions_serve_the_saved_data() {
+fn restored_clusters_of_all_versions_serve_the_saved_data_by_version() {
     for version in Version::ALL {
         let auth = Options::auth("S3cret!");
         let source = Cluster::start(version, 3, auth.clone());
@@ -222,7 +222,7 @@ fn restored_clusters_of_all_versions_serve_the_saved_data() {
 /// Each restore replaces the data of the previous one.
 #[test]
 fn a_cluster_is_restored_again_with_another_token() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let member = cluster.member(0);
     let mut options = options(&cluster, member, &file);
     let mut before = restore(&options);

@@ -35,7 +35,7 @@ fn write(cluster: &Cluster) {
 }
 
 #[test]
-fn snapshots_of_all_versions_match_the_status_of_etcdutl() {
+fn snapshots_of_all_versions_match_the_status_of_etcdutl_by_version() {
     for version in Version::ALL {
         for root_password in [None, Some("S3cret!")] {
             let cluster = Cluster::start(version, 3, Options { tls: true, root_password, ..Options::default() });
@@ -83,7 +83,7 @@ fn snapshots_of_all_versions_match_the_status_of_etcdutl() {
 #[test]
 fn keys_of_the_v2_api_cause_a_warning() {
     let config = vec![("enable-v2", "true".to_owned())];
-    let cluster = Cluster::start(Version::V3_5, 1, Options { config, ..Options::tls() });
+    let cluster = Cluster::start(Version::Debian, 1, Options { config, ..Options::tls() });
     cluster.put_v2("/service/leader", "pg-1");
     let warnings = ok(&cluster, &json!({ "path": cluster.directory().join("saved.db") }))["warnings"].to_string();
     assert!(warnings.contains("has keys of etcd's v2 API (enable-v2), which no snapshot holds"), "{warnings}");

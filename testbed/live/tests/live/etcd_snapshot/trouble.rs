@@ -39,7 +39,7 @@ fn all_invalid_options_are_reported_together() {
 
 #[test]
 fn only_a_snapshot_is_replaced() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let dir = tempfile::tempdir().unwrap();
     let at = |name: &str| dir.path().join(name);
     let target = at("good.db");
@@ -72,7 +72,7 @@ fn only_a_snapshot_is_replaced() {
 }
 
 #[test]
-fn saving_requires_the_role_root() {
+fn saving_requires_the_role_root_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         cluster.etcdctl(&["user", "add", "app:xyzzy"]);
@@ -98,7 +98,7 @@ fn saving_requires_the_role_root() {
 
 #[test]
 fn the_snapshot_is_taken_from_the_requested_member() {
-    let mut cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+    let mut cluster = Cluster::start(Version::Debian, 3, Options::tls());
     let dir = tempfile::tempdir().unwrap();
     let (leader, follower) = (cluster.leader(), cluster.follower());
     let member = |from: &str, first: usize| {
@@ -137,7 +137,7 @@ fn the_snapshot_is_taken_from_the_requested_member() {
 }
 
 #[test]
-fn the_data_of_the_last_member_is_saved_only_with_force() {
+fn the_data_of_the_last_member_is_saved_only_with_force_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 3, Options::tls());
         cluster.etcdctl(&["put", "key", "value"]);
@@ -167,7 +167,7 @@ fn the_data_of_the_last_member_is_saved_only_with_force() {
 
 #[test]
 fn saving_fails_if_no_member_answers() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::tls());
+    let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     cluster.member(0).kill();
     let dir = tempfile::tempdir().unwrap();
     refused(&cluster, &json!({ "dir": dir.path() }), dir.path(), ErrorKind::Unreachable, "Connection refused");
@@ -175,7 +175,7 @@ fn saving_fails_if_no_member_answers() {
 
 /// A member sends a damaged database with a matching SHA-256.
 #[test]
-fn a_damaged_database_of_a_member_is_detected() {
+fn a_damaged_database_of_a_member_is_detected_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::tls());
         cluster.etcdctl(&["put", "key", "a value to be found in its page"]);

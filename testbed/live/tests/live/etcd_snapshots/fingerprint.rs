@@ -56,7 +56,7 @@ fn saved(cluster: &Cluster) -> PathBuf {
 
 /// The hash and the number of keys match on each version and after each history, in one pass or in several.
 #[test]
-fn it_is_the_hash_that_etcd_returns() {
+fn it_is_the_hash_that_etcd_returns_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::default());
         let mut runner = proptest::test_runner::TestRunner::new(ProptestConfig {
@@ -104,7 +104,7 @@ fn it_is_the_hash_that_etcd_returns() {
 
 /// A cluster that was restored with raised revisions has an empty record, which is not a key, and a scheduled compaction.
 #[test]
-fn raised_revisions_count_as_in_etcd() {
+fn raised_revisions_count_as_in_etcd_by_version() {
     for version in [Version::V3_6, Version::V3_7] {
         let cluster = Cluster::start(version, 1, Options::default());
         for key in 0..5 {
@@ -143,7 +143,7 @@ fn raised_revisions_count_as_in_etcd() {
 }
 
 #[test]
-fn users_and_roles_are_read() {
+fn users_and_roles_are_read_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("S3cret!"));
         for words in

@@ -87,7 +87,7 @@ fn hash(path: &Path) -> u32 {
 }
 
 #[test]
-fn the_result_is_that_of_every_version_of_etcd() {
+fn the_result_is_that_of_every_version_of_etcd_by_version() {
     for version in Version::ALL {
         let cluster = Cluster::start(version, 1, Options::default());
         let empty = save(&cluster, "empty.db");
@@ -108,7 +108,7 @@ fn the_result_is_that_of_every_version_of_etcd() {
 }
 
 #[test]
-fn keys_are_counted_during_a_compaction() {
+fn keys_are_counted_during_a_compaction_by_version() {
     for version in [Version::V3_6, Version::V3_7] {
         let config =
             vec![("compaction-batch-limit", "50".to_owned()), ("compaction-sleep-interval", "60000000000".to_owned())];
@@ -153,7 +153,7 @@ fn keys_are_counted_during_a_compaction() {
 }
 
 #[test]
-fn a_copy_of_a_members_database_needs_without_hash() {
+fn a_copy_of_a_members_database_needs_without_hash_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_6]) {
         let cluster = Cluster::start(version, 1, Options::default());
         cluster.etcdctl(&["put", "key", "value"]);

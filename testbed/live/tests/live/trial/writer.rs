@@ -47,7 +47,7 @@ fn write_while(cluster: &Cluster, meanwhile: impl FnOnce(&dyn Fn() -> usize)) ->
 
 #[test]
 fn no_write_is_lost_when_the_leader_is_killed() {
-    let cluster = Cluster::start(Version::V3_6, 3, Options::auth("secret"));
+    let cluster = Cluster::start(Version::Debian, 3, Options::auth("secret"));
     let (report, log) = write_while(&cluster, |acknowledged| {
         cluster.member(cluster.leader()).kill();
         let before = acknowledged();
@@ -62,7 +62,7 @@ fn no_write_is_lost_when_the_leader_is_killed() {
 
 #[test]
 fn a_lost_write_is_reported() {
-    let cluster = Cluster::start(Version::V3_6, 1, Options::auth("secret"));
+    let cluster = Cluster::start(Version::Debian, 1, Options::auth("secret"));
     let lost = format!("{PREFIX}{:010}", 3);
     let (report, _) = write_while(&cluster, |_| drop(cluster.etcdctl(&["del", &lost])));
     assert_eq!(report.lost, [lost]);

@@ -29,7 +29,7 @@ fn restore(options: &Value, made: &[&Path]) -> Vec<(PathBuf, PathBuf)> {
 
 #[test]
 fn data_is_synced_before_and_after_it_gets_its_name() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let (member, data_dir) = (cluster.member(0), cluster.member(0).data_dir());
     let options = options(&cluster, member, &file);
     for round in [1, 2] {
@@ -46,7 +46,7 @@ fn data_is_synced_before_and_after_it_gets_its_name() {
 /// The same if `member` and the log are renamed separately.
 #[test]
 fn data_in_a_mount_point_and_a_separate_log_are_synced_too() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let (data_dir, wal) = (cluster.member(0).data_dir(), cluster.directory().join("log"));
     fs::create_dir(&data_dir).unwrap();
     let _mount = Tmpfs::mount(&data_dir, "600m");

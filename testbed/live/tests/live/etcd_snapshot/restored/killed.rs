@@ -41,7 +41,7 @@ fn an_interrupted_restore_leaves_old_data_new_data_or_none() {
     let file = source.directory().join("large.db");
     ok(&source, &json!({ "path": file }));
     source.member(0).kill();
-    let cluster = Cluster::start(Version::V3_6, 1, Options::default());
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
     cluster.etcdctl(&["put", "key", "old"]);
     let member = cluster.member(0);
     member.stop();
@@ -98,7 +98,7 @@ fn an_interrupted_restore_leaves_old_data_new_data_or_none() {
 
 #[test]
 fn concurrent_restores_have_the_result_of_one() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let dir = cluster.directory().join("etcd-1");
     // First without data, then with the data of the previous round.
     for round in 0..5 {
@@ -125,7 +125,7 @@ impl Slow {
     fn new(dir: &Path) -> Self {
         let (fifo, tool) = (dir.join("fifo"), dir.join("tool"));
         nix::unistd::mkfifo(&fifo, nix::sys::stat::Mode::S_IRWXU).unwrap();
-        let real = super::tool(Version::V3_6);
+        let real = super::tool(Version::Debian);
         let wait = format!("case \"$*\" in *--help|version) ;; *) read line < {} ;; esac", fifo.display());
         fs::write(&tool, format!("#!/bin/sh\n{wait}\nexec {} \"$@\"\n", real.display())).unwrap();
         fs::set_permissions(&tool, fs::Permissions::from_mode(0o755)).unwrap();
@@ -140,7 +140,7 @@ impl Slow {
 /// A tool may still run after its module was killed. Its directory is deleted only after it has exited.
 #[test]
 fn the_directory_of_a_running_tool_is_not_deleted() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let dir = cluster.directory().join("etcd-1");
     let slow = Slow::new(cluster.directory());
     let options = options(&cluster, cluster.member(0), &file);
@@ -164,7 +164,7 @@ fn the_directory_of_a_running_tool_is_not_deleted() {
 /// another run has undone the restore.
 #[test]
 fn a_restore_that_is_still_running_is_detected_and_can_be_undone() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let (member, dir) = (cluster.member(0), cluster.directory().join("etcd-1"));
     member.start();
     member.stop();

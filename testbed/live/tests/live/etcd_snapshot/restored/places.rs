@@ -46,7 +46,7 @@ fn aside(done: &Value, name: &str) -> PathBuf {
 #[test]
 fn owner_and_permissions_are_kept_or_set() {
     etcd_testbed::require_root();
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let data_dir = cluster.member(0).data_dir();
     let options = options(&cluster, cluster.member(0), &file);
     // The role creates the directory before the restore.
@@ -78,7 +78,7 @@ fn owner_and_permissions_are_kept_or_set() {
 
 #[test]
 fn in_a_mount_point_only_the_member_directory_is_replaced() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let data_dir = cluster.member(0).data_dir();
     fs::create_dir(&data_dir).unwrap();
     let _mount = Tmpfs::mount(&data_dir, "600m");
@@ -93,7 +93,7 @@ fn in_a_mount_point_only_the_member_directory_is_replaced() {
 
 #[test]
 fn a_symbolic_link_is_followed_and_kept() {
-    let (file, cluster) = single(Version::V3_7);
+    let (file, cluster) = single(Version::Debian);
     let disk = cluster.directory().join("disk/etcd");
     fs::create_dir_all(&disk).unwrap();
     symlink(&disk, cluster.member(0).data_dir()).unwrap();
@@ -103,7 +103,7 @@ fn a_symbolic_link_is_followed_and_kept() {
 }
 
 #[test]
-fn a_separate_log_is_restored_to_its_own_directory() {
+fn a_separate_log_is_restored_to_its_own_directory_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let (file, cluster) = single(version);
         // The parent directory does not exist yet.
@@ -117,7 +117,7 @@ fn a_separate_log_is_restored_to_its_own_directory() {
 
 #[test]
 fn a_separate_log_can_be_on_a_mount_point() {
-    let (file, cluster) = single(Version::V3_5);
+    let (file, cluster) = single(Version::Debian);
     let wal = cluster.directory().join("log");
     fs::create_dir(&wal).unwrap();
     let _mount = Tmpfs::mount(&wal, "600m");
@@ -130,7 +130,7 @@ fn a_separate_log_can_be_on_a_mount_point() {
 #[test]
 fn a_log_below_the_data_directory_is_restored_with_it() {
     for stays in [false, true] {
-        let (file, cluster) = single(Version::V3_6);
+        let (file, cluster) = single(Version::Debian);
         let data_dir = cluster.member(0).data_dir();
         let wal = data_dir.join("logs/wal");
         if stays {
@@ -143,7 +143,7 @@ fn a_log_below_the_data_directory_is_restored_with_it() {
         assert_eq!(done["restored"]["wal_aside"].is_null(), !stays, "{}", done["restored"]);
         assert_eq!(data_dir.join("notes").exists(), stays);
     }
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let member = cluster.member(0).data_dir().join("member");
     let options = options(&cluster, cluster.member(0), &file);
     let failure = run(&with(&options, &json!({ "wal_dir": member.join("log") }))).unwrap_err();
@@ -152,7 +152,7 @@ fn a_log_below_the_data_directory_is_restored_with_it() {
 }
 
 #[test]
-fn the_tool_of_the_installed_etcd_is_found() {
+fn the_tool_of_the_installed_etcd_is_found_by_version() {
     for version in [Version::V3_4, Version::V3_7] {
         let (file, cluster) = single(version);
         let mut options = options(&cluster, cluster.member(0), &file);
@@ -179,7 +179,7 @@ fn the_tool_of_the_installed_etcd_is_found() {
 #[test]
 fn an_interrupted_restore_is_completed_after_any_step() {
     etcd_testbed::require_root();
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let data_dir = cluster.member(0).data_dir();
     let wal = cluster.directory().join("log");
     let at = |name: &str| cluster.directory().join("etcd-1").join(name);

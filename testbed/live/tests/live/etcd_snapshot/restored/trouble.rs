@@ -43,7 +43,7 @@ fn all_invalid_options_are_reported_together() {
         let failure = run(&given).unwrap_err();
         assert!(failure.kind == ErrorKind::InvalidOption && failure.msg.contains(missing), "{failure}");
     }
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let options = options(&cluster, cluster.member(0), &file);
     for data_dir in ["/", "data", "/data/../etc"] {
         let failure = run(&with(&options, &json!({ "data_dir": data_dir }))).unwrap_err();
@@ -53,7 +53,7 @@ fn all_invalid_options_are_reported_together() {
 
 #[test]
 fn only_an_undamaged_file_is_restored() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let options = options(&cluster, cluster.member(0), &file);
     let mut bytes = fs::read(&file).unwrap();
     let (copy, middle) = (bytes[..bytes.len() - 32].to_vec(), bytes.len() / 2);
@@ -83,7 +83,7 @@ fn script(cluster: &Cluster, body: &str) -> Value {
 }
 
 #[test]
-fn unusable_tools_are_reported() {
+fn unusable_tools_are_reported_by_version() {
     let (file, cluster) = single(Version::V3_6);
     let options = options(&cluster, cluster.member(0), &file);
     let missing = with(&options, &json!({ "tool": "/no/such/etcdutl" }));
@@ -124,7 +124,7 @@ fn unusable_tools_are_reported() {
 }
 
 #[test]
-fn a_snapshot_of_a_newer_version_is_refused() {
+fn a_snapshot_of_a_newer_version_is_refused_by_version() {
     for (newer, older) in
         [(Version::V3_5, Version::V3_4), (Version::V3_6, Version::V3_5), (Version::V3_7, Version::V3_6)]
     {
@@ -145,7 +145,7 @@ fn a_snapshot_of_a_newer_version_is_refused() {
 }
 
 #[test]
-fn a_token_that_was_used_before_is_refused() {
+fn a_token_that_was_used_before_is_refused_by_version() {
     for version in Version::tested(&[Version::V3_5, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::default());
         cluster.etcdctl(&["put", "key", "value"]);
@@ -168,7 +168,7 @@ fn a_token_that_was_used_before_is_refused() {
 /// All members of a cluster must be restored from the same snapshot, also after an interruption.
 #[test]
 fn another_snapshot_with_the_same_token_is_refused() {
-    for version in Version::tested(&[Version::V3_7]) {
+    for version in Version::tested(&[Version::Debian]) {
         let source = Cluster::start(version, 1, Options::default());
         let cluster = fresh(version, 1, Options::default());
         let member = cluster.member(0);
@@ -197,7 +197,7 @@ fn another_snapshot_with_the_same_token_is_refused() {
 
 /// With different revisions, members would serve different data.
 #[test]
-fn another_bump_with_the_same_token_is_refused() {
+fn another_bump_with_the_same_token_is_refused_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let (file, cluster) = single(version);
         let member = cluster.member(0);
@@ -220,7 +220,7 @@ fn another_bump_with_the_same_token_is_refused() {
 /// Without the option, an earlier task might install the package that creates the user.
 #[test]
 fn with_rehearsal_check_mode_refuses_a_missing_user() {
-    let (file, cluster) = single(Version::V3_6);
+    let (file, cluster) = single(Version::Debian);
     let options =
         with(&options(&cluster, cluster.member(0), &file), &json!({ "owner": "nobody-here", "group": "root" }));
     assert_eq!(run(&checked(&options)).unwrap()["changed"], true);
@@ -231,7 +231,7 @@ fn with_rehearsal_check_mode_refuses_a_missing_user() {
 #[test]
 fn missing_space_is_reported_before_any_change() {
     let source = large(60);
-    let cluster = fresh(Version::V3_6, 1, Options::default());
+    let cluster = fresh(Version::Debian, 1, Options::default());
     let member = cluster.member(0);
     let file = save(&source);
     let options = options(&cluster, member, &file);
