@@ -254,7 +254,9 @@ impl Cluster {
         for (name, _) in std::env::vars_os().filter(|(name, _)| name.to_string_lossy().starts_with("ETCDCTL_")) {
             command.env_remove(name);
         }
-        command.args(["--command-timeout", "20s", "--dial-timeout", "20s"]).env("GOGC", "400").stdin(input);
+        command.args(["--command-timeout", "20s", "--dial-timeout", "20s"]).stdin(input);
+        // It mostly starts and exits, which is cheaper without garbage collections and idle threads.
+        command.env("GOGC", "400").env("GOMAXPROCS", "1");
         if !arguments.iter().any(|argument| argument.starts_with("--endpoints")) {
             let running: Vec<String> =
                 self.members.iter().filter(|member| member.pid().is_some()).map(Member::client_url).collect();

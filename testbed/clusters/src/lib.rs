@@ -3,7 +3,7 @@
 //! ```no_run
 //! use etcd_testbed::{Cluster, Options, Version};
 //!
-//! let cluster = Cluster::start(Version::V3_6, 3, Options::tls());
+//! let cluster = Cluster::start(Version::Debian, 3, Options::tls());
 //! cluster.etcdctl(&["put", "key", "value"]);
 //! cluster.member(1).kill();
 //! ```
@@ -55,8 +55,14 @@ pub const PATIENCE: Duration = Duration::from_secs(60);
 /// When it does not within [`PATIENCE`]; `what` goes into the message.
 pub fn wait_for(what: &str, mut condition: impl FnMut() -> bool) {
     let start = Instant::now();
-    while !condition() {
+    loop {
+        let check = Instant::now();
+        if condition() {
+            return;
+        }
         assert!(start.elapsed() < PATIENCE, "waited {} s in vain for: {what}", PATIENCE.as_secs());
-        std::thread::sleep(Duration::from_millis(20));
+
+        // Reading a member's metrics takes about 10 ms of a processor, and etcdctl 30. So a costly check gets a longer pause.
+        std::thread::sleep((check.elapsed() * 8).clamp(Duration::from_millis(20), Duration::from_millis(150)));
     }
 }
