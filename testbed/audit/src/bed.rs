@@ -15,7 +15,7 @@ pub(crate) struct Bed {
     name: String,
     pub(crate) directory: PathBuf,
     /// For each run of Ansible.
-    options: Vec<String>,
+    pub(crate) options: Vec<String>,
     /// Whether another installer has set up the members, and they have not been taken over.
     pub(crate) is_foreign: bool,
 }

@@ -241,21 +241,20 @@ pub(crate) struct Endpoints {
     pub(crate) path: String,
 }
 
-pub(crate) fn read(bed: &Bed) -> Result<Vec<Cluster>> {
-    let inventory: Value = serde_json::from_str(&bed.ansible("ansible-inventory", &["--list"])?)?;
+pub(crate) fn read(bed: &Bed, inventory: &Value) -> Result<Vec<Cluster>> {
     let mut clusters = BTreeMap::<String, Vec<Member>>::new();
-    for host in hosts(&inventory, &inventory["etcd"]["hosts"]) {
+    for host in hosts(inventory, &inventory["etcd"]["hosts"]) {
         let variables = &inventory["_meta"]["hostvars"][&host];
         let mut member = Member::deserialize(variables).with_context(|| format!("the variables of {host}"))?;
         member.address = bed.address(&host)?;
         member.host = host;
         for consumer in &mut member.consumers {
-            consumer.addresses = hosts(&inventory, &consumer.patterns);
+            consumer.addresses = hosts(inventory, &consumer.patterns);
         }
         clusters.entry(member.cluster().to_owned()).or_default().push(member);
     }
     ensure!(!clusters.is_empty(), "the group etcd has no hosts");
-    let monitors = hosts(&inventory, &inventory["infra"]["hosts"]);
+    let monitors = hosts(inventory, &inventory["infra"]["hosts"]);
     Ok(clusters.into_values().map(|members| Cluster { members, monitors: monitors.clone() }).collect())
 }
 

@@ -5,6 +5,7 @@
 
 use anyhow::{Context, Result, ensure};
 use bed::Bed;
+use changes::{Audited, Due};
 use clap::{Arg, ArgAction, Command};
 use inventory::{Cluster, Member};
 
@@ -12,6 +13,8 @@ use inventory::{Cluster, Member};
 mod applications;
 /// Commands on the hosts, and Ansible.
 mod bed;
+/// What has changed since the last audit.
+mod changes;
 /// The sandbox and the peer port.
 mod confinement;
 /// The control plane beside a static pod.
@@ -39,6 +42,12 @@ fn main() -> Result<()> {
     let matches = Command::new("etcd-audit")
         .about("Checks that the clusters of a bed work as its inventory says. INVENTORY names another one.")
         .arg(Arg::new("bed").required(true))
+        .arg(
+            Arg::new("changes")
+                .long("changes")
+                .action(ArgAction::SetTrue)
+                .help("Leaves out check mode, and the checks that no change since the last audit can have affected"),
+        )
         .arg(
             Arg::new("pending")
                 .long("pending")
@@ -71,24 +80,31 @@ fn main() -> Result<()> {
     let bed = Bed::open(matches.get_one::<String>("bed").context("which bed?")?, options, matches.get_flag("foreign"))?;
     let unscheduled: Vec<String> = matches.get_many("unscheduled").into_iter().flatten().cloned().collect();
 
-    let pending = matches.get_flag("pending");
-    let mut results: Vec<_> =
-        inventory::read(&bed)?.iter().flat_map(|cluster| audit(&bed, cluster, pending, &unscheduled)).collect();
-    if !matches.get_flag("unfinished") && !bed.is_foreign {
+    let (pending, is_whole) = (matches.get_flag("pending"), !matches.get_flag("changes"));
+    let last = if is_whole { Audited::default() } else { Audited::last(&bed) };
+    let mut audited = Audited::begin(&bed, &last, format!("pending: {pending}, foreign: {}", bed.is_foreign))?;
+
+    let mut results = Vec::new();
+    for cluster in &inventory::read(&bed, &audited.inventory)? {
+        let membership = on_each(cluster, "membership", |member| members::serves(&bed, cluster, member));
+        // Without that, all else would only time out.
+        if membership.iter().all(Result::is_ok) {
+            let due = audited.compare(&bed, cluster, &last)?;
+            results.extend(audit(&bed, cluster, due, pending, &unscheduled));
+        }
+        results.extend(membership);
+    }
+    if is_whole && !matches.get_flag("unfinished") && !bed.is_foreign {
         results.push(check_mode(&bed, pending).context("check mode"));
     }
+
     let findings: Vec<_> = results.into_iter().filter_map(Result::err).map(|error| format!("{error:#}")).collect();
     ensure!(findings.is_empty(), "the audit has found:\n* {}", findings.join("\n* "));
-    Ok(())
+    audited.save(&bed)
 }
 
-fn audit(bed: &Bed, cluster: &Cluster, pending: bool, unscheduled: &[String]) -> Vec<Result<()>> {
-    let mut results = on_each(cluster, "membership", |member| members::serves(bed, cluster, member));
-    // All else would only time out.
-    if results.iter().any(Result::is_err) {
-        return results;
-    }
-    results.extend(on_each(cluster, "timers", |member| timers::check(bed, cluster, member, unscheduled)));
+fn audit(bed: &Bed, cluster: &Cluster, due: Due, pending: bool, unscheduled: &[String]) -> Vec<Result<()>> {
+    let mut results = on_each(cluster, "timers", |member| timers::check(bed, cluster, member, unscheduled, due));
     for destination in cluster.first().destinations.iter().filter(|_| !unscheduled.iter().any(|job| job == "backup")) {
         results.push(copies::check(bed, cluster, destination).with_context(|| format!("destination {destination}")));
     }
@@ -100,20 +116,29 @@ fn audit(bed: &Bed, cluster: &Cluster, pending: bool, unscheduled: &[String]) ->
     if bed.is_foreign {
         return results;
     }
-    results.extend(on_each(cluster, "release", |member| members::release(bed, member)));
-    results.extend(on_each(cluster, "logins", |member| logins::check(bed, member)));
+
+    if due.members {
+        results.extend(audit_members(bed, cluster, pending));
+    }
     for host in &cluster.monitors {
         results.push(targets::check(bed, cluster, host).with_context(|| format!("targets on {host}")));
     }
+    for consumer in &cluster.first().consumers {
+        results.push(applications::check(bed, consumer).with_context(|| format!("application {}", consumer.name)));
+    }
+    results
+}
+
+fn audit_members(bed: &Bed, cluster: &Cluster, pending: bool) -> Vec<Result<()>> {
+    let mut results = on_each(cluster, "release", |member| members::release(bed, member));
+    results.extend(on_each(cluster, "logins", |member| logins::check(bed, member)));
+    results.extend(cluster.first().authenticates().then(|| permissions::check(bed, cluster).context("permissions")));
+
     // A partial run may leave these out.
     if !pending {
         results.extend(on_each(cluster, "holds", |member| members::holds(bed, member)));
         results.extend(on_each(cluster, "sandbox", |member| confinement::sandbox(bed, member)));
         results.extend(on_each(cluster, "peer port", |member| confinement::peer_port(bed, member)));
-    }
-    results.extend(cluster.first().authenticates().then(|| permissions::check(bed, cluster).context("permissions")));
-    for consumer in &cluster.first().consumers {
-        results.push(applications::check(bed, consumer).with_context(|| format!("application {}", consumer.name)));
     }
     results
 }

@@ -2,13 +2,14 @@
 //! active, and its service succeeds.
 
 use crate::bed::Bed;
+use crate::changes::Due;
 use crate::inventory::{Cluster, Member};
 use anyhow::{Context, Result, bail, ensure};
 
 const UNITS: &str = "/etc/systemd/system";
 
 /// `unscheduled` are jobs of the inventory that the last run leaves to `etcd.yml`.
-pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: &[String]) -> Result<()> {
+pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: &[String], due: Due) -> Result<()> {
     let installed = timers(bed, member)?;
     for (job, schedule) in member.jobs().into_iter().filter(|(job, _)| !unscheduled.iter().any(|other| other == job)) {
         let timer = format!("etcd-{job}.timer");
@@ -27,16 +28,16 @@ pub(crate) fn check(bed: &Bed, cluster: &Cluster, member: &Member, unscheduled: 
             ensure!(installed.contains(&timer), "it lacks {timer}, which {} has", other.name());
         }
     }
-    installed.iter().try_for_each(|timer| works(bed, member, timer))
+    installed.iter().try_for_each(|timer| works(bed, member, timer, due))
 }
 
-fn works(bed: &Bed, member: &Member, timer: &str) -> Result<()> {
+fn works(bed: &Bed, member: &Member, timer: &str, due: Due) -> Result<()> {
     for question in ["is-enabled", "is-active"] {
         bed.on(&member.host, &["systemctl", question, timer]).with_context(|| format!("{timer} would not fire"))?;
     }
     let service = timer.replace(".timer", ".service");
     // A defragmentation that fails tries again after ten minutes.
-    if bed.on(&member.host, &["timeout", "180", "systemctl", "start", &service]).is_err() {
+    if due.jobs && bed.on(&member.host, &["timeout", "180", "systemctl", "start", &service]).is_err() {
         let log = bed.on(&member.host, &["journalctl", "--unit", &service, "--lines=10", "--output=cat"])?;
         bail!("{service} fails:\n{log}");
     }
