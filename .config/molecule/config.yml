@@ -1,10 +1,11 @@
 ---
-# What all scenarios have in common. All but `default` run the checkout's playbooks as a person would (molecule/shared/play) against
+# What all scenarios have in common. They run the checkout's playbooks as a person would (molecule/shared/play) against
 # systemd hosts of its own (testbed/hosts), from one host of Molecule's: this machine.
 #
 #   ETCD     package (the default), 3.5, 3.6 or 3.7
 #   FLAVOUR  debian-13 (the default) or debian-12
 #   CORE     the ansible-core that runs the playbooks: main (the default), oldest or newest
+#   STEPS    main (the default), or all: also the steps with `in_test_all`, and the whole audit after each
 #   BED      the name of the hosts' bed, so that one scenario can run several times side by side
 prerun: false
 dependency:

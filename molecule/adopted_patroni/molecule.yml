@@ -8,4 +8,4 @@ ansible:
     converge: ../shared/journey.yml
 scenario:
   name: adopted_patroni
-  test_sequence: [create, converge, destroy]
+  test_sequence: [converge, destroy]

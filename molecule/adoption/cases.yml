@@ -83,6 +83,7 @@ guest:
       theirs | cmp - {{ pki }}/theirs
 
   - name: An application gets its endpoints
+    in_test_all: the scenario consumers, on members of our own
     playbook: etcd-consumers.yml
     args: [-e, "{{ {'etcd_consumers': [{'name': 'app', 'endpoints': {'path': bed_dir ~ '/app.env'}}]} | to_json }}"]
     foreign: true
@@ -325,6 +326,7 @@ owner:
       all systemctl show etcd --property=InvocationID | cmp - {{ pki }}/started
 
   - name: Then a run changes nothing
+    in_test_all: check mode in the last audit
     recap: 0
 
 v2:
@@ -342,8 +344,9 @@ v2:
 
 upgrade:
   - name: Check mode of an upgrade names the units that would stop with the members
+    in_test_all: check mode of the takeover, which names the same units
     prepare: test -d {{ bed_dir }}/releases || {{ root }}/testbed/etcd/archives {{ bed_dir }}/releases
-    set:
+    set: &archive
       etcd_install_method: archive
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
       etcd_version: "{{ series }}"
@@ -354,7 +357,10 @@ upgrade:
     unaudited: the inventory has the release of the next step
 
   - name: The cluster is upgraded
-    prepare: all systemctl show bound behind --property=InvocationID >{{ pki }}/bound
+    prepare: |
+      test -d {{ bed_dir }}/releases || {{ root }}/testbed/etcd/archives {{ bed_dir }}/releases
+      all systemctl show bound behind --property=InvocationID >{{ pki }}/bound
+    set: *archive
     playbook: etcd-upgrade.yml
     args: "{{ upgrading }}"
     writer: [client]
@@ -449,13 +455,14 @@ removal:
 
 hardening:
   - name: TLS alone would lock its clients out
+    in_test_all: the tests of the refusal plain_http
     set: {etcd_tls: true}
     fails: true
     recap: 0
     says: ["to move to TLS while clients can use both, set etcd_plain_clients: true"]
 
   - name: It moves to TLS while they go on with http
-    set: {etcd_plain_clients: true}
+    set: {etcd_tls: true, etcd_plain_clients: true}
     writer: [client]
     connects: "{{ client }}"
     says: [done - move to TLS]
@@ -464,6 +471,7 @@ hardening:
       same_members
 
   - name: Authentication would lock out a Patroni
+    in_test_all: the tests of the refusal clients_locked_out
     prepare: etcdctl etcd-1 put /service/pg/leader db1
     set: {etcd_plain_clients: false, etcd_authentication: true}
     fails: true
@@ -471,7 +479,10 @@ hardening:
     says: [authentication would lock Patroni cluster pg in /service out of cluster etcd]
 
   - name: With a user for it, http ends and authentication begins
+    prepare: etcdctl etcd-1 put /service/pg/leader db1
     set:
+      etcd_plain_clients: false
+      etcd_authentication: true
       etcd_consumers: [{name: pg, user: {password: Pg.Secret, readwrite: [/service/pg/]}, endpoints: {path: "{{ bed_dir }}/pg.env"},
                         certificate: {directory: "{{ bed_dir }}/pg"}}]
     proves: |

@@ -10,4 +10,4 @@ ansible:
     converge: ../shared/journey.yml
 scenario:
   name: adoption
-  test_sequence: [create, converge, destroy]
+  test_sequence: [converge, destroy]

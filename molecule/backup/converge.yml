@@ -31,10 +31,11 @@
             done
 
     - name: Install
-      ansible.builtin.include_tasks: ../shared/predicted.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
-        act:
+        case:
           name: Everything is installed, and a backup is taken
+          predicted: true
           playbook: etcd-backup.yml
           args: "{{ install }}"
           leaves: "{{ kept + ['etcd-backup', 'etcd-drill', '/backup.json '] }}"
@@ -114,6 +115,7 @@
     - name: Take backups
       ansible.builtin.include_tasks: ../shared/case.yml
       vars:
+        own_keys: [first, last, more]
         case: "{{ {'playbook': 'etcd-backup.yml', 'args': settings + item.more | default([]), 'prepare': tools ~ (item.first | default(''))}
           | combine(item, {'proves': tools ~ item.proves ~ '\n' ~ item.last | default('')}) }}"
       loop:

@@ -9,6 +9,7 @@
     - name: Fetch and restore snapshots
       ansible.builtin.include_tasks: ../shared/case.yml
       vars:
+        own_keys: [first, last, more]
         case: "{{ {'playbook': 'etcd-backup.yml', 'args': settings + item.more | default([]), 'prepare': tools ~ (item.first | default(''))}
           | combine(item, {'proves': tools ~ item.proves ~ '\n' ~ item.last | default('')}) }}"
       loop:

@@ -77,6 +77,7 @@ cases:
       knows {{ addresses[0] }} {{ addresses[1] }} {{ addresses[2] }}
 
   - name: A second run changes nothing
+    in_test_all: check mode in the last audit
     members: [1, 2, 3]
     args: []
     recap: 0
@@ -93,6 +94,7 @@ cases:
       knows {{ addresses[0] }} {{ addresses[1] }} {{ addresses[2] }}
 
   - name: All members do not change their port at once
+    in_test_all: the tests of the refusal all_ports_change
     members: [1, 2, 3]
     args: [-e, etcd_port=2479]
     fails: true
@@ -100,6 +102,7 @@ cases:
     says: [pg-main is running, "./etcd.yml -l {{ addresses[0] }}"]
 
   - name: Nor do they while a new root password hides their endpoints
+    in_test_all: the tests of the refusal endpoints_unknown
     members: [1, 2, 3]
     args: [-e, etcd_port=2479, -e, etcd_root_password=Not.Yet, -e, etcd_root_password_previous=Etcd.Root]
     fails: true
@@ -166,6 +169,7 @@ cases:
       await on etcd-7 patroni_api replica
 
   - name: The cluster is upgraded
+    in_test_all: the scenario upgrade, under a writer
     members: [4, 5]
     password: Pg.Second
     playbook: etcd-upgrade.yml

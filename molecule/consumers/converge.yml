@@ -1,4 +1,7 @@
 ---
+- name: Create the hosts
+  ansible.builtin.import_playbook: ../shared/create.yml
+
 - name: Members come and go while PostgreSQL serves
   hosts: localhost
   gather_facts: false
@@ -49,6 +52,8 @@
       vars:
         members: "{{ item.members }}"
         password: "{{ item.password | default('Pg.First') }}"
+        last_step: The cluster is restored
+        own_keys: [members, password]
         step: "{{ item | combine({'inventory': clusters, 'alone': true}) }}"
       loop: "{{ cases }}"
       loop_control:

@@ -7,4 +7,4 @@ ansible:
     HOSTS: --count 5
 scenario:
   name: consumers
-  test_sequence: [create, converge, destroy]
+  test_sequence: [converge, destroy]

@@ -19,11 +19,11 @@
       - unit loaded active enabled
   tasks:
     - name: Audit
-      ansible.builtin.command: "{{ root }}/target/debug/etcd-audit {{ bed }}"
+      ansible.builtin.command: "{{ root }}/target/debug/etcd-audit {{ bed }} --changes"
       changed_when: false
 
     - name: Inspect the hosts
-      ansible.builtin.command: "{{ shared }}/state {{ bed }}"
+      ansible.builtin.command: "{{ shared }}/state {{ bed }} etcd-1 etcd-2 etcd-3"
       changed_when: false
       register: state
 

@@ -15,6 +15,7 @@ steps:
         systemctl enable etcd'
 
   - name: A schedule that systemd cannot parse
+    in_test_all: the tests of schedules in etcd-files
     playbook: etcd-backup.yml
     args: [-e, 'etcd_backup_schedule="every day"']
     fails: true
@@ -42,6 +43,7 @@ steps:
     proves: cp {{ bed_dir }}/files/backups/etcd-etcd-*.db {{ bed_dir }}/it.db
 
   - name: A snapshot with one byte changed
+    in_test_all: the tests of the refusal invalid_snapshot
     prepare: |
       cd {{ bed_dir }}
       cp it.db flipped.db
@@ -53,6 +55,7 @@ steps:
     says: [do not restore from it]
 
   - name: A host without space for the copy
+    in_test_all: the live test missing_space_is_reported_before_any_change
     prepare: on etcd-2 sh -c 'mkdir -p /var/lib/etcd-restore && mount -t tmpfs -o size=4k none /var/lib/etcd-restore'
     restore: on etcd-2 umount /var/lib/etcd-restore
     playbook: etcd-restore.yml
@@ -176,13 +179,3 @@ steps:
     args: "{{ snapshot }}"
     says: [all data of cluster etcd is lost, cluster etcd is restored]
     proves: "{{ as_in_the_snapshot }}"
-
-  - name: The cluster is removed with its timers, and its backups are kept
-    prepare: all ls /var/backups/etcd | wc -l >{{ bed_dir }}/snapshots
-    playbook: etcd-rm.yml
-    args: [--skip-tags, etcd_pause]
-    says: [cluster etcd is saved in /var/backups/etcd/etcd-]
-    proves: |
-      (($(all ls /var/backups/etcd | wc -l) == $(<{{ bed_dir }}/snapshots) + 1))
-      all find /etc/systemd/system /usr/local/bin -path '*etcd*' ! -type d | diff /dev/null -
-    unaudited: there is no cluster

@@ -5,4 +5,4 @@ ansible:
     converge: ../shared/journey.yml
 scenario:
   name: disaster
-  test_sequence: [create, converge, destroy]
+  test_sequence: [converge, destroy]

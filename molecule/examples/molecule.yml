@@ -10,4 +10,4 @@ ansible:
     converge: ../shared/journey.yml
 scenario:
   name: examples
-  test_sequence: [create, converge, verify, destroy]
+  test_sequence: [converge, verify, destroy]

@@ -3,4 +3,4 @@
 # executable, while no cluster runs yet.
 scenario:
   name: from_git
-  test_sequence: [create, converge, verify, destroy]
+  test_sequence: [converge, destroy]

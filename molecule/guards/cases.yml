@@ -1,6 +1,16 @@
 ---
 site: "{{ bed_dir }}/site.yml"
 launch: [-t, "etcd_config,etcd_launch"]
+# As companies have them: its subject repeats attributes, and it may certify only the hosts' network and loopback.
+encrypted_ca: |
+  cd {{ bed_dir }}
+  ca files/pki -subj /DC=example/DC=corp/OU=one/OU=two/CN=ca \
+    -addext 'nameConstraints=critical,permitted;IP:10.10.0.0/255.255.0.0,permitted;IP:127.0.0.0/255.0.0.0'
+  echo secret >vault
+  {{ root }}/.venv/bin/ansible-vault encrypt --vault-password-file vault files/pki/ca/ca.key
+all_stopped: |
+  on etcd-2 true || {{ testbed }} power-on {{ bed }} etcd-2
+  all sh -c 'systemctl kill --signal=KILL etcd; systemctl stop etcd'
 
 steps:
   - name: An inventory without the group etcd
@@ -12,6 +22,7 @@ steps:
     says: [the inventory has no hosts in a group named etcd]
 
   - name: An empty inventory
+    in_test_all: the step before
     inventory: |
       all: {}
     alone: true
@@ -29,6 +40,7 @@ steps:
     says: [etcd_port is 3379 for the play, and 2379 in the inventory]
 
   - name: A variable that needs facts
+    in_test_all: the tests of the refusal unrendered_variable
     args: [-e, "@{{ root }}/molecule/guards/facts.yml"]
     fails: true
     leaves: []
@@ -49,6 +61,7 @@ steps:
     says: ["the run has not inspected the inventory and the hosts: run the playbook from its start, without --start-at-task"]
 
   - name: A run that a tag of the play selects is checked too
+    in_test_all: the tests of the refusal partial_bootstrap
     prepare: |
       echo '- {import_playbook: quorum.etcd.etcd, tags: [site]}' >{{ site }}
     playbook: "{{ site }}"
@@ -65,6 +78,7 @@ steps:
     says: ["CRITICAL: cluster etcd does not exist yet: create it with ./etcd.yml"]
 
   - name: A directory that etcd cannot enter, and a profile of others
+    in_test_all: the tests of the refusals closed_directory and foreign_file
     prepare: |
       on etcd-1 sh -c 'umask 027; mkdir /data'
       on etcd-2 sh -c 'echo export ETCDCTL_API=3 >/etc/profile.d/etcdctl.sh'
@@ -78,18 +92,14 @@ steps:
       - "{{ addresses[1] }} has /etc/profile.d/etcdctl.sh, and quorum.etcd has not written it"
 
   - name: A certificate authority whose key is encrypted, without the vault's password
-    # As companies have them: its subject repeats attributes, and it may certify only the hosts' network and loopback.
-    prepare: |
-      cd {{ bed_dir }}
-      ca files/pki -subj /DC=example/DC=corp/OU=one/OU=two/CN=ca \
-        -addext 'nameConstraints=critical,permitted;IP:10.10.0.0/255.255.0.0,permitted;IP:127.0.0.0/255.0.0.0'
-      echo secret >vault
-      {{ root }}/.venv/bin/ansible-vault encrypt --vault-password-file vault files/pki/ca/ca.key
+    in_test_all: the step that creates the cluster, with the password
+    prepare: "{{ encrypted_ca }}"
     fails: true
     leaves: []
     says: [Decrypt the certificate authority's key, no vault secrets]
 
   - name: A full disk
+    in_test_all: the live test a_full_disk_leaves_all_files_unchanged
     prepare: all sh -c 'mkdir /etc/etcd; mount -t tmpfs -o size=4k,nr_inodes=1 tmpfs /etc/etcd; chmod 755 /etc/etcd'
     restore: all sh -c 'umount /etc/etcd; rmdir /etc/etcd /data/etcd /data'
     args: [--vault-password-file, "{{ bed_dir }}/vault"]
@@ -101,6 +111,7 @@ steps:
   - name: etcd_force=foreign stops an instance without keys
     # The package's own server on loopback, which some versions start.
     prepare: |
+      {{ encrypted_ca }}
       on etcd-2 systemctl enable --now --quiet etcd
       await on etcd-2 etcdctl get /
     # The leader must not change by itself, even on a busy machine.
@@ -116,6 +127,7 @@ steps:
     says: [quorum_etcd_cache_dir is 'nowhere']
 
   - name: A wrong root password
+    in_test_all: the tests of the refusal login_rejected
     args: [-e, etcd_root_password=Not.The.One]
     fails: true
     leaves: []
@@ -123,12 +135,14 @@ steps:
     omits: [Not.The.One]
 
   - name: A wrong token that only etcd itself detects
+    in_test_all: the tests of the refusal config_does_not_start
     args: [-e, '{"etcd_config_extra": {"auth-token": "jwt,pub-key=/nope,priv-key=/nope,sign-method=RS256"}}']
     fails: true
     leaves: []
     says: ["nothing was written: etcd does not start with this configuration", invalid auth options, this run changes auth-token]
 
   - name: Applications that could not connect
+    in_test_all: the tests of the refusal invalid_consumer
     playbook: etcd-consumers.yml
     args: [-e, '{"etcd_consumers": [{"name": "a", "user": {}}]}']
     fails: true
@@ -136,6 +150,7 @@ steps:
     says: ["etcd_consumers[0] (a) of cluster etcd: its user needs a password"]
 
   - name: A drop-in that limits memory is kept, reported and stays in effect
+    in_test_all: the tests of the refusal drop_in
     prepare: |
       on etcd-1 sh -c 'mkdir -p /etc/systemd/system/etcd.service.d; printf "[Service]\nMemoryMax=4G\n" >/etc/systemd/system/etcd.service.d/memory.conf'
       on etcd-1 systemctl daemon-reload
@@ -144,6 +159,7 @@ steps:
     says: ["etcd.service on {{ addresses[0] }} has drop-ins, which stay in effect: /etc/systemd/system/etcd.service.d/memory.conf"]
 
   - name: A turn that another run has, and that ends with its lease
+    in_test_all: the tests of the refusal turn_taken
     prepare: |
       lease=$(etcdctl etcd-1 lease grant 600 | cut -d ' ' -f 2)
       etcdctl etcd-1 put --lease $lease /quorum.etcd/turn '{"host":"db-7","operation":"restart","member":"elsewhere","since":"2026-11-21T01:04:47Z"}'
@@ -161,7 +177,10 @@ steps:
 
   - name: The playbooks use linear, whatever ansible.cfg says
     # The turn of a run that has died.
-    prepare: etcdctl etcd-1 put --lease $(etcdctl etcd-1 lease grant 8 | cut -d ' ' -f 2) /quorum.etcd/turn '{}'
+    prepare: |
+      all cp /usr/bin/etcd /usr/local/bin/etcd-copy
+      etcdctl etcd-1 put --lease $(etcdctl etcd-1 lease grant 8 | cut -d ' ' -f 2) /quorum.etcd/turn '{}'
+    set: {etcd_binary: /usr/local/bin/etcd-copy}
     settings: {ANSIBLE_STRATEGY: free}
     leaves: [process, revision, /etc/systemd/system/etcd.service]
     alters: [etcd-1 process, etcd-2 process, etcd-3 process]
@@ -179,6 +198,7 @@ steps:
     says: [is not restarted, etcd-2, "1 of 3 voters would serve, and the quorum is 2", -e etcd_force=restart]
 
   - name: The override in the refusal restarts the named host
+    in_test_all: the tests of the refusal restart_voter_down
     args: "{{ launch + ['-e', 'etcd_force=restart', '-l', addresses[2]] }}"
     leaves: [etcd-3 process, revision]
     alters: [etcd-3 process]
@@ -186,6 +206,7 @@ steps:
 
   # etcd cannot listen on port 22, which only a restart shows, because a trial start uses other ports. The leader restarts last.
   - name: After a forced restart has failed, the next one is not forced
+    in_test_all: the tests of the refusal restart_voter_down
     prepare: lead etcd-1 etcd-3
     args: [-t, "etcd_config,etcd_launch", -e, etcd_force=restart, -e, etcd_timeout=40,
            -e, '{"etcd_config_extra": {"listen-metrics-urls": "http://0.0.0.0:22"}}']
@@ -196,10 +217,10 @@ steps:
     says: [does not stay up, is not restarted]
 
   - name: A cluster that does not run, and serial
+    in_test_all: the tests of the refusal serial_batches
     prepare: |
       echo '- {hosts: etcd, gather_facts: false, serial: 1, roles: [quorum.etcd.etcd]}' >{{ site }}
-      {{ testbed }} power-on {{ bed }} etcd-2
-      all sh -c 'systemctl kill --signal=KILL etcd; systemctl stop etcd'
+      {{ all_stopped }}
     playbook: "{{ site }}"
     fails: true
     leaves: []
@@ -208,7 +229,9 @@ steps:
       - remove serial from the play, or start the cluster first
 
   - name: One run repairs all that, also with one fork, and data that root has copied belongs to etcd again
-    prepare: on etcd-3 chown -R root:root /data/etcd/member
+    prepare: |
+      {{ all_stopped }}
+      on etcd-3 chown -R root:root /data/etcd/member
     settings: {ANSIBLE_FORKS: 1}
 
   - name: A certificate authority that was lost is replaced, and members trust the new one first

@@ -8,4 +8,4 @@ ansible:
     converge: ../shared/journey.yml
 scenario:
   name: guards
-  test_sequence: [create, converge, verify, destroy]
+  test_sequence: [converge, verify, destroy]

@@ -9,4 +9,4 @@ ansible:
     converge: ../shared/journey.yml
 scenario:
   name: hardened
-  test_sequence: [create, converge, destroy]
+  test_sequence: [converge, destroy]

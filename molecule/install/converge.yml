@@ -23,6 +23,7 @@
       ansible.builtin.include_tasks: ../shared/case.yml
       vars:
         number: "{{ item.host }}"
+        own_keys: [host]
         case: "{{ item | combine({'inventory': only, 'alone': true}) }}"
       loop: "{{ cases }}"
       loop_control:

@@ -1,4 +1,7 @@
 ---
+- name: Create the hosts
+  ansible.builtin.import_playbook: ../shared/create.yml
+
 - name: The guides of the documentation site
   hosts: localhost
   gather_facts: false

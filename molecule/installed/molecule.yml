@@ -3,7 +3,7 @@
 # no privileges on the controller and no configuration of Ansible. The oldest and the newest ansible-core take turns.
 scenario:
   name: installed
-  test_sequence: [create, converge, destroy]
+  test_sequence: [converge, destroy]
 ansible:
   env:
     HOSTS: --count 4

@@ -14,38 +14,6 @@ steps:
     args: [--diff]
     predicted: true
 
-  - name: A second run changes nothing and ends with the plan
-    leaves: []
-    recap: 0
-    omits: [Enable authentication, Write directories]
-
-  - name: A run for one host, which writes no password that etcd does not have
-    set: {etcd_heartbeat_interval: 150}
-    args: [-t, etcd_conf, -l, "{{ addresses[1] }}", -e, etcd_root_password=Not.Yet]
-    says: ["/etc/etcd/etcd.pass stays as it is on {{ addresses[1] }}"]
-    leaves: [etcd-2 file /etc/etcd/etcd.conf]
-    alters: [etcd-2 file /etc/etcd/etcd.conf]
-    recap: 1
-    omits: ["{{ addresses[0] }} :", "{{ addresses[2] }} :"]
-    pending: true
-
-  - name: etcd_conf writes the files, restarts nothing, and reports what a restart would apply
-    prepare: on etcd-2 sh -c 'chmod 666 /etc/etcd/etcd.pass; chown etcd /etc/etcd/etcd.conf; rm /etc/profile.d/etcdctl.sh'
-    args: [-t, etcd_conf]
-    leaves: [file /etc/etcd/etcd.conf, etcd-2 file]
-    alters: "{{ configurations + ['etcd-2 file /etc/etcd/etcd.pass root:etcd 640', 'etcd-2 file /etc/profile.d/etcdctl.sh root:root 755'] }}"
-    recap: 3
-    says: [applies these keys only after a restart, heartbeat-interval]
-    pending: true
-
-  - name: Members restart one by one, the leader last, after it has transferred its leadership
-    prepare: lead etcd-1 etcd-2 etcd-3
-    args: [-t, "etcd_config,etcd_launch"]
-    writer: [etcd-1]
-    leaves: [process, revision]
-    alters: "{{ processes }}"
-    proves: "{{ shared }}/restarts {{ bed }} etcd-1,etcd-2,etcd-3"
-
   - name: A second CA in the bundle restarts all members, and keeps their certificates
     prepare: |
       cd {{ bed_dir }}
@@ -78,6 +46,7 @@ steps:
     says: [no member of cluster etcd accepts etcd_root_password, no problems found]
 
   - name: New hosts do not join without etcd_init=existing
+    in_test_all: the tests of the refusal second_cluster
     prepare: members 1 2 3 4
     fails: true
     leaves: []
@@ -87,6 +56,7 @@ steps:
 
   - name: A member that cannot start is removed again, and the cause is reported
     prepare: |
+      members 1 2 3 4
       on etcd-4 systemd-run --quiet --unit other systemd-socket-activate --listen {{ addresses[3] }}:2380 sleep infinity
       listens() { [[ -n $(on etcd-4 ss -Hltn sport = 2380) ]]; }
       await listens
@@ -106,13 +76,6 @@ steps:
     predicted: true
     writer: [etcd-1]
     leaves: ['^etcd-4 ', ' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/etcd.conf ', ' file /etc/profile.d/etcdctl.sh ']
-
-  - name: A protected cluster
-    playbook: etcd-rm.yml
-    args: [-e, etcd_safeguard=true]
-    fails: true
-    leaves: []
-    says: ["etcd_safeguard is true on {{ addresses[0] }}", -e etcd_safeguard=false]
 
   - name: A member that left the inventory, by its address
     # etcd adds none until its members have been connected for some time.
@@ -154,6 +117,7 @@ steps:
     says: ["cluster etcd serves, with 3 of 3 members", "NOTE: much of the database of", ./etcd-maintain.yml -l etcd]
 
   - name: The usage names the largest key and what helps, and changes nothing
+    in_test_all: the scenarios adoption and installed
     playbook: etcd-status.yml
     args: [-t, etcd_usage]
     leaves: []
@@ -189,6 +153,7 @@ steps:
     omits: [Third.Root]
 
   - name: Parts of a cluster are not stopped
+    in_test_all: the tests of the refusal partial_stop
     playbook: etcd-maintain.yml
     args: [-t, etcd_stop, -l, "{{ addresses[0] }}"]
     fails: true

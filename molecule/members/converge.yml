@@ -4,7 +4,6 @@
   gather_facts: false
   vars:
     writer: [etcd-1]
-    meanwhile: [' revision ']
     # What changes on hosts that are members already. Their processes do not.
     refreshed: [' member [0-9a-f]+, ', ' revision ', ' file /etc/etcd/etcd.conf ', ' file /etc/profile.d/etcdctl.sh ']
   tasks:
@@ -18,13 +17,15 @@
       changed_when: true
 
     - name: Start the writes
-      ansible.builtin.include_tasks: ../shared/writer_start.yml
+      ansible.builtin.command: "{{ runner }} start-writer {{ writer[0] }}"
+      changed_when: true
 
     - name: Grow
-      ansible.builtin.include_tasks: ../shared/predicted.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
-        act:
+        case:
           name: Two hosts join in one run
+          predicted: true
           args: [-l, "{{ addresses[1] }},{{ addresses[2] }}", -e, etcd_init=existing]
           leaves: "{{ ['^etcd-[23] '] + refreshed }}"
           alters: [", started, etcd-3, https://{{ addresses[2] }}:2380, https://{{ addresses[2] }}:2379, false"]
@@ -64,7 +65,8 @@
           recap: 0
 
     - name: Stop the writes
-      ansible.builtin.include_tasks: ../shared/writer_stop.yml
+      ansible.builtin.command: "{{ runner }} stop-writer {{ writer[0] }}"
+      changed_when: true
 
     - name: Read the configuration
       ansible.builtin.shell:

@@ -67,10 +67,11 @@
         label: "{{ case.name }}"
 
     - name: Join a host with the data of its removed member
-      ansible.builtin.include_tasks: ../shared/predicted.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
-        act:
+        case:
           name: The data directory of a removed member is renamed, and its host joins
+          predicted: true
           prepare: |
             remove_member etcd-1 etcd-5
             await on etcd-5 sh -c '! systemctl is-active --quiet etcd'

@@ -49,6 +49,7 @@ steps:
     proves: on etcd-4 sed '/# BEGIN quorum/,/# END quorum/d' {{ config }} | cmp - {{ bed_dir }}/own-config
 
   - name: A copy of the controller's files with another CA is refused
+    in_test_all: the tests of the refusal foreign_ca
     prepare: ca {{ bed_dir }}/stale
     playbook: etcd-monitor.yml
     args: [-e, "etcd_pki_dir={{ bed_dir }}/stale"]
@@ -57,6 +58,7 @@ steps:
     says: [its members would reject the monitoring servers]
 
   - name: A second run changes nothing
+    in_test_all: check mode in the last audit
     playbook: etcd-monitor.yml
     leaves: []
     recap: 0
@@ -73,6 +75,7 @@ steps:
       {{ complete }}
 
   - name: A rolling restart fires nothing
+    in_test_all: the reboots and upgrades that follow
     set: {etcd_heartbeat_interval: 110}
     says: [done - write its files, done - restart in wave 3]
     proves: "{{ watch }} silent"
@@ -95,6 +98,7 @@ steps:
     proves: "{{ complete }}"
 
   - name: A member that leaves takes its targets and its metrics with it
+    in_test_all: the test one_host_removes_all_scrape_targets
     playbook: etcd-rm.yml
     args: [-l, "{{ addresses[2] }}", --skip-tags, etcd_pause]
     # The files of the others list it until the next run.
@@ -105,6 +109,7 @@ steps:
       test -z "$(on etcd-3 find /var/lib/prometheus /etc/systemd/system -name 'etcd*')"
 
   - name: A member that joins gets both
+    in_test_all: the scenario lifecycle, for the other jobs
     prepare: members 1 2 3
     args: [-l, "{{ addresses[2] }}", -e, etcd_init=existing]
     proves: |
@@ -112,6 +117,7 @@ steps:
       patience=120 await on etcd-3 grep -q 'etcd_status_serving{cluster="etcd",member="etcd-3"} 1' /var/lib/prometheus/node-exporter/etcd_status.prom
 
   - name: Without the group infra, the files are on the controller, and work in any directory
+    in_test_all: the test without_monitoring_hosts_the_controller_gets_their_files
     prepare: sed -i /^infra:/d {{ bed_dir }}/inventory.yml
     playbook: etcd-monitor.yml
     leaves: []

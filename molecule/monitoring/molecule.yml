@@ -7,4 +7,4 @@ ansible:
     converge: ../shared/journey.yml
 scenario:
   name: monitoring
-  test_sequence: [create, converge, destroy]
+  test_sequence: [converge, destroy]

@@ -48,6 +48,7 @@ cases:
       [[ $(on etcd-3 ls /root/.ansible/quorum.etcd) == $name ]]
 
   - name: If the executable cannot be stored or started, the message names the next step
+    in_test_all: the action plugin's tests
     playbook: *call
     args: [-l, "!{{ addresses[3] }}"]
     prepare: |
@@ -65,6 +66,7 @@ cases:
       - set quorum_etcd_cache_dir to a directory that root can write and start programs from
 
   - name: quorum_etcd_cache_dir solves that
+    in_test_all: the action plugin's tests
     playbook: *call
     args: [-l, "!{{ addresses[3] }}", -e, quorum_etcd_cache_dir=/var/cache]
     proves: |
@@ -74,6 +76,7 @@ cases:
       done
 
   - name: A machine without an executable for its architecture
+    in_test_all: the action plugin's tests
     playbook: *call
     args: [-l, "{{ addresses[0] }}"]
     prepare: on etcd-1 sh -c 'printf "#!/bin/sh\necho riscv64\n" >/usr/local/bin/uname; chmod +x /usr/local/bin/uname'
@@ -83,6 +86,7 @@ cases:
       - "cannot run etcd_info on {{ addresses[0] }}: the machine is riscv64, and this collection holds executables for"
 
   - name: A task in the background
+    in_test_all: the action plugin's tests
     playbook: *call
     args: [-l, "{{ addresses[0] }},{{ addresses[3] }}", -e, seconds=10]
     fails: true
@@ -90,6 +94,7 @@ cases:
       - "cannot run etcd_info on {{ addresses[0] }}: async needs Python on the target; remove"
 
   - name: Commands with a terminal, without standard input
+    in_test_all: the action plugin's tests
     playbook: *call
     args: [-e, ansible_user=admin, -e, ansible_ssh_extra_args=-tt]
     proves: |
@@ -99,6 +104,7 @@ cases:
       done
 
   - name: A user without become
+    in_test_all: the action plugin's tests
     playbook: *call
     args: [-e, ansible_user=admin, -e, ansible_become=false]
     proves: |

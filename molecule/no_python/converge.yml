@@ -1,4 +1,7 @@
 ---
+- name: Create the hosts
+  ansible.builtin.import_playbook: ../shared/create.yml
+
 - name: A cluster on hosts without Python
   hosts: localhost
   gather_facts: false
@@ -57,6 +60,7 @@
       ansible.builtin.include_tasks: ../shared/step.yml
       loop:
         - name: A second run as a user who may become root changes nothing
+          in_test_all: check mode in the audit before
           args: [-e, ansible_user=admin]
           recap: 0
           leaves: []
@@ -64,3 +68,19 @@
       loop_control:
         loop_var: step
         label: "{{ step.name }}"
+
+- name: One module on hosts without and with Python
+  hosts: localhost
+  gather_facts: false
+  vars_files: [cases.yml]
+  tasks:
+    - name: Add a host with Python
+      ansible.builtin.command: "{{ testbed }} add {{ bed }} --flavour debian-12"
+      changed_when: true
+
+    - name: Call
+      ansible.builtin.include_tasks: ../shared/case.yml
+      loop: "{{ cases }}"
+      loop_control:
+        loop_var: case
+        label: "{{ case.name }}"

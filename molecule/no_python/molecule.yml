@@ -5,4 +5,4 @@ ansible:
     FLAVOUR: debian-13
 scenario:
   name: no_python
-  test_sequence: [create, converge, verify, destroy]
+  test_sequence: [converge, destroy]

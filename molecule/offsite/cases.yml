@@ -21,7 +21,7 @@ steps:
         serve {{ store }} /srv/store {{ addresses[3] }} 9000 9001
       age-keygen -o identity
       age-keygen -o other-identity
-      # Each audit takes a backup, and later steps need an earlier one.
+      # Audits take backups, and later steps need an earlier one.
       setting etcd_backup_copy_to \
         "[{path: '{{ bucket }}', endpoint: 'http://{{ addresses[3] }}:9000', region: home, keep: 99, keep_daily: 7, recipients: [$(age-keygen -y identity)]}]"
     set:
@@ -44,6 +44,7 @@ steps:
     omits: ["{{ secret }}"]
 
   - name: A mistyped recipient is refused before it is installed
+    in_test_all: the tests of destinations in etcd-backup
     playbook: etcd-backup.yml
     args: [-e, '{"etcd_backup_copy_to": [{"path": "/srv/copies", "anywhere": true, "recipients": "age1mistyped"}]}']
     fails: true
@@ -64,15 +65,17 @@ steps:
     recap: 0
     says: [TIME REVISION SIZE CLUSTER ID PLACE, ":/var/backups/etcd/etcd-etcd-", "{{ bucket }}/etcd-etcd-"]
     proves: |
-      {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_list 2>&1 | grep -o 's3://[^ ]*age' | tail -1 | sed 's/^/etcd_snapshot: /' >{{ bed_dir }}/object.yml
+      printed | grep -o 's3://[^ ]*age' | tail -1 | sed 's/^/etcd_snapshot: /' >{{ bed_dir }}/object.yml
 
   - name: Under another name, the list shows how to find them
+    in_test_all: the live test keys_that_list_only_snapshots_get_a_warning_and_another_name_is_noticed
     playbook: etcd-backup.yml
     args: [-t, etcd_list, -e, etcd_cluster=renamed]
     recap: 0
     says: [no snapshot of cluster renamed was found, its history also has backups under the name etcd, -e etcd_cluster=etcd]
 
   - name: Another private key is refused
+    in_test_all: the test only_the_whole_file_and_the_right_key_yield_the_content
     playbook: etcd-restore.yml
     args: [-e, "@{{ bed_dir }}/object.yml", -e, "etcd_backup_identity={{ bed_dir }}/other-identity"]
     fails: true
@@ -88,6 +91,7 @@ steps:
     omits: [AGE-SECRET-KEY]
 
   - name: An object is fetched, and passes a drill
+    in_test_all: the step that fetches and drills a second of the recording
     playbook: etcd-backup.yml
     args: "{{ ['-t', 'etcd_fetch,etcd_drill', '-e', '@' ~ bed_dir ~ '/object.yml'] + identity }}"
     says: ["restored {{ bucket }}/etcd-etcd-", the restored data matches the snapshot, unpacked and verified]
@@ -96,6 +100,7 @@ steps:
       {{ shared }}/play {{ bed }} etcd-status.yml 2>&1 | tr -s ' \n' ' ' | grep 'last restore drill: 20[^ ]*, from {{ bucket }}: 20'
 
   - name: A drill of the newest snapshot notices another private key
+    in_test_all: the test only_the_whole_file_and_the_right_key_yield_the_content
     playbook: etcd-backup.yml
     args: [-t, etcd_drill, -e, etcd_snapshot=latest, -e, "etcd_backup_identity={{ bed_dir }}/other-identity"]
     fails: true
@@ -159,11 +164,10 @@ steps:
     says: [prefix /app/, -t etcd_keys -e etcd_restore_prefix=/app/ -e etcd_restore_revision=]
     unaudited: its backup would be later than the deletion
     proves: |
-      is_uploaded() {
-        {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_list 2>&1 | tr -s ' \n' ' ' |
-          grep " to $(<{{ bed_dir }}/deleted) [0-9a-f]* {{ bucket }}/recording"
-      }
+      deleted=$(<{{ bed_dir }}/deleted)
+      is_uploaded() { all cat /var/lib/etcd-backup/recorder.json | jq --slurp --exit-status "any(.destinations[0].revision >= $deleted)"; }
       await is_uploaded
+      {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_list 2>&1 | tr -s ' \n' ' ' | grep " to $deleted [0-9a-f]* {{ bucket }}/recording"
 
   - name: A second before it is fetched, and passes a drill from a member and from the bucket
     playbook: etcd-backup.yml
@@ -176,6 +180,7 @@ steps:
       all sh -c '! ls /var/backups/etcd/.quorum-restore-*'
 
   - name: The history names the damaged segments of the members, and reads the bucket instead
+    in_test_all: the tests of the refusal invalid_segment
     prepare: |
       all systemctl restart etcd-recorder
       await all sh -c 'test "$(ls /var/backups/etcd/recording/*.open | wc -l)" = 1 && ls /var/backups/etcd/recording/*.seg.zst'

@@ -37,6 +37,7 @@
     - name: Run
       ansible.builtin.include_tasks: ../shared/step.yml
       vars:
+        own_keys: [heartbeat, members, port]
         step: "{{ item | combine({'inventory': clusters, 'alone': true}) }}"
       loop: "{{ cases }}"
       loop_control:

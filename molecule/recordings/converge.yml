@@ -1,4 +1,7 @@
 ---
+- name: Create the hosts
+  ansible.builtin.import_playbook: ../shared/create.yml
+
 - name: Recorded facts
   hosts: localhost
   gather_facts: false

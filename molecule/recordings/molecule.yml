@@ -8,4 +8,4 @@ ansible:
     FLAVOUR: debian-13
 scenario:
   name: recordings
-  test_sequence: [create, converge, destroy]
+  test_sequence: [converge, destroy]

@@ -3,6 +3,7 @@
 - name: Run the case
   ansible.builtin.include_tasks: ../shared/case.yml
   vars:
+    own_keys: [kept]
     case: "{{ {'playbook': 'etcd-recover.yml'} | combine(recovery) }}"
 
 - name: No key is lost, and all members have new writes

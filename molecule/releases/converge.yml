@@ -7,7 +7,8 @@
     writer: [etcd-1, etcd-2, etcd-3]
   tasks:
     - name: Start the writes
-      ansible.builtin.include_tasks: ../shared/writer_start.yml
+      ansible.builtin.command: "{{ runner }} start-writer {{ writer[0] }}"
+      changed_when: true
 
     - name: Upgrade
       ansible.builtin.include_tasks: ../shared/case.yml
@@ -18,7 +19,8 @@
         label: "{{ item.name }}"
 
     - name: Stop the writes
-      ansible.builtin.include_tasks: ../shared/writer_stop.yml
+      ansible.builtin.command: "{{ runner }} stop-writer {{ writer[0] }}"
+      changed_when: true
 
     - name: Upgrade without a running cluster
       ansible.builtin.include_tasks: ../shared/case.yml
@@ -29,7 +31,8 @@
         label: "{{ item.name }}"
 
     - name: Start writes again
-      ansible.builtin.include_tasks: ../shared/writer_start.yml
+      ansible.builtin.command: "{{ runner }} start-writer {{ writer[0] }}"
+      changed_when: true
 
     - name: Downgrade
       ansible.builtin.include_tasks: ../shared/case.yml
@@ -40,4 +43,5 @@
         label: "{{ item.name }}"
 
     - name: Stop these writes
-      ansible.builtin.include_tasks: ../shared/writer_stop.yml
+      ansible.builtin.command: "{{ runner }} stop-writer {{ writer[0] }}"
+      changed_when: true

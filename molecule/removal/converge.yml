@@ -5,7 +5,6 @@
   gather_facts: false
   vars:
     writer: [etcd-2]
-    meanwhile: [' revision ']
     # Counts how often a remaining member took over a transferred leadership.
     handed: |
       handed() {
@@ -16,7 +15,8 @@
     elsewhere: [' member [0-9a-f]+, ', ' revision ']
   tasks:
     - name: Start the writes
-      ansible.builtin.include_tasks: ../shared/writer_start.yml
+      ansible.builtin.command: "{{ runner }} start-writer {{ writer[0] }}"
+      changed_when: true
 
     - name: Remove a follower
       ansible.builtin.include_tasks: ../shared/case.yml
@@ -31,10 +31,11 @@
           says: ["Command: ansible-playbook -i {{ bed_dir }}/inventory.yml etcd-rm.yml -l {{ addresses[4] }}"]
 
     - name: Remove the leader
-      ansible.builtin.include_tasks: ../shared/predicted.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
-        act:
+        case:
           name: The leader is removed, after it has transferred its leadership
+          predicted: true
           prepare: |
             {{ handed }}
             lead etcd-4 etcd-{1,2,3}
@@ -62,7 +63,8 @@
           alters: [etcd-1 unit, etcd-3 unit]
 
     - name: Stop the writes
-      ansible.builtin.include_tasks: ../shared/writer_stop.yml
+      ansible.builtin.command: "{{ runner }} stop-writer {{ writer[0] }}"
+      changed_when: true
 
     - name: Nothing of them is left
       ansible.builtin.assert:

@@ -76,10 +76,11 @@
     saved: "{{ destroyed | regex_search('is saved in\\s+(\\S+)\\s+on\\s+([0-9.]+)', '\\1', '\\2') }}"
   tasks:
     - name: Remove it
-      ansible.builtin.include_tasks: ../shared/predicted.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
-        act:
+        case:
           name: The cluster is removed, after a last snapshot
+          predicted: true
           prepare: etcdctl etcd-2 put last words
           playbook: etcd-rm.yml
           leaves: ['.']

@@ -7,11 +7,12 @@
     restores: {playbook: etcd-restore.yml, args: [-e, "etcd_snapshot={{ bed_dir }}/it.db"]}
   tasks:
     - name: Restore
-      ansible.builtin.include_tasks: ../shared/predicted.yml
+      ansible.builtin.include_tasks: ../shared/case.yml
       vars:
-        act: "{{ restores | combine(whole) }}"
+        case: "{{ restores | combine(whole) }}"
         whole:
           name: The cluster is restored from a file on this machine
+          predicted: true
           leaves: [' file /etc/etcd/member.json ', ' process ', ' cluster ', ' revision ', ' member ', ' directory /data', ' directory /var', etcd.service.d]
           alters: [' cluster ', 'etcd-3 process ']
           follows: Remove the copy

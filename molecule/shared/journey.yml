@@ -1,13 +1,7 @@
 ---
-# The converge playbook of a journey: the steps in the scenario's cases.yml, each on the hosts as the previous one left them.
-- name: A journey
-  hosts: localhost
-  gather_facts: false
-  vars_files: [interrupted.yml, "{{ lookup('env', 'MOLECULE_SCENARIO_DIRECTORY') }}/cases.yml"]
-  tasks:
-    - name: Take the steps
-      ansible.builtin.include_tasks: step.yml
-      loop: "{{ steps }}"
-      loop_control:
-        loop_var: step
-        label: "{{ step.name }}"
+# The converge playbook of a journey. Its first step needs new hosts, so it creates them, which also saves a start of Ansible.
+- name: Create the hosts
+  ansible.builtin.import_playbook: create.yml
+
+- name: Take the steps
+  ansible.builtin.import_playbook: steps.yml

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# Functions for scenarios with a real kubeadm, after the prelude of inventory.yml: . kubeadm.sh BED
+# Functions for scenarios with a real kubeadm, after prelude.sh: . kubeadm.sh BED [NUMBER_OF_NODES]
 bed=$1
 root=$(realpath "$(dirname "${BASH_SOURCE[0]}")/../..")
 dir=$("$root/testbed/hosts" dir "$bed")
-nodes=(etcd-1 etcd-2 etcd-3)
+mapfile -t nodes < <(seq --format etcd-%g "${2:-3}")
 
+all() { local node; for node in "${nodes[@]}"; do on "$node" "$@" || return; done; }
 play() { "$root/molecule/shared/play" "$bed" "$@"; }
 hosts() { "$root/testbed/hosts" "$1" "$bed" "${@:2}"; }
 kubeadm() { "$root/testbed/kubeadm" "$1" "$bed" "${@:2}"; }
@@ -15,10 +16,10 @@ are_ready() { for node in "${nodes[@]}"; do kubectl "$node" get --raw /readyz ||
 kubelet_of() { on "$1" systemctl show kubelet --property InvocationID; }
 manifests() { all sh -c 'cd /etc/kubernetes/manifests && sha256sum -- * && stat -c "%n %a %U %Y" -- *'; }
 
-# Three nodes, and the inventory that describes them.
+# The nodes, and the inventory that describes them.
 adopt() {
     rm "$dir/group_vars/all.yml"
-    members 1 2 3
+    members "${nodes[@]#etcd-}"
     kubeadm init "${nodes[@]}"
     play etcd-adopt.yml -e "etcd_adopt_inventory=$dir/adopted.yml"
     cp "$dir/adopted.yml" "$dir/inventory.yml"
@@ -38,8 +39,8 @@ save() {
 
 spoil() {
     kubectl etcd-1 -n shop patch configmap changed --patch '{"data": {"value": "spoiled"}}'
-    kubectl etcd-2 -n shop delete secret deleted
-    kubectl etcd-3 -n shop create configmap added --from-literal value=later
+    kubectl "${nodes[1]:-etcd-1}" -n shop delete secret deleted
+    kubectl "${nodes[-1]}" -n shop create configmap added --from-literal value=later
     cp "$dir/etcd.ledger" "$dir/spoiled.ledger"
 }
 

@@ -47,16 +47,11 @@
         fail_msg: "{{ after }}"
 
     - name: Start the writes to the first
-      ansible.builtin.include_tasks: ../shared/writer_start.yml
-      vars:
-        writer: [etcd-1]
-    - name: Keep the writer
-      ansible.builtin.set_fact:
-        first_job: "{{ writer_job }}"
+      ansible.builtin.command: "{{ runner }} start-writer etcd-1"
+      changed_when: true
     - name: Start the writes to the second
-      ansible.builtin.include_tasks: ../shared/writer_start.yml
-      vars:
-        writer: [etcd-4]
+      ansible.builtin.command: "{{ runner }} start-writer etcd-4"
+      changed_when: true
 
     - name: Find the leaders
       ansible.builtin.command: "{{ shared }}/state {{ bed }}"
@@ -84,14 +79,11 @@
           - "{{ leaders | intersect(['etcd-4', 'etcd-5', 'etcd-6']) + ['etcd-4', 'etcd-5', 'etcd-6'] | difference(leaders) }}"
 
     - name: Stop the writes to the second
-      ansible.builtin.include_tasks: ../shared/writer_stop.yml
-      vars:
-        writer: [etcd-4]
+      ansible.builtin.command: "{{ runner }} stop-writer etcd-4"
+      changed_when: true
     - name: Stop the writes to the first
-      ansible.builtin.include_tasks: ../shared/writer_stop.yml
-      vars:
-        writer: [etcd-1]
-        writer_job: "{{ first_job }}"
+      ansible.builtin.command: "{{ runner }} stop-writer etcd-1"
+      changed_when: true
 
     - name: Change one of them
       ansible.builtin.include_tasks: ../shared/case.yml

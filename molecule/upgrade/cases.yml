@@ -3,6 +3,7 @@ upgraded: [revision, process, /opt/etcd, /usr/local/bin/etcd, /etc/systemd/syste
 
 steps:
   - name: Packages are installed, and the cluster is created
+    prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
     # The leader must not change by itself, even on a busy machine.
     set: {etcd_election_timeout: 5000}
     # Without progress, because its lines depend on the load of the machine.
@@ -11,8 +12,8 @@ steps:
     lines: 25
 
   - name: Several steps without etcd_upgrade_path
-    prepare: "{{ root }}/testbed/etcd/archives {{ bed_dir }}/releases"
-    set:
+    in_test_all: the tests of the refusal several_steps
+    set: &archive
       etcd_install_method: archive
       etcd_archive: "{{ bed_dir }}/releases/etcd-v{version}-linux.tar.gz"
       etcd_version: '3.6'
@@ -29,6 +30,7 @@ steps:
       printf '#!/bin/sh\necho etcd Version: 3.5.99\n' | tee etcd-v3.5.99/etcd >etcd-v3.5.99/etcdctl
       tar --create --gzip --file broken/etcd-v3.5.99-linux.tar.gz etcd-v3.5.99
       all sh -c 'printf "[Unit]\nBindsTo=etcd.service\n[Service]\nExecStart=/bin/sleep infinity\n" >/run/systemd/system/bound.service; systemctl start bound'
+    set: *archive
     playbook: etcd-upgrade.yml
     args: [-e, "etcd_archive={{ bed_dir }}/broken/etcd-v{version}-linux.tar.gz", -e, etcd_version=3.5.99]
     writer: [etcd-1]
@@ -45,12 +47,14 @@ steps:
     says: [cluster etcd has etcd 3.6.]
 
   - name: A second run changes nothing
+    in_test_all: the test there_is_nothing_to_do_at_the_target
     playbook: etcd-upgrade.yml
     leaves: []
     recap: 0
     says: [cluster etcd has etcd 3.6.]
 
   - name: Neither sudo's secure_path nor the drop-in of a container changes a member
+    in_test_all: the tests of the refusals binary_not_found and drop_in
     prepare: |
       all sh -c 'echo "Defaults secure_path=/sbin:/bin:/usr/sbin:/usr/bin" >/etc/sudoers.d/path; cd /run/systemd/system
         mkdir -p service.d; printf "[Service]\nPrivateNetwork=no\n" >service.d/zzz-lxc-service.conf; systemctl daemon-reload'

@@ -1,4 +1,4 @@
-//! Checks docs/refusal-tests.md: every refusal of the manual has a test there, every test named there exists, and `make test` runs one
+//! Checks docs/refusal-tests.md: every refusal of the manual has a test there, every test named there exists, and CI runs one
 //! for each refusal.
 
 use crate::{files, root};
@@ -10,7 +10,7 @@ use std::path::Path;
 const TESTING: &str = "docs/refusal-tests.md";
 /// The live tests, with a module for each crate.
 const LIVE: &str = "testbed/live/tests/live";
-/// The scenarios that `make test` runs, one a line, as `NAME` or `NAME:SETTINGS`.
+/// The scenarios that CI runs after `default`, one a line, as `NAME` or `NAME:SETTINGS`.
 const JOURNEYS: &str = "molecule/journeys";
 
 /// A row of docs/refusal-tests.md.
@@ -22,7 +22,7 @@ struct Proof<'a> {
     tests: Vec<&'a str>,
 }
 
-/// Fails with all refusals for which `make test` runs no test, and all tests that do not exist.
+/// Fails with all refusals for which CI runs no test, and all tests that do not exist.
 pub(crate) fn check() -> Result<()> {
     let testing = read_to_string(root().join(TESTING)).context(TESTING)?;
     let codes: Vec<String> = Code::SECTIONS.iter().flat_map(|(_, codes)| *codes).map(Code::to_string).collect();
@@ -37,7 +37,7 @@ pub(crate) fn check() -> Result<()> {
             }
         }
         if !runs {
-            problems.push(format!("`make test` runs none of the tests for {}", proof.code));
+            problems.push(format!("CI runs none of the tests for {}", proof.code));
         }
     }
     if problems.is_empty() { Ok(()) } else { bail!("{TESTING}: {}", problems.join("\n  ")) }
@@ -68,7 +68,7 @@ fn unproved(codes: &[String], proofs: &[Proof<'_>]) -> Vec<String> {
     untested.chain(unknown.map(|proof| format!("there is no code {}", proof.code))).collect()
 }
 
-/// Whether `make test` runs this case or task of a scenario, or this function of a crate. `None` if there is no such test.
+/// Whether CI runs this case or task of a scenario, or this function of a crate. `None` if there is no such test.
 fn always_runs(checkout: &Path, test: &str) -> Result<Option<bool>> {
     let Some((place, name)) = test.split_once(": ") else { return Ok(None) };
     let live = checkout.join(LIVE).join(place.replace('-', "_"));
@@ -88,8 +88,12 @@ fn always_runs(checkout: &Path, test: &str) -> Result<Option<bool>> {
     for path in paths {
         let text = read_to_string(&path).with_context(|| path.display().to_string())?;
         let found = |at: &str| if ending == "yml" { at.trim_start_matches("- ") == line } else { at.contains(&line) };
-        if text.lines().map(str::trim).any(found) {
-            return place.strip_prefix("molecule/").map_or(Ok(true), |name| is_journey(checkout, name)).map(Some);
+        // Blank lines separate the cases.
+        if let Some(case) = text.split("\n\n").find(|case| case.lines().map(str::trim).any(found)) {
+            let Some(scenario) = place.strip_prefix("molecule/") else { return Ok(Some(true)) };
+            return Ok(Some(
+                (scenario == "default" || is_journey(checkout, scenario)?) && !case.contains(" in_test_all:"),
+            ));
         }
     }
     Ok(None)
@@ -110,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn make_test_proves_every_refusal_of_the_manual() {
+    fn ci_proves_every_refusal_of_the_manual() {
         check().unwrap();
     }
 
@@ -131,7 +135,7 @@ mod tests {
         let checkout = tempfile::tempdir().unwrap();
         for (path, text) in [
             (JOURNEYS, "# rare: takes hours\nrarely:ETCD=3.7\nplain # first\n"),
-            ("molecule/plain/cases.yml", "cases:\n  - name: A case\n"),
+            ("molecule/plain/cases.yml", "cases:\n  - name: A case\n\n  - name: Another\n    in_test_all: a case\n"),
             ("molecule/rarely/cases.yml", "- name: A case\n"),
             ("molecule/rare/cases.yml", "- name: A case\n"),
             ("modules/one/tests/main.rs", "fn refuses() {}\n"),
@@ -144,6 +148,7 @@ mod tests {
             ("molecule/plain: A case", Some(true)),
             ("molecule/rarely: A case", Some(true)),
             ("molecule/rare: A case", Some(false)),
+            ("molecule/plain: Another", Some(false)),
             ("molecule/plain: A", None),
             ("molecule/nowhere: A case", None),
             ("one", None),

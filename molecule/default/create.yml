@@ -1,8 +1,21 @@
 ---
+- name: Create the hosts
+  ansible.builtin.import_playbook: ../shared/create.yml
+
 - name: Give Molecule the hosts
   hosts: localhost
   gather_facts: false
   tasks:
+    # The leader must not change by itself, even on a busy machine.
+    - name: Begin with three members, and a long election timeout
+      ansible.builtin.shell:
+        executable: /bin/bash
+        cmd: |
+          {{ prelude }}
+          members 1 2 3
+          echo 'etcd_election_timeout: 5000' >>{{ bed_dir }}/group_vars/all.yml
+      changed_when: true
+
     - name: Add them to its inventory, with the certificate authority where the audit expects it
       ansible.builtin.copy:
         dest: "{{ lookup('env', 'MOLECULE_EPHEMERAL_DIRECTORY') }}/inventory/hosts.yml"
