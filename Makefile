@@ -23,8 +23,9 @@ demo:  ## three hosts and a cluster on them; ETCD=3.5, 3.6 or 3.7 instead of the
 demo-down:  ## removes the demo's hosts
 	@testbed/demo down
 
-test:  ## lint, unit and journeys, and what each part took; with ARTIFACT=yes, also artifact
-	@.ci/suite $(if $(filter yes,$(ARTIFACT)),both,test)
+test:  ## the Rust tests, the modules against Debian's etcd, and the main job on hosts; with ARTIFACT=yes, also artifact
+	@.ci/suite test
+	@$(if $(filter yes,$(ARTIFACT)),.ci/suite artifact)
 
 lint: stage  ## formatting, lints, licences, generated files, and the tests of plugins and alerts
 	@testbed/setup cargo-deny
@@ -37,7 +38,7 @@ gates:
 
 unit: tools  ## the Rust tests: those of cargo test, and the live ones with real etcd on loopback
 	@testbed/setup cargo-nextest tests
-	@testbed/etcd/build 3.4 3.5 3.6 3.7 >/dev/null
+	@testbed/etcd/build debian 3.4 3.5 3.6 3.7 >/dev/null
 	@testbed/stores/install >/dev/null
 	@testbed/unit build
 	@testbed/unit pure
@@ -53,13 +54,8 @@ scenarios: journeys
 artifact: stage  ## what users install: tarball and git URL on real hosts, sanity, importer, signature, documentation site
 	@.ci/suite artifact
 
-test-all: stage  ## every Rust test and scenario with every etcd, on both Debians and with all ansible-cores: takes hours
-	@ETCD_VERSIONS=all $(MAKE) --no-print-directory unit
-	@$(MAKE) --no-print-directory dist OPTIONS=
-	@testbed/aarch64
-	@$(MAKE) --no-print-directory dist OPTIONS=--quick
-	@.ci/gates rebuild
-	@molecule/run $$(molecule/crossed)
+test-all: stage  ## every Rust test with every etcd, and every scenario: takes hours; RESUME=yes goes on, CROSS=full crosses all versions
+	@.ci/suite all
 
 bench: export QUORUM_ETCD_PROFILE = release
 bench: stage  ## timings beside a plain playbook's and the floor, as ratios; large snapshots
