@@ -46,10 +46,12 @@ fn target_of<'a>(path: &Path, targets: &[&'a Target]) -> Result<Option<&'a Targe
     if let Some(target) = targets.iter().find(|target| target.src_path == path) {
         return Ok(Some(target));
     }
-    let (directory, name) = path.parent().zip(path.file_stem()).context("a file without a name")?;
+    let module = path.parent().filter(|_| path.ends_with("mod.rs")).unwrap_or(path);
+    let (directory, name) = module.parent().zip(module.file_stem()).context("a file without a name")?;
     let declarations =
         ["", "pub ", "pub(crate) ", "pub(super) "].map(|visible| format!("{visible}mod {};", name.display()));
-    for parent in [directory.with_extension("rs"), directory.join("lib.rs"), directory.join("main.rs")] {
+    let inside = ["lib.rs", "main.rs", "mod.rs"].map(|file| directory.join(file));
+    for parent in [directory.with_extension("rs")].into_iter().chain(inside) {
         if parent.is_file() && has_line(&read_to_string(&parent)?, &declarations.each_ref().map(String::as_str)) {
             return target_of(&parent, targets);
         }

@@ -4,13 +4,15 @@ use crate::{Failure, ModuleSpec, Object};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-/// The parameters of a module.
-///
-/// # Errors
-///
-/// Kind `invalid_option`, with the problem.
-pub(crate) fn of<P: DeserializeOwned>(spec: &ModuleSpec, options: Object) -> Result<P, Failure> {
-    read(options).map_err(|error| Failure::invalid_option(format!("invalid options of {}: {error}", spec.name)))
+impl ModuleSpec {
+    /// Converts options that were checked against this table.
+    ///
+    /// # Errors
+    ///
+    /// Kind `invalid_option`, with the problem.
+    pub fn convert<P: DeserializeOwned>(&self, options: Object) -> Result<P, Failure> {
+        read(options).map_err(|error| Failure::invalid_option(format!("invalid options of {}: {error}", self.name)))
+    }
 }
 
 /// Reads the parameters.

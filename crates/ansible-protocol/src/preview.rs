@@ -1,6 +1,6 @@
 //! What a module would change, for other modules.
 
-use crate::{Failure, Masker, ModuleSpec, Object, params, read_arguments};
+use crate::{Failure, Masker, ModuleSpec, Object, read_arguments};
 use serde::de::DeserializeOwned;
 
 /// What a module would change.
@@ -16,7 +16,7 @@ impl ModuleSpec {
     /// Checks options against this table, and converts them to parameters. The masker knows their secrets.
     pub fn parameters<P: DeserializeOwned>(&self, options: Object) -> (Result<P, Failure>, Masker) {
         let (arguments, masker) = read_arguments(self, options);
-        (arguments.and_then(|arguments| params::of(self, arguments.options)), masker)
+        (arguments.and_then(|arguments| self.convert(arguments.options)), masker)
     }
 
     /// Calls `look` with the parameters. The result has no secrets of the options. `None` if the options are invalid, or `look` cannot

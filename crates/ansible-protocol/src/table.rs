@@ -1,6 +1,6 @@
 //! Option tables: the source of a module's validation, documentation and stub.
 
-use crate::{Failure, Object, Outcome, params};
+use crate::{Failure, Object, Outcome};
 use serde::de::DeserializeOwned;
 
 /// The type of an option, in Ansible's terms.
@@ -335,6 +335,14 @@ pub trait Module {
     type Params: DeserializeOwned;
     /// The option table and documentation.
     const SPEC: ModuleSpec;
+    /// Converts checked options to the parameters.
+    ///
+    /// # Errors
+    ///
+    /// Kind `invalid_option`, with the problem.
+    fn params(options: Object) -> Result<Self::Params, Failure> {
+        Self::SPEC.convert(options)
+    }
     /// Runs the module.
     ///
     /// # Errors
@@ -353,6 +361,11 @@ macro_rules! module {
         impl $crate::Module for $name {
             type Params = $params;
             const SPEC: $crate::ModuleSpec = $spec;
+
+            // The trait's default would be compiled again in each executable that calls the module.
+            fn params(options: $crate::Object) -> Result<$params, $crate::Failure> {
+                Self::SPEC.convert(options)
+            }
 
             fn run(params: $params, context: &$crate::Context) -> Result<$crate::Outcome, $crate::Failure> {
                 $run(params, context)
@@ -378,5 +391,5 @@ impl Entry {
 }
 
 fn call<M: Module>(options: Object, context: &Context) -> Result<Outcome, Failure> {
-    M::run(params::of(&M::SPEC, options)?, context)
+    M::run(M::params(options)?, context)
 }

@@ -3,8 +3,7 @@
 
 use ansible_protocol::{Context, Default, Entry, Failure, Kind, Module, ModuleSpec, Object, Opt, Outcome, Ret, Rule};
 use etcd_advice::refused;
-use etcd_inventory::EtcdInventory;
-use etcd_plan::EtcdPlan;
+use etcd_modules::{EtcdInventory, EtcdPlan};
 use serde_json::{Value, json};
 
 const CURRENT: ModuleSpec = EtcdInventory::SPEC;

@@ -102,9 +102,9 @@ const DROP_IN: &str = "# Managed by quorum.etcd: a restore is in progress.";
 #[test]
 fn no_message_has_a_literal_command() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let crates = ["crates", "modules"].into_iter().flat_map(|name| entries(&root.join(name)));
+    let crates = entries(&root.join("crates")).into_iter().map(|directory| directory.join("src"));
     let mut found = Vec::new();
-    for path in crates.flat_map(|directory| files(&directory.join("src"))) {
+    for path in crates.chain([root.join("modules")]).flat_map(|directory| files(&directory)) {
         let name = path.strip_prefix(&root).unwrap().to_str().unwrap();
         let is_test = name.ends_with("tests.rs") || name.contains("/tests/");
         if is_test || EXEMPT.iter().any(|part| name.contains(part)) {

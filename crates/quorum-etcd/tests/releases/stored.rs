@@ -153,7 +153,7 @@ fn every_other_file_loads() {
             "member.json" => drop(etcd_host::own::read(&file).unwrap().unwrap()),
             "defrag.json" => {
                 let options = json(&file).as_object().unwrap().clone();
-                read_arguments(&etcd_maintenance::EtcdMaintenance::SPEC, options).0.unwrap();
+                read_arguments(&etcd_modules::EtcdMaintenance::SPEC, options).0.unwrap();
             }
             "backup-credentials.json" => assert_eq!(etcd_snapshots::stores::Credentials::read(&file).unwrap().len(), 1),
             "recorder.json" => assert!(serde_json::from_value::<RecorderStatus>(json(&file)).unwrap().is_recording),

@@ -1,7 +1,7 @@
 //! A host and a controller for the tests.
 
 use ansible_protocol::{Context, Failure, Module, Object, Outcome, read_arguments};
-use etcd_cert::EtcdCert;
+use etcd_modules::EtcdCert;
 use serde_json::{Value, json};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};

@@ -1,7 +1,7 @@
 //! Calls of the module, for the pure and the live set.
 
 use ansible_protocol::{Failure, Module, Outcome, read_arguments};
-use etcd_conf::EtcdConf;
+use etcd_modules::EtcdConf;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;

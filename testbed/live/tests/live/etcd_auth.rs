@@ -8,8 +8,8 @@ mod state;
 mod trouble;
 
 use ansible_protocol::{Failure, Module, Object, read_arguments};
-use etcd_auth::EtcdAuth;
 use etcd_host::datadir::{self, DataDir};
+use etcd_modules::EtcdAuth;
 use etcd_rbac::changes;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};

@@ -13,7 +13,7 @@ mod logins;
 /// Who is said to use a cluster.
 mod usage;
 
-use etcd_info::EtcdInfo;
+use etcd_modules::EtcdInfo;
 use etcd_testbed::{Cluster, Member};
 use serde_json::{Value, json};
 

@@ -9,7 +9,7 @@ use etcd_cluster::block_on;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::leader::{self, Led};
 use etcd_cluster::view::ClusterView;
-use etcd_member::EtcdMember;
+use etcd_modules::EtcdMember;
 use etcd_testbed::{Cluster, Member, Options, Version, wait_for};
 use serde_json::{Map, Value, json};
 

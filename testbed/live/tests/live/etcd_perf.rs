@@ -1,6 +1,6 @@
 //! Tests of the module with real etcd servers.
 
-use etcd_perf::EtcdPerf;
+use etcd_modules::EtcdPerf;
 use etcd_testbed::{Cluster, Options, Version};
 use serde_json::{Value, json};
 use std::path::Path;

@@ -5,7 +5,7 @@ mod archives;
 
 use ansible_protocol::{Failure, Module, Outcome, read_arguments};
 use archives::{Content, pack, release, script};
-use etcd_release::EtcdRelease;
+use etcd_modules::EtcdRelease;
 use etcd_testbed::Version;
 use serde_json::{Value, json};
 use std::fs;

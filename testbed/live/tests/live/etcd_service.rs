@@ -10,9 +10,9 @@ mod waiting;
 use ansible_protocol::{Context, ErrorKind, Failure, Module, Outcome, read_arguments};
 use etcd_cluster::block_on;
 use etcd_host::systemd::Unit;
+use etcd_modules::EtcdService;
 use etcd_operations::service::restart::{guard, hand_over};
 use etcd_operations::service::{Params, converge};
-use etcd_service::EtcdService;
 use etcd_testbed::{Cluster, Member};
 use serde_json::{Value, json};
 

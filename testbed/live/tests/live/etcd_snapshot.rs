@@ -14,7 +14,7 @@ mod saved;
 mod trouble;
 
 use ansible_protocol::Failure;
-use etcd_snapshot::EtcdSnapshot;
+use etcd_modules::EtcdSnapshot;
 use etcd_testbed::Cluster;
 use serde_json::{Value, json};
 use std::path::Path;

@@ -196,7 +196,7 @@ fn a_cluster_without_snapshots_does_not_stop_another_one() {
 #[test]
 fn other_results_are_refused() {
     let (read, _) = ansible_protocol::read_arguments(
-        &<etcd_plan::EtcdPlan as ansible_protocol::Module>::SPEC,
+        &<etcd_modules::EtcdPlan as ansible_protocol::Module>::SPEC,
         json!({ "state": "fetch", "clusters": {}, "listed": { HOSTS[0]: { "changed": false } } })
             .as_object()
             .cloned()

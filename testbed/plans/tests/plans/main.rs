@@ -33,8 +33,7 @@ mod upgrade;
 
 use ansible_protocol::{Context, Failure, Module, Outcome, read_arguments};
 use etcd_advice::Code;
-use etcd_inventory::EtcdInventory;
-use etcd_plan::EtcdPlan;
+use etcd_modules::{EtcdInventory, EtcdPlan};
 use serde_json::{Map, Value, json};
 use std::cell::RefCell;
 use std::collections::HashMap;

@@ -379,5 +379,5 @@ fn the_cleanup_has_options_of_etcd_conf() {
         cleanup["files"].as_array().unwrap().contains(&json!({ "path": "/etc/etcd/server.key", "state": "absent" }))
     );
     assert_eq!([&cleanup["config_state"], &cleanup["directories"][0]["state"]], ["absent"; 2]);
-    read_arguments(&etcd_conf::EtcdConf::SPEC, serde_json::from_value(cleanup).unwrap()).0.unwrap();
+    read_arguments(&etcd_modules::EtcdConf::SPEC, serde_json::from_value(cleanup).unwrap()).0.unwrap();
 }

@@ -5,7 +5,7 @@ use crate::verdict::{Verdict, says};
 use crate::{FIRST, SECOND};
 use ansible_protocol::{Failure, Outcome};
 use etcd_advice::Code;
-use etcd_plan::EtcdPlan;
+use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 
 /// Snapshots in these places, each with its day in January 2020.

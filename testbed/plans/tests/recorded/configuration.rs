@@ -5,7 +5,7 @@ use crate::run::{Run, call};
 use crate::verdict::Verdict;
 use ansible_protocol::{Failure, Outcome};
 use etcd_advice::Code;
-use etcd_conf::EtcdConf;
+use etcd_modules::EtcdConf;
 use serde_json::{Value, json};
 use test_case::test_case;
 

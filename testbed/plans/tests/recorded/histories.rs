@@ -5,8 +5,7 @@ use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
 use ansible_protocol::{Failure, Outcome};
 use etcd_advice::Code;
-use etcd_plan::EtcdPlan;
-use etcd_storage::EtcdStorage;
+use etcd_modules::{EtcdPlan, EtcdStorage};
 use serde_json::{Value, json};
 use std::fs;
 

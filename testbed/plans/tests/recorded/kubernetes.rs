@@ -5,7 +5,7 @@ use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS, SECOND, THIRD};
 use ansible_protocol::{Failure, Object, Outcome};
 use etcd_advice::Code;
-use etcd_plan::EtcdPlan;
+use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 use test_case::test_case;
 

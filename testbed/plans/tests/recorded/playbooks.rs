@@ -4,7 +4,7 @@
 use crate::run::{Run, call, merged};
 use crate::{FIRST, HOSTS};
 use ansible_protocol::{Failure, Object, Outcome};
-use etcd_plan::EtcdPlan;
+use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 
 impl Run {

@@ -3,7 +3,7 @@
 use crate::HOSTS;
 use crate::recording::Recording;
 use ansible_protocol::{Entry, Failure, Module, Object, Outcome};
-use etcd_inventory::EtcdInventory;
+use etcd_modules::EtcdInventory;
 use etcd_pki::ca::{self, CaDirectory};
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, KeyPair, KeyUsagePurpose};
 use serde_json::{Value, json};

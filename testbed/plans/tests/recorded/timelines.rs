@@ -7,7 +7,7 @@ use ansible_protocol::{Failure, Outcome};
 use etcd_advice::Code;
 use etcd_facts::Backups;
 use etcd_facts::recorder::RecorderStatus;
-use etcd_plan::EtcdPlan;
+use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 use test_case::test_case;
 

@@ -4,7 +4,7 @@ use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
 use crate::{FIRST, HOSTS};
 use etcd_facts::usage::Breakdown;
-use etcd_plan::EtcdPlan;
+use etcd_modules::EtcdPlan;
 use serde_json::{Value, json};
 use test_case::test_case;
 

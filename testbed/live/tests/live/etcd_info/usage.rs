@@ -5,7 +5,7 @@ use ansible_protocol::{ErrorKind, Module, read_arguments};
 use etcd_client::{Client, Txn, TxnOp};
 use etcd_cluster::claim::{claim, give_back};
 use etcd_cluster::connection::Session;
-use etcd_info::EtcdInfo;
+use etcd_modules::EtcdInfo;
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use serde_json::{Value, json};
 use std::time::Duration;

@@ -4,8 +4,7 @@ use super::{HOSTS, fresh, holder, live, refused, run, settle, steps, three};
 use crate::call;
 use ansible_protocol::{Context, Failure, Module, Outcome, read_arguments};
 use etcd_advice::Code;
-use etcd_cert::EtcdCert;
-use etcd_inventory::EtcdInventory;
+use etcd_modules::{EtcdCert, EtcdInventory};
 use serde_json::{Value, json};
 use std::path::Path;
 

@@ -4,7 +4,7 @@ use super::{HOSTS, at_first, fresh, holder, live, named, planned, refused, run, 
 use crate::{call, facts};
 use ansible_protocol::Context;
 use etcd_advice::Code;
-use etcd_plan::EtcdPlan;
+use etcd_modules::EtcdPlan;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 
