@@ -65,9 +65,15 @@ pub fn build(root: &Path, toolchain: &Toolchain, profile: Profile) -> Result<Pat
 /// compiled dependencies.
 fn flags(toolchain: &Toolchain, cargo_home: &Path, build_directory: PathBuf) -> Vec<String> {
     let mut flags = vec!["-Ctarget-feature=+crt-static".to_owned()];
+    // A panic aborts, and a backtrace would have no names.
+    flags.push("-Cforce-unwind-tables=no".into());
+    // Together, these are full RELRO. With its own level `full`, rustc calls each function through a pointer that every start relocates.
+    flags.extend(["-Crelro-level=partial".into(), "-Clink-arg=-znow".into()]);
     if toolchain.target.ends_with("-musl") {
         // Rust brings musl, and a linker for all architectures.
         flags.extend(["-Clinker=rust-lld".into(), "-Clink-self-contained=yes".into()]);
+        // Many instances of generic functions have identical code.
+        flags.push("-Clink-arg=--icf=all".into());
     } else {
         flags.push(format!("-Clinker={}", toolchain.cc));
     }
