@@ -91,3 +91,17 @@ pub(super) fn boot_id() -> Result<String, Failure> {
     let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
     Ok(id.map_err(|error| Failure::io("read the boot ID", error))?.trim().to_owned())
 }
+
+#[cfg(test)]
+mod tests {
+    use super::{PATH, Phase, Record};
+
+    #[test]
+    fn the_records_of_earlier_releases_load() {
+        for file in etcd_releases::written(PATH.trim_start_matches('/')).unwrap() {
+            let record: Record = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
+            assert_eq!(record.phase, Phase::Rebooting);
+            assert_eq!(record.reasons, ["etcd_reboot_when is always"]);
+        }
+    }
+}
