@@ -69,11 +69,10 @@ campaign: stage  ## kills and damages at random points; SEED and POINTS replay a
 	@testbed/etcd/build all >/dev/null
 	@testbed/campaign
 
-# XTASK=target/debug/xtask takes the one that was built with the tests, whose libraries have other features than those of `cargo xtask`.
 dist:  ## the collection's tarball for every architecture, in target/dist; OPTIONS=--quick packs the staged executable, in target/quick
 	@testbed/setup $(if $(filter --quick,$(OPTIONS)),,cross)
 	@requirements/venv main
-	@mkdir -p target && flock target/dist.lock $(or $(XTASK),cargo xtask) dist $(OPTIONS)
+	@mkdir -p target && flock target/dist.lock cargo xtask dist $(OPTIONS)
 
 sign: DIST = target/dist
 sign:  ## signs the tarball's manifest and its checksum with your key: KEY=ADDRESS
