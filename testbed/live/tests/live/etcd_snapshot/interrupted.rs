@@ -48,7 +48,7 @@ fn interrupt(cluster: &Cluster, options: &Value, dir: &Path, meanwhile: impl FnO
 
 #[test]
 fn no_file_is_left_if_the_member_is_killed() {
-    let cluster = large(60);
+    let cluster = large(200);
     let dir = tempfile::tempdir().unwrap();
     let failure =
         interrupt(&cluster, &json!({ "dir": dir.path() }), dir.path(), || cluster.member(0).kill()).unwrap_err();
@@ -59,7 +59,7 @@ fn no_file_is_left_if_the_member_is_killed() {
 
 #[test]
 fn no_file_is_left_after_a_timeout() {
-    let cluster = large(60);
+    let cluster = large(200);
     let dir = tempfile::tempdir().unwrap();
     let options = json!({ "dir": dir.path(), "timeout": 5 });
     let failure = interrupt(&cluster, &options, dir.path(), || {}).unwrap_err();
