@@ -117,6 +117,8 @@ def playing(place: Path, plays: list[Callable[[Path], Play]], stream: int = subp
 
     environment = {"PATH": f"{place}:{os.environ['PATH']}", "HOME": str(place), "PLACE": str(place), "LANG": "C.UTF-8", "TERM": "xterm",
                    "ANSIBLE_COLLECTIONS_PATH": str(place), "ANSIBLE_STDOUT_CALLBACK": "quorum.etcd.brief", "QUORUM_ETCD_PROGRESS_INTERVAL": "0.1"}
+    # CI counts the starts of ansible-playbook.
+    environment["PYTHONPATH"] = os.environ.get("QUORUM_ETCD_COUNTS", "")
     command = ["timeout", "--verbose", "--foreground", "600",
                sys.executable, "-m", "ansible", "playbook", "-i", INVENTORY, "--diff", *(f"{play.__name__}.yml" for play in plays)]
     if stream != subprocess.PIPE:

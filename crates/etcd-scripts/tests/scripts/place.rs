@@ -82,6 +82,8 @@ impl Place {
         let root = if self.path("checkout").exists() { "checkout" } else { "collection" };
         let mut command = Command::new(self.path(root).join("bin").join(words.next().unwrap()));
         command.args(words).current_dir(self.path("here")).env_clear().env("PATH", "/usr/bin:/bin");
+        // CI counts the starts of ansible-playbook.
+        command.envs(std::env::var_os("QUORUM_ETCD_COUNTS").map(|hook| ("PYTHONPATH", hook)));
         command
     }
 }
