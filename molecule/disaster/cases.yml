@@ -76,13 +76,15 @@ steps:
     says: [a restore of cluster etcd was interrupted, "./etcd-restore.yml -t etcd_rollback"]
 
   - name: A rollback waits for a restore that still runs on a host
+    in_test_all: the tests of the refusal restore_running
     playbook: etcd-restore.yml
     args: "{{ rollback }}"
     fails: true
     says: [a restore into it is still running, etcd_snapshot (process]
-    proves: "{{ interrupted }}\nnoted returning; fenced; all_data old; go_on"
+    proves: "{{ interrupted }}\nnoted returning; fenced; all_data old"
 
   - name: Then the rollback ends the interrupted restore
+    prepare: "{{ interrupted }}\ngo_on"
     playbook: etcd-restore.yml
     args: "{{ rollback }}"
     says: [cluster etcd has its previous data back]

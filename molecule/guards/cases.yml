@@ -47,6 +47,7 @@ steps:
     says: [etcd_address, etcd_targets_dir, "of {{ addresses | join(', ') }} cannot be rendered", the playbook gathers no facts]
 
   - name: A play with the strategy free
+    in_test_all: the tests of the refusal unsafe_strategy
     prepare: |
       echo '- {hosts: etcd, gather_facts: false, strategy: free, roles: [quorum.etcd.etcd]}' >{{ site }}
     playbook: "{{ site }}"
