@@ -48,7 +48,6 @@ fn large(tls: bool) -> (Cluster, Session) {
         connection["client_key"] = json!(cluster.pki().client().key);
     }
     let connection: Connection = serde_json::from_value(connection).unwrap();
-    let session = Session::new(&connection).unwrap();
     block_on(async {
         let options = tls.then(|| {
             let read = |path: &Path| std::fs::read(path).unwrap();
@@ -64,7 +63,8 @@ fn large(tls: bool) -> (Cluster, Session) {
         Ok(())
     })
     .unwrap();
-    (cluster, session)
+    // Its timeout begins now.
+    (cluster, Session::new(&connection).unwrap())
 }
 
 fn take(session: &Session, silence: u64, then: &dyn Fn()) -> (Result<Streamed, Failure>, Vec<u8>, u64) {
