@@ -84,9 +84,14 @@ cases:
 
   - name: The hosts of the members are patched and rebooted
     members: [1, 2, 3]
-    prepare: all touch /run/old
+    # The patch is a handler, which has to run in the host's turn too.
+    prepare: |
+      all touch /run/old
+      install -D {{ shared }}/patch.yml {{ bed_dir }}/role/handlers/main.yml
+      echo '[{raw: "true", notify: Patch the host}]' | install -D /dev/stdin {{ bed_dir }}/role/tasks/main.yml
+      echo '[{include_role: {name: {{ bed_dir }}/role}}]' >{{ bed_dir }}/tasks.yml
     playbook: etcd-maintain.yml
-    args: [-t, etcd_reboot, -e, etcd_maintain_tasks=molecule/shared/patch.yml]
+    args: [-t, etcd_reboot, -e, "etcd_maintain_tasks={{ bed_dir }}/tasks.yml"]
     writer: [etcd-1]
     proves: |
       all test ! -e /run/old -a -s /var/log/patches
@@ -112,6 +117,8 @@ cases:
   - name: New members are added to their configuration
     members: [1, 2, 3, 4, 5]
     args: [-l, "{{ addresses[3] }},{{ addresses[4] }}", -e, etcd_init=existing]
+    prepare: on etcd-7 rm -f /run/checked
+    proves: on etcd-7 test -e /run/checked
     restore: |
       {{ settled }}
       knows {{ addresses[0] }} {{ addresses[1] }} {{ addresses[2] }} {{ addresses[3] }} {{ addresses[4] }}

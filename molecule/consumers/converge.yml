@@ -36,6 +36,7 @@
                   hosts: ["{{ addresses[6] }}"]
                   preset: haproxy
                   endpoints: {format: haproxy, path: /etc/haproxy/etcd.cfg}
+                  check: through_haproxy && touch /run/checked
                 # Its files are on the controller.
                 - name: registry
                   user: {readwrite: [/registry/]}

@@ -63,6 +63,14 @@ steps:
     says: ['cluster etcd is restored: 4 members with equal hashes']
     proves: cp {{ bed_dir }}/it.ledger {{ bed_dir }}/etcd.ledger
 
+  - name: No key of a protected cluster is deleted
+    playbook: etcd-restore.yml
+    args: [-t, etcd_keys, -e, "etcd_snapshot={{ bed_dir }}/it.db", -e, etcd_restore_prefix=/audit/, -e, etcd_restore_delete=true,
+           -e, etcd_safeguard=true]
+    fails: true
+    leaves: []
+    says: ["etcd_safeguard is true on {{ addresses[0] }}", -e etcd_safeguard=false]
+
   - name: A protected cluster
     playbook: etcd-rm.yml
     args: [-e, etcd_safeguard=true]

@@ -200,6 +200,13 @@ fn a_run_pauses_after_some_members() {
 }
 
 #[test]
+fn an_outage_does_not_pause() {
+    let scene = Scene::new(&["3.4.23"; 3], "3.5.36").authenticated(Some("on")).force("outage");
+    let plan = scene.ask("pause_after", 1).plan();
+    assert!(HOSTS.iter().all(|host| has_step(&plan, "start_all", host)), "{plan}");
+}
+
+#[test]
 fn members_with_different_passwords_are_upgraded_together() {
     let scene = Scene::new(&["3.4.23"; 3], "3.5.36");
     assert_eq!(wave_count(&scene.plan()), 3);

@@ -115,7 +115,7 @@ def test_a_kill_in_the_middle_leaves_no_executable_and_no_lock(install: Install)
 
 @pytest.mark.parametrize("damage", [
     'cp -p "$0" old; echo x | dd of="$0" seek=9 conv=notrunc; touch -r old "$0"',
-    'chmod 644 "$0"', 'chmod 777 "$0"', f'chown {NAMELESS} "$0"', 'ln -sf /bin/true "$0"',
+    'chmod 644 "$0"', 'chmod 775 "$0"', 'chmod 757 "$0"', f'chown {NAMELESS} "$0"', 'ln -sf /bin/true "$0"',
 ])
 def test_a_changed_executable_is_replaced(install: Install, damage: str) -> None:
     path = install.executable()
