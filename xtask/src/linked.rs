@@ -71,7 +71,7 @@ fn is_normal(used: &NodeDep) -> bool {
 pub(crate) fn check() -> Result<()> {
     let crates = crates()?;
     let has = |name: &str| crates.iter().any(|found| found.name == name);
-    for name in [NAME, "etcd_plan", "ring"] {
+    for name in [NAME, "etcd-modules", "ring"] {
         ensure!(has(name), "the list of linked crates lacks {name}");
     }
     // A macro, a compiler for build scripts, a library for tests, and one that a library for tests needs.
