@@ -12,7 +12,7 @@ const MAX_TARBALL: u64 = 16_000_000;
 
 // The sizes of one commit, which `make stage dist` prints. Measure both again after a change of a profile or of Rust.
 const MEASURED_STAGE: u64 = 38_816_808;
-const MEASURED_TARBALL: u64 = 14_000_000;
+const MEASURED_TARBALL: u64 = 13_440_599;
 
 const MAX_STAGE: u64 = MEASURED_STAGE * MAX_TARBALL / MEASURED_TARBALL;
 
