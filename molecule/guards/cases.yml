@@ -32,6 +32,7 @@ steps:
     says: [the inventory has no hosts in a group named etcd]
 
   - name: A variable that is set only for the play
+    in_test_all: the tests of the refusal play_variable
     prepare: |
       echo '- {import_playbook: quorum.etcd.etcd, vars: {etcd_port: 3379}}' >{{ site }}
     playbook: "{{ site }}"
