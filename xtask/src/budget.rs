@@ -4,7 +4,7 @@ use crate::executable::NAME;
 use crate::root;
 use anyhow::{Result, ensure};
 use std::env::consts::ARCH;
-use std::io::{Write, stdout};
+use std::io::Write;
 use xtask_stage::collection::EXECUTABLES;
 
 /// In bytes, like all sizes here. Galaxy accepts 20 MB; the rest is a reserve.
@@ -17,12 +17,12 @@ const MEASURED_TARBALL: u64 = 13_440_599;
 const MAX_STAGE: u64 = MEASURED_STAGE * MAX_TARBALL / MEASURED_TARBALL;
 
 /// Prints the size of the real tarball and the measurement, and fails above the budget.
-pub(crate) fn check_tarball(size: u64) -> Result<()> {
+pub(crate) fn check_tarball(size: u64, output: &mut impl Write) -> Result<()> {
     let collection = root().join("target/collection/ansible_collections/quorum/etcd");
     let staged = collection.join(EXECUTABLES).join(ARCH).join(NAME).metadata();
     let staged = staged.map_or_else(|_| "unknown".to_owned(), |file| file.len().to_string());
     writeln!(
-        stdout(),
+        output,
         "count: {size} bytes in the tarball, at most {MAX_TARBALL}; for {}: MEASURED_TARBALL = {size}, \
          MEASURED_STAGE = {staged} (as of the last make stage)",
         file!()
@@ -32,8 +32,8 @@ pub(crate) fn check_tarball(size: u64) -> Result<()> {
 }
 
 /// Prints the size of the executable of `make stage`, and fails if that predicts a tarball above the budget.
-pub(crate) fn check_stage(size: u64) -> Result<()> {
-    writeln!(stdout(), "count: {size} bytes in the staged executable, at most {MAX_STAGE}")?;
+pub(crate) fn check_stage(size: u64, output: &mut impl Write) -> Result<()> {
+    writeln!(output, "count: {size} bytes in the staged executable, at most {MAX_STAGE}")?;
     ensure!(
         size <= MAX_STAGE,
         "the staged executable predicts a tarball of {} bytes, more than {MAX_TARBALL}; make it smaller, or, if \
@@ -43,3 +43,6 @@ pub(crate) fn check_stage(size: u64) -> Result<()> {
     );
     Ok(())
 }
+
+#[cfg(test)]
+mod tests;

@@ -29,7 +29,7 @@ pub(crate) fn assemble(ships: bool) -> Result<PathBuf> {
     for arch in arches {
         let built = executable::build(arch, ships)?;
         if !ships {
-            budget::check_stage(built.metadata()?.len())?;
+            budget::check_stage(built.metadata()?.len(), &mut std::io::stdout())?;
         }
         let described = executable::describe(&built, arch, &dependencies)?;
         stage.packed_executable(&xz::pack(&described, arch, ships)?, &digest(&std::fs::read(&described)?), arch)?;

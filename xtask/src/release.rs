@@ -23,7 +23,7 @@ pub(crate) fn build(ships: bool) -> Result<()> {
     tarball::normalize(&path)?;
     let bytes = std::fs::read(&path)?;
     if ships {
-        budget::check_tarball(path.metadata()?.len())?;
+        budget::check_tarball(path.metadata()?.len(), &mut std::io::stdout())?;
     }
     for file in std::fs::read_dir(&dist)? {
         let file = file?;
