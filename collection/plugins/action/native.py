@@ -84,9 +84,9 @@ def digest_of(path, mtime_ns, size):
 
 
 def shipped() -> dict[str, str]:
-    """The executables of the collection by architecture. One from git has none, and an unpacked one replaces the packed one."""
+    """The executables of the collection by architecture. One from git has none, and a file beside a packed one does not count."""
     return {arch: path for arch in sorted(os.listdir(BIN_DIR) if os.path.isdir(BIN_DIR) else ())
-            for ending in (PACKED, "") if os.path.isfile(path := os.path.join(BIN_DIR, arch, "quorum-etcd" + ending))}
+            for ending in ("", PACKED) if os.path.isfile(path := os.path.join(BIN_DIR, arch, "quorum-etcd" + ending))}
 
 
 def is_mitogen(connection: object) -> bool:

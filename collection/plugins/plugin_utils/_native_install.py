@@ -9,6 +9,7 @@ import json
 import os
 import re
 import shlex
+from pathlib import Path
 from typing import Any
 
 from ansible import constants
@@ -55,6 +56,7 @@ REASONS = {
     "windows": "it is a Windows machine, and etcd runs on Linux; take the host out of this play",
     "arch": "the machine is {detail}, and this collection holds executables for {arches}; "
             "build one for {detail}, or take the host out of this play",
+    "lost": "the collection's plugins/plugin_utils/_bin/{detail} lacks its executable; install the collection again, with --force",
     "sha256sum": "it has no sha256sum, which checks the executable before each call; install coreutils or busybox",
     "home": "user '{detail}' has no home directory to keep the executable in; " + ELSEWHERE,
     "unsafe": "{detail}, so an executable kept there could be replaced by others; remove it, or " + ELSEWHERE,
@@ -63,6 +65,7 @@ REASONS = {
     "upload": "the executable was uploaded and is gone or changed again; "
               "find what alters files in the cache directory, or " + ELSEWHERE,
     "noexec": "the stored executable may not be started ({detail}), as on a file system mounted noexec; " + ELSEWHERE,
+    "noexec_here": "the controller has no place to start the executable from ({detail}); in Ansible's environment, " + _source_build.USE_OTHER_CACHE,
 }
 
 
@@ -99,7 +102,7 @@ def run_nonetheless(action, done):
         build(action, detail)
         done = action.script(action.args)
         word, detail = answer(done)
-    if word in ("home", "upload") and (executable := in_collection(action)):
+    if (word in ("home", "upload") or done["rc"] == 126) and (executable := in_collection(action)):
         command = shlex.join([executable, action.module, "-"])
         return action.pipe(f"{action._compute_environment_string()} {command}".strip(), action.args)
     if word == "upload":
@@ -113,9 +116,14 @@ def run_nonetheless(action, done):
     return done
 
 
+def is_controller(action: Any) -> bool:
+    """Whether the task runs on the controller, as the user who runs Ansible."""
+    return action._connection.transport == "local" and not action._connection.become
+
+
 def in_collection(action):
     """The collection's own executable, if the task may start it there: on the controller, whose user may have no home to copy it to."""
-    if action._connection.transport != "local" or action._connection.become:
+    if not is_controller(action):
         return None
     executable = action.executable(os.uname().machine)
     return executable if os.access(executable, os.X_OK) else None
@@ -200,8 +208,18 @@ def run_from_cache(action: Any, executable: str, arguments: str) -> dict[str, An
     return done
 
 
+def has_lost(action: Any, arch: str) -> bool:
+    """Whether the collection has the digest of that executable, so it was built with it."""
+    return any((Path(path).parents[1] / arch / "quorum-etcd.sha256").is_file() for path in action.executables.values())
+
+
 def refuse(action, word, detail=""):
     """Ends the task with one of the reasons above."""
+    if word == "arch" and has_lost(action, detail):
+        word = "lost"
+    if word == "noexec" and is_controller(action) and action.executables.get(os.uname().machine, "").endswith(".xz"):
+        word = "noexec_here"
+
     become = action._connection.become
     user = (become and become.get_option("become_user")) or "the user that runs the task"
     action.fail(REASONS[word].format(detail=detail, arches=" and ".join(sorted(action.executables)), user=user),

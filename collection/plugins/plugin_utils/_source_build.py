@@ -19,7 +19,7 @@ import stat
 import subprocess
 import sys
 from collections.abc import Callable, Iterator
-from io import BufferedIOBase
+from io import BufferedIOBase, BytesIO
 from pathlib import Path
 
 NAME = "quorum-etcd"
@@ -30,7 +30,7 @@ CACHE_NAME = "quorum.etcd-builds"
 SOURCE_FILES = ("Cargo.toml", "Cargo.lock")
 SOURCE_DIRECTORIES = (".cargo", "crates", "modules", "xtask/protoc", "xtask/stage")
 USE_TARBALL = "Or install the released tarball, which needs no compiler."
-USE_OTHER_CACHE = f"set {CACHE_VARIABLE} to a directory that only you can write to"
+USE_OTHER_CACHE = f"set {CACHE_VARIABLE} to a directory that only you can write to, and that programs can start from"
 
 
 class BuildError(Exception):
@@ -78,9 +78,15 @@ def cache_directory(cache: Path) -> Path:
     """Creates the cache. Its files run as root on the hosts, so other users must not be able to replace them."""
     if not cache.is_absolute():
         raise FileNotFoundError(f"user {os.geteuid()} has no home directory")
+    # sudo may keep HOME, and a directory of root there would lock its user out.
+    home = Path(os.path.realpath(os.path.expanduser("~")))
+    is_foreign = cache.is_relative_to(home) and home.exists() and home.stat().st_uid != 0
+    if os.geteuid() == 0 and is_foreign and not cache.exists() and not os.environ.get(CACHE_VARIABLE):
+        raise PermissionError(f"{home} is the home of another user")
+
     cache.mkdir(mode=0o700, parents=True, exist_ok=True)
     if not is_protected(cache.lstat()):
-        raise PermissionError(f"other users could replace an executable in {cache}")
+        raise PermissionError(f"other users could replace an executable in {cache}: it must be your own directory, with mode 0700")
     return cache
 
 
@@ -163,13 +169,6 @@ def is_intact(directory: Path, digest: str) -> bool:
 
 def unpack_once(packed: str, directory: Path, digest: str) -> None:
     """Unpacks under the lock, unless another process has done so meanwhile."""
-    try:
-        import lzma
-    except ImportError as error:
-        raise BuildError(
-            f"cannot unpack the executable, because {sys.executable} on the controller lacks the module lzma; use another Python, "
-            f"or run this in {os.path.dirname(packed)}: xz --decompress --keep {NAME}.xz && chmod +x {NAME}"
-        ) from error
     if not os.access(packed, os.R_OK):
         raise damaged(packed, "it is not readable")
 
@@ -178,10 +177,39 @@ def unpack_once(packed: str, directory: Path, digest: str) -> None:
         if is_intact(directory, digest):
             return
         try:
-            with lzma.LZMAFile(packed) as content:
+            with decompressed(packed) as content:
                 publish(content, directory, digest)
-        except (lzma.LZMAError, EOFError, ValueError) as error:
+        except (EOFError, ValueError) as error:
             raise damaged(packed, error) from error
+
+
+@contextlib.contextmanager
+def decompressed(packed: str) -> Iterator[BufferedIOBase]:
+    """The content of an xz file. A Python that was compiled by hand often lacks the module lzma."""
+    try:
+        import lzma
+    except ImportError:
+        yield BytesIO(run_xz(packed))
+        return
+
+    try:
+        with lzma.LZMAFile(packed) as content:
+            yield content
+    except lzma.LZMAError as error:
+        raise damaged(packed, error) from error
+
+
+def run_xz(packed: str) -> bytes:
+    """Decompresses with the program."""
+    if not shutil.which("xz"):
+        raise BuildError(
+            f"cannot unpack the executable: {sys.executable} on the controller lacks the module lzma, and there is no xz; "
+            "run apt-get install xz-utils, or dnf install xz"
+        )
+    done = subprocess.run(["xz", "--decompress", "--stdout", packed], capture_output=True, check=False)
+    if done.returncode:
+        raise damaged(packed, done.stderr.decode(errors="replace").strip())
+    return done.stdout
 
 
 def create_entry(directory: Path) -> None:

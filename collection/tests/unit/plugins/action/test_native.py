@@ -201,10 +201,26 @@ def test_ansibles_temporary_directory_is_the_last_cache(target, builds, monkeypa
     assert target.run()["by"].startswith(os.path.realpath(constants.DEFAULT_LOCAL_TMP))
 
 
-def test_an_executable_that_the_user_has_unpacked_is_preferred(target, builds):
-    target.build(EXECUTABLE)
-    assert target.run()["changed"] is True
-    assert not builds.exists()
+def test_a_file_beside_the_packed_executable_is_not_uploaded(target, builds):
+    target.executable.write_text("#!/bin/sh\nexit 1")
+    assert target.run()["by"] == str(target.cached)
+
+
+def test_the_advice_for_a_controller_with_only_noexec_works(target, builds, mounted, monkeypatch):
+    target.connection.transport = "local"
+    target.connection.options["pipelining"] = True
+    for place in (builds, target.home):
+        mounted(place, "noexec,mode=700")
+    assert "set QUORUM_ETCD_BUILD_CACHE" in target.refused()
+
+    monkeypatch.setenv("QUORUM_ETCD_BUILD_CACHE", str(builds.with_name("other")))
+    assert target.run()["by"].startswith(str(builds.with_name("other")))
+
+
+def test_a_lost_executable_is_not_taken_for_an_unknown_architecture(target, builds):
+    shutil.copytree(target.executable.parent, target.bin / "other")
+    target.executable.with_suffix(".xz").unlink()
+    assert f"_bin/{MACHINE} lacks its executable; install the collection again" in target.refused()
 
 
 @pytest.mark.parametrize("ending", [".xz", ".sha256"])

@@ -154,12 +154,37 @@ def test_a_damaged_collection_is_named(install: Install, content: bytes) -> None
     assert not list(install.cache.rglob("quorum-etcd*"))
 
 
-def test_the_advice_for_a_python_without_lzma_works(install: Install) -> None:
-    message = install.unpack_after("import sys; sys.modules['lzma'] = None").stderr
-    assert "lacks the module lzma" in message
-    directory, command = message.partition("run this in ")[2].split(": ")
-    subprocess.run(["sh", "-c", command], cwd=directory, check=True)
-    assert install.executable() == install.packed.with_suffix("")
+def test_a_python_without_lzma_uses_xz(install: Install) -> None:
+    without_lzma = "import os, sys; sys.modules['lzma'] = None"
+    assert "install xz" in install.unpack_after(f"{without_lzma}; os.environ['PATH'] = '/nowhere'").stderr
+
+    install.packed.write_bytes(b"no xz" * 9)
+    assert "install the collection again" in install.unpack_after(without_lzma).stderr
+
+    install.pack(EXECUTABLE)
+    assert Path(install.unpack_after(without_lzma).stdout.strip()).read_bytes() == EXECUTABLE
+
+
+def test_a_file_beside_the_packed_one_is_not_started(install: Install) -> None:
+    shutil.copy("/bin/false", install.packed.with_suffix(""))
+    assert install.executable().is_relative_to(install.cache)
+
+
+def test_root_creates_nothing_in_another_users_home(install: Install) -> None:
+    os.chown(install.environment["HOME"], NAMELESS, -1)
+    assert install.executable().is_relative_to(install.temporary)
+    assert not install.cache.exists()
+
+
+def test_ansible_finds_the_collection_of_a_script_outside_its_search_path(install: Install) -> None:
+    install.pack(f"#!/bin/sh\nexec {sys.executable} -m ansible.cli.playbook --syntax-check -i localhost, quorum.etcd.vendored".encode())
+    (install.root / "playbooks").mkdir()
+    (install.root / "playbooks/vendored.yml").write_text("[hosts: localhost]")
+    vendored = shutil.copytree(install.root, install.place / "collections/ansible_collections/quorum/etcd")
+
+    install.environment["LC_ALL"] = "C.UTF-8"
+    done = install.run(vendored / "scripts/etcd-status")
+    assert f"playbook: {vendored}/playbooks/vendored.yml" in done.stdout, done.stderr
 
 
 def test_the_scripts_prefer_the_python_of_ansible(install: Install) -> None:
