@@ -81,11 +81,11 @@ fn command(action: Action) -> Command {
         Action::Remove => ("Removes members from etcd clusters, or a whole cluster", REMOVE),
         Action::Status => ("Tells how etcd clusters are, and what they need", STATUS),
     };
-    let hosts = Arg::new("hosts")
-        .value_name("IP")
-        .num_args(1..)
-        .required(action == Action::Add)
-        .help("The hosts: full IPv4 or IPv6 addresses, or names of the inventory");
+    let (name, help) = match action {
+        Action::Status => ("CLUSTER", "The clusters, by their names or by hosts of theirs"),
+        Action::Add | Action::Remove => ("IP", "The hosts: full IPv4 or IPv6 addresses, or names of the inventory"),
+    };
+    let hosts = Arg::new("hosts").value_name(name).num_args(1..).required(action == Action::Add).help(help);
     let cluster = Arg::new("cluster").long("cluster").value_name("NAME").help("The cluster of the hosts, or to remove");
     let command = Command::new(action.name())
         .version(env!("CARGO_PKG_VERSION"))
