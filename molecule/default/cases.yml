@@ -81,9 +81,10 @@ steps:
   - name: The cluster is removed with its timers, and its backups are kept
     prepare: "{{ count_snapshots }} >{{ bed_dir }}/snapshots"
     playbook: etcd-rm.yml
-    args: [--skip-tags, etcd_pause]
-    says: [cluster etcd is saved in /var/backups/etcd/etcd-]
+    args: [-e, etcd_rm_snapshot_dir=/srv/last, --skip-tags, etcd_pause]
+    says: [cluster etcd is saved in /srv/last/etcd-]
     proves: |
-      (($({{ count_snapshots }}) == $(<{{ bed_dir }}/snapshots) + 1))
+      (($({{ count_snapshots }}) == $(<{{ bed_dir }}/snapshots)))
+      [[ $(for host in etcd-{1..4}; do on $host find /srv -path '/srv/last/etcd-*.db'; done | wc -l) == 1 ]]
       all find /etc/systemd/system /usr/local/bin -path '*etcd*' ! -type d | diff /dev/null -
     unaudited: there is no cluster

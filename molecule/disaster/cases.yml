@@ -5,8 +5,11 @@ rollback: [-t, etcd_rollback, --skip-tags, etcd_pause]
 as_in_the_snapshot: cp {{ bed_dir }}/it.ledger {{ bed_dir }}/etcd.ledger
 
 steps:
-  - name: The cluster is created, and one member has a disk for its data
+  - name: The cluster is created, with a disk for one member's data, and a directory for another one's WAL
     prepare: |
+      on etcd-3 install -d -o etcd -g etcd -m 700 /data/log
+      mkdir -p {{ bed_dir }}/host_vars
+      echo 'etcd_config_extra: {wal-dir: /data/log/wal, bcrypt-cost: 4}' >{{ bed_dir }}/host_vars/{{ addresses[2] }}.yml
       # The mount is gone after a boot.
       on etcd-1 sh -c 'mkdir /disk /data; mount --bind /disk /data'
       # systemd has loaded the unit of a package, which is stopped but still enabled.
@@ -176,7 +179,7 @@ steps:
     says: ["{{ addresses[2] }} is no longer in the member list of cluster etcd"]
 
   - name: The snapshot is restored
-    prepare: all sh -c 'systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -rf /data/etcd'
+    prepare: all sh -c 'systemctl kill --signal=KILL etcd; systemctl stop etcd; rm -rf /data/etcd /data/log/wal'
     playbook: etcd-recover.yml
     args: "{{ snapshot }}"
     says: [all data of cluster etcd is lost, cluster etcd is restored]

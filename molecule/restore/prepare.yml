@@ -3,7 +3,7 @@
   hosts: localhost
   gather_facts: false
   tasks:
-    # With a separate directory for the log, both are moved. The other scenarios have it in the data directory.
+    # With a separate directory for the log, both are moved.
     - name: Configure a separate directory for the log
       ansible.builtin.shell:
         cmd: |
