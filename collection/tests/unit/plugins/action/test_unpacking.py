@@ -177,14 +177,14 @@ def test_root_creates_nothing_in_another_users_home(install: Install) -> None:
 
 
 def test_ansible_finds_the_collection_of_a_script_outside_its_search_path(install: Install) -> None:
-    install.pack(f"#!/bin/sh\nexec {sys.executable} -m ansible.cli.playbook --syntax-check -i localhost, quorum.etcd.vendored".encode())
-    (install.root / "playbooks").mkdir()
-    (install.root / "playbooks/vendored.yml").write_text("[hosts: localhost]")
+    install.pack(f"#!/bin/sh\nexec {sys.executable} -m ansible.cli.doc --list_files quorum.etcd".encode())
+    (install.root / "plugins/modules").mkdir()
+    (install.root / "plugins/modules/vendored.py").touch()
     vendored = shutil.copytree(install.root, install.place / "collections/ansible_collections/quorum/etcd")
 
     install.environment["LC_ALL"] = "C.UTF-8"
     done = install.run(vendored / "scripts/etcd-status")
-    assert f"playbook: {vendored}/playbooks/vendored.yml" in done.stdout, done.stderr
+    assert f"{vendored}/plugins/modules/vendored.py" in done.stdout, done.stderr
 
 
 def test_the_scripts_prefer_the_python_of_ansible(install: Install) -> None:
