@@ -46,7 +46,13 @@ steps:
       - "prometheus.service watches etcd: 6 targets are up, 47 alerts are loaded"
       - "victoria-metrics.service watches etcd: 6 targets are up"
       - "vmalert.service watches etcd: 47 alerts are loaded"
-    proves: on etcd-4 sed '/# BEGIN quorum/,/# END quorum/d' {{ config }} | cmp - {{ bed_dir }}/own-config
+    proves: |
+      on etcd-4 sed '/# BEGIN quorum/,/# END quorum/d' {{ config }} | cmp - {{ bed_dir }}/own-config
+      # The job also finds the node_exporter of a member with IPv6. promtool scrapes nothing.
+      echo '[{targets: ["[::1]:2379"], labels: {cls: etcd}}]' | on etcd-4 tee /srv/ipv6.yml
+      on etcd-4 sed 's,/[a-z/]*/etcd/\*.yml,/srv/ipv6.yml,' {{ config }} | on etcd-4 tee /srv/ipv6-config.yml
+      finds_ipv6() { on etcd-4 promtool check service-discovery --timeout=2s /srv/ipv6-config.yml quorum-etcd/etcd/etcd-node | grep -F '[::1]:9100'; }
+      await finds_ipv6
 
   - name: A copy of the controller's files with another CA is refused
     in_test_all: the tests of the refusal foreign_ca

@@ -126,12 +126,13 @@ fn only_this_members_leftovers_are_removed() {
     assert_eq!(snapshots(&there).len(), 2);
 }
 
-/// In addition to the newest `keep` ones, snapshots younger than `keep_days` are kept, and so are their copies.
+/// In addition to the newest `keep` ones, snapshots younger than `keep_days` are kept, and so are their copies. A destination with
+/// only a tier follows that instead.
 #[test]
 fn snapshots_are_kept_for_the_given_days() {
     let site = Site::start(Version::Debian, 1, Options::tls());
-    let there = site.disks.path().join("there");
-    let copy_to = json!([{ "path": there, "anywhere": true }]);
+    let [there, daily] = ["there", "daily"].map(|name| site.disks.path().join(name));
+    let copy_to = json!([{ "path": there, "anywhere": true }, { "path": daily, "anywhere": true, "keep_daily": 7 }]);
     site.configure(0, &json!({ "window": 1, "keep": 1, "keep_days": 7, "copy_to": copy_to }));
     site.run(0, &[]).ok();
     let first = site.snapshots(0).remove(0);
@@ -140,7 +141,7 @@ fn snapshots_are_kept_for_the_given_days() {
         let taken = ansible_protocol::clock::now() - jiff::SignedDuration::from_hours(days * 24);
         format!("{start}-{}-1.db", ansible_protocol::clock::compact(taken))
     });
-    for place in [&site.dir(0), &there] {
+    for place in [&site.dir(0), &there, &daily] {
         for name in [&young, &old] {
             fs::copy(&first, place.join(name)).unwrap();
         }
@@ -152,6 +153,7 @@ fn snapshots_are_kept_for_the_given_days() {
         assert_eq!(snapshots(place).len(), 3, "{}", place.display());
         assert!(place.join(&young).exists() && !place.join(&old).exists(), "{}", place.display());
     }
+    assert!(daily.join(&young).exists() && daily.join(&old).exists());
 }
 
 #[test]

@@ -24,6 +24,7 @@ fn cluster(state: &str) -> Scene {
 #[test_case(150 * MB, None, "WARNING: /data/etcd on 10.0.0.2 has 150 MB free, too little to defragment etcd-2"; "no room for a copy")]
 #[test_case(10 * MB, None, "unused: first free 191 MB in /data/etcd on 10.0.0.2, then defragment it"; "the advice")]
 #[test_case(900 * MB, Some(MB), "has only 1 MB free, and etcd-2 exits when it has no space for its next WAL file"; "a WAL on another disk")]
+#[test_case(MB, Some(900 * MB), "has only 1 MB free, and etcd-2 exits when it has no space for its database"; "room only for the WAL")]
 #[test_case(900 * MB, None, "is unused: defragment it"; "enough")]
 fn the_status_names_disks_that_are_too_full(data: i64, wal: Option<i64>, line: &str) {
     let plan = crate::run(with_space(cluster("status"), data, wal)).unwrap();
