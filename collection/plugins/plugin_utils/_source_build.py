@@ -71,19 +71,20 @@ def possible_caches(run_directory: str | None) -> list[Path]:
     if os.environ.get(CACHE_VARIABLE):
         return [preferred_cache()]
     temporary = filter(None, [os.environ.get("TMPDIR") or "/tmp", run_directory])
-    return [preferred_cache(), *(Path(os.path.realpath(parent), f"{CACHE_NAME}.{os.geteuid()}") for parent in temporary)]
+    others = [Path(os.path.realpath(parent), f"{CACHE_NAME}.{os.geteuid()}") for parent in temporary]
+    return others if is_in_foreign_home(preferred_cache()) else [preferred_cache(), *others]
+
+
+def is_in_foreign_home(cache: Path) -> bool:
+    """Whether root has another user's HOME, which sudo may keep. A directory of root there would lock that user out."""
+    home = Path(os.path.realpath(os.path.expanduser("~")))
+    return os.geteuid() == 0 and cache.is_relative_to(home) and os.path.exists(home) and home.stat().st_uid != 0
 
 
 def cache_directory(cache: Path) -> Path:
     """Creates the cache. Its files run as root on the hosts, so other users must not be able to replace them."""
     if not cache.is_absolute():
         raise FileNotFoundError(f"user {os.geteuid()} has no home directory")
-    # sudo may keep HOME, and a directory of root there would lock its user out.
-    home = Path(os.path.realpath(os.path.expanduser("~")))
-    is_foreign = cache.is_relative_to(home) and home.exists() and home.stat().st_uid != 0
-    if os.geteuid() == 0 and is_foreign and not cache.exists() and not os.environ.get(CACHE_VARIABLE):
-        raise PermissionError(f"{home} is the home of another user")
-
     cache.mkdir(mode=0o700, parents=True, exist_ok=True)
     if not is_protected(cache.lstat()):
         raise PermissionError(f"other users could replace an executable in {cache}: it must be your own directory, with mode 0700")
