@@ -5,8 +5,6 @@
 mod markup;
 /// The generated parts of the manual.
 mod reference;
-/// The tags of the roles.
-mod tags;
 /// The variables that the roles derive from those of users.
 mod variables;
 

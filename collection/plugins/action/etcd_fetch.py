@@ -16,14 +16,14 @@ import os
 import shlex
 import shutil
 
-from ansible.plugins.action import ActionBase
 from ansible_collections.quorum.etcd.plugins.plugin_utils import _transfers
+from ansible_collections.quorum.etcd.plugins.plugin_utils._keepalive import KeepaliveAction
 
 MEBIBYTE = 1024 * 1024
 PART = 8  # In MiB.
 
 
-class ActionModule(ActionBase):
+class ActionModule(KeepaliveAction):
     """Runs `dd` and `base64` on the host, as often as it takes."""
 
     _supports_check_mode = False

@@ -23,8 +23,9 @@ import subprocess
 from ansible import constants, context, template
 from ansible.errors import AnsibleError
 from ansible.module_utils.json_utils import _filter_non_json_lines
-from ansible.plugins.action import ActionBase
 from ansible.utils.vars import load_extra_vars
+from ansible_collections.quorum.etcd.plugins.plugin_utils import _invocation
+from ansible_collections.quorum.etcd.plugins.plugin_utils._keepalive import KeepaliveAction
 
 PLUGINS = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 BIN_DIR = os.path.join(PLUGINS, "plugin_utils", "_bin")
@@ -119,7 +120,7 @@ class Refusal(Exception):
         self.kind = kind
 
 
-class ActionModule(ActionBase):
+class ActionModule(KeepaliveAction):
     """Runs module NAME as `quorum-etcd NAME -` on the target."""
 
     _supports_check_mode = True
@@ -154,6 +155,8 @@ class ActionModule(ActionBase):
         # Elsewhere, messages name the module's options instead of the variables of the roles.
         args["_ansible_in_role"] = self._task._role is not None and "_etcd_variables" in task_vars
         args["_ansible_command_line"] = {**command_line(), "forced": forced(self._loader) if "etcd_force" in task_vars else []}
+        if "_etcd_requests" in task_vars:
+            args["_ansible_command_line"].update(_invocation.of_play(self._task, self._loader, task_vars))
         self.args = json.dumps(args, default=lambda value: rare().plain(value)).encode()
         own_vars = task_vars.get("ansible_delegated_vars", {}).get(self._task.delegate_to) or task_vars
         cache_dir = own_vars.get("quorum_etcd_cache_dir")

@@ -12,6 +12,7 @@ Its `options` are variables of this host, by their names or as RESULT.FIELD, unl
 a millisecond each on every host, and far more for a large value.
 Its `as_json` does the same for secrets with a structure, which become one string.
 With `each`, the variables of the `play` that begin with one of these prefixes are read for every host that the play gives another value.
+With `input`, the option of that name has what the user has given and the run might ignore.
 With `selected`, the option of that name says whether the tags of the run would select the task without its own tags.
 A variable that cannot be rendered does not end the run here, where neither it nor its host would be named: the module gets the
 reason in its place, and reports those of all hosts together. Secrets are passed as JSON in hexadecimal.
@@ -44,6 +45,9 @@ class ActionModule(Native):
         if read.pop("selected", False):
             run = set(task_vars["ansible_run_tags"])
             module_args["selected"] = "all" in run or not self._inherited_tags().isdisjoint(run | {"always"})
+        if read.pop("input", False):
+            from ansible_collections.quorum.etcd.plugins.plugin_utils import _input
+            module_args["input"] = self._plain(_input.read(self._task, self._loader, task_vars), self._lossy)
         if "own" in read:
             own = self._field(task_vars, read["own"], "hosts")[task_vars["inventory_hostname"]]
             module_args.update({name: own[name] for name in own["inspection"]})
@@ -70,6 +74,7 @@ class ActionModule(Native):
     def _read_variables(self, read, module_args, task_vars):
         module_args["hosts"], module_args["secrets"], module_args["play"] = found, secrets, play = {}, {}, {}
         groups, hosts = task_vars["groups"], list(task_vars[read["hosts"]])
+        of_pattern = module_args.get("input", {}).get("hosts", ())
         names = set()
         own, variables, private = set(hosts), self._names(task_vars[read["variables"]]), self._names(task_vars[read["secrets"]])
         for host in hosts:  # It grows.
@@ -84,7 +89,7 @@ class ActionModule(Native):
             if host in own and "group" in read:
                 named, usual = found[host].get(read["group"]["variable"]), read["group"]["default"]
                 # A dictionary says why it cannot be read.
-                hosts.extend(() if isinstance(named, dict) else groups.get(str(named or usual), groups.get(usual, ())))
+                hosts.extend(() if isinstance(named, dict) else groups.get(str(named or usual), groups.get(usual, of_pattern)))
         if "prefix" in read:
             module_args["named"] = sorted(names.union(self._settings(task_vars, read["prefix"])))
         for name in self._names(task_vars[read["play"]]):

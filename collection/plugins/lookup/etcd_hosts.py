@@ -14,6 +14,8 @@ author: The quorum.etcd authors (@quorum-etcd)
 description:
   - Ansible skips a play without hosts, and succeeds. With this as its C(hosts), the run fails if the group C(etcd) is missing or empty.
   - It also fails if C(--limit) leaves no host of the group, unless the playbook has other plays than those of this collection.
+  - The variable C(etcd_host_pattern) names other groups or hosts instead.
+  - The playbooks of this collection load C(group_vars) and C(host_vars) from Ansible's setting C(playbook_dir), if that is set.
   - C(--syntax-check), C(--list-tags) and C(--list-tasks) need no hosts.
 options:
   _terms:
@@ -38,11 +40,11 @@ _raw:
 from pathlib import Path  # noqa: E402
 from typing import Any  # noqa: E402
 
-from ansible import context  # noqa: E402
+from ansible import constants, context  # noqa: E402
 from ansible.errors import AnsibleError  # noqa: E402
 from ansible.plugins.lookup import LookupBase  # noqa: E402
+from ansible_collections.quorum.etcd.plugins.plugin_utils._invocation import GROUP, PATTERN, hosts_of  # noqa: E402
 
-GROUP = "etcd"
 COLLECTION = "quorum.etcd."
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
 
@@ -54,16 +56,22 @@ class LookupModule(LookupBase):
         known = variables or {}
         if any(context.CLIARGS.get(option) for option in ("syntax", "listtags", "listtasks")):
             return [GROUP]
-        members = known["groups"].get(GROUP)
-        if not members and "all" in terms and known["groups"].get("all"):
+
+        # Ansible has just set this for the play, and reads the variables of its hosts later.
+        if constants.PLAYBOOK_DIR and Path(constants.PLAYBOOK_DIR).is_dir() and Path(self._loader.get_basedir()).resolve() == PLAYBOOKS:
+            self._loader.set_basedir(constants.PLAYBOOK_DIR)
+
+        group = str(self._templar.template(known.get(PATTERN) or GROUP))
+        members = known["groups"].get(GROUP) if group == GROUP else hosts_of(group, known["groups"])
+        if not members and group == GROUP and "all" in terms and known["groups"].get("all"):
             return ["all"]
         if not members:
-            step = "put the members into it" if known["groups"].get("all") else "name one that can be read with -i"
-            raise AnsibleError(f"the inventory has no hosts in a group named {GROUP}: {step}")
+            step = f"put the members into it, or name theirs with -e {PATTERN}=GROUP" if known["groups"].get("all") else "name one that can be read with -i"
+            raise AnsibleError(f"the inventory has no hosts in a group named {group}: {step}")
         # Until the play has its pattern, these are all hosts within the limit.
         if set(members).isdisjoint(known["ansible_play_hosts_all"]) and all(map(self._is_ours, context.CLIARGS["args"])):
-            raise AnsibleError(f"--limit {known.get('ansible_limit')} selects no host of the group {GROUP}: name a cluster, or hosts of one")
-        return [GROUP]
+            raise AnsibleError(f"--limit {known.get('ansible_limit')} selects no host of the group {group}: name a cluster, or hosts of one")
+        return [group]
 
     def _is_ours(self, playbook: str) -> bool:
         """Whether the playbook belongs to this collection, or only imports such playbooks."""

@@ -2,6 +2,7 @@
 # GNU General Public License v3.0 or later (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The wording of the callback `brief`: hosts, times, and messages with commands in them."""
+# mypy: disable-error-code="import-not-found"
 from __future__ import annotations
 
 import re
@@ -9,9 +10,11 @@ import shlex
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Any
 
+from ansible_collections.quorum.etcd.plugins.plugin_utils._invocation import FLAGS, VALUES
+
 # A word for a shell, without the punctuation of the sentence around it.
 WORD = r"(?:'[^']*'|\\'|[\w+=.,:/@%{}~-])+(?<![.,:])"
-ANY_PLAYBOOK = r"(?:ansible-playbook quorum\.etcd\.\w+|\./etcd[\w-]*\.yml)"
+ANY_PLAYBOOK = rf"(?:ANSIBLE_PLAYBOOK_DIR=(?:'[^']*'|\S+) )?(?:ansible-playbook (?:quorum\.etcd\.\w+|\S+\.ya?ml)|\./etcd[\w-]*\.yml)"
 # An action plugin suggests this, so it is no remedy.
 SKIP = "--skip-tags never"
 # The words with which a clause goes on after a command. They come first, so that the command does not tear the clause apart.
@@ -43,27 +46,16 @@ def duration(seconds: float) -> str:
 def failure(message: str, refusals: Sequence[Mapping[str, Any]], inventories: Sequence[str]) -> list[str]:
     """The lines of a failure: each refusal begins one, and each suggested command has its own.
 
-    Only the modules write commands. Their remedies say which ones to look for; a message without that data may name any playbook.
+    Only the modules write commands. Their remedies have the exact text; a message without that data may name any playbook.
     """
     lines = []
     for refusal in refusals:
         before, found, after = message.partition(refusal["message"])
         if found:
-            lines += _sentence(before) + _set_apart(found, [_pattern(remedy) for remedy in refusal["remedies"]], inventories)
+            commands = sorted((remedy["text"] for remedy in refusal["remedies"]), key=len, reverse=True)
+            lines += _sentence(before) + _set_apart(found, [rf"{re.escape(command)}(?!\w)" for command in commands if command], inventories)
             message = after
     return lines + _set_apart(message, [ANY_PLAYBOOK], inventories)
-
-
-def _pattern(remedy: Mapping[str, Any]) -> str:
-    """Matches a remedy up to its inventory, as it is written for a checkout or an installed collection."""
-    words = []
-    if remedy.get("member"):
-        words.append(f"{WORD}/etcd-rm {WORD}")
-    elif playbook := remedy["playbook"]:
-        words.append(rf"(?:ansible-playbook quorum\.etcd\.{playbook}\b|\./{playbook.replace('_', '-')}\.yml)")
-    words += [f"{option} {WORD}" for option, key in (("-l", "limit"), ("-t", "tags")) if remedy[key]]
-    words += [f"-e {WORD}"] * (len(remedy["variables"]) + bool(remedy["force"]))
-    return " ".join(words)
 
 
 def _set_apart(text: str, patterns: Sequence[str], inventories: Sequence[str]) -> list[str]:
@@ -71,7 +63,7 @@ def _set_apart(text: str, patterns: Sequence[str], inventories: Sequence[str]) -
         return _sentence(text)
     # An inventory may end like a sentence: `-i .` or `-i host,`. Options that the message adds, such as --check, stay with the command.
     options = [rf"-i {re.escape(shlex.quote(path))}(?![\w/])" for path in inventories if path.endswith((".", ","))]
-    options += [f"(?:-[eilt]|--skip-tags) {WORD}", "--[a-z-]+"]
+    options += [f"(?:-[eilt]|--skip-tags|{'|'.join(option for option, _setting in VALUES.values())}) {WORD}", "--[a-z-]+", "'--[^']*'", *FLAGS.values()]
     # A playbook that is no remedy must not lose its options to one that consists of options only.
     starts = [*filter(None, patterns), f"{ANY_PLAYBOOK}(?= -)", SKIP]
     parts = re.split(rf"(?<![\w/.-])((?:{'|'.join(starts)})(?: (?:{'|'.join(options)}))*)", text)

@@ -52,6 +52,8 @@ codes! {
             "the group is the list of members";
         PlayVariable: InvalidOption, "a variable that is set only for the play, not in the inventory",
             "some tasks would see it, and others would not";
+        VariablesNotLoaded: InvalidOption, "a change while `group_vars` or `host_vars` beside a playbook have other values for the hosts, and were not loaded",
+            "defaults would replace your settings, and `etcd_safeguard` would not protect; see [your own project](commands.md#your-own-project)";
         InvalidConfig: InvalidOption, "a key that etcd does not know, contradicting keys, a key that follows from a variable of the role, an unknown cipher suite",
             "etcd silently ignores unknown keys in its file; the other parts of the role use the variable";
         ConfigDoesNotStart: InvalidOption, "a configuration that etcd does not start with: timeouts that contradict each other, no cipher suite for HTTP/2, a missing key file",

@@ -2,7 +2,7 @@
 
 use crate::{Invocation, setting};
 use etcd_facts::Force;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use std::fmt::{self, Display, Formatter};
 
@@ -10,7 +10,7 @@ use std::fmt::{self, Display, Formatter};
 const USUAL_SCRIPTS: &str = "~/.ansible/collections/ansible_collections/quorum/etcd/scripts";
 
 /// The playbooks, by their names in the collection.
-#[derive(Clone, Copy, Debug, Serialize, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[expect(missing_docs, reason = "the names say it")]
 pub enum Playbook {
     #[serde(rename = "etcd")]
@@ -27,7 +27,7 @@ pub enum Playbook {
     Monitor,
     #[serde(rename = "etcd_recover")]
     Recover,
-    #[serde(rename = "etcd_rm")]
+    #[serde(rename = "etcd_rm", alias = "etcd_remove")]
     Remove,
     #[serde(rename = "etcd_restore")]
     Restore,
@@ -56,9 +56,18 @@ pub struct Command {
     /// `-i`, if that is not the user's own.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub inventory: Option<String>,
+    /// `ANSIBLE_PLAYBOOK_DIR`, likewise.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub playbook_dir: Option<String>,
 }
 
 impl Playbook {
+    /// The one that runs this role.
+    #[must_use]
+    pub fn of_role(role: &str) -> Option<Self> {
+        serde_json::from_value(role.into()).ok()
+    }
+
     /// The command without options.
     #[must_use]
     pub fn run(self) -> Command {
@@ -109,6 +118,18 @@ impl Command {
         Self { inventory: Some(path.to_string()), ..self }
     }
 
+    /// Limits it as the user has limited this run.
+    #[must_use]
+    pub fn same_limit(self) -> Self {
+        Self { limit: Invocation::current().limit.clone(), ..self }
+    }
+
+    /// Runs it as if the playbook were in this directory.
+    #[must_use]
+    pub fn beside(self, directory: &str) -> Self {
+        Self { playbook_dir: Some(directory.to_owned()), ..self }
+    }
+
     /// Adds a tag.
     #[must_use]
     pub fn tag(mut self, tag: &str) -> Self {
@@ -154,21 +175,47 @@ impl Command {
         if let Some(options) = self.as_options(invocation) {
             return options;
         }
-        let mut words = Vec::new();
+
+        let program = self.program(invocation);
+        // Another inventory has other groups and variables.
+        let inherits = program.is_some() && self.inventory.is_none();
+        let directory = self.playbook_dir.as_ref().or(invocation.playbook_dir.as_ref().filter(|_| inherits));
+        let mut words =
+            Vec::from_iter(directory.map(|directory| format!("ANSIBLE_PLAYBOOK_DIR={}", quoted(directory))));
+        let mut inherited = if program.is_some() { invocation.access.clone() } else { Vec::new() };
+        if inherits {
+            inherited.extend(invocation.extra_vars.iter().flat_map(|value| ["-e".to_owned(), value.clone()]));
+        }
+        words.extend(program);
+
+        // The last `-e` for a variable counts. The script passes on what follows `--`.
+        let options = match &self.member {
+            Some(_) if !inherited.is_empty() => [self.options(invocation), vec!["--".to_owned()], inherited].concat(),
+            _ => [inherited, self.options(invocation)].concat(),
+        };
+        words.extend(options.iter().map(|word| quoted(word)));
+        words.join(" ")
+    }
+
+    /// The words before the options. None for the user's last command.
+    fn program(&self, invocation: &Invocation) -> Option<String> {
         if let Some(address) = &self.member {
             let scripts = match &invocation.scripts {
                 _ if !invocation.installed => "bin".to_owned(),
                 Some(directory) => quoted(directory),
                 None => USUAL_SCRIPTS.to_owned(),
             };
-            words.push(format!("{scripts}/etcd-rm {}", quoted(address)));
-        } else if let Some(playbook) = self.playbook {
-            words.push(if invocation.installed {
-                format!("ansible-playbook {}", playbook.qualified_name())
-            } else {
-                format!("./{}", playbook.file_name())
-            });
+            return Some(format!("{scripts}/etcd-rm {}", quoted(address)));
         }
+
+        Some(match (self.playbook?, &invocation.own_playbook) {
+            (Playbook::Etcd, Some(own)) => format!("ansible-playbook {}", quoted(own)),
+            (playbook, _) if invocation.installed => format!("ansible-playbook {}", playbook.qualified_name()),
+            (playbook, _) => format!("./{}", playbook.file_name()),
+        })
+    }
+
+    fn options(&self, invocation: &Invocation) -> Vec<String> {
         let force: Vec<String> = self.forces(invocation).map(Force::to_string).collect();
         let limit = self.limit.iter().map(|hosts| ("-l", hosts.clone()));
         let tags = (!self.tags.is_empty()).then(|| ("-t", self.tags.join(",")));
@@ -178,8 +225,7 @@ impl Command {
         let inventories = inventories.iter().filter(|_| self.playbook.is_some() || self.member.is_some());
         let options =
             limit.chain(tags).chain(variables).chain(force).chain(inventories.map(|path| ("-i", path.clone())));
-        words.extend(options.map(|(option, value)| format!("{option} {}", quoted(&value))));
-        words.join(" ")
+        options.flat_map(|(option, value)| [option.to_owned(), value]).collect()
     }
 }
 
@@ -269,5 +315,38 @@ mod tests {
         assert_eq!(set(json!("$(a)")), "-e 'x=$(a)'");
         assert_eq!(set(json!("it's here")), r#"-e '{"x": "it'\''s here"}'"#);
         assert_eq!(set(json!(["1a"])), r#"-e '{"x": ["1a"]}'"#);
+    }
+
+    #[test]
+    fn a_command_sees_the_variables_and_hosts_of_the_users_play() {
+        let site = Invocation {
+            inventories: vec!["inventory/hosts.yml".into()],
+            scripts: Some("/s".into()),
+            playbook_dir: Some("my plays".into()),
+            own_playbook: Some("site.yml".into()),
+            access: vec!["-J".into()],
+            extra_vars: vec!["@vault.yml".into()],
+            ..Invocation::unknown()
+        };
+        let start = "ANSIBLE_PLAYBOOK_DIR='my plays'";
+        let (inherited, inventory) = ("-J -e @vault.yml", "-i inventory/hosts.yml");
+
+        assert_eq!(
+            Playbook::Remove.run().set("etcd_safeguard", false).render(&site),
+            format!("{start} ansible-playbook quorum.etcd.etcd_rm {inherited} -e etcd_safeguard=false {inventory}")
+        );
+        assert_eq!(
+            Playbook::Etcd.run().render(&site),
+            format!("{start} ansible-playbook site.yml {inherited} {inventory}")
+        );
+        assert_eq!(
+            Command::remove_member("a").render(&site),
+            format!("{start} /s/etcd-rm a {inventory} -- {inherited}")
+        );
+        assert_eq!(
+            Playbook::Status.run().inventory("new.yml").render(&site),
+            "ansible-playbook quorum.etcd.etcd_status -J -i new.yml"
+        );
+        assert_eq!(Command::wait_longer().render(&site), "-e etcd_timeout=SECONDS");
     }
 }

@@ -32,6 +32,18 @@ pub struct Invocation {
     /// The words in `-e etcd_force`.
     #[serde(default)]
     pub forced: Vec<String>,
+    /// The value of `-l`.
+    pub limit: Option<String>,
+    /// The directory of the play, if it has `group_vars` or `host_vars` that the inventory does not bring.
+    pub playbook_dir: Option<String>,
+    /// The user's playbook, if it sets variables for role `etcd` that no other one would have.
+    pub own_playbook: Option<String>,
+    /// The options for vaults and logins.
+    #[serde(default)]
+    pub access: Vec<String>,
+    /// The values of `-e` that give another playbook the settings and hosts of this play.
+    #[serde(default)]
+    pub extra_vars: Vec<String>,
     /// The options of the module, for a task on which the variables of the roles have no effect. Otherwise none.
     #[serde(skip)]
     pub options: Vec<&'static str>,

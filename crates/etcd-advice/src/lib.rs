@@ -12,6 +12,8 @@ mod progress;
 mod refusal;
 /// Variables and options in messages.
 mod setting;
+/// The refusal of variables that Ansible has not loaded.
+mod unloaded;
 
 pub use code::Code;
 pub use command::{Command, Playbook, quoted};

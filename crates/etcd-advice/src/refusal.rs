@@ -13,9 +13,19 @@ pub struct Refusal {
     /// The cluster or the hosts, separated by commas. Empty if it concerns the whole run.
     pub subject: String,
     /// The commands that the message suggests.
+    #[serde(serialize_with = "with_text")]
     pub remedies: Vec<Command>,
     /// A sentence without a period, with the subject, the cause and the next step.
     pub message: String,
+}
+
+/// Adds to each command its `text` in the message, by which the callback finds it there.
+fn with_text<S: Serializer>(commands: &[Command], serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_seq(commands.iter().map(|command| {
+        let mut fields = serde_json::json!(command);
+        fields["text"] = command.to_string().into();
+        fields
+    }))
 }
 
 /// Makes a [`Refusal`] of a code, a subject and named remedies; after the semicolon come the arguments of `format!`, which
@@ -167,7 +177,8 @@ mod tests {
         let mut findings = Findings { problems: vec![lost], ..Findings::new(Progress::Unchanged) };
         let failure = findings.report().unwrap_err();
         let message = "/d is empty: ./etcd-recover.yml -l a";
-        let remedy = json!({ "playbook": "etcd_recover", "limit": "a", "tags": [], "variables": {}, "force": [] });
+        let remedy = json!({ "playbook": "etcd_recover", "limit": "a", "tags": [], "variables": {}, "force": [],
+            "text": "./etcd-recover.yml -l a" });
         let refusal = json!({ "code": "data_lost", "subject": "a", "remedies": [remedy], "message": message });
         assert_eq!(json!(failure.details), json!({ "problems": [message], "refusals": [refusal] }));
         assert_eq!(failure.kind, ErrorKind::Conflict);

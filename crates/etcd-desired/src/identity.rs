@@ -44,6 +44,8 @@ pub(crate) struct Inventory {
     pub(crate) hosts: BTreeMap<String, Object>,
     /// The hosts of this run.
     pub(crate) play_hosts: Vec<String>,
+    /// The hosts of the play without `--limit`, if they are not those of the group `etcd`.
+    pub(crate) pattern_hosts: Vec<String>,
     /// The host whose variables `play` has.
     pub(crate) play_host: Option<String>,
     /// The same variables as a task of the play sees them on that host.

@@ -58,7 +58,7 @@ pub(crate) fn unknown(names: &[String]) -> Vec<String> {
     warnings
 }
 
-fn meant(name: &str) -> Option<String> {
+pub(crate) fn meant(name: &str) -> Option<String> {
     let variables = ROLES.iter().flat_map(|role| role.variables);
     let ours: Vec<&str> = variables.filter_map(|variable| variable.option.name.strip_prefix(PREFIX)).collect();
     let stem = ENDINGS.iter().find_map(|ending| name.strip_suffix(ending)).unwrap_or(name);

@@ -17,6 +17,8 @@ mod host;
 mod identity;
 /// Settings without an effect.
 mod ineffective;
+/// Tags and variables that the run would ignore.
+mod input;
 /// The hosts that run Kubernetes.
 mod kubernetes;
 /// What monitoring needs.
@@ -50,9 +52,9 @@ mod variables;
 
 use ansible_protocol::{Context, Failure, Object, Outcome};
 use archive::Archive;
-use etcd_advice::{Findings, Progress};
-use etcd_facts::File;
-use etcd_variables::{Read, named};
+use etcd_advice::{Findings, Progress, Refusal};
+use etcd_facts::{File, Unloaded};
+use etcd_variables::{Read, flag, named};
 pub use file::time_in;
 pub use identity::security::try_certificates;
 use identity::{Authorities, Inventory, environment};
@@ -62,7 +64,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-pub use steps::{TAGS, select};
+pub use steps::select;
 pub use trial::try_cluster;
 use unreadable::Unreadable;
 
@@ -89,6 +91,7 @@ pub struct Params {
     role: String,
     /// The names of all variables of the run's hosts that begin with `etcd_`.
     named: Vec<String>,
+    input: input::Input,
     /// Whether the run configures members.
     configures: bool,
     /// The directory of the authorities for hosts whose variables set none.
@@ -123,6 +126,27 @@ pub struct Params {
     round: usize,
 }
 
+impl Params {
+    /// Checks what the run would ignore. Returns the unloaded variables that only matter if role `etcd` plans a change.
+    fn check_input(&self, findings: &mut Findings) -> Vec<Unloaded> {
+        let role = match self.role.as_str() {
+            _ if self.removes => "etcd_remove",
+            "etcd" if !self.configures => "etcd_consumers",
+            role => role,
+        };
+        let cleans = steps::select(&self.run_tags, &[]).clean
+            || self.hosts.values().any(|variables| flag(variables, "etcd_clean") == Some(true));
+        let run = input::Run { role, tags: &self.run_tags, cleans };
+        findings.warnings.extend(self.input.ignored(run));
+        findings.problems.extend(self.input.mistyped(run));
+
+        let (bypassed, others) = self.input.unloaded(run);
+        findings.refuse_if(false, others.iter().map(Refusal::from));
+        findings.refuse_if(role != "etcd", bypassed.iter().map(Refusal::from));
+        bypassed
+    }
+}
+
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
 /// # Errors
@@ -131,6 +155,7 @@ pub struct Params {
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::new(if params.round > 0 { Progress::LaterRound } else { Progress::Unchanged });
     findings.problems.extend(play::strategy(&context.strategy));
+    let unloaded = params.check_input(&mut findings);
     findings.report()?;
     let monitored = params.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
     // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
@@ -163,6 +188,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
         hosts,
         play_host,
         play_hosts: params.play_hosts,
+        pattern_hosts: params.input.hosts,
         play,
         corrections,
         in_tasks,
@@ -194,6 +220,7 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
             .filter_map(|host| secrets.value(host, secrets::USERS)?.as_array())
             .any(|users| !users.is_empty());
         cluster.rotates = steps.rotate;
+        cluster.unloaded.clone_from(&unloaded);
         consumers::summarize(cluster, &secrets, &inventory.groups);
         cluster.kubernetes.workers = kubernetes::workers(&inventory, cluster, &mut findings);
         cluster.has_local_certificates |= files.monitoring.join("certificates/prometheus").join(&cluster.name).exists();

@@ -28,6 +28,10 @@ pub const TABLE: ModuleSpec = ModuleSpec {
             .hidden(),
         Opt::new("role", Kind::Str, &["The role that runs. Invalid values that only other roles would use cause a warning."]).default(Default::Str("etcd")),
         Opt::new("named", Kind::List(&Kind::Str), &["The variables that the run's hosts have. Those that no role uses cause a warning."]).default(Default::Strs(&[])),
+        Opt::new("input", Kind::Dict, &[
+            "What O(read) finds: our C(roles) in the command's playbooks, its C(extra) variables, the C(hosts) that stand for the group C(etcd),",
+            "and variables beside a playbook that are C(unloaded).",
+        ]).default(Default::EmptyDict),
         Opt::new("configures", Kind::Bool, &["Whether the run configures members. If so, problems of passwords and certificate authorities are errors."])
             .default(Default::Bool(false)),
         Opt::new("pki_dir", Kind::Path, &["The directory with the certificate authority, in its subdirectory C(ca), for hosts that do not set C(etcd_pki_dir). Defaults to that in RV(files)."]),

@@ -3,6 +3,7 @@
 use ansible_protocol::nearest;
 use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Steps;
+use etcd_variables::tags;
 
 /// The tags that remove members and clusters.
 const CLEAN: [&str; 2] = ["etcd_clean", "etcd_purge"];
@@ -13,71 +14,12 @@ const WHOLE: [&str; 3] = ["all", "etcd_ca_rotate", "etcd_takeover"];
 /// The names of the tag for monitoring hosts.
 pub(crate) const REGISTER: [&str; 3] = ["etcd_register", "register", "add_metrics"];
 
-/// The tags of all roles.
-pub const TAGS: &[&str] = &[
-    "add_metrics",
-    "deregister",
-    "etcd_assert",
-    "etcd_auth",
-    "etcd_backup_conf",
-    "etcd_backup_run",
-    "etcd_ca_rotate",
-    "etcd_cert",
-    "etcd_cert_copy",
-    "etcd_cert_issue",
-    "etcd_clean",
-    "etcd_compact",
-    "etcd_conf",
-    "etcd_config",
-    "etcd_consumers",
-    "etcd_data",
-    "etcd_defrag",
-    "etcd_deregister",
-    "etcd_diagnose",
-    "etcd_dir",
-    "etcd_disarm",
-    "etcd_drill",
-    "etcd_env",
-    "etcd_fetch",
-    "etcd_history",
-    "etcd_install",
-    "etcd_jobs",
-    "etcd_keys",
-    "etcd_launch",
-    "etcd_list",
-    "etcd_leave",
-    "etcd_maintain_conf",
-    "etcd_member",
-    "etcd_metrics",
-    "etcd_monitor_conf",
-    "etcd_move_leader",
-    "etcd_pause",
-    "etcd_perf",
-    "etcd_pkg",
-    "etcd_preflight",
-    "etcd_purge",
-    "etcd_reboot",
-    "etcd_register",
-    "etcd_restore",
-    "etcd_rollback",
-    "etcd_safeguard",
-    "etcd_snapshot",
-    "etcd_start",
-    "etcd_stop",
-    "etcd_svc",
-    "etcd_takeover",
-    "etcd_upgrade_plan",
-    "etcd_usage",
-    "register",
-    "rm_metrics",
-];
-
 /// The tags of the run as tags of the roles, if it is known whether they select the whole role.
 pub(crate) fn effective(run: &[String], selected: Option<bool>) -> Vec<String> {
     let Some(selected) = selected else { return run.to_vec() };
     // Every step has a tag. `etcd_assert` selects none.
     let rest = if selected || run.iter().any(|tag| tag == "tagged") { "all" } else { "etcd_assert" };
-    run.iter().filter(|tag| TAGS.contains(&tag.as_str())).cloned().chain([rest.to_owned()]).collect()
+    run.iter().filter(|tag| tags::exists(tag)).cloned().chain([rest.to_owned()]).collect()
 }
 
 /// These tags without the skipped ones, and with those that `all` stands for in the roles of backups and monitoring.
@@ -93,7 +35,7 @@ pub(crate) fn expanded(mut tags: Vec<String>, skip: &[String]) -> Vec<String> {
 /// the role may belong to a whole play, so it selects all steps, except those that start members.
 #[must_use]
 pub fn select(run: &[String], skip: &[String]) -> Steps {
-    let is_own = |tag: &String| TAGS.contains(&tag.as_str());
+    let is_own = |tag: &String| tags::exists(tag);
     let own = run.iter().any(is_own);
     let all = !own || run.iter().any(|tag| WHOLE.contains(&tag.as_str()));
     let named = |list: &[String], tag: &str| list.iter().any(|name| name == tag);
@@ -163,9 +105,9 @@ pub(crate) fn mixed(run: &[String]) -> Option<Refusal> {
 /// Warnings about tags that look mistyped, with which Ansible runs no task and reports success. They are not refused,
 /// because another playbook may have a similar tag.
 pub(crate) fn mistyped<'a>(run: &'a [String], skip: &'a [String]) -> impl Iterator<Item = String> + 'a {
-    let tags = run.iter().chain(skip).filter(|tag| tag.starts_with("etcd_") && !TAGS.contains(&tag.as_str()));
+    let tags = run.iter().chain(skip).filter(|tag| tag.starts_with("etcd_") && !tags::exists(tag));
     tags.filter_map(|tag| {
-        let near = nearest(tag, TAGS.iter().copied())?;
+        let near = nearest(tag, tags::names())?;
         Some(format!("there is no tag {tag}, so it selects nothing: did you mean {near}?"))
     })
 }
@@ -251,6 +193,6 @@ mod tests {
             }
         }
         found.retain(|tag| tag != "always" && tag != "never");
-        assert_eq!(found, TAGS.iter().map(|tag| (*tag).to_owned()).collect());
+        assert_eq!(found, tags::names().map(String::from).collect());
     }
 }

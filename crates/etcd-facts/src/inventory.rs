@@ -49,6 +49,22 @@ pub struct Cluster {
     /// Whether the run rotates its CA.
     #[serde(default)]
     pub rotates: bool,
+    /// Variables that a change would undo or bypass.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unloaded: Vec<Unloaded>,
+}
+
+/// Variables for the run's hosts beside a playbook, which Ansible has not loaded.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct Unloaded {
+    /// The directory with `group_vars` or `host_vars`.
+    pub directory: String,
+    /// Those that would have another value.
+    pub names: Vec<String>,
+    /// Why they cannot be read, as without the password of a vault.
+    pub error: Option<String>,
+    /// Whether the play is in one of our playbooks, which follow `ANSIBLE_PLAYBOOK_DIR`.
+    pub in_our_playbook: bool,
 }
 
 impl Cluster {

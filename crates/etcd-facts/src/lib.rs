@@ -88,7 +88,7 @@ pub use info::{
 };
 pub use installer::Installer;
 pub use instance::{Access, Instance};
-pub use inventory::{Cluster, InstallMethod, Member, Steps, Trust};
+pub use inventory::{Cluster, InstallMethod, Member, Steps, Trust, Unloaded};
 pub use job::{Activation, Job, JobRole, JobSpec};
 pub use logins::Logins;
 pub use lookup::Lookup;

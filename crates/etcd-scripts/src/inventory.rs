@@ -97,7 +97,7 @@ pub(crate) fn read(json: &Value) -> Inventory {
     let variables = json.pointer("/_meta/hostvars").and_then(Value::as_object).cloned().unwrap_or_default();
     let mut inventory = Inventory::default();
     let mut names = BTreeSet::new();
-    let candidates = hosts_of(&groups, ETCD);
+    let candidates = candidates(&groups, &variables);
     for host in &candidates {
         match cluster_of(&variables, host) {
             Ok(name) => names.extend([name]),
@@ -114,6 +114,15 @@ pub(crate) fn read(json: &Value) -> Inventory {
     inventory.others =
         BTreeMap::from_iter(others.map(|host| (host.to_owned(), addresses(host, &object(&variables, host)))));
     inventory
+}
+
+/// The hosts of the playbooks. Every host has the variables of `-e`.
+fn candidates(groups: &Object, variables: &Object) -> Vec<String> {
+    let Some(pattern) = variables.values().find_map(|own| own["etcd_host_pattern"].as_str()) else {
+        return hosts_of(groups, ETCD);
+    };
+    let hosts = |name: &str| if variables.contains_key(name) { vec![name.to_owned()] } else { hosts_of(groups, name) };
+    pattern.split(',').flat_map(hosts).unique().collect()
 }
 
 fn cluster(groups: &Object, variables: &Object, candidates: &[String], name: &str) -> Cluster {

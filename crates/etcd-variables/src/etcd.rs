@@ -12,6 +12,10 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_seq", Kind::Int, &["The member's number, unique in its cluster. The member's name is then the cluster's name, a hyphen, and this number."]).values(Values::Reader).read(Read::Host),
         Variable::new("etcd_name", Kind::Str, &["The member's name. By default it follows from C(etcd_seq), and without that it is the host's name in the inventory."]).read(Read::Play),
         Variable::new("etcd_cluster", Kind::Str, &["The name of the cluster. An inventory group of that name must have exactly its hosts."]).default(Default::Str("etcd")).read(Read::Play),
+        Variable::new("etcd_host_pattern", Kind::Str, &[
+            "The groups or hosts on which the collection's playbooks run instead of the group C(etcd), separated by commas.",
+            "Set it with C(-e), or in C(vars) of C(import_playbook). Your own play does not need it.",
+        ]).read(Read::No),
         Variable::new("etcd_address", Kind::Str, &["The IP address or DNS name in the member's URLs. By default the IP address of C(ansible_host), or of the host's name in the inventory, as the hosts resolve it."]).read(Read::Host),
         Variable::new("etcd_listen_address", Kind::Str, &["The IP address that the member listens on, if that is not the one of C(etcd_address), as behind NAT. V(0.0.0.0) stands for all."]).read(Read::Play),
         Variable::new("etcd_peer_address", Kind::Str, &["The IP address or DNS name at which the other members reach it, if they have a separate network."]).read(Read::Play),

@@ -11,10 +11,12 @@ mod maintain;
 mod monitor;
 /// Parsing values into their types.
 mod parse;
+pub mod readers;
 mod recover;
 mod remove;
 mod restore;
 mod status;
+pub mod tags;
 /// Sizes and durations.
 mod unit;
 mod upgrade;

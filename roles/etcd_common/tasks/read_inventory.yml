@@ -15,6 +15,7 @@
       each: [etcd_backup_, etcd_drill_]
       # A mistyped variable would have no effect.
       prefix: etcd_
+      input: true
       selected: "{{ _etcd_configures | default(false) or _etcd_removes | default(false) or _etcd_selects | default(false) }}"
       options:
         groups: groups

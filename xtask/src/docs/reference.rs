@@ -1,12 +1,12 @@
 //! The generated parts of the manual: six pages of docs/reference, and the variables in the README of each role.
 
 use super::markup::{markdown, table, with_playbook_names};
-use super::tags::TAGS;
 use crate::root;
 use ansible_protocol::{Default, Opt};
 use anyhow::{Context, Result};
 use etcd_advice::Code;
 use etcd_facts::Force;
+use etcd_variables::tags::BY_ROLE;
 use etcd_variables::{ROLES, Role, Unit};
 use quorum_etcd::MODULES;
 use serde_json::Value;
@@ -75,8 +75,11 @@ fn modules() -> String {
 }
 
 fn tags() -> String {
-    sections(TAGS.iter().map(|&(role, tags)| {
-        let rows = tags.iter().map(|&(names, effect)| [format!("`{}`", names.join("`, `")), effect.to_owned()]);
+    sections(BY_ROLE.iter().map(|&(role, tags)| {
+        let rows = tags.iter().map(|tag| {
+            let condition = if tag.only_if_named { "only if named: " } else { "" };
+            [format!("`{}`", tag.names.join("`, `")), format!("{condition}{}", tag.effect)]
+        });
         (role, table(["tag", "does"], rows))
     }))
 }

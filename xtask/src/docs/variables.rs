@@ -30,6 +30,13 @@ pub(super) fn file() -> Result<String> {
             let _ = writeln!(text, "  {}", line.join(" "));
         }
     }
+    let _ = writeln!(
+        text,
+        "# What one run is to do. A suggested command repeats no file with one of these.\n_etcd_requests: >-{NOQA}"
+    );
+    for line in Vec::from_iter(BTreeSet::from_iter(etcd_variables::readers::requests())).chunks(5) {
+        let _ = writeln!(text, "  {}", line.join(" "));
+    }
     text.push_str("\n# Tasks use these instead of the variables. etcd_inventory returns the values that are not in their plain form, but no secrets.\n");
     let (words, all) = (words_of_roles()?, read_as(PLAIN).into_iter().chain(read_as(&[Read::Secret])));
     for variable in all.filter(|variable| words.contains(&parsed_name(variable.option.name))) {

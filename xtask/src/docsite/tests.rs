@@ -3,7 +3,6 @@
 use super::markdown::{anchor, parse, plain};
 use super::{pages, sources};
 use crate::{files, root};
-use etcd_desired::TAGS;
 use etcd_variables::ROLES;
 use pulldown_cmark::{Event, Tag};
 use quorum_etcd::MODULES;
@@ -29,7 +28,7 @@ const RECORDER: [&str; 4] =
 
 /// The words of a text that look like names of the collection's and do not exist.
 fn unknown(text: &str) -> Vec<String> {
-    let mut known: BTreeSet<String> = TAGS.iter().map(|tag| (*tag).to_owned()).collect();
+    let mut known: BTreeSet<String> = etcd_variables::tags::names().map(String::from).collect();
     known.extend(MODULES.iter().map(|entry| entry.spec.name.to_owned()));
     for role in &ROLES {
         known.insert(role.name.to_owned());

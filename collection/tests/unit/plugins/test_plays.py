@@ -32,13 +32,13 @@ HOSTS = ["db1", "db2", "db3"]
 # The host `spare` takes no step, so it can let the run go on after all others have failed.
 INVENTORY = "db1,db2,db3,db4,spare,"
 TABLE = ["MEMBER  NOTE", "db1     'quoted': " + "wide " * 40 + "end"]
-AGAIN = {"playbook": None, "limit": None, "tags": [], "variables": {}, "force": []}
+QUOTED = """ansible-playbook quorum.etcd.etcd_rm -t a,b -e '{"x": "it'\\''s; so"}'"""
 REFUSALS = [
-    {"code": "data_lost", "message": "db1 is empty: run ./etcd-recover.yml -l db1 -i a.yml, or add -e etcd_force=bootstrap",
-     "remedies": [{**AGAIN, "playbook": "etcd_recover", "limit": "db1"}, {**AGAIN, "force": ["bootstrap"]}]},
-    {"code": "voter_down", "message": f"db2 is down: '/a b'/etcd-rm fd00::1 -i {INVENTORY} removes it", "remedies": [{**AGAIN, "member": "fd00::1"}]},
-    {"code": "no_space", "message": """see ansible-playbook quorum.etcd.etcd_rm -t a,b -e '{"x": "it'\\''s; so"}' --check""",
-     "remedies": [{**AGAIN, "playbook": "etcd_rm", "tags": ["a", "b"], "variables": {"x": "it's; so"}}]},
+    {"code": "data_lost", "message": "db1 splits -e at spaces: run ./etcd-recover.yml -l db1 -i a.yml, or add -e etcd_force=bootstrap",
+     "remedies": [{"text": "./etcd-recover.yml -l db1 -i a.yml"}, {"text": "-e etcd_force=bootstrap"}]},
+    {"code": "voter_down", "message": f"db2 is down: '/a b'/etcd-rm fd00::1 -i {INVENTORY} removes it",
+     "remedies": [{"text": f"'/a b'/etcd-rm fd00::1 -i {INVENTORY}"}]},
+    {"code": "no_space", "message": f"see {QUOTED} --check", "remedies": [{"text": QUOTED}]},
 ]
 REFUSED = {"failed": True, "refusals": REFUSALS, "msg": f"3 problems: {'; '.join(each['message'] for each in REFUSALS)}. Nothing was changed."}
 # A binary module, like those of the collection. Its result is its option `result`.
@@ -231,7 +231,7 @@ def test_a_refusal_appears_once_with_each_command_on_its_own_line(terminal: dict
         "failed TIME db[1:3] Join",
         "REFUSED db[1:3] (data_lost, voter_down, no_space)",
         "  3 problems:",
-        "  db1 is empty: run",
+        "  db1 splits -e at spaces: run",
         "      ./etcd-recover.yml -l db1 -i a.yml",
         "  or add",
         "      -e etcd_force=bootstrap",

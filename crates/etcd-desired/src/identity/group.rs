@@ -15,7 +15,7 @@ pub(super) fn hosts(params: &Inventory, name: &str) -> Result<Vec<String>, Refus
     if let Some(hosts) = params.groups.get(name) {
         return Ok(hosts.clone());
     }
-    let all = params.groups.get("etcd").unwrap_or(&params.play_hosts).iter().chain(&params.play_hosts);
+    let all = params.groups.get("etcd").unwrap_or(&params.pattern_hosts).iter().chain(&params.play_hosts);
     let hosts: BTreeSet<&String> = all.filter(|host| cluster_of(params, host) == name).collect();
     // A mistyped name must not take a host out of its cluster.
     let others: BTreeSet<String> = params.hosts.keys().map(|host| cluster_of(params, host)).collect();

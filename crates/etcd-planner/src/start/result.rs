@@ -1,11 +1,11 @@
 //! The result of `state=start`, and which problems fail it.
 
 use super::files::{self, Writes};
-use super::{Action, Scope, released};
+use super::{Action, Plan, Scope, released};
 use crate::params::Start;
 use crate::steps::{Name, Task};
 use ansible_protocol::{Context, Failure, Outcome};
-use etcd_advice::Findings;
+use etcd_advice::{Findings, Refusal};
 use etcd_facts::Job;
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher, RandomState};
@@ -25,6 +25,8 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         check_mode: context.check_mode,
     };
     let mut plan = super::plan(&start.clusters, &start.observed, &start.outside, scope, findings);
+    refuse_unloaded(start, &plan, findings)?;
+
     // Problems with certificates only matter to runs that issue certificates.
     let certificates = if steps.certify { plan.certificates.clone() } else { Vec::new() };
     let writes_mistakes = plan.misidentifies && steps.conf;
@@ -66,6 +68,13 @@ pub(crate) fn run(start: &Start, context: &Context, findings: &mut Findings) -> 
         .with("monitors", start.servers.updates(false))
         .with("firewalls", &plan.firewalls)
         .with("delegates", &plan.serving_hosts))
+}
+
+/// Variables that were not loaded do no harm in a run that changes nothing. They may be the cause of other problems.
+fn refuse_unloaded(start: &Start, plan: &Plan, findings: &Findings) -> Result<(), Failure> {
+    let changes = plan.steps.iter().any(|(action, _)| !action.only_reads()) || !findings.problems.is_empty();
+    let unloaded = start.clusters.values().take(1).flat_map(|cluster| &cluster.unloaded).filter(|_| changes);
+    Findings { problems: unloaded.map(Refusal::from).collect(), ..Findings::new(findings.progress) }.report()
 }
 
 /// The random part of a new cluster's token. Check mode returns a placeholder.

@@ -1,0 +1,152 @@
+//! Tags and variables that the user has given, and that the run would ignore.
+
+use crate::ineffective;
+use ansible_protocol::Object;
+use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_facts::Unloaded;
+use etcd_variables::readers::{self, Reader, Runs};
+use etcd_variables::{named, tags};
+use itertools::Itertools;
+use serde::Deserialize;
+
+/// With only these, a run changes neither members nor their settings.
+const READING_TAGS: &[&str] = &[
+    "etcd_assert",
+    "etcd_backup_run",
+    "etcd_drill",
+    "etcd_fetch",
+    "etcd_history",
+    "etcd_list",
+    "etcd_safeguard",
+    "etcd_upgrade_plan",
+];
+
+/// What the action plugin knows about the command and its project.
+#[derive(Debug, Default, Deserialize)]
+#[serde(default)]
+pub(crate) struct Input {
+    /// Our roles in all playbooks of the command. Empty if they cannot be told.
+    roles: Vec<String>,
+    /// The variables of `-e`; of files, only the requests. Secrets are null.
+    extra: Object,
+    /// The hosts that take the place of the group `etcd`.
+    pub(crate) hosts: Vec<String>,
+    unloaded: Vec<Unloaded>,
+}
+
+/// The role that runs, and what selects its steps.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Run<'a> {
+    pub(crate) role: &'a str,
+    pub(crate) tags: &'a [String],
+    /// Whether role `etcd` includes a removal.
+    pub(crate) cleans: bool,
+}
+
+impl Run<'_> {
+    fn reads(self, name: &str) -> bool {
+        let is_included = |reader: &Reader| self.cleans && reader.role == "etcd_remove";
+        readers::of(name).iter().any(|reader| reader.includes(self.role, self.tags) || is_included(reader))
+    }
+
+    fn only_reads(self) -> bool {
+        let describes = self.role == "etcd_adopt" && !self.tags.iter().any(|tag| tag == "etcd_takeover");
+        describes || self.role == "etcd_status" || self.tags.iter().all(|tag| READING_TAGS.contains(&tag.as_str()))
+    }
+}
+
+impl Input {
+    /// Warnings about our tags and variables on the command line that none of its roles reads.
+    pub(crate) fn ignored(&self, run: Run<'_>) -> Vec<String> {
+        if self.roles.is_empty() {
+            return Vec::new();
+        }
+
+        let of_tags: Vec<String> = run.tags.iter().filter_map(|tag| self.ignored_tag(tag)).collect();
+        if !of_tags.is_empty() {
+            // Their commands have the variables too.
+            return of_tags;
+        }
+
+        let is_read = |name: &str| self.roles.iter().any(|role| Run { role, ..run }.reads(name));
+        let unread = self.extra.keys().filter(|name| named(name).is_some() && !is_read(name));
+        let meant = unread.filter_map(|name| Some((self.command(self.likely(readers::of(name))?)?.to_string(), name)));
+        let by_command = meant.into_group_map().into_iter().sorted();
+        by_command
+            .map(|(command, names)| {
+                format!("this run ignores {}: you may have meant {command}", names.iter().join(", "))
+            })
+            .collect()
+    }
+
+    fn ignored_tag(&self, name: &str) -> Option<String> {
+        let owners =
+            tags::named(name).map(|(role, tag)| Reader { role, runs: Runs::Tagged(tag.names[0]) }).collect_vec();
+        // Every role checks the inventory, and Pigsty's other roles share the names without our prefix.
+        if name == "etcd_assert" || !name.starts_with("etcd_") || owners.iter().any(|owner| self.has(owner.role)) {
+            return None;
+        }
+
+        let command = self.command(self.likely(&owners)?)?;
+        Some(format!(
+            "the tag {name} selects nothing in role {}: you may have meant {command}",
+            self.roles.join(" or ")
+        ))
+    }
+
+    fn has(&self, role: &str) -> bool {
+        self.roles.iter().any(|started| started == role)
+    }
+
+    /// The one that reads most of the variables; of those, one in the playbook that the user has chosen.
+    fn likely(&self, readers: &[Reader]) -> Option<Reader> {
+        readers.iter().rev().copied().max_by_key(|reader| (self.read_by(*reader).len(), self.has(reader.role)))
+    }
+
+    fn read_by(&self, reader: Reader) -> Object {
+        let tags = [if let Runs::Tagged(tag) = reader.runs { tag } else { "all" }.to_owned()];
+        let run = Run { role: reader.role, tags: &tags, cleans: false };
+        let mut variables = self.extra.clone();
+        // An override was given for this run's refusals.
+        variables.retain(|name, value| !value.is_null() && name != "etcd_force" && run.reads(name));
+        variables
+    }
+
+    fn command(&self, reader: Reader) -> Option<Command> {
+        let command = Command { variables: self.read_by(reader), ..Playbook::of_role(reader.role)?.run().same_limit() };
+        Some(if let Runs::Tagged(tag) = reader.runs { command.tag(tag) } else { command })
+    }
+
+    /// Refuses a mistyped variable that was to narrow what the run destroys.
+    pub(crate) fn mistyped(&self, run: Run<'_>) -> Vec<Refusal> {
+        let prefix = match run.role {
+            "etcd_remove" => "etcd_rm_",
+            "etcd_restore" => "etcd_restore_",
+            _ => return Vec::new(),
+        };
+
+        let unknown = self.extra.keys().filter(|name| named(name).is_none() && !run.only_reads());
+        let guessed = unknown.filter_map(|name| Some((name, ineffective::meant(name.strip_prefix("etcd_")?)?)));
+        guessed
+            .filter(|(_, meant)| meant.starts_with(prefix))
+            .map(|(name, meant)| {
+                refusal!(InvalidVariable, "";
+                    "the roles have no variable {name}, and without it this run may delete more than you want: did you \
+                     mean {meant}?")
+            })
+            .collect()
+    }
+
+    /// The variables that Ansible has not loaded: those that changes of this run would undo or bypass, and the others.
+    pub(crate) fn unloaded(&self, run: Run<'_>) -> (Vec<Unloaded>, Vec<Unloaded>) {
+        let mut found = self.unloaded.clone();
+        found.retain_mut(|unloaded| {
+            unloaded.names.retain(|name| named(name).is_some());
+            unloaded.error.is_some() || !unloaded.names.is_empty()
+        });
+
+        found.into_iter().partition(|unloaded| {
+            !run.only_reads() && (unloaded.error.is_some() || unloaded.names.iter().any(|name| run.reads(name)))
+        })
+    }
+}
