@@ -7,7 +7,7 @@ use clap::error::ErrorKind as Usage;
 use clap::{Arg, Command, value_parser};
 use serde_json::Value;
 use std::ffi::{OsStr, OsString};
-use std::io::{Read, Write};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::{Mutex, PoisonError};
@@ -15,8 +15,17 @@ use std::sync::{Mutex, PoisonError};
 /// The secrets of the current call, for the panic hook.
 static MASKER: Mutex<Option<Masker>> = Mutex::new(None);
 
+/// What the executable adds to each call of a module.
+#[derive(Clone, Copy, Debug)]
+pub struct Hooks {
+    /// Reads a file with arguments.
+    pub read_file: fn(&Path) -> std::io::Result<String>,
+    /// Sees the arguments before they are checked.
+    pub prepare: Prepare,
+}
+
 /// Runs the multi-call executable. The module is the name of the executable's file, or the first argument.
-pub fn main(executable: &'static str, version: &'static str, modules: &'static [Entry], prepare: Prepare) -> ExitCode {
+pub fn main(executable: &'static str, version: &'static str, modules: &'static [Entry], hooks: Hooks) -> ExitCode {
     std::panic::set_hook(Box::new(|info| {
         // The panic decides the exit code.
         let _ = print(panic_failure(&info.to_string()).into_object());
@@ -24,11 +33,11 @@ pub fn main(executable: &'static str, version: &'static str, modules: &'static [
     let mut words: Vec<OsString> = std::env::args_os().collect();
     let find = |name: &OsStr| modules.iter().find(|entry| name == entry.spec.name);
     if let Some(entry) = words.first().and_then(|word| find(module_of(word)?)) {
-        return run_words(entry, version, words, modules, prepare);
+        return run_words(entry, version, words, modules, hooks);
     }
     if let Some(entry) = words.get(1).and_then(|name| find(name)) {
         words.remove(0);
-        return run_words(entry, version, words, modules, prepare);
+        return run_words(entry, version, words, modules, hooks);
     }
     overview(executable, version, modules, &words)
 }
@@ -78,13 +87,7 @@ fn usage(error: &clap::Error) -> ExitCode {
     ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))
 }
 
-fn run_words(
-    entry: &Entry,
-    version: &'static str,
-    words: Vec<OsString>,
-    modules: &[Entry],
-    prepare: Prepare,
-) -> ExitCode {
+fn run_words(entry: &Entry, version: &'static str, words: Vec<OsString>, modules: &[Entry], hooks: Hooks) -> ExitCode {
     let command = Command::new(entry.spec.name)
         .version(version)
         .about(entry.spec.summary)
@@ -102,8 +105,8 @@ fn run_words(
         Err(error) => return usage(&error),
     };
     let source = matches.get_one::<PathBuf>("arguments").map_or(Path::new("-"), PathBuf::as_path);
-    let object = read_json(source).and_then(|mut given| {
-        prepare(entry.spec, &given);
+    let object = read_json(source, hooks).and_then(|mut given| {
+        (hooks.prepare)(entry.spec, &given);
         task::drop_defaults_of_others(entry.spec, modules, &mut given);
         run(entry, given)
     });
@@ -113,15 +116,13 @@ fn run_words(
     if failed { ExitCode::FAILURE } else { written }
 }
 
-fn read_json(source: &Path) -> Result<Object, Failure> {
-    let mut text = String::new();
+fn read_json(source: &Path, hooks: Hooks) -> Result<Object, Failure> {
     let (name, read) = if source == "-" {
-        ("standard input".into(), std::io::stdin().lock().read_to_string(&mut text))
+        ("standard input".into(), std::io::read_to_string(std::io::stdin().lock()))
     } else {
-        let read = std::fs::File::open(source).and_then(|mut file| file.read_to_string(&mut text));
-        (source.to_string_lossy(), read)
+        (source.to_string_lossy(), (hooks.read_file)(source))
     };
-    read.map_err(|error| Failure::io(format!("read the options from {name}"), error))?;
+    let text = read.map_err(|error| Failure::io(format!("read the options from {name}"), error))?;
     let refuse = |what: &str| {
         Err(Failure::invalid_option(format!("{name} does not contain {what}: pass the options as one JSON object")))
     };

@@ -37,7 +37,7 @@ mod task;
 mod yaml;
 
 pub use args::{Arguments, misspelt, nearest, read_arguments};
-pub use cli::main;
+pub use cli::{Hooks, main};
 pub use coerce::boolean;
 pub use listing::{grouped, listed};
 pub use mask::Masker;

@@ -109,7 +109,8 @@ impl Config {
     /// All problems with it, by option.
     pub fn read(path: &Path) -> Result<Self, Failure> {
         let name = path.display();
-        let text = std::fs::read_to_string(path).map_err(|error| Failure::io(format_args!("read {name}"), error))?;
+        let text =
+            etcd_host::access::read_settings(path).map_err(|error| Failure::io(format_args!("read {name}"), error))?;
         let object = match serde_json::from_str(&text) {
             Ok(Value::Object(object)) => object,
             Ok(_) => return Err(Failure::invalid_option(format!("{name} does not contain a JSON object"))),
@@ -191,7 +192,7 @@ impl Config {
     /// Kind `io` when the password cannot be read.
     pub(crate) fn connection(&self) -> Result<Connection, Failure> {
         let Some(path) = &self.password_file else { return Ok(self.connection.clone()) };
-        let password = std::fs::read_to_string(path)
+        let password = etcd_host::access::read_settings(path)
             .map_err(|error| Failure::io(format_args!("read the password in {}", path.display()), error))?;
         // Like a shell, ignore newlines at the end.
         Ok(Connection { login_password: Some(password.trim_end_matches('\n').into()), ..self.connection.clone() })

@@ -54,7 +54,8 @@ impl Reports {
 
     /// What can still be read from a configuration file that is invalid, damaged or missing.
     pub(crate) fn salvage(path: &Path) -> Self {
-        let mut options: Object = etcd_host::files::recorded(path).unwrap_or_default();
+        let text = etcd_host::access::read_settings(path).unwrap_or_default();
+        let mut options: Object = serde_json::from_str(&text).unwrap_or_default();
         if path == Path::new(INSTALLED.0) && !options.get("status_dir").is_some_and(Value::is_string) {
             options.insert("status_dir".into(), INSTALLED.1.into());
         }

@@ -1,7 +1,7 @@
 //! The facts of a host that are checked before anything is written on it. `etcd_info` returns them.
 
 use crate::kubernetes::Pod;
-use crate::{Fact, Firewall, Installer, Opening, Paths, Untrusted};
+use crate::{Fact, Firewall, Installer, Opening, Paths, StoppedMember, Untrusted};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::net::IpAddr;
@@ -21,6 +21,15 @@ pub struct Host {
     pub processes: Fact<Vec<EtcdProcess>>,
     /// What another installer has left, unless the host has this collection's unit.
     pub installer: Option<Installer>,
+    /// Members that are down, if the host has neither this collection's unit nor data where the inventory says.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub stopped: Vec<StoppedMember>,
+    /// The release that its member runs, or whose data it has, if an etcd of another series has been installed over that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replaced_release: Option<String>,
+    /// The version of its systemd, if that is too old for our units.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub old_systemd: Option<u32>,
     /// Its member, if that is a static pod of kubeadm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<Pod>,

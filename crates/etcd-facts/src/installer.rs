@@ -1,5 +1,6 @@
 //! What another installer has left on a host, and would start a member with.
 
+use crate::Fact;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 
@@ -37,4 +38,17 @@ impl Installer {
             Self::Unit { name } => format!("systemctl start {name}"),
         }
     }
+}
+
+/// The data of a member that is down, in another directory than the inventory names.
+#[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
+pub struct StoppedMember {
+    /// The unit that starts it. `None` for data in a usual place.
+    pub unit: Option<String>,
+    /// Its data directory.
+    pub data_dir: PathBuf,
+    /// The number of its keys.
+    pub keys: Fact<u64>,
+    /// The peer URLs of all members of its cluster.
+    pub peer_urls: Vec<String>,
 }

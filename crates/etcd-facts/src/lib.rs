@@ -86,7 +86,7 @@ pub use info::{
     AuthEffects, Backups, Certificate, CertificateRequest, Data, DataState, Facts, Founding, Installed, Issuer, Log,
     MEMBER_RECORD, MemberRecord, Mismatch, Note, UnitEtcd,
 };
-pub use installer::Installer;
+pub use installer::{Installer, StoppedMember};
 pub use instance::{Access, Instance};
 pub use inventory::{Cluster, InstallMethod, Member, Steps, Trust, Unloaded};
 pub use job::{Activation, Job, JobRole, JobSpec};

@@ -76,6 +76,8 @@ pub enum Obstacle {
     NoUnit,
     /// This unit does not start at boot.
     Disabled(String),
+    /// The user `etcd` cannot enter this directory.
+    Closed(PathBuf),
     /// The kubelet is not healthy, for this reason.
     KubeletDown(String),
     /// The API server of another node is not ready, for this reason.

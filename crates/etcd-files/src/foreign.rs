@@ -29,6 +29,8 @@ impl Foreign {
         let Some(found) = mark::foreign(&file.path) else { return true };
         // A removal has no reason to touch a job of others. It needs the member's files gone.
         let is_needed = file.present.is_some() || matches!(mark::part(&file.path), Some(Part::Unit | Part::Config));
+        let is_default = policy == Policy::Refuse && file.present.is_some() && mark::is_packaged_default(&file.path);
+        let policy = if is_default { Policy::Backup } else { policy };
         match policy {
             Policy::Replace => return true,
             Policy::Backup if is_needed => {

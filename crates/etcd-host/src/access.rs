@@ -16,9 +16,12 @@ use std::path::{Path, PathBuf};
 
 /// The files of the user that a configuration names.
 pub mod named;
+/// The settings of root's jobs.
+mod settings;
 /// What a user may do with a file.
 mod user;
 
+pub use settings::read_settings;
 pub use user::{NOBODY, User};
 
 /// Observes the paths of a member, and those of the collection's own files.
@@ -36,9 +39,19 @@ pub fn observe(data_dir: &Path, wal_dir: Option<&Path>, etcd: Option<&Path>) -> 
     let unpacked = closed(&releases.directory.join(CURRENT), &[], || &user);
     Paths {
         foreign: mark::all_foreign(),
-        closed: of(Part::Unit, needed).chain(of(Part::Release, unpacked)).collect(),
+        closed: of(Part::Unit, needed)
+            .chain(of(Part::Release, unpacked))
+            .chain(of(Part::Config, closed_configuration()))
+            .collect(),
         exposed: of(Part::Program, exposed(&check)).chain(of(Part::Release, exposed_releases(&releases))).collect(),
     }
+}
+
+/// The directories that keep our member from its configuration. An rpm that owns `/etc/etcd` resets its mode with each upgrade.
+#[must_use]
+pub fn closed_configuration() -> Vec<Obstruction> {
+    let user = LazyCell::new(|| User::etcd().in_unit());
+    if crate::unit_file::is_ours() { closed(Path::new(crate::space::CONFIG_FILE), &[], || &user) } else { Vec::new() }
 }
 
 fn of(part: Part, found: impl IntoIterator<Item = Obstruction>) -> impl Iterator<Item = (Part, Obstruction)> {

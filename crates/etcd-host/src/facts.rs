@@ -66,7 +66,7 @@ pub struct Wanted<'a> {
     pub runtime_dir: &'a Path,
 }
 
-/// Observes the host, except for its member list, paths, firewall, fapolicyd and automatic reboots. Runs other programs
+/// Observes the host, except for databases, versions, paths, firewall, fapolicyd and automatic reboots. Runs other programs
 /// only if it finds an etcd process that does not belong to `unit`.
 #[must_use]
 pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
@@ -74,6 +74,9 @@ pub fn observe(wanted: &Wanted<'_>, unit: &Unit) -> Host {
     let apart = wanted.wal_dir.filter(|wal| !wal.starts_with(&inside));
     Host {
         members: None,
+        stopped: Vec::new(),
+        replaced_release: None,
+        old_systemd: None,
         uid: nix::unistd::geteuid().as_raw(),
         machine: machine(),
         addresses: addresses::observe().into(),
@@ -112,6 +115,9 @@ pub struct Running {
 }
 
 fn configured(path: &Path) -> Fact<Option<Configured>> {
+    if crate::mark::is_packaged_default(path) {
+        return Fact::Known(None);
+    }
     Fact::from(files::read_parsed(path, settings::of_file).map(|settings| {
         let settings = settings?;
         let holds = holds(&settings.data_dir, settings.wal_dir.as_deref());

@@ -2,6 +2,8 @@
 
 /// Who can pass or change the directories on the way to a path.
 pub mod access;
+/// Labels and ACLs.
+pub mod attributes;
 /// Scratch etcd servers.
 pub mod beside;
 /// Other programs that run as services.

@@ -4,11 +4,14 @@
 //! All releases have written the same marks, so no file has to change for one.
 
 use crate::patching::drop_ins;
+use crate::programs;
 use crate::release::{CURRENT, PROGRAMS, Releases};
 use crate::unit_file::HEADER;
 use ansible_protocol::{Object, clock};
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::{Force, ForeignFile, Found, Job, Part};
+use itertools::Itertools;
+use sha2::{Digest, Sha256};
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -126,11 +129,28 @@ pub fn part(path: &Path) -> Option<Part> {
 #[must_use]
 pub fn all_foreign() -> Vec<(Part, ForeignFile)> {
     let files = KNOWN.iter().filter_map(|known| Some((known.part?, foreign(&Path::new("/").join(&known.path))?)));
+    let files = files.filter(|(_, file)| !is_packaged_default(&file.path));
     let releases = Releases::of_members();
     let links = PROGRAMS
         .into_iter()
         .filter_map(|name| foreign_link(&releases.bin_dir.join(name), &releases.directory.join(CURRENT).join(name)));
     files.chain(links.map(|link| (Part::Release, link))).collect()
+}
+
+/// Whether it is the configuration file of an rpm, as that has installed it.
+#[must_use]
+pub fn is_packaged_default(path: &Path) -> bool {
+    if !path.ends_with(CONFIG) || !path.is_file() || is_ours(path) {
+        return false;
+    }
+
+    let format = "--queryformat=[%{FILEDIGESTS} %{FILENAMES}\n]";
+    let Ok(Ok(files)) = programs::run(programs::command("rpm").args(["--query", format, "--file"]).arg(path)) else {
+        return false;
+    };
+    let digest = Sha256::digest(fs::read(path).unwrap_or_default());
+    let unchanged = format!("{:02x} {}", digest.iter().format(""), path.display());
+    files.lines().any(|line| line == unchanged)
 }
 
 /// What others have where the collection writes a file. `None` if nothing is there, or a file of ours.

@@ -23,6 +23,9 @@ pub fn refusal(host: &str, obstacle: &Obstacle) -> Refusal {
             "no unit of systemd runs the member of {host}, so it may not start at boot: give it one"),
         Obstacle::Disabled(unit) => refusal!(RebootUnsafe, host;
             "the member of {host} would not start at boot: run there: systemctl enable {}", quoted(unit)),
+        Obstacle::Closed(directory) => refusal!(RebootUnsafe, host;
+            "the member of {host} would not start at boot, because its user cannot enter {0}: run there: chmod a+x {0}",
+            quoted(&directory.to_string_lossy())),
         Obstacle::KubeletDown(cause) => refusal!(RebootUnsafe, host;
             "the kubelet of {host} is not healthy ({cause}), so its member might not start again: see journalctl -u kubelet \
              there, and correct that; then run there, while all other members serve: systemctl restart kubelet"),

@@ -18,6 +18,9 @@ const PROPERTIES: &str = "--property=Id,LoadState,ActiveState,SubState,UnitFileS
 pub const ALONE: &str = "--job-mode=ignore-requirements";
 /// The directory of the host's own units.
 pub const UNITS: &str = "/etc/systemd/system";
+/// The oldest version that knows all directives without which our units fail.
+pub const OLDEST: u32 = 239;
+
 /// A second in microseconds.
 const SECOND: u64 = 1_000_000;
 
@@ -41,6 +44,12 @@ pub fn show_all(units: &[&str]) -> Result<BTreeMap<String, Unit>, Failure> {
         return Ok(BTreeMap::new());
     }
     Ok(parse_all(units, &properties(units)?))
+}
+
+/// Its version. `None` without systemd.
+#[must_use]
+pub fn version() -> Option<u32> {
+    run(command("systemctl").arg("--version")).ok()?.ok()?.split_whitespace().nth(1)?.parse().ok()
 }
 
 fn properties(units: &[&str]) -> Result<String, Failure> {

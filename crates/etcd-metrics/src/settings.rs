@@ -2,7 +2,8 @@
 
 use ansible_protocol::{Failure, Object};
 use etcd_facts::{Facts, Job, JobMember};
-use etcd_host::files::{existing, read_parsed};
+use etcd_host::access::read_settings;
+use etcd_host::files::existing;
 use etcd_observed::info;
 use serde::Deserialize;
 use serde_json::json;
@@ -33,8 +34,8 @@ pub(crate) struct Extent {
 impl Settings {
     /// `None` if the file does not exist.
     pub(crate) fn read(path: &Path) -> Result<Option<Self>, Failure> {
-        read_parsed(path, |text| serde_json::from_str(text))
-            .map_err(|problem| Failure::io("read the settings", problem))
+        existing(read_settings(path).and_then(|text| Ok(serde_json::from_str(&text)?)))
+            .map_err(|error| Failure::io("read the settings", format!("{}: {error}", path.display())))
     }
 
     /// The member's certificate.
@@ -49,7 +50,7 @@ impl Settings {
 
     /// The facts of the host and its cluster, as module `etcd_info` returns them.
     pub(crate) fn observe(&self, extent: Extent) -> Result<Facts, Failure> {
-        let password = existing(std::fs::read_to_string(&self.password_file))
+        let password = existing(read_settings(&self.password_file))
             .map_err(|error| Failure::io(format!("read {}", self.password_file.display()), error))?;
         let options = json!({
             "endpoints": self.own.endpoints,

@@ -142,7 +142,8 @@ fn outcome_of(action: Option<&str>) -> Outcome {
 
 /// Fails because the unit is missing, unless in check mode an earlier task would write it.
 fn missing_unit(plan: &Plan, context: &Context) -> Result<Outcome, Failure> {
-    if context.check_mode && plan.unit.load_state == "not-found" {
+    // Our unit overrides the mask in /run with which the packages were installed.
+    if context.check_mode && (plan.unit.load_state == "not-found" || plan.unit.unit_file_state == "masked-runtime") {
         return Ok(plan.outcome());
     }
     let msg = format!(

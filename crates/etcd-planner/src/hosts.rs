@@ -19,11 +19,14 @@ mod relocated;
 mod schemes;
 /// The member that a package starts.
 mod standalone;
+/// Members that are down, and not in the inventory.
+mod stopped;
 
-pub(crate) use executable::other_release;
+pub(crate) use executable::{other_release, replaced_release};
 pub(crate) use foreign::replaced;
 pub(crate) use schemes::is_http;
 pub(crate) use standalone::standalone;
+pub(crate) use stopped::stopped;
 
 use crate::answers::Answers;
 use crate::observed::{Observed, members_seen};
@@ -108,6 +111,10 @@ pub(crate) fn problems(cluster: &Cluster, seen: &BTreeMap<&str, Observed>, purpo
         }
         if purpose == Purpose::Repair {
             problems.extend(other_release(&check.member.host, check.seen));
+            problems.extend(replaced_release(&check.member.host, check.seen));
+        }
+        if matches!(purpose, Purpose::Repair | Purpose::Upgrade) {
+            problems.extend(paths::closed_configuration(check.member, check.seen));
         }
         if purpose.writes() {
             problems.extend(check.places());

@@ -150,6 +150,9 @@ fn plan(request: &Request, findings: &mut Findings) -> Maintenance {
         }
         if whole.is_some() {
             findings.problems.extend(crate::hosts::paths::all_unstartable(cluster, &planner.seen));
+            findings
+                .problems
+                .extend(planner.seen.iter().filter_map(|(host, seen)| crate::hosts::replaced_release(host, seen)));
         }
         match whole {
             Some(Tag::EtcdStart) => planner.start(&mut maintenance, findings),

@@ -37,6 +37,8 @@ mod released;
 mod result;
 /// The values for the steps on each host.
 mod settings;
+/// Hosts on which a start would go wrong.
+mod starts;
 /// The steps on each host.
 mod steps;
 /// Versions of etcd.
@@ -229,6 +231,7 @@ pub(crate) fn plan(
     }
     findings.problems.extend(cleaning::replaced_beside_kept(&replaced, &kept));
     add_steps(&planners, scope, &mut plan);
+    planners.iter().for_each(|planner| planner.check_starts(&plan.steps, findings));
     plan
 }
 

@@ -1,11 +1,11 @@
 //! The facts in the database of a member.
 
 use crate::database::{self, Damage, SavedMember};
-use etcd_facts::{Fact, Listed, Log};
+use etcd_facts::{Fact, Listed, Log, StoppedMember};
 use etcd_host::datadir;
 use etcd_host::files;
 use std::fs::File;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// The position of the member's log, and how much of it was applied. `None` if there is no readable log.
 #[must_use]
@@ -43,6 +43,16 @@ pub fn listed(data_dir: &Path, wal_dir: Option<&Path>) -> Option<Fact<Vec<Listed
             knows_itself.then(|| Fact::Known(members.iter().map(Listed::from).collect()))
         }
     }
+}
+
+/// Describes the data of a member that is down.
+#[must_use]
+pub fn stopped(data_dir: PathBuf, unit: Option<String>) -> StoppedMember {
+    let open = || File::open(data_dir.join("member/snap/db")).map_err(Damage::from);
+    let keys = open().and_then(|file| database::read_parts(&file, |_, _| Some(&[]))).map(|keys| keys.len() as u64);
+    let members = open().and_then(|file| database::read_members(&file)).unwrap_or_default();
+    let peer_urls = members.into_iter().flat_map(|member| member.peer_urls).collect();
+    StoppedMember { unit, data_dir, keys: keys.into(), peer_urls }
 }
 
 /// Whether etcd itself has created this data, for a cluster that has never had another member.

@@ -29,9 +29,12 @@ fn main() -> ExitCode {
         }
         Some(name) if etcd_scripts::SCRIPTS.contains(&name) => etcd_scripts::main(name, words),
         _ => {
-            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, |module, given| {
-                Invocation::of_task(module, given).set();
-            });
+            let hooks = ansible_protocol::Hooks {
+                // The job that defragments is a module with a file of settings.
+                read_file: etcd_host::access::read_settings,
+                prepare: |module, given| Invocation::of_task(module, given).set(),
+            };
+            let code = ansible_protocol::main("quorum-etcd", env!("CARGO_PKG_VERSION"), MODULES, hooks);
             if std::env::var_os("QUORUM_ETCD_UNINSTALL").is_some() {
                 uninstall();
             }

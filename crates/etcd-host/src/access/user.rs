@@ -57,10 +57,13 @@ impl User {
         self.passes(|test| test.args(["-x", "/proc/self/fd/0"]).stdin(File::open(directory)?).status())
     }
 
-    /// Runs `test` with one group after the other.
+    /// Runs the shell's `test` with one group after the other. That of uutils would look only at the mode.
     fn passes(&self, run: impl Fn(&mut Command) -> std::io::Result<ExitStatus>) -> Option<bool> {
         for gid in &self.groups {
-            match run(programs::command("test").uid(self.uid).gid(*gid)).ok()?.code()? {
+            match run(programs::command("sh").args(["-c", r#"test "$@""#, "sh"]).uid(self.uid).gid(*gid))
+                .ok()?
+                .code()?
+            {
                 0 => return Some(true),
                 1 => {}
                 _ => return None,

@@ -12,6 +12,9 @@ use std::path::{Path, PathBuf};
 /// Where the kubelets of kubeadm and RKE2 find their static pods.
 const MANIFESTS: [&str; 2] = ["etc/kubernetes/manifests", "var/lib/rancher/rke2/agent/pod-manifests"];
 const K3S_DATA: &str = "var/lib/rancher/k3s/server/db/etcd";
+/// The data directories of kubeadm and Kubespray, of Debian's package, and of the rpms.
+const USUAL_DATA: [&str; 3] = ["var/lib/etcd", "var/lib/etcd/default", "var/lib/etcd/default.etcd"];
+
 /// Larger files are no scripts or settings.
 const LARGEST: u64 = 256 << 10;
 
@@ -52,19 +55,43 @@ fn is_manifest(path: &Path) -> bool {
 }
 
 fn of_units(root: &Path, data_dir: &Path) -> Option<Installer> {
-    if !data_dir.join("member").is_dir() {
+    if !has_member(data_dir) {
         return None;
     }
+    let data_dir = resolved(data_dir);
+    data_of_units(root).find(|(path, _)| *path == data_dir).map(|(_, name)| Installer::Unit { name })
+}
+
+/// The data directories that a unit would start etcd with, each with that unit, and those in the usual places. None on a host that has the
+/// collection's unit, or whose Kubernetes runs etcd.
+#[must_use]
+pub fn data_directories(root: &Path) -> Vec<(PathBuf, Option<String>)> {
+    if has_own_unit(root) || of_kubernetes(root).is_some() {
+        return Vec::new();
+    }
+
+    let named = data_of_units(root).map(|(path, unit)| (path, Some(unit)));
+    let usual = USUAL_DATA.iter().map(|path| root.join(path)).filter(|path| has_member(path));
+    named.chain(usual.map(|path| (resolved(&path), None))).unique_by(|(path, _)| path.clone()).collect()
+}
+
+fn has_member(data_dir: &Path) -> bool {
+    data_dir.join("member").is_dir()
+}
+
+fn data_of_units(root: &Path) -> impl Iterator<Item = (PathBuf, String)> {
     let mut units: BTreeMap<OsString, PathBuf> = BTreeMap::new();
     for path in DIRECTORIES.iter().flat_map(|directory| entries(&root.join(directory))) {
         if let Some(name) = path.file_name().filter(|_| path.extension().is_some_and(|end| end == "service")) {
             units.entry(name.to_owned()).or_insert(path);
         }
     }
-    let path = units.into_values().find(|path| Service::read(root, path).starts(data_dir))?;
-    // It may be an alias.
-    let name = path.canonicalize().ok()?.file_name()?.to_string_lossy().into_owned();
-    Some(Installer::Unit { name })
+
+    units.into_values().flat_map(move |path| {
+        // It may be an alias.
+        let name = |path: &Path| resolved(path).file_name().unwrap_or_default().to_string_lossy().into_owned();
+        Service::read(root, &path).data_directories().into_iter().map(move |data_dir| (data_dir, name(&path)))
+    })
 }
 
 /// The text of a unit with its drop-ins.
@@ -75,7 +102,8 @@ impl Service {
         let drop_ins = format!("{}.d", path.file_name().unwrap_or_default().to_string_lossy());
         let drop_ins = DIRECTORIES.iter().rev().flat_map(|directory| entries(&root.join(directory).join(&drop_ins)));
         let parts = std::iter::once(path.to_owned()).chain(drop_ins).map(|part| text(&part)).join("\n");
-        Self(parts.replace("\\\n", " "))
+        let name = path.file_stem().unwrap_or_default().to_string_lossy();
+        Self(parts.replace("\\\n", " ").replace("%p", &name).replace("%N", &name).replace("%S", "/var/lib"))
     }
 
     fn values<'a>(&'a self, key: &'a str) -> impl DoubleEndedIterator<Item = &'a str> {
@@ -91,15 +119,15 @@ impl Service {
         self.0.starts_with(unit_file::HEADER) || config_file(&self.0) == Some("/etc/etcd/etcd.conf")
     }
 
-    /// Whether it runs etcd with this data. The path may be in the unit, in a script that it runs, or in their settings.
-    fn starts(&self, data_dir: &Path) -> bool {
+    /// The data that it runs etcd with. The path may be in the unit, in a script that it runs, or in their settings.
+    fn data_directories(&self) -> Vec<PathBuf> {
         if self.values("Type").any(|kind| kind.trim() == "oneshot") {
-            return false;
+            return Vec::new();
         }
         let scripts = words(self.command()).filter(|word| word.starts_with('/')).map(|word| text(Path::new(word)));
         let scripts = scripts.filter(|text| text.starts_with("#!")).join("\n");
         if !words(self.command()).chain(words(&scripts)).any(is_etcd) {
-            return false;
+            return Vec::new();
         }
         let mut settings = vec![self.0.clone(), scripts];
         settings
@@ -109,13 +137,16 @@ impl Service {
             settings = format!("{settings}\n{}", text(&path));
         }
         let working = Path::new(self.values("WorkingDirectory").next_back().unwrap_or("/").trim());
-        let data_dir = resolved(data_dir);
-        if words(&settings).any(|word| matches!(word.trim_start_matches('-'), "data-dir" | "ETCD_DATA_DIR")) {
-            words(&settings).any(|word| resolved(&working.join(word)) == data_dir)
+
+        let is_named =
+            words(&settings).any(|word| matches!(word.trim_start_matches('-'), "data-dir" | "ETCD_DATA_DIR"));
+        let candidates = if is_named {
+            words(&settings).map(|word| working.join(word)).collect_vec()
         } else {
             // etcd's default is NAME.etcd in the working directory.
-            data_dir.extension().is_some_and(|end| end == "etcd") && data_dir.parent() == Some(&resolved(working))
-        }
+            entries(working).into_iter().filter(|path| path.extension().is_some_and(|end| end == "etcd")).collect()
+        };
+        candidates.iter().filter(|path| has_member(path)).map(|path| resolved(path)).collect()
     }
 }
 
@@ -186,5 +217,26 @@ mod tests {
         let found = observe(root, &root.join("one.etcd")).map(|installer| installer.to_string());
         assert_eq!(found.is_some(), expected.is_some(), "{found:?}");
         assert!(found.as_deref().unwrap_or_default().starts_with(expected.unwrap_or_default()), "{found:?}");
+    }
+
+    #[test]
+    fn data_is_found_by_its_unit_or_in_a_usual_place() {
+        let scratch = tempfile::tempdir().unwrap();
+        let root = scratch.path().canonicalize().unwrap();
+        for directory in
+            ["srv/kv/member", "var/lib/etcd/default/member", "var/lib/etcd/default.old/member", "etc/systemd/system"]
+        {
+            std::fs::create_dir_all(root.join(directory)).unwrap();
+        }
+        std::fs::write(root.join("app-etcd"), format!("ETCD_DATA_DIR={}/srv/kv", root.display())).unwrap();
+        let unit = format!("EnvironmentFile=-{}/%p\nExecStart=/usr/bin/etcd", root.display());
+        std::fs::write(root.join("etc/systemd/system/app-etcd.service"), unit).unwrap();
+
+        let expected =
+            [(root.join("srv/kv"), Some("app-etcd.service".into())), (root.join("var/lib/etcd/default"), None)];
+        assert_eq!(data_directories(&root), expected);
+
+        std::fs::write(root.join(UNIT), unit_file::HEADER).unwrap();
+        assert_eq!(data_directories(&root), []);
     }
 }

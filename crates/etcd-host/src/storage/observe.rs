@@ -18,7 +18,7 @@ pub struct Place {
     /// Whether it exists.
     pub exists: bool,
     /// Whether the directory itself cannot be moved: it is a mount point, the target of a symbolic link, or a WAL
-    /// directory in the data directory on another file system.
+    /// directory in the data directory on another file system; or its label or ACL would be lost.
     pub fixed: bool,
     /// The names of its entries.
     pub names: BTreeSet<String>,
@@ -108,7 +108,7 @@ impl Place {
         }
         let names = names(&path).map_err(failed)?;
         let beside = self::names(parent(&path)).map_err(failed)?;
-        let fixed = found.is_symlink() || is_mount_point(&path).map_err(failed)?;
+        let fixed = found.is_symlink() || crate::attributes::has_own(&path) || is_mount_point(&path).map_err(failed)?;
         Ok(Self { path, exists: true, fixed, names, beside })
     }
 }

@@ -1,6 +1,7 @@
 //! The etcd that the member's unit starts.
 
 use crate::info::Params;
+use etcd_config::version::{KNOWN, Version};
 use etcd_facts::UnitEtcd;
 use etcd_host::systemd::Unit;
 use etcd_host::{programs, unit_file};
@@ -19,11 +20,24 @@ pub(crate) fn of_unit(params: &Params, unit: &Unit, binary: Option<&Path>, runni
     if !counts {
         return None;
     }
-    let database = File::open(params.data_dir.join("member/snap/db")).ok();
     Some(UnitEtcd {
         version: programs::etcd_version(&started).map(|version| version.to_string()),
         running: running.map(ToOwned::to_owned),
-        cluster: database.and_then(|database| database::read_cluster_version(&database).ok()?),
+        cluster: cluster_version(params),
         binary: started,
     })
+}
+
+/// The release of the member, if `installed` is of another series. During an upgrade, data is one series behind the release.
+pub(crate) fn replaced(params: &Params, installed: Version, running: Option<&str>) -> Option<String> {
+    if let Some(running) = running {
+        return (running.parse::<Version>().ok()?.series() != installed.series()).then(|| running.to_owned());
+    }
+
+    let (major, minor) = cluster_version(params)?.parse::<Version>().ok()?.series();
+    ((major, minor) >= KNOWN.oldest && (major, minor + 1) < installed.series()).then(|| format!("{major}.{minor}"))
+}
+
+fn cluster_version(params: &Params) -> Option<String> {
+    database::read_cluster_version(&File::open(params.data_dir.join("member/snap/db")).ok()?).ok()?
 }

@@ -7,9 +7,9 @@ use etcd_cluster::hex;
 use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
-use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log};
+use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, StoppedMember};
 use etcd_host::datadir::{self, DataDir};
-use etcd_host::facts::Wanted;
+use etcd_host::facts::{Wanted, installer};
 use etcd_host::files::{read_parsed, recorded};
 use etcd_host::kubernetes::MemberPod;
 use etcd_host::patching::unattended;
@@ -64,6 +64,7 @@ pub(crate) fn observe(params: &Params) -> Host {
     let mut facts = etcd_facts::Host {
         members: member::listed(&params.data_dir, params.wal_dir.as_deref()),
         firewall,
+        old_systemd: systemd::version().filter(|version| *version < systemd::OLDEST),
         paths: access::observe(&params.data_dir, params.wal_dir.as_deref(), binary.as_deref()),
         untrusted: fapolicyd::observe(binary.as_deref()),
         automatic_reboot: params.timers.then(unattended::automatic_reboot).flatten(),
@@ -75,6 +76,9 @@ pub(crate) fn observe(params: &Params) -> Host {
         pod.contradicted_by = origin::contradiction(&params.data_dir, params.wal_dir.as_deref(), &status);
     }
     let (data, own) = (params.data(), Own::observe(params));
+    if matches!(data, DataDir::Absent) {
+        facts.stopped = stopped_members(params, &facts);
+    }
     let unmounted = unmounted.or_else(|| own.unmounted(params, &data));
     let client_urls = Started::read(&params.files).client_urls;
     Host {
@@ -94,6 +98,13 @@ pub(crate) fn observe(params: &Params) -> Host {
     }
 }
 
+fn stopped_members(params: &Params, facts: &etcd_facts::Host) -> Vec<StoppedMember> {
+    let running = facts.processes.known().into_iter().flatten().map(|process| &process.data_dir);
+    let known = Vec::from_iter(running.chain([&params.data_dir]).map(|path| file_id(path)));
+    let found = installer::data_directories(Path::new("/")).into_iter();
+    found.filter(|(path, _)| !known.contains(&file_id(path))).map(|(path, unit)| member::stopped(path, unit)).collect()
+}
+
 impl Host {
     /// Whether its unit or its static pod runs.
     pub(crate) fn runs(&self) -> bool {
@@ -101,8 +112,14 @@ impl Host {
     }
 
     /// Converts the facts for the result, and adds those from querying the member and its cluster (`said`).
-    pub(crate) fn facts(self, params: &Params, said: Said) -> Facts {
+    pub(crate) fn facts(mut self, params: &Params, said: Said) -> Facts {
         let version = self.version(said.running.as_deref());
+        let was_in_use = self.data.identity().is_some_and(|identity| identity.had_leader);
+        if was_in_use && !self.facts.has_other_installer() {
+            self.facts.replaced_release =
+                version.and_then(|installed| executable::replaced(params, installed, said.running.as_deref()));
+        }
+
         Facts {
             version: version.map(|version| version.to_string()),
             advisories: version

@@ -43,6 +43,7 @@ const SIGNS: &[(Cause, &[&str])] = &[
             "was not found",
             "Unable to find a match",
             "No match for argument",
+            "There are no enabled repositories",
             "No provider of",
             "not found in package names",
         ],
@@ -73,14 +74,24 @@ impl Complaint {
         Self { cause, line: line.to_owned(), output: output.to_owned() }
     }
 
+    fn unknown(&self, program: &str, packages: &str) -> Failure {
+        let variables = release::options(release::ARCHITECTURE).variables;
+        let lines = Vec::from_iter(variables.iter().map(|(name, value)| format!("    {name}: {value}")));
+        let repository =
+            if program == "dnf" { "enable a repository with etcd, such as the extras of PGDG, or " } else { "" };
+        let msg = format!(
+            "{program} reports: {}; {repository}set {} to packages that the host's sources have; or install an official release, \
+             with these lines in the inventory:\n{}",
+            self.line,
+            Setting::Packages,
+            lines.join("\n")
+        );
+        Failure::io(format_args!("install {packages}"), msg)
+    }
+
     /// The message for the user.
     pub(crate) fn failure(&self, program: &str, packages: &str) -> Failure {
         let unhold = format!("release the packages: apt-mark unhold {packages}");
-        let sources = format!(
-            "set {packages} to packages that the host's sources have, or install an official release with {}",
-            release::options(release::ARCHITECTURE),
-            packages = Setting::Packages
-        );
         let next = match self.cause {
             Cause::Locked => "wait until the other process has ended, and run again",
             Cause::Held if program == "zypper" => {
@@ -88,7 +99,7 @@ impl Complaint {
             }
             Cause::Held => &unhold,
             Cause::Network => "correct the host's connection to its package sources",
-            Cause::Unknown => &sources,
+            Cause::Unknown => return self.unknown(program, packages),
             Cause::Other => "correct that on the host",
         };
         let line = &self.line;

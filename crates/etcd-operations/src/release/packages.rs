@@ -27,9 +27,13 @@ const LIST_AGE: Duration = Duration::from_secs(3600);
 /// lock of the package lists.
 const PATIENCE: Duration = Duration::from_secs(120);
 const POLL: Duration = Duration::from_secs(1);
-/// No questions.
-const ENVIRONMENT: [(&str, &str); 3] =
-    [("DEBIAN_FRONTEND", "noninteractive"), ("APT_LISTCHANGES_FRONTEND", "none"), ("ZYPP_LOCK_TIMEOUT", "120")];
+/// No questions. Ubuntu's needrestart would restart other services, on all hosts at once.
+const ENVIRONMENT: [(&str, &str); 4] = [
+    ("DEBIAN_FRONTEND", "noninteractive"),
+    ("APT_LISTCHANGES_FRONTEND", "none"),
+    ("NEEDRESTART_SUSPEND", "1"),
+    ("ZYPP_LOCK_TIMEOUT", "120"),
+];
 
 /// Installs those of the packages that are missing.
 pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Result<Outcome, Failure> {
@@ -45,7 +49,7 @@ pub(crate) fn run(names: &[String], params: &Params, context: &Context) -> Resul
     let preferences = if missing.is_empty() { None } else { drop_ins::preferences_without_pin()? };
     let request = Request { packages: &missing, preferences: preferences.as_ref().map(TempDir::path) };
     if context.check_mode && !missing.is_empty() {
-        manager.refuse_offered(request, params)?;
+        manager.predict(request, params)?;
     }
     // Packages create their user themselves, so that is no change of its own.
     let create_user = Step::CreateUser(params.user.clone());
@@ -147,22 +151,42 @@ impl Manager {
         }
     }
 
-    /// The version of etcd that an installation would bring. If that cannot be simulated, the installation reports why.
-    fn offered(self, request: Request) -> Option<Version> {
-        let (arguments, parse): (&[&str], fn(&str) -> _) = match self {
-            Self::Apt => (&["--simulate", "install"], distribution::offered_by_apt),
-            Self::Dnf => (&["--assumeno", "install"], distribution::offered_by_dnf),
-            Self::Zypper => {
-                (&["--non-interactive", "--xmlout", "install", "--dry-run"], distribution::offered_by_zypper)
-            }
+    /// The output of an installation that changes nothing.
+    fn simulate(self, request: Request) -> String {
+        let arguments: &[&str] = match self {
+            Self::Apt => &["--simulate", "install"],
+            Self::Dnf => &["--assumeno", "install"],
+            Self::Zypper => &["--non-interactive", "--xmlout", "install", "--dry-run"],
         };
         // For dnf, the answer no is a failure.
-        parse(&self.run(arguments, request).unwrap_or_else(|complaint| complaint.output))
+        self.run(arguments, request).unwrap_or_else(|complaint| complaint.output)
+    }
+
+    /// Fails as the installation would. That would first update apt's lists, if they are old.
+    fn predict(self, request: Request, params: &Params) -> Result<(), Failure> {
+        let simulation = self.simulate(request);
+        let complaint = Complaint::of(&simulation.replace(['<', '>'], "\n").replace("&apos;", "'"));
+        if complaint.cause == Cause::Unknown
+            && !(self == Self::Apt && is_outdated(Path::new(LISTS)))
+            && self.offered(&simulation).is_none()
+        {
+            return Err(complaint.failure(self.program(), &request.packages.join(" ")));
+        }
+        self.refuse_offered(&simulation, params)
+    }
+
+    /// The version of etcd that an installation would bring.
+    fn offered(self, simulation: &str) -> Option<Version> {
+        match self {
+            Self::Apt => distribution::offered_by_apt(simulation),
+            Self::Dnf => distribution::offered_by_dnf(simulation),
+            Self::Zypper => distribution::offered_by_zypper(simulation),
+        }
     }
 
     /// Refuses packages before they are installed, if their etcd is too old, as in Ubuntu 22.04, or of another series.
-    fn refuse_offered(self, request: Request, params: &Params) -> Result<(), Failure> {
-        let (subject, offered) = ("nothing was installed: the packages have", self.offered(request));
+    fn refuse_offered(self, simulation: &str, params: &Params) -> Result<(), Failure> {
+        let (subject, offered) = ("nothing was installed: the packages have", self.offered(simulation));
         distribution::refuse_old(subject, offered)?;
         refuse_series(subject, offered, params)?;
         // Only the executable can tell its patch release.
@@ -202,7 +226,7 @@ impl Manager {
 
     fn install(self, request: Request, params: &Params) -> Result<(), Failure> {
         let outdated = self.update();
-        self.refuse_offered(request, params)?;
+        self.refuse_offered(&self.simulate(request), params)?;
         let masked = mask()?;
         let Err(complaint) = self.run(self.arguments(), request) else { return sync() };
         // Without its lists, apt knows no package.

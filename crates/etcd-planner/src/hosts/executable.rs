@@ -35,3 +35,14 @@ pub(crate) fn other_release(host: &str, seen: &Observed) -> Option<Refusal> {
     Some(refusal!(ReleaseChanged, host, upgrade = Playbook::Upgrade;
         "the member of {host} has etcd {has}, and etcd_binary selects {selects}: {next}; only {upgrade} changes the release of a member"))
 }
+
+/// Refuses to start a member over whose etcd a package has installed another series.
+pub(crate) fn replaced_release(host: &str, seen: &Observed) -> Option<Refusal> {
+    // Otherwise the unit starts another file, or a run of ours has chosen the release.
+    let is_unasked = seen.unit_etcd.is_none() && !seen.upgrading && seen.restore.is_none();
+    let (has, installed) = seen.host.replaced_release.as_ref().zip(seen.version.as_ref()).filter(|_| is_unasked)?;
+    Some(refusal!(ReleaseChanged, host, upgrade = Playbook::Upgrade.run().set("etcd_version", "VERSION");
+        "the member of {host} has etcd {has}, but {installed} has been installed over that, and its next start would use it \
+         without a snapshot or checks: install {has} there again, and lock that package; to change the release, then set \
+         etcd_install_method to archive, and etcd_archive, and run {upgrade}"))
+}

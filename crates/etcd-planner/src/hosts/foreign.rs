@@ -67,6 +67,9 @@ impl HostCheck<'_> {
         if problems.is_empty() && replaced.is_empty() && !self.uses_http() {
             problems.extend(self.configured());
         }
+        if problems.is_empty() && purpose != Purpose::Remove {
+            problems.extend(super::stopped(self.member, self.seen));
+        }
         problems
     }
 
@@ -221,10 +224,11 @@ fn is_without_keys(process: &EtcdProcess) -> bool {
 }
 
 fn stopping(process: &EtcdProcess) -> String {
-    match &process.unit {
+    let stop = match &process.unit {
         Some(unit) => format!("systemctl disable --now {}", unit.trim_end_matches(".service")),
         None => format!("stop it (kill {}), and whatever starts it", process.pid),
-    }
+    };
+    if is_without_keys(process) { stop } else { format!("{stop}; {}", super::stopped::retiring(&process.data_dir)) }
 }
 
 pub(super) fn shown(process: &EtcdProcess) -> String {

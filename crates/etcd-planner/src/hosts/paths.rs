@@ -51,9 +51,18 @@ pub(super) fn unstartable(member: &Member, observed: &Observed) -> Vec<Refusal> 
     closed.into_iter().chain(untrusted).collect()
 }
 
+/// The same for the directory of its configuration, which role `etcd` repairs.
+pub(crate) fn closed_configuration(member: &Member, observed: &Observed) -> Option<Refusal> {
+    access::closed_refusal(&member.host, &Vec::from_iter(of(&observed.host.paths.closed, &[Part::Config])))
+}
+
 /// Refuses the hosts of a cluster on which the collection's unit could not start.
 pub(crate) fn all_unstartable(cluster: &Cluster, observed: &BTreeMap<&str, Observed>) -> Vec<Refusal> {
-    members_seen(cluster, observed).flat_map(|(member, observed)| unstartable(member, observed)).collect()
+    members_seen(cluster, observed)
+        .flat_map(|(member, observed)| {
+            unstartable(member, observed).into_iter().chain(closed_configuration(member, observed))
+        })
+        .collect()
 }
 
 /// Refuses the hosts of a cluster on which fapolicyd denies the tools of the member's release, which a restore runs outside of the sandbox.

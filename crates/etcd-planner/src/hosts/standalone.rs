@@ -6,7 +6,7 @@ use etcd_advice::{Playbook, Refusal, refusal};
 use etcd_facts::{Cluster, Member};
 
 /// The peer URL that etcd advertises by default.
-const PEER_URL: &str = "http://localhost:2380";
+pub(super) const PEER_URL: &str = "http://localhost:2380";
 
 /// Refuses its data where one of several members should have its own.
 pub(crate) fn standalone(cluster: &Cluster, member: &Member, seen: &Observed) -> Option<Refusal> {

@@ -64,6 +64,10 @@ impl ClusterStart<'_> {
     /// Refuses another version on a host with data, because that would be an upgrade or a downgrade.
     pub(super) fn other_versions(&self) -> impl Iterator<Item = Refusal> {
         self.outdated().filter(|(member, _)| !self.has_begun(member)).map(|(member, seen)| {
+            // To name the installed release in the inventory would be wrong advice.
+            if let Some(replaced) = hosts::replaced_release(&member.host, seen) {
+                return replaced;
+            }
             let [installed, requested] = [&seen.version, &member.version].map(|one| one.as_deref().unwrap_or_default());
             let found = format!("{} has etcd {installed}, and etcd_version asks for {requested}", member.host);
             if Version::requested(requested).is_ok_and(|requested| Some(requested) < installed.parse().ok()) {
@@ -170,7 +174,8 @@ impl ClusterStart<'_> {
     fn versions(&self) -> impl Iterator<Item = &str> {
         let reported = self.live.iter().flat_map(|live| &live.members);
         let reported = reported.filter_map(|listed| Some(listed.status.as_ref()?.version.as_str()));
-        reported.chain(self.with_data().filter_map(|(_, seen)| seen.version.as_deref()))
+        let installed = self.with_data().filter(|(member, seen)| hosts::replaced_release(&member.host, seen).is_none());
+        reported.chain(installed.filter_map(|(_, seen)| seen.version.as_deref()))
     }
 
     pub(super) fn version_warnings(&self) -> Vec<String> {

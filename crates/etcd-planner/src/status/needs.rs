@@ -127,8 +127,10 @@ impl ClusterStatus<'_> {
         let are_ours = self.seen.len() == self.cluster.members.len() && !self.is_kubeadm();
         let all = |is: fn(&Observed) -> bool| are_ours && self.seen.values().all(is);
         if all(|seen| seen.data.state == DataState::Absent && seen.note.is_none() && seen.data.unmounted.is_none()) {
-            return Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
-                "cluster {name} does not exist yet: create it with {converge}"));
+            let mut problems = hosts::problems(self.cluster, &self.seen, Purpose::Repair).into_iter();
+            let other = problems.find(|problem| problem.code == Code::ForeignInstance);
+            return other.or(Some(refusal!(NoLeader, name, converge = Playbook::Etcd;
+                "cluster {name} does not exist yet: create it with {converge}")));
         }
         if all(|seen| seen.data.state == DataState::Member && !has_process(seen)) {
             return Some(refusal!(NoLeader, name, converge = Playbook::Etcd;

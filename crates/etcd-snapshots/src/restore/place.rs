@@ -132,6 +132,7 @@ impl<'a> Target<'a> {
             failed(io::Error::other(format!("the database that {tool} created is damaged: {damage}")))
         })?;
         finalize(&new, owner, mode(self.data)).map_err(failed)?;
+        etcd_host::attributes::carry_over(&self.data.path, &new).map_err(failed)?;
         if let (Log::Apart(place), Some(wal)) = (&self.log, &wal) {
             finalize(wal, owner, mode(place)).map_err(failed)?;
             if place.path.exists() {

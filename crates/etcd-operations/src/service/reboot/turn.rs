@@ -144,6 +144,8 @@ fn of_this_run(params: &Params, record: Option<Record>) -> Result<Record, Failur
 async fn after_tasks(params: &Params, record: &mut Record, warnings: &mut Vec<String>) -> Result<(), Failure> {
     unprotect(params, record).await?;
     (record.at, record.boot, record.reasons) = (clock::now().as_second(), boot_id()?, params.reasons());
+    let closed = etcd_host::access::closed_configuration().into_iter();
+    refuse(params, &Vec::from_iter(closed.map(|found| etcd_facts::reboot::Obstacle::Closed(found.path))))?;
     if !Launcher::find(params).is_ok_and(|now| now.pid == record.launcher.pid) {
         warnings.push(format!("etcd on {} was stopped or restarted during the tasks", params.host));
     }

@@ -1,0 +1,35 @@
+//! What would go wrong only when a member starts. A run that leaves the member running warns of it.
+
+use super::{Action, ClusterStart};
+use crate::hosts;
+use crate::observed::Observed;
+use crate::steps::StepList;
+use etcd_advice::{Findings, Refusal, refusal};
+use etcd_facts::DataState;
+use etcd_host::systemd::OLDEST;
+
+impl ClusterStart<'_> {
+    pub(super) fn check_starts(&self, steps: &StepList<Action>, findings: &mut Findings) {
+        if steps.iter().any(|(action, _)| action == Action::PlanAgain) {
+            return;
+        }
+
+        for (member, seen) in self.members_seen() {
+            let has = |action| steps.has(action, &member.host);
+            let starts = has(Action::Start) || has(Action::PlanRestarts);
+            findings.refuse_if(starts, hosts::replaced_release(&member.host, seen));
+
+            if !has(Action::Configure) && !has(Action::WriteDirectories) {
+                findings.refuse_if(starts, hosts::paths::closed_configuration(member, seen));
+            }
+            findings.refuse_if(seen.data.state == DataState::Absent, old_systemd(&member.host, seen));
+        }
+    }
+}
+
+fn old_systemd(host: &str, seen: &Observed) -> Option<Refusal> {
+    let version = seen.host.old_systemd?;
+    Some(refusal!(NoSystemd, host;
+        "{host} has systemd {version}, and the units of members and jobs need {OLDEST} or newer: use a host with a newer \
+         distribution"))
+}
