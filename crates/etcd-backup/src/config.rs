@@ -26,6 +26,7 @@ const OPTIONS: &[Opt] = &[
     Opt::new("client_key", Kind::Path, &[]),
     // The etcd user, which has the role root, if authentication is on; and the file with the password.
     Opt::new("login_user", Kind::Str, &[]),
+    Opt::new(etcd_facts::Job::SCHEDULED, Kind::Bool, &[]),
     Opt::new("password_file", Kind::Path, &[]),
     // The directory for snapshots, the prefix of their names, how many to keep, and for how many days.
     Opt::new("dir", Kind::Path, &[]).required(),

@@ -82,6 +82,9 @@ pub(crate) fn overridden(cluster: &Cluster, hosts: &BTreeMap<String, Object>, mo
         ];
         let method = text_or_default(variables, "etcd_install_method");
         reasons.push(("etcd_archive", method != "archive", "etcd_install_method is not archive"));
+        let is_unscheduled = variables.get("etcd_backup_schedule").is_some_and(|schedule| schedule == false);
+        let drills = variables.get("etcd_drill_schedule").is_some_and(Value::is_string);
+        reasons.push(("etcd_drill_schedule", is_unscheduled && drills, "etcd_backup_schedule is false"));
         let security = security::read(variables);
         let is = |method| security.method == method;
         reasons.extend([

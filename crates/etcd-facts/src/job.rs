@@ -190,6 +190,9 @@ impl Job {
     /// All jobs, in the order in which they are installed.
     pub const ALL: [Self; 5] = [Self::Backup, Self::Drill, Self::Recorder, Self::Defrag, Self::Metrics];
 
+    /// The key that is false in settings that exist only for another job than their base.
+    pub const SCHEDULED: &str = "scheduled";
+
     /// Its row.
     #[must_use]
     pub fn spec(self) -> &'static JobSpec {
@@ -243,7 +246,11 @@ impl Job {
     /// Whether a host with these files has it, or had it.
     #[must_use]
     pub fn is_among(self, files: &BTreeMap<PathBuf, String>) -> bool {
-        files.contains_key(&self.unit_file()) || self.is_base() && files.contains_key(&self.settings_file())
+        let is_lent = |text: &String| {
+            serde_json::from_str(text).is_ok_and(|keys: serde_json::Value| keys[Self::SCHEDULED] == false)
+        };
+        let has_settings = self.is_base() && files.get(&self.settings_file()).is_some_and(|text| !is_lent(text));
+        has_settings || files.contains_key(&self.unit_file())
     }
 
     /// All variables that shape it.

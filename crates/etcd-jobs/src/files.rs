@@ -16,7 +16,7 @@ pub(crate) fn present(job: Job, settings: &Settings, text: String, installed: &I
     values["schedule"] = json!(settings.schedule);
     // The limit of the service: three members, one after the other, and their waits.
     values["timeout"] = json!(values["timeout"].as_u64().unwrap_or_default().saturating_mul(3).saturating_add(300));
-    if job.is_base() {
+    if settings.is_writer {
         let directories = [
             (Some("/etc/etcd".into()), "0755"),
             (path(&settings.keys, "status_dir"), "0755"),
@@ -29,7 +29,7 @@ pub(crate) fn present(job: Job, settings: &Settings, text: String, installed: &I
     // Old metrics would raise alerts for ever.
     let former = metrics(job, &installed.settings(job).unwrap_or_default());
     set.files.extend(former.into_iter().filter(|file| !set.reserved.contains(file)).map(File::absent));
-    set.files.extend(job.is_base().then(|| File::text(job.settings_file(), text)));
+    set.files.extend(settings.is_writer.then(|| File::text(job.settings_file(), text)));
     let services = timed(job).map(|owned| (owned.service(), owned.service_file()));
     for (unit, file) in services.chain([(job.unit(), job.unit_file())]) {
         set.files.push(File::text(file, render(&unit, &values).map_err(Failure::invalid_option)?));
@@ -44,12 +44,12 @@ pub(crate) fn add_directory(set: &mut FileSet, path: Option<PathBuf>, mode: &str
 
 /// Those of a job that is removed. Snapshots and recordings stay.
 /// The settings go last, because only they know where the metrics are.
-pub(crate) fn absent(job: Job, installed: &Installed) -> FileSet {
+pub(crate) fn absent(job: Job, installed: &Installed, with_settings: bool) -> FileSet {
     let mut paths = metrics(job, &installed.settings(job).unwrap_or_default());
     paths.extend(job.owned().flat_map(|owned| owned.spec().records).map(PathBuf::from));
     paths.push(job.unit_file());
     paths.extend(timed(job).map(Job::service_file));
-    paths.extend(job.is_base().then(|| job.settings_file()));
+    paths.extend(with_settings.then(|| job.settings_file()));
     let files = paths.into_iter().map(File::absent).collect();
     FileSet { files, units: vec![job.unit()], foreign_files: Policy::Keep, ..FileSet::default() }
 }

@@ -1,7 +1,7 @@
 //! The jobs that a host has: their files, and the state of their units.
 
 use ansible_protocol::Object;
-use etcd_facts::{DesiredJob, Job, PROGRAM, Presence, Timer};
+use etcd_facts::{DesiredJob, Job, Jobs, PROGRAM, Presence, Timer};
 use etcd_host::mark;
 use etcd_host::systemd::{self, Unit};
 use serde::Deserialize;
@@ -43,6 +43,12 @@ impl Installed {
             Presence::Absent => false,
             Presence::AsInstalled => self.has(desired.job),
         }
+    }
+
+    /// The job that writes the settings of this base: itself, or without it a service that reads them.
+    pub(crate) fn writer(&self, jobs: &Jobs, base: Job) -> Option<Job> {
+        let mut staying = jobs.desired.iter().filter(|desired| self.gets(desired)).map(|desired| desired.job);
+        staying.find(|job| *job == base || job.is_service() && job.spec().base == base)
     }
 
     /// The settings of a job. `None` if they are missing or damaged.

@@ -76,7 +76,7 @@ fn apply(jobs: &Jobs, job: Job, plan: Plan, context: &Context, outcome: &mut Out
     let has_changed = applied.changed;
     outcome.add(applied);
     if settings != std::fs::read(job.settings_file()).ok() {
-        restart_readers(job)?;
+        restart_readers(job.spec().base)?;
     }
     if let Some(directory) = recording
         && runs(&jobs.member)?
@@ -110,7 +110,7 @@ fn runs(member: &JobMember) -> Result<bool, Failure> {
 fn remove(jobs: &[Job], context: &Context) -> Result<Outcome, Failure> {
     let (installed, mut outcome) = (Installed::read(), Outcome::new(false));
     for job in jobs.iter().rev() {
-        outcome.add(Plan::removal(*job, &installed)?.apply(context)?);
+        outcome.add(Plan::removal(*job, &installed, job.is_base())?.apply(context)?);
     }
     Ok(outcome)
 }

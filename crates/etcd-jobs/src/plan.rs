@@ -28,6 +28,8 @@ pub(crate) struct Plan {
     job: Job,
     /// `None` if it is removed.
     settings: Option<Settings>,
+    /// Whether its removal takes the file with the settings along.
+    with_settings: bool,
     files: Prepared,
     differences: Vec<Difference>,
     warnings: Vec<String>,
@@ -63,10 +65,17 @@ fn lost(desired: &DesiredJob, known: &Installed) -> Option<PathBuf> {
 pub(crate) fn compare(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Result<Plan, Failure>)> {
     let own = Installed::read();
     let known = own.or_inherited(&host.inherited);
-    let removed = jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent);
-    let mut plans: Vec<_> = removed.map(|desired| (desired.job, Plan::removal(desired.job, &own))).collect();
+    let mut plans = Vec::new();
+    for job in
+        jobs.desired.iter().rev().filter(|desired| desired.presence == Presence::Absent).map(|desired| desired.job)
+    {
+        let base = job.spec().base;
+        let is_last_reader = job == base || own.has(job) && !own.has(base);
+        let plan = Plan::removal(job, &own, is_last_reader && known.writer(jobs, base).is_none());
+        plans.push((job, plan.map(|plan| Plan { warnings: Vec::from_iter(ending(jobs, job, &own)), ..plan })));
+    }
+
     for desired in &jobs.desired {
-        plans.extend(contradiction(desired).map(|failure| (desired.job, Err(failure))));
         let lacks_base = plans.iter().any(|(job, plan)| *job == desired.job.spec().base && plan.is_err());
         if known.gets(desired) && !lacks_base {
             plans.push((desired.job, Installation { jobs, desired, host, own: &own, known: &known }.plan()));
@@ -75,14 +84,12 @@ pub(crate) fn compare(jobs: &Jobs, host: &Host<'_>) -> Vec<(Job, Result<Plan, Fa
     plans
 }
 
-/// The problem of a job that the inventory turns on, and whose base it turns off.
-fn contradiction(desired: &DesiredJob) -> Option<Failure> {
-    let [own, base] = [desired.job, desired.job.spec().base].map(|job| job.spec().named_by[0]);
-    (desired.presence == Presence::Absent && *desired.variables.get(own)? == true).then(|| {
-        Failure::invalid_option(format!(
-            "{own} is true, but {base} is false, which removes {} too: give it a schedule, or set {own} to false",
-            desired.job.title()
-        ))
+/// The warning of a run that removes the recorder.
+fn ending(jobs: &Jobs, job: Job, installed: &Installed) -> Option<String> {
+    (job == Job::Recorder && installed.has(job)).then(|| {
+        format!(
+            "this run removes the recorder of cluster {}, so recovery to a time ends; its files stay: to go on recording, put \
+             etcd_recording: true into the inventory, and run it again", jobs.cluster)
     })
 }
 
@@ -106,11 +113,18 @@ impl Installation<'_> {
         // These checks start programs and ask servers, which a run without changes does not wait for.
         if !changes.is_empty() || self.jobs.run == JobRun::OwnRole {
             etcd_files::check_schedule(job.schedule().unwrap_or_default(), &settings.schedule)?;
-            if job == Job::Backup && (is_named || !settings.changed.is_empty() || self.host.credentials.is_some()) {
+            if self.has_destinations(&settings)
+                && (is_named || !settings.changed.is_empty() || self.host.credentials.is_some())
+            {
                 warnings = backup::check(&settings, self.host.credentials, self.jobs.run)?;
             } else if job == Job::Metrics && is_named {
                 node_exporter::check(self.jobs)?;
             }
+        }
+        if !settings.reset.is_empty() {
+            warnings.push(format!(
+                "{} of cluster {} gets defaults for values that the inventory lacks ({}): to keep them, add them to it, and run \
+                 this again", job.title(), self.jobs.cluster, settings.reset.join("; ")));
         }
         if !self.own.has(job) {
             differences.push(Difference::Missing);
@@ -121,12 +135,13 @@ impl Installation<'_> {
         if is_named && !settings.unlisted.is_empty() {
             differences.push(Difference::Unlisted(settings.unlisted.clone()));
         }
-        Ok(Plan { job, settings: Some(settings), files, differences, warnings })
+        Ok(Plan { job, settings: Some(settings), with_settings: false, files, differences, warnings })
     }
 
     fn settings(&self) -> Result<Settings, Failure> {
         let job = self.desired.job;
-        if let Some(problem) = self.desired.invalid.clone().or_else(|| self.lost()) {
+        let mut shaping = self.jobs.desired.iter().filter(|other| [job, job.spec().base].contains(&other.job));
+        if let Some(problem) = shaping.find_map(|other| other.invalid.clone()).or_else(|| self.lost()) {
             return Err(Failure::invalid_option(problem));
         }
         let mut settings = Settings::of(self.jobs, self.desired, self.known, self.host.has_other_installer);
@@ -154,16 +169,20 @@ impl Installation<'_> {
             files::add_directory(&mut set, path(&settings.keys, "metrics_dir"), "0755");
         }
         let mut needed = Vec::new();
-        if job.is_base() && !self.is_configured() {
+        if settings.is_writer && !self.is_configured() {
             needed.push(File::program());
             let password = self.host.root_password.filter(|_| self.host.has_other_installer);
             needed.extend(password.map(|password| File::secret(PASSWORD_FILE, password)));
         }
-        if job == Job::Backup {
+        if self.has_destinations(settings) {
             needed.extend(backup::credentials(self.host.credentials, self.jobs.run)?);
         }
         set.files.splice(..0, needed);
         Ok(set)
+    }
+
+    fn has_destinations(&self, settings: &Settings) -> bool {
+        settings.is_writer && self.desired.job.spec().base == Job::Backup
     }
 
     fn is_configured(&self) -> bool {
@@ -183,12 +202,12 @@ impl Installation<'_> {
 }
 
 impl Plan {
-    pub(crate) fn removal(job: Job, installed: &Installed) -> Result<Self, Failure> {
-        let mut set = files::absent(job, installed);
-        set.files.splice(..0, (job == Job::Backup).then(File::no_backup_credentials));
+    pub(crate) fn removal(job: Job, installed: &Installed, with_settings: bool) -> Result<Self, Failure> {
+        let mut set = files::absent(job, installed, with_settings);
+        set.files.splice(..0, (with_settings && job.spec().base == Job::Backup).then(File::no_backup_credentials));
         let files = set.prepare()?;
         let differences = Vec::from_iter((!files.changes().is_empty()).then_some(Difference::Obsolete));
-        Ok(Self { job, settings: None, files, differences, warnings: Vec::new() })
+        Ok(Self { job, settings: None, with_settings, files, differences, warnings: Vec::new() })
     }
 
     /// Writes or removes its files, and starts or stops its unit.
@@ -196,7 +215,7 @@ impl Plan {
         let files = if self.settings.is_none() && !context.check_mode {
             // Until it ends, a service may write results that the comparison has not seen.
             self.stop()?;
-            Self::removal(self.job, &Installed::read())?.files
+            Self::removal(self.job, &Installed::read(), self.with_settings)?.files
         } else {
             self.files
         };

@@ -20,6 +20,10 @@ pub(crate) struct Settings {
     pub changed: Vec<String>,
     /// The installed values that stay, although they are not the defaults.
     pub unlisted: Vec<String>,
+    /// The installed values that defaults replace.
+    pub reset: Vec<String>,
+    /// Whether this job writes the file.
+    pub is_writer: bool,
 }
 
 impl Settings {
@@ -29,15 +33,27 @@ impl Settings {
         settings.keys = serde_json::from_str(job.spec().constants).unwrap_or_default();
         settings.keys.insert("cluster".into(), jobs.cluster.clone().into());
         settings.keys.extend(jobs.member.keys(job, has_other_installer));
-        for reader in
-            jobs.desired.iter().filter(|other| other.job.spec().base == job.spec().base && installed.gets(other))
-        {
+
+        let base = job.spec().base;
+        settings.is_writer = installed.writer(jobs, base) == Some(job);
+        if settings.is_writer && job != base {
+            settings.keys.insert(Job::SCHEDULED.into(), false.into());
+        }
+
+        let shares_file =
+            |other: &&DesiredJob| other.job == base || other.job.spec().base == base && installed.gets(other);
+        for reader in jobs.desired.iter().filter(shares_file) {
             let part = Self::of_variables(jobs.run, reader, &present);
             settings.keys.extend(part.keys);
-            // The base writes the file for all that read it.
-            settings.changed.extend(part.changed.into_iter().filter(|_| job.is_base()));
-            settings.unlisted.extend(part.unlisted.into_iter().filter(|_| reader.job == job));
+            if reader.job == job || reader.job == base && settings.is_writer {
+                settings.unlisted.extend(part.unlisted);
+            }
+            if settings.is_writer {
+                settings.changed.extend(part.changed);
+                settings.reset.extend(part.reset);
+            }
         }
+
         if let Some(name) = job.schedule() {
             let schedule = settings.choose(jobs.run, desired, name, installed.schedule(job).map(Value::from));
             settings.schedule = schedule.as_str().unwrap_or_default().to_owned();
@@ -64,14 +80,17 @@ impl Settings {
     fn choose(&mut self, run: JobRun, desired: &DesiredJob, name: &str, installed: Option<Value>) -> Value {
         let value = value_or_default(&desired.variables, name);
         let Some(installed) = installed.filter(|installed| *installed != value) else { return value };
-        if run == JobRun::OwnRole || desired.variables.contains_key(name) {
+        let is_named = desired.variables.contains_key(name);
+        // Without the variable, that job has the directory of node_exporter.
+        let is_derived = (desired.job, name) == (Job::Metrics, "etcd_backup_metrics_dir");
+        let unlisted = (!is_named && !is_derived).then(|| format!("{name}: {installed}"));
+
+        if run == JobRun::OwnRole || is_named {
             self.changed.push(name.to_owned());
+            self.reset.extend(unlisted);
             return value;
         }
-        // Without the variable, that job has the directory of node_exporter.
-        if (desired.job, name) != (Job::Metrics, "etcd_backup_metrics_dir") {
-            self.unlisted.push(format!("{name}: {installed}"));
-        }
+        self.unlisted.extend(unlisted);
         installed
     }
 }

@@ -61,7 +61,9 @@ fn parsed(given: &Object, name: &str) -> Result<Value, String> {
 
 fn presence(job: Job, given: &Object, run: JobRun) -> Presence {
     let spec = job.spec();
-    if [spec, spec.base.spec()].iter().any(|spec| parsed(given, spec.named_by[0]) == Ok(false.into())) {
+    let is = |job: Job, value: bool| parsed(given, job.spec().named_by[0]) == Ok(value.into());
+    // The recorder needs only the settings of backups.
+    if is(job, false) || is(spec.base, false) && !(job.is_service() && is(job, true)) {
         Presence::Absent
     } else if spec.named_by.iter().any(|name| !parsed(given, name).is_ok_and(|value| is_empty(&value))) {
         Presence::Present
