@@ -8,13 +8,17 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     version_added: "1.0.0",
     summary: "Puts keys back into a running etcd cluster",
     description: &[
-        "Compares the keys with a prefix with those of a snapshot, or of an earlier revision, and creates the missing ones.",
+        "Compares the selected keys with those of a snapshot, or of an earlier revision, and creates the missing ones.",
         "A key is written only if no other client has written it since it was read. Keys that had or have a lease are never written.",
         "Nothing is written if the keys may take a database to its quota. A key that is larger than the members accept fails the task, after all others were written.",
     ],
     options: &[
+        Opt::new("key", Kind::Raw, &["Exactly this key, or those of a list."]),
         Opt::new("prefix", Kind::Str, &["The start of the keys. With O(namespace), the C(--etcd-prefix) of the API server, by default C(/registry)."]),
         Opt::new("namespace", Kind::Str, &["A namespace of Kubernetes, to put back with its objects under all resources."]),
+        Opt::new("object", Kind::Str, &["One object of Kubernetes, such as V(configmap/web). Without O(namespace), a cluster-scoped one."]),
+        Opt::new("until_revision", Kind::Int, &["Undo only the changes up to this revision. A key that was deleted later stays deleted."]),
+        Opt::new("until_path", Kind::Path, &["A snapshot of that revision, if the cluster has compacted it."]),
         Opt::new("path", Kind::Path, &["The snapshot on the host to take them from."]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
         Opt::new("same_history", Kind::Bool, &["Whether O(path) is refused unless it is a snapshot of this cluster, or of one that it was restored from."])
@@ -46,7 +50,7 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     fragments: &[&CONNECTION],
     rules: &[
         Rule::MutuallyExclusive(&["path", "revision"]),
-        Rule::RequiredOneOf(&["prefix", "namespace"]),
+        Rule::RequiredOneOf(&["prefix", "namespace", "key", "object", "until_revision"]),
         Rule::RequiredOneOf(&["path", "revision"]),
         Rule::RequiredTogether(&["client_cert", "client_key"]),
     ],

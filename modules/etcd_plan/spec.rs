@@ -3,6 +3,8 @@
 use ansible_protocol::{Default, Kind, ModuleSpec, Opt, Ret, Rule, Support};
 
 const INQUIRY: &[Opt] = &[
+    Opt::new("key", Kind::Raw, &["C(etcd_restore_key)."]),
+    Opt::new("object", Kind::Str, &["C(etcd_restore_object)."]),
     Opt::new("prefix", Kind::Str, &["C(etcd_restore_prefix)."]).default(Default::Str("")),
     Opt::new("namespace", Kind::Str, &["C(etcd_restore_namespace)."]).default(Default::Str("")),
     Opt::new("since", Kind::Str, &["C(etcd_history_since)."]).default(Default::Str("")),
@@ -77,6 +79,9 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("key_prefix", Kind::Str, &["C(etcd_restore_prefix). With O(state=keys); O(state=restore) refuses it."]).default(Default::Str("")),
         Opt::new("revision", Kind::Int, &["The same for C(etcd_restore_revision), unless the snapshot was O(rebuilt)."]),
         Opt::new("namespace", Kind::Str, &["The same for C(etcd_restore_namespace)."]).default(Default::Str("")),
+        Opt::new("key", Kind::Raw, &["The same for C(etcd_restore_key)."]),
+        Opt::new("object", Kind::Str, &["The same for C(etcd_restore_object)."]),
+        Opt::new("until_revision", Kind::Int, &["The same for C(etcd_restore_until)."]),
         Opt::new("replaces", Kind::Bool, &["Whether keys may be overwritten or deleted. With O(state=keys)."]).default(Default::Bool(false)),
         Opt::new("instances", Kind::Dict, &["The result of M(quorum.etcd.etcd_adopt) on each host. With O(state=takeover)."]).default(Default::EmptyDict),
         Opt::new("desired", Kind::Dict, &["The C(hosts) that M(quorum.etcd.etcd_inventory) returned. With O(state=start) and O(state=takeover)."]).default(Default::EmptyDict),

@@ -1,11 +1,12 @@
 //! The location of a snapshot, from the user's `HOST:/FILE`, path on this machine, address in a bucket, or time.
 
+use ansible_protocol::clock;
 use etcd_advice::{Command, Refusal, refusal};
 use etcd_facts::Location;
 use etcd_facts::backup::Form;
-use jiff::Timestamp;
 use jiff::civil::{Date, DateTime};
 use jiff::tz::TimeZone;
+use jiff::{Span, SpanRelativeTo, Timestamp};
 use serde::Deserialize;
 use serde_json::Value;
 use std::path::PathBuf;
@@ -35,9 +36,9 @@ pub(crate) struct Named {
     revision: Value,
 }
 
-/// A time in UTC unless it has an offset. A date stands for its end.
+/// A time in UTC unless it has an offset, or an age. A date stands for its end.
 fn time(text: &str) -> Option<Timestamp> {
-    if let Ok(time) = text.parse() {
+    if let Some(time) = text.parse().ok().or_else(|| ago(text)) {
         return Some(time);
     }
     // jiff accepts more than a type holds: it would drop the time of a date, and the zone in brackets of a time.
@@ -47,6 +48,12 @@ fn time(text: &str) -> Option<Timestamp> {
         _ => text.parse::<Date>().ok()?.at(23, 59, 59, 0),
     };
     TimeZone::UTC.to_timestamp(civil).ok()
+}
+
+fn ago(text: &str) -> Option<Timestamp> {
+    // jiff would take 09:00:00 for nine hours.
+    let age = text.parse::<Span>().ok().filter(|_| !text.contains(':'))?;
+    clock::now().checked_sub(age.abs().to_duration(SpanRelativeTo::days_are_24_hours()).ok()?).ok()
 }
 
 /// Whether it begins like a date, and does not look like a file.
@@ -66,7 +73,7 @@ pub fn time_in(variable: &str, text: &str, stray: &str) -> Result<Timestamp, Ref
         Some(time) => Ok(time),
         None => Err(refusal!(SnapshotLocation, "";
             "{text} in {variable} is not a time: write it as 2026-01-02T09:00:05 for UTC, or as \
-             2026-01-02T09:00:05.250+01:00")),
+             2026-01-02T09:00:05.250+01:00; or an age, such as 90m")),
     }
 }
 
@@ -215,5 +222,13 @@ mod tests {
             .location("etcd_snapshot")
             .unwrap();
         assert_eq!(found, Location { host: String::new(), path: path.into(), form });
+    }
+
+    #[test]
+    fn an_age_counts_back_from_now() {
+        let earliest = clock::now().as_second() - 120;
+        let named = Named { time: "2m".into(), ..Named::default() };
+        let target: Timestamp = named.target().unwrap().unwrap().parse().unwrap();
+        assert!((earliest..=clock::now().as_second() - 120).contains(&target.as_second()), "{target}");
     }
 }

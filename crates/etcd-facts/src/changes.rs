@@ -1,5 +1,6 @@
 //! What has happened to keys, according to a recording. Times are milliseconds since 1970.
 
+use crate::KeySelection;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -11,13 +12,12 @@ const PER_GROUP: usize = 4;
 /// The same for those with the same prefix or namespace.
 const PER_SCOPE: usize = 2;
 
-/// What to look for. Without a prefix and a namespace: the largest deletions.
+/// What to look for. Without a selection: the largest deletions.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Query {
-    /// The start of the keys. With a namespace, the `--etcd-prefix` of the API server.
-    pub prefix: String,
-    /// A namespace of Kubernetes.
-    pub namespace: Option<String>,
+    /// The keys.
+    #[serde(flatten)]
+    pub selection: KeySelection,
     /// The start of the period.
     pub since: Option<i64>,
     /// Its end.
@@ -63,6 +63,10 @@ pub struct Event {
     pub size: Option<usize>,
     /// The value of a put, on request.
     pub value: Option<String>,
+    /// What to put back. `None` if the key is new, or has a lease.
+    pub scope: Option<Scope>,
+    /// Its timeline, if the revisions were used again since.
+    pub timeline: Option<String>,
 }
 
 /// Related keys that were deleted in one revision, or in quick succession.
@@ -94,6 +98,8 @@ pub struct Deletion {
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq, PartialOrd, Ord)]
 #[serde(rename_all = "snake_case")]
 pub enum Scope {
+    /// The only one.
+    Key(String),
     /// Their common prefix, as far as a variable can hold it. It may be empty.
     Prefix(String),
     /// Objects of several resources in a namespace.
@@ -111,11 +117,33 @@ pub struct Namespace {
     pub name: String,
 }
 
+impl Scope {
+    /// Selects the keys of a row that ends with this revision.
+    #[must_use]
+    pub fn selection(&self, last: i64) -> KeySelection {
+        let (unset, until_revision) = (KeySelection::default(), Some(last));
+        match self {
+            Self::Key(key) => KeySelection { keys: vec![key.clone()], ..unset },
+            Self::Prefix(prefix) => KeySelection { prefix: prefix.clone(), until_revision, ..unset },
+            Self::Objects(namespace) => KeySelection { until_revision, ..namespace.selection() },
+            // Its deletion takes all objects, also those that are still there.
+            Self::Namespace(namespace) => namespace.selection(),
+        }
+    }
+}
+
+impl Namespace {
+    fn selection(&self) -> KeySelection {
+        let prefix = if self.root == "/registry/" { String::new() } else { self.root.clone() };
+        KeySelection { prefix, namespace: Some(self.name.clone()), ..KeySelection::default() }
+    }
+}
+
 impl Query {
     /// Whether it asks for the largest deletions.
     #[must_use]
     pub fn is_for_deletions(&self) -> bool {
-        self.prefix.is_empty() && self.namespace.is_none()
+        self.selection.is_unset()
     }
 
     /// Whether a part of the interval is in the period.
@@ -176,7 +204,7 @@ impl Deletion {
             // One that was marked later may be another namespace with that name.
             (Scope::Namespace(_) | Scope::Objects(_), Scope::Namespace(_)) => later.before < self.last,
             (Scope::Objects(_), Scope::Objects(_)) => later.time.latest - self.ended <= PAUSE,
-            (Scope::Prefix(one), Scope::Prefix(other)) => {
+            (Scope::Key(one) | Scope::Prefix(one), Scope::Key(other) | Scope::Prefix(other)) => {
                 later.time.latest - self.ended <= PAUSE
                     && one.starts_with(&self.group)
                     && other.starts_with(&self.group)
@@ -188,9 +216,11 @@ impl Deletion {
     }
 
     fn extend(&mut self, later: Self) {
-        if let (Scope::Prefix(prefix), Scope::Prefix(other)) = (&mut self.scope, &later.scope) {
+        if let (Scope::Key(prefix) | Scope::Prefix(prefix), Scope::Key(other) | Scope::Prefix(other)) =
+            (&self.scope, &later.scope)
+        {
             let same = prefix.chars().zip(other.chars()).take_while(|(one, other)| one == other);
-            *prefix = same.map(|(character, _)| character).collect();
+            self.scope = Scope::Prefix(same.map(|(character, _)| character).collect());
         } else {
             self.scope = later.scope;
         }

@@ -57,6 +57,8 @@ pub mod reboot;
 pub mod recorder;
 /// TLS and authentication.
 mod security;
+/// Which keys are meant.
+mod selection;
 /// The results of `etcd_service`.
 mod service;
 /// The location of a snapshot, and the results of `etcd_snapshot`.
@@ -97,6 +99,7 @@ pub use opening::Opening;
 pub use paths::{Denied, ForeignFile, Found, Obstruction, Part, Paths};
 pub use preflight::{Connection, Disk, Preflight};
 pub use security::{CertMethod, ClientCertificate, ClientFiles, Rotation, Security};
+pub use selection::KeySelection;
 pub use service::{Restart, Tried, stops_member};
 pub use snapshot::{Location, MAX_BUMP, Phase, Restored, Snapshot};
 pub use space::Space;

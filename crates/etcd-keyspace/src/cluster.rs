@@ -99,6 +99,11 @@ impl Live {
         Ok((page.kvs().iter().map(entry).collect(), read_at(&page, revision)))
     }
 
+    /// The current revision. The user must be allowed to read this key.
+    pub async fn revision(&self, key: &[u8]) -> Result<i64, Failure> {
+        Ok(read_at(&self.get(key, GetOptions::new().with_count_only(), 0).await?, 0))
+    }
+
     /// Those of these keys that exist, at one revision. It needs no permission for the keys between them.
     pub(crate) async fn read_each(&self, mut names: &[&[u8]]) -> Result<Keys, Failure> {
         let (mut keys, mut revision, mut most) = (Keys::new(), 0, OPERATIONS);

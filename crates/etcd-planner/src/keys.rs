@@ -3,7 +3,7 @@
 use ansible_protocol::{Failure, Outcome};
 use etcd_advice::{Command, Findings, Refusal, refusal};
 use etcd_facts::backup::Form;
-use etcd_facts::{Cluster, Force};
+use etcd_facts::{Cluster, Force, KeySelection};
 use serde::Deserialize;
 use std::collections::BTreeMap;
 
@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 #[derive(Debug, Deserialize)]
 pub struct Request {
     pub(crate) clusters: BTreeMap<String, Cluster>,
-    key_prefix: String,
-    namespace: String,
+    #[serde(flatten)]
+    selection: KeySelection,
     snapshot: String,
     revision: Option<i64>,
     /// Whether keys may be overwritten or deleted.
@@ -43,12 +43,13 @@ fn refusals(request: &Request) -> Vec<Refusal> {
     if let [first, _, ..] = names[..] {
         refusals.push(refusal!(InvalidRestore, subject, option = Command::again().limit(first); "the run includes clusters {}, and keys go back into only one: select it, as with {option}", names.join(" and ")));
     }
-    if request.key_prefix.is_empty() && request.namespace.is_empty() {
+    if request.selection.is_unset() {
         refusals.push(
             refusal!(InvalidRestore, subject, option = Command::again().set("etcd_restore_prefix", "/PREFIX/"),
+            key = Command::again().set("etcd_restore_key", "KEY"),
             namespace = Command::again().set("etcd_restore_namespace", "NAME");
-            "etcd_restore_prefix is not set: name the start of the keys to put back: {option}; or a namespace of \
-             Kubernetes: {namespace}"),
+            "etcd_restore_prefix is not set: name the start of the keys to put back: {option}; one key: {key}; or a \
+             namespace of Kubernetes: {namespace}"),
         );
     }
     let has_target =

@@ -21,7 +21,7 @@ use etcd_advice::refused;
 use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_history::recording::{Piece, Target};
 use etcd_snapshots::database::{KeyValue, key_value, walk_changes};
-use etcd_snapshots::{disk, kubernetes};
+use etcd_snapshots::disk;
 use events::Events;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -59,7 +59,7 @@ pub fn scan(
     scratch: &Path,
     max_size: u64,
 ) -> Result<Changes, Failure> {
-    query.namespace.as_deref().map(kubernetes::check_namespace).transpose()?;
+    let events = Events::new(query)?;
     // A deletion may begin before the period, or end after it.
     let margin = if query.is_for_deletions() { LONGEST } else { 0 };
     let since = query.since.unwrap_or_default().saturating_sub(margin);
@@ -71,7 +71,7 @@ pub fn scan(
         return Ok(Changes::default());
     }
     if !query.is_for_deletions() {
-        return collect(recording, after, last, until, Events::new(query));
+        return collect(recording, after, last, until, events);
     }
     let base = recording.timeline().base_for(Target::Revision(after)).cloned();
     let base = base.ok_or_else(|| lacks(recording, after))?;

@@ -2,6 +2,7 @@
 
 use crate::text::columns;
 use etcd_advice::Command;
+use etcd_facts::KeySelection;
 use etcd_facts::changes::{Changes, Deletion, Event, Interval, Query, Scope};
 use jiff::Timestamp;
 
@@ -11,7 +12,8 @@ const WIDE: i64 = 3000;
 /// The table with its notes. `restore` runs the playbook of restores for this cluster.
 #[must_use]
 pub fn lines(changes: &Changes, query: &Query, restore: &Command) -> Vec<String> {
-    let mut lines = if query.is_for_deletions() { deletions(changes, restore) } else { events(changes, query) };
+    let mut lines =
+        if query.is_for_deletions() { deletions(changes, restore) } else { events(changes, query, restore) };
     let times = changes.events.iter().map(|event| event.time);
     if times.chain(changes.deletions.iter().map(|deletion| deletion.time)).any(is_wide) {
         lines.push("A row with two times happened between them, and was recorded late. Its revision is exact.".into());
@@ -19,35 +21,38 @@ pub fn lines(changes: &Changes, query: &Query, restore: &Command) -> Vec<String>
     lines
 }
 
-/// The command that puts the keys back. `None` if no prefix selects them.
+/// The command that puts exactly its keys back.
 #[must_use]
-pub fn undo(deletion: &Deletion, restore: &Command) -> Option<Command> {
-    let mut command = restore.clone().tag("etcd_keys");
-    match &deletion.scope {
-        Scope::Prefix(prefix) if prefix.is_empty() => return None,
-        Scope::Prefix(prefix) => command = command.set("etcd_restore_prefix", prefix),
-        Scope::Objects(namespace) | Scope::Namespace(namespace) => {
-            command = command.set("etcd_restore_namespace", &namespace.name);
-            if namespace.root != "/registry/" {
-                command = command.set("etcd_restore_prefix", &namespace.root);
-            }
-        }
-    }
-    Some(command.set("etcd_restore_revision", deletion.before))
+pub fn undo(deletion: &Deletion, restore: &Command) -> Command {
+    putting_back(restore, deletion.timeline.as_deref(), deletion.before, &deletion.scope.selection(deletion.last))
 }
 
-fn events(changes: &Changes, query: &Query) -> Vec<String> {
+fn undo_event(event: &Event, restore: &Command) -> Option<Command> {
+    let selection = event.scope.as_ref()?.selection(event.revision);
+    let command = putting_back(restore, event.timeline.as_deref(), event.revision - 1, &selection);
+    Some(if event.size.is_some() { command.set("etcd_restore_overwrite", true) } else { command })
+}
+
+fn putting_back(restore: &Command, timeline: Option<&str>, revision: i64, selection: &KeySelection) -> Command {
+    let variables = timeline.map(|id| ("etcd_restore_timeline", id.into())).into_iter().chain(selection.variables());
+    let command = variables.fold(restore.clone().tag("etcd_keys"), |command, (name, value)| command.set(name, value));
+    command.set("etcd_restore_revision", revision)
+}
+
+fn events(changes: &Changes, query: &Query, restore: &Command) -> Vec<String> {
     let Changes { events, left_out, routine, .. } = changes;
     let mut lines = Vec::new();
     if events.is_empty() && *left_out == 0 {
         lines.push("No change of these keys is recorded in this period.".into());
     } else {
-        let rows = events
-            .iter()
-            .map(|event| (event_cells(event), event.value.as_ref().map(|value| format!("value: {value}"))));
+        let rows = events.iter().map(|event| {
+            let value = event.value.as_ref().map(|value| format!("value: {value}"));
+            let undo = undo_event(event, restore).map(|command| format!("undo: {command}"));
+            (event_cells(event), value.into_iter().chain(undo).collect())
+        });
         lines = table(&["TIME", "REVISION", "CHANGE", "BYTES", "KEY"], rows);
     }
-    let kind = if query.namespace.is_some() { "Events" } else { "keys in /quorum.etcd/" };
+    let kind = if query.selection.namespace.is_some() { "Events" } else { "keys in /quorum.etcd/" };
     lines.extend((*left_out > 0).then(|| format!("Earlier changes that are left out: {left_out}.")));
     lines.extend((*routine > 0).then(|| format!("Changes of {kind} that are left out: {routine}.")));
     lines
@@ -65,7 +70,9 @@ fn deletions(changes: &Changes, restore: &Command) -> Vec<String> {
         let except = if *routine > 0 { ", except for routine ones" } else { "" };
         lines.push(format!("No deletion is recorded in this period{except}."));
     } else {
-        let rows = deletions.iter().map(|deletion| (deletion_cells(deletion), Some(advice(deletion, restore))));
+        let rows = deletions
+            .iter()
+            .map(|deletion| (deletion_cells(deletion), vec![format!("undo: {}", undo(deletion, restore))]));
         lines = table(&["TIME", "REVISIONS", "KEYS", "DELETED"], rows);
     }
     lines.extend((*left_out > 0).then(|| format!("Smaller or recurring deletions that are left out: {left_out}.")));
@@ -82,6 +89,7 @@ fn deletion_cells(deletion: &Deletion) -> Vec<String> {
     let (first, last) = (deletion.before + 1, deletion.last);
     let revisions = if first == last { last.to_string() } else { format!("{first}-{last}") };
     let what = match &deletion.scope {
+        Scope::Key(key) => format!("key {key}"),
         Scope::Prefix(prefix) if prefix.is_empty() => "keys without a common printable prefix".into(),
         Scope::Prefix(prefix) => format!("prefix {prefix}"),
         Scope::Objects(namespace) => format!("objects in namespace {}", namespace.name),
@@ -91,24 +99,13 @@ fn deletion_cells(deletion: &Deletion) -> Vec<String> {
     vec![time(deletion.time), revisions, deletion.count.to_string(), what]
 }
 
-fn advice(deletion: &Deletion, restore: &Command) -> String {
-    let restore =
-        &deletion.timeline.iter().fold(restore.clone(), |command, id| command.set("etcd_restore_timeline", id));
-    match undo(deletion, restore) {
-        Some(command) => format!("undo: {command}"),
-        None => format!(
-            "undo, and lose all later changes of the cluster: {}",
-            restore.clone().set("etcd_restore_revision", deletion.before)
-        ),
-    }
-}
-
-/// Aligns the cells. A row may have a line of its own below it.
-fn table(headings: &[&str], rows: impl Iterator<Item = (Vec<String>, Option<String>)>) -> Vec<String> {
-    let headings = (headings.iter().map(ToString::to_string).collect(), None);
+/// Aligns the cells. A row may have lines of its own below it.
+fn table(headings: &[&str], rows: impl Iterator<Item = (Vec<String>, Vec<String>)>) -> Vec<String> {
+    let headings = (headings.iter().map(ToString::to_string).collect(), Vec::new());
     let (cells, details): (Vec<_>, Vec<_>) = std::iter::once(headings).chain(rows).unzip();
     let rows = columns(&cells).into_iter().zip(details);
-    rows.flat_map(|(row, detail)| std::iter::once(row).chain(detail.map(|detail| format!("  {detail}")))).collect()
+    rows.flat_map(|(row, detail)| std::iter::once(row).chain(detail.into_iter().map(|detail| format!("  {detail}"))))
+        .collect()
 }
 
 fn is_wide(time: Interval) -> bool {

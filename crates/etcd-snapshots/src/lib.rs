@@ -30,6 +30,8 @@ pub mod put_back;
 mod restore;
 /// The state `saved`.
 mod save;
+/// The keys of a selection.
+pub mod selector;
 /// The keys that Kubernetes needs for a snapshot.
 pub mod server_keys;
 /// The member to save from, with a connection.

@@ -10,6 +10,7 @@ use crate::keys;
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
+use etcd_facts::KeySelection;
 use etcd_keyspace::{Difference, Live, Unwritten, Writer, differences, shown, too_large};
 use scope::Scope;
 use serde::{Deserialize, Serialize};
@@ -27,9 +28,10 @@ const NAMED: usize = 50;
 pub struct Params {
     #[serde(flatten)]
     connection: Connection,
-    prefix: Option<String>,
-    namespace: Option<String>,
+    #[serde(flatten)]
+    selection: KeySelection,
     path: Option<PathBuf>,
+    until_path: Option<PathBuf>,
     origin: Option<String>,
     revision: Option<i64>,
     overwrite: bool,
@@ -94,7 +96,7 @@ impl Fate {
 ///
 /// The failure to report. Keys that were written before it stay, and the same call writes the rest.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let scope = Scope::new(params.prefix.as_deref().unwrap_or_default(), params.namespace.as_deref())?;
+    let scope = Scope::new(&params.selection)?;
     if params.revision.is_some_and(|revision| revision < 1) {
         return Err(Failure::invalid_option("revision must be 1 or more"));
     }
@@ -105,41 +107,88 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
             params.origin.as_deref().unwrap_or(&path.to_string_lossy()),
         )?;
     }
-    let saved =
-        params.path.as_ref().map(|path| keys::read(path, &|key| scope.has(key), params.without_hash)).transpose()?;
-    block_on(Box::pin(put_back(&params, &scope, saved, context.check_mode)))
+
+    let [saved, later] = [&params.path, &params.until_path]
+        .map(|path| path.as_ref().map(|path| keys::read(path, &|key| scope.has(key), params.without_hash)).transpose());
+    block_on(Box::pin(put_back(&params, &scope, saved?, later?, context.check_mode)))
+}
+
+/// The revision and the keys of a file.
+type Saved = Option<(i64, Keys)>;
+
+/// The keys at `until_revision`, if that is set. `source` is the revision of the source.
+async fn read_later(scope: &Scope<'_>, live: &Live, source: i64, saved: Saved) -> Result<Option<Keys>, Failure> {
+    match (scope.selector.selection.until_revision, saved) {
+        (None, _) => Ok(None),
+        (Some(until), _) if until <= source => Err(Failure::invalid_option(format!(
+            "the changes to undo end at revision {until}, which is not after the source, revision {source}: use an earlier source"
+        ))),
+        (Some(_), Some((_, keys))) => Ok(Some(keys)),
+        (Some(until), None) => scope.read(live, until).await.map(Some),
+    }
+}
+
+/// Whether the difference had come about when the key was like `later`.
+fn existed_by(one: &Difference<'_>, later: Option<&Stored>) -> bool {
+    let [created, created_later, created_now] =
+        [one.then, later, one.now].map(|stored| stored.map(|stored| stored.create_revision));
+    match (one.then, one.now) {
+        (_, None) => created_later != created,
+        (None, _) => created_later == created_now,
+        (then, _) => later != then,
+    }
 }
 
 async fn put_back(
     params: &Params,
     scope: &Scope<'_>,
-    saved: Option<(i64, Keys)>,
+    saved: Saved,
+    later: Saved,
     check_mode: bool,
 ) -> Result<Outcome, Failure> {
     let live = Live::connect(&params.connection).await?;
-    let (source, mut then) = match (saved, params.path.as_ref().map(|path| path.to_string_lossy())) {
+    let (source, revision, mut then) = match (saved, params.path.as_ref().map(|path| path.to_string_lossy())) {
         (Some((revision, keys)), Some(path)) => {
-            (format!("{} (revision {revision})", params.origin.as_deref().unwrap_or(&path)), keys)
+            (format!("{} (revision {revision})", params.origin.as_deref().unwrap_or(&path)), revision, keys)
         }
         _ => {
             let revision = params.revision.unwrap_or_default();
-            (format!("revision {revision}"), scope.read(&live, revision).await?)
+            (format!("revision {revision}"), revision, scope.read(&live, revision).await?)
         }
     };
+    let later = Box::pin(read_later(scope, &live, revision, later)).await?;
     let mut now = scope.read(&live, 0).await?;
     for keys in [&mut then, &mut now] {
         keys.retain(|key, _| !key.starts_with(OWN));
     }
     scope.check(&source, &then, &now)?;
-    let differences = differences(&then, &now);
+
+    then.retain(|key, _| scope.selector.has(key));
+    let mut differences = differences(&then, &now);
+    differences.retain(|one| scope.selector.has(one.key));
+    let same = then.len() - differences.iter().filter(|one| one.then.is_some()).count();
+    let selection = &params.selection;
+    let mut report = vec![format!(
+        "{source} has {} keys {selection}; the cluster has {same} of them with the same value",
+        then.len()
+    )];
+    if let Some((later, until)) = later.zip(selection.until_revision) {
+        let count = differences.extract_if(.., |one| !existed_by(one, later.get(one.key))).count();
+        report.extend((count > 0).then(|| format!("{count} changed after revision {until}, and left as they are")));
+    }
+
     let mut due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();
     let mut notes = Vec::new();
-    if let Scope::Namespace(namespace) = scope {
+    if let Some(namespace) = &scope.namespace {
         namespace.check_claims(&due)?;
         namespace.order(&mut due);
         notes = namespace.notes(&live, &due, &now).await?;
     }
     let writer = Box::pin(Writer::check(&live, &due, params.quota, params.revision)).await?;
+    let before = match due.first() {
+        Some(one) => live.revision(one.key).await?,
+        None => 0,
+    };
     let left = if check_mode { Box::pin(writer.predict()).await? } else { Box::pin(writer.write()).await? };
     let mut fates: BTreeMap<Fate, Vec<&Difference<'_>>> = Fate::iter().map(|fate| (fate, Vec::new())).collect();
     for one in &differences {
@@ -150,15 +199,20 @@ async fn put_back(
         };
         fates.entry(fate).or_default().push(one);
     }
-    let same = then.len() - differences.iter().filter(|one| one.then.is_some()).count();
-    let mut report =
-        vec![format!("{source} has {} keys {scope}; the cluster has {same} of them with the same value", then.len())];
+
     for (fate, all) in fates.iter().filter(|(_, all)| !all.is_empty()) {
         report.push(format!("{} {}:", all.len(), fate.heading(check_mode)));
         report.extend(all.iter().take(NAMED).map(|one| line(one, params.show_values)));
         report.extend((all.len() > NAMED).then(|| format!("  and {} more", all.len() - NAMED)));
     }
     report.extend(notes.iter().map(|note| format!("NOTE: {note}")));
+    let replaced = [Fate::Overwritten, Fate::Deleted].iter().flat_map(|fate| &fates[fate]);
+    if !check_mode && replaced.count() > 0 {
+        report.push(format!(
+            "until the cluster is compacted, revision {before} has the values that this run has replaced"
+        ));
+    }
+
     let changed = fates.iter().any(|(fate, all)| fate.writes() && !all.is_empty());
     let names = |all: &Vec<&Difference<'_>>| all.iter().map(|one| shown(one.key)).collect::<Vec<_>>();
     let names: BTreeMap<Fate, Vec<String>> = fates.iter().map(|(fate, all)| (*fate, names(all))).collect();

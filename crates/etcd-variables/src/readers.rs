@@ -63,7 +63,7 @@ const REQUESTS: &[Row] = &[
     (&["etcd_history_"], &[HISTORY, BACKUP_HISTORY]),
     (&["etcd_perf", "etcd_perf_"], &[tagged("etcd_status", "etcd_perf")]),
     (&["etcd_recover_from"], &[RECOVER]),
-    (&["etcd_restore_delete", "etcd_restore_overwrite"], &[KEYS]),
+    (&["etcd_restore_delete", "etcd_restore_overwrite", "etcd_restore_until"], &[KEYS]),
     (
         &[
             "etcd_restore_key",

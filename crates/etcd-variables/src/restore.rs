@@ -16,6 +16,7 @@ const TIME: Variable = Variable::new(
     Kind::Str,
     &[
         "The time to go back to with the recording, instead of C(etcd_snapshot); in UTC unless it has an offset.",
+        "An age such as V(2m) counts back from the start of each run.",
         "Also for C(-t etcd_keys), C(-t etcd_fetch), C(-t etcd_drill) and a recovery.",
     ],
 );
@@ -26,6 +27,32 @@ const REVISION: Variable = Variable::new(
     &[
         "The same for a revision.",
         "C(-t etcd_keys) needs no recording for a revision that the cluster has not compacted yet.",
+    ],
+)
+.values(Values::AtLeast(1));
+
+const KEY: Variable = Variable::new(
+    "etcd_restore_key",
+    Kind::Raw,
+    &["With C(-t etcd_keys), exactly the key to put back, or a list of keys; with C(-t etcd_history), to show."],
+)
+.values(Values::Reader);
+
+const OBJECT: Variable = Variable::new(
+    "etcd_restore_object",
+    Kind::Str,
+    &[
+        "The same for one object of Kubernetes, such as V(configmap/web) or V(widgets.example.com/blue).",
+        "It is in C(etcd_restore_namespace), or else cluster-scoped.",
+    ],
+);
+
+const UNTIL: Variable = Variable::new(
+    "etcd_restore_until",
+    Kind::Int,
+    &[
+        "With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted later stays deleted.",
+        "The commands of C(-t etcd_history) set it to the end of their row.",
     ],
 )
 .values(Values::AtLeast(1));
@@ -62,6 +89,9 @@ pub(crate) const ROLE: Role = Role {
         Variable::new("etcd_restore_bump", Kind::Int, &["How far to raise revisions above the highest known one, of the snapshot, the recording, the cluster or an earlier restore, so that clients never see a revision again with other data. With 0, they are not raised."]).default(Default::Int(1_000_000_000)),
         Variable::new("etcd_restore_prefix", Kind::Str, &["With C(-t etcd_keys), the prefix of the keys to put back into the running cluster; with C(-t etcd_history), to show. With C(etcd_restore_namespace), the C(--etcd-prefix) of the API server, by default C(/registry)."]),
         Variable::new("etcd_restore_namespace", Kind::Str, &["With C(-t etcd_keys), the namespace of Kubernetes to put back with its objects; with C(-t etcd_history), to show."]),
+        KEY,
+        OBJECT,
+        UNTIL,
         TIME,
         REVISION,
         TIMELINE,

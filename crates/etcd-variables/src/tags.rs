@@ -142,8 +142,7 @@ const REMOVE: &[Tag] = &[
 
 const HISTORY: Tag = on_request(
     &["etcd_history"],
-    "shows the largest deletions in the recording, or what happened to the keys of \
-     `etcd_restore_prefix` or `etcd_restore_namespace`; changes nothing",
+    "shows the largest deletions in the recording, or what happened to [some keys](../guides/keys.md); changes nothing",
 );
 
 const BACKUP: &[Tag] = &[
@@ -168,7 +167,7 @@ const RESTORE: &[Tag] = &[
     on_request(&["etcd_rollback"], "puts the previous data back"),
     on_request(
         &["etcd_keys"],
-        "puts the keys of `etcd_restore_prefix` or `etcd_restore_namespace` back into the running cluster, instead of restoring it",
+        "puts [some keys](../guides/keys.md) back into the running cluster, instead of restoring it",
     ),
     HISTORY,
 ];

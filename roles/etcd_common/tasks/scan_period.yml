@@ -4,6 +4,8 @@
   vars:
     _etcd_chooses: false
     _etcd_inquiry:
+      key: "{{ _etcd_parsed_restore_key }}"
+      object: "{{ _etcd_parsed_restore_object }}"
       prefix: "{{ _etcd_parsed_restore_prefix }}"
       namespace: "{{ _etcd_parsed_restore_namespace }}"
       since: "{{ _etcd_parsed_history_since }}"

@@ -3,6 +3,9 @@
   quorum.etcd.etcd_plan:
     state: keys
     clusters: "{{ _etcd_inventory.clusters }}"
+    key: "{{ _etcd_parsed_restore_key }}"
+    object: "{{ _etcd_parsed_restore_object | default(omit, true) }}"
+    until_revision: "{{ _etcd_parsed_restore_until | default(omit, true) }}"
     key_prefix: "{{ _etcd_parsed_restore_prefix }}"
     namespace: "{{ _etcd_parsed_restore_namespace }}"
     snapshot: "{{ _etcd_parsed_snapshot }}"
@@ -25,6 +28,9 @@
       login_user: root
       login_password: "{{ _etcd_parsed_root_password }}"
       timeout: "{{ _etcd_parsed_timeout }}"
+      key: "{{ _etcd_parsed_restore_key }}"
+      object: "{{ _etcd_parsed_restore_object | default(omit, true) }}"
+      until_revision: "{{ _etcd_parsed_restore_until | default(omit, true) }}"
       prefix: "{{ _etcd_parsed_restore_prefix }}"
       namespace: "{{ _etcd_parsed_restore_namespace | default(omit, true) }}"
       same_history: "{{ _etcd_restore_request.same_history }}"

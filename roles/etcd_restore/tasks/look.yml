@@ -37,6 +37,9 @@
 - name: Refuse what is unsafe
   quorum.etcd.etcd_plan:
     state: restore
+    key: "{{ _etcd_parsed_restore_key }}"
+    object: "{{ _etcd_parsed_restore_object | default(omit, true) }}"
+    until_revision: "{{ _etcd_parsed_restore_until | default(omit, true) }}"
     key_prefix: "{{ _etcd_parsed_restore_prefix }}"
     namespace: "{{ _etcd_parsed_restore_namespace }}"
     revision: "{{ _etcd_parsed_restore_revision | default(omit, true) }}"

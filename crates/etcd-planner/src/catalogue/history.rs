@@ -4,15 +4,15 @@ use super::eras::eras;
 use super::targets::TIMELINE;
 use super::timelines::{Recorded, described_gaps, moment};
 use super::{Catalogue, Location, Planned, Request};
-use ansible_protocol::{Outcome, clock};
+use ansible_protocol::Outcome;
 use etcd_advice::{Findings, Playbook, Refusal, refusal};
-use etcd_facts::Cluster;
 use etcd_facts::changes::{Changes, Query};
 use etcd_facts::timelines::Extent;
+use etcd_facts::{Cluster, KeySelection};
 use etcd_history::recording::Span;
 use itertools::Itertools;
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use jiff::{SpanRelativeTo, Timestamp};
 use serde::Deserialize;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -26,8 +26,8 @@ const DELETIONS: usize = 10;
 /// The user's variables.
 #[derive(Debug, Deserialize)]
 pub(super) struct Inquiry {
-    prefix: String,
-    namespace: String,
+    #[serde(flatten)]
+    selection: KeySelection,
     since: String,
     until: String,
     /// The words of `-e` that belong to no variable.
@@ -43,10 +43,9 @@ impl Inquiry {
         if let Some((since, until)) = since.zip(until).filter(|(since, until)| since > until) {
             return Err(refusal!(InvalidRestore, ""; "{SINCE} is {since}, which is after {UNTIL}, {until}: swap them"));
         }
-        let usual = if self.prefix.is_empty() && self.namespace.is_empty() { DELETIONS } else { CHANGES };
+        let usual = if self.selection.is_unset() { DELETIONS } else { CHANGES };
         Ok(Query {
-            prefix: self.prefix.clone(),
-            namespace: Some(self.namespace.clone()).filter(|name| !name.is_empty()),
+            selection: self.selection.normalized(),
             since: since.map(Timestamp::as_millisecond),
             until: until.map(Timestamp::as_millisecond),
             limit: if self.limit == 0 { usual } else { self.limit },
@@ -59,21 +58,11 @@ impl Inquiry {
         if text.is_empty() {
             return Ok(None);
         }
-        if let Some(time) = ago(text) {
-            return Ok(Some(time));
-        }
-        let time = etcd_desired::time_in(variable, text, &self.stray)
-            .map_err(|refusal| Refusal { message: format!("{refusal}; or an age, such as 90m"), ..refusal })?;
-        let is_start = variable == SINCE && !text.contains(['T', 't', ' ']);
+        let time = etcd_desired::time_in(variable, text, &self.stray)?;
+        let is_start = variable == SINCE && text.chars().all(|letter| letter.is_ascii_digit() || letter == '-');
         let midnight = time.to_zoned(TimeZone::UTC).start_of_day().ok().filter(|_| is_start);
         Ok(Some(midnight.map_or(time, |midnight| midnight.timestamp())))
     }
-}
-
-fn ago(text: &str) -> Option<Timestamp> {
-    // jiff would take 09:00:00 for nine hours.
-    let age = text.parse::<jiff::Span>().ok().filter(|_| !text.contains(':'))?;
-    clock::now().checked_sub(age.abs().to_duration(SpanRelativeTo::days_are_24_hours()).ok()?).ok()
 }
 
 /// Whether a span may have changes of the period. The times in names are whole seconds.

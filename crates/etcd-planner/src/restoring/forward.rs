@@ -13,8 +13,8 @@ use std::path::PathBuf;
 
 impl ClusterRestore<'_> {
     pub(super) fn restore(&self, findings: &mut Findings) -> Plan {
-        if self.request.means_keys() {
-            findings.problems.push(refusal!(InvalidRestore, self.name(), keys = Command::again().tag("etcd_keys"); "etcd_restore_prefix, etcd_restore_namespace or etcd_restore_revision is set, but this run would replace all keys: to put only those back, add {keys}"));
+        if let Some(variable) = self.request.variable_of_keys() {
+            findings.problems.push(refusal!(InvalidRestore, self.name(), keys = Command::again().tag("etcd_keys"); "{variable} is set, but this run would replace all keys: to put only those back, add {keys}"));
         }
         if self.wanted_bump().is_none() {
             let bump = self.request.bump();

@@ -6,7 +6,7 @@ use ansible_protocol::ErrorKind;
 use etcd_advice::{Refusal, refusal};
 use etcd_facts::kubernetes::ControlPlane;
 use etcd_facts::timelines::Recipe;
-use etcd_facts::{Cluster, Force, Location};
+use etcd_facts::{Cluster, Force, KeySelection, Location};
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -33,8 +33,8 @@ pub struct Request {
     pub(super) file: Option<Location>,
     /// The directory on the controller for fetched snapshots.
     pub(super) fetch_dir: PathBuf,
-    key_prefix: String,
-    namespace: String,
+    #[serde(flatten)]
+    selection: KeySelection,
     revision: Option<i64>,
     /// What the snapshot was rebuilt from, and for which time or revision.
     pub(super) rebuilt: Option<Recipe>,
@@ -77,9 +77,10 @@ impl Request {
         self.bump.as_str().map_or_else(|| self.bump.to_string(), |bump| bump.trim().to_owned())
     }
 
-    /// Whether variables of `-t etcd_keys` are set.
-    pub(super) fn means_keys(&self) -> bool {
-        !self.key_prefix.is_empty() || !self.namespace.is_empty() || (self.revision.is_some() && self.rebuilt.is_none())
+    /// A variable of `-t etcd_keys` that is set.
+    pub(super) fn variable_of_keys(&self) -> Option<&'static str> {
+        let revision = (self.revision.is_some() && self.rebuilt.is_none()).then_some("etcd_restore_revision");
+        self.selection.variables().first().map(|(name, _)| *name).or(revision)
     }
 
     /// The verified snapshot. Messages use the path that the user has given.

@@ -1,8 +1,8 @@
 //! Groups deleted keys into deletions as a person would name them: a range, the run of a script, a namespace.
 
 use super::keyspace::{Former, Keyspace};
-use super::tally::{Partition, Tally};
-use super::text::{escaped, settable};
+use super::tally::Tally;
+use super::text::{Excerpt, escaped, settable};
 use super::{Collector, Revision};
 use etcd_facts::changes::{Changes, Deletion, Interval, Namespace, PAUSE, Query, Scope};
 use etcd_snapshots::database::KeyValue;
@@ -27,7 +27,7 @@ pub(super) struct Deletions<'a> {
     after: i64,
     pub(super) keyspace: Keyspace,
     /// What the current revision has deleted, and the last of these keys.
-    deleted: Partition,
+    deleted: Option<Tally>,
     former: Option<Former>,
     open: BTreeMap<Group, Vec<Tally>>,
     terminating: BTreeMap<Namespace, Terminating>,
@@ -57,7 +57,7 @@ impl<'a> Deletions<'a> {
             query,
             after,
             keyspace: Keyspace::default(),
-            deleted: Partition::default(),
+            deleted: None,
             former: None,
             open: BTreeMap::new(),
             terminating: BTreeMap::new(),
@@ -107,10 +107,17 @@ impl<'a> Deletions<'a> {
     fn add(&mut self, group: Group, mut tally: Tally) {
         let open = self.open.entry(group.clone()).or_default();
         let candidates = open.iter().enumerate().filter(|(_, earlier)| earlier.can_join(&tally));
-        if let Some((index, _)) = candidates.max_by_key(|(_, earlier)| earlier.count) {
-            let later = std::mem::replace(&mut tally, open.remove(index));
+        let index = candidates.max_by_key(|(_, earlier)| earlier.count).map(|(index, _)| index);
+        let earlier = index.map(|index| open.remove(index));
+        // The objects of a namespace are selected by that, not by their prefix.
+        let others = self.open.iter_mut().filter(|(other, _)| !matches!(other, Group::Objects(_)));
+        others.flat_map(|(_, tallies)| tallies).for_each(|other| other.exclude(&tally));
+        if let Some(earlier) = earlier {
+            let later = std::mem::replace(&mut tally, earlier);
             tally.join(&later);
         }
+
+        let open = self.open.entry(group.clone()).or_default();
         open.push(tally);
         if open.len() > CONCURRENT {
             let idlest = open.remove(0);
@@ -161,6 +168,7 @@ impl<'a> Deletions<'a> {
         let scope = match group {
             Group::Namespace(namespace) => Scope::Namespace(namespace.clone()),
             Group::Objects(namespace) if !self.is_within_namespace(prefix) => Scope::Objects(namespace.clone()),
+            _ if count == 1 => Excerpt::of(&tally.prefix).scope(),
             _ => Scope::Prefix(prefix.into()),
         };
         let group = match group {
@@ -222,25 +230,27 @@ impl Collector for Deletions<'_> {
         if former.is_ephemeral {
             self.count_routine(revision);
         } else if !self.add_to_namespace(revision, key) && revision.number > self.after {
-            self.deleted.add(Tally::of(key, former.created, revision));
+            let tally = Tally::of(key, former.created, revision);
+            match &mut self.deleted {
+                Some(earlier) => earlier.join(&tally),
+                None => self.deleted = Some(tally),
+            }
             self.former = Some(former);
         }
     }
 
     fn commit(&mut self, revision: Revision) {
-        let Some(former) = self.former.take() else { return };
-        let mut tallies = take(&mut self.deleted).into_tallies();
+        let Some((former, mut tally)) = self.former.take().zip(self.deleted.take()) else { return };
         // An API server deletes one key in a revision.
-        if let [tally @ Tally { count: 1, .. }] = tallies.as_mut_slice()
+        if tally.count == 1
             && let Some(group) = self.group_of_object(&tally.prefix)
         {
             tally.first = former.marked.unwrap_or(revision);
-            return if former.is_owned { self.count_routine(revision) } else { self.add(group, tally.clone()) };
+            return if former.is_owned { self.count_routine(revision) } else { self.add(group, tally) };
         }
-        for tally in tallies {
-            let directory = self.keyspace.group(&tally.prefix).to_vec();
-            self.add(if tally.count < RANGE { Group::Keys(directory) } else { Group::Ranges(directory) }, tally);
-        }
+
+        let directory = self.keyspace.group(&tally.prefix).to_vec();
+        self.add(if tally.count < RANGE { Group::Keys(directory) } else { Group::Ranges(directory) }, tally);
     }
 
     fn finish(mut self) -> Changes {

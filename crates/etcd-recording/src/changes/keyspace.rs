@@ -134,7 +134,7 @@ impl Keyspace {
 }
 
 /// The first directory of a key, or else its first byte.
-pub(super) fn top(key: &[u8]) -> &[u8] {
+fn top(key: &[u8]) -> &[u8] {
     directories(key).next().unwrap_or(&key[..key.len().min(1)])
 }
 

@@ -2,6 +2,7 @@
 
 use super::*;
 use etcd_advice::{Invocation, Playbook};
+use etcd_facts::KeySelection;
 use etcd_facts::changes::{Namespace, Scope};
 use etcd_report::changes::{lines, undo};
 use std::collections::HashMap;
@@ -86,17 +87,21 @@ impl Script {
     }
 
     fn table(&self, query: &Query) -> Vec<String> {
-        let parts = [0..2, 2..self.revision()].map(|part| self.play(part, Events::new(query)));
+        let parts = [0..2, 2..self.revision()].map(|part| self.play(part, Events::new(query).unwrap()));
         lines(&Changes::merge(parts, query.limit), query, &Playbook::Restore.run())
     }
 }
 
 fn query(prefix: &str) -> Query {
-    Query { prefix: prefix.into(), limit: 5, ..Query::default() }
+    Query { selection: KeySelection { prefix: prefix.into(), ..KeySelection::default() }, limit: 5, ..Query::default() }
 }
 
 fn prefix(text: &str) -> Scope {
     Scope::Prefix(text.into())
+}
+
+fn key(text: &str) -> Scope {
+    Scope::Key(text.into())
 }
 
 fn shop(root: &str) -> Namespace {
@@ -108,7 +113,7 @@ fn rows(changes: &Changes) -> Vec<(Scope, u64, i64)> {
 }
 
 fn command(changes: &Changes) -> String {
-    undo(&changes.deletions[0], &Playbook::Restore.run()).unwrap().render(&Invocation::default())
+    undo(&changes.deletions[0], &Playbook::Restore.run()).render(&Invocation::default())
 }
 
 #[test]
@@ -120,10 +125,10 @@ fn a_range_is_not_mixed_with_a_single_key_or_with_routine() {
     script.expire("/app/lock");
     script.delete("/quorum.etcd/backup/last");
     let found = script.deletions();
-    assert_eq!((rows(&found), found.routine), (vec![(prefix("/app/users/"), 20, 21), (prefix("/app/old"), 1, 20)], 2));
+    assert_eq!((rows(&found), found.routine), (vec![(prefix("/app/users/"), 20, 21), (key("/app/old"), 1, 20)], 2));
     assert_eq!(
         command(&found),
-        "./etcd-restore.yml -t etcd_keys -e etcd_restore_prefix=/app/users/ -e etcd_restore_revision=21"
+        "./etcd-restore.yml -t etcd_keys -e etcd_restore_prefix=/app/users/ -e etcd_restore_until=22 -e etcd_restore_revision=21"
     );
 }
 
@@ -156,22 +161,47 @@ fn a_pause_or_a_newer_key_begins_another_row() {
     script.delete("/a/2");
     script.elapsed += 20_000;
     script.delete("/a/3");
-    assert_eq!(rows(&script.deletions()), [(prefix("/a/3"), 1, 3), (prefix("/a/2"), 1, 2), (prefix("/a/1"), 1, 0)]);
+    assert_eq!(rows(&script.deletions()), [(key("/a/3"), 1, 3), (key("/a/2"), 1, 2), (key("/a/1"), 1, 0)]);
 }
 
-#[test_case("/a/1 /a/2 b", &["/a/", "b"]; "two directories")]
-#[test_case("/a/ /b/ /c/ /d/ /e/ /f/ /g/ /h/ /i/ x", &["/", "x"]; "many directories")]
-#[test_case("a b c d e f g h i", &[""]; "nothing in common")]
-#[test_case("/a/{{x}}1 /a/{{x}}2", &["/a/"]; "a template")]
-#[test_case("/a/é /a/è", &["/a/"]; "half a character")]
-#[test_case("\u{1b}1 \u{1b}2", &[""]; "binary")]
-fn prefixes_cover_all_keys_of_a_revision(keys: &str, wanted: &[&str]) {
+#[test_case("/a/ /b/ /c/ /d/ /e/ /f/ /g/", "/"; "many directories")]
+#[test_case("/a/1 /a/2 b", ""; "nothing in common")]
+#[test_case("/a/{{x}}1 /a/{{x}}2", "/a/"; "a template")]
+#[test_case("/a/{{x}}", "/a/"; "one key that no variable can hold")]
+#[test_case("/a/é /a/è", "/a/"; "half a character")]
+#[test_case("\u{1b}1 \u{1b}2", ""; "binary")]
+fn a_revision_is_one_row_whose_undo_ends_with_it(keys: &str, wanted: &str) {
     let mut script = Script::default();
     script.push(Change::Delete(keys.split(' ').map(Into::into).collect()));
     let found = script.deletions();
-    assert!(rows(&found).into_iter().map(|row| row.0).eq(wanted.iter().map(|text| prefix(text))), "{found:?}");
-    assert_eq!(found.deletions.iter().map(|row| row.count).sum::<u64>(), keys.split(' ').count() as u64);
-    assert_eq!(lines(&found, &query(""), &Playbook::Restore.run())[2].contains("lose all later"), wanted == [""]);
+    assert_eq!(rows(&found), [(prefix(wanted), keys.split(' ').count() as u64, 0)]);
+    assert!(command(&found).ends_with(" -e etcd_restore_until=1 -e etcd_restore_revision=0"), "{found:?}");
+}
+
+#[test]
+fn the_undo_of_a_key_or_of_an_overwrite_names_that_key() {
+    let mut script = Script::default();
+    ["/users/1", "/users/10", "/users/1"].iter().for_each(|key| script.put(key, b"v"));
+    script.delete("/users/1");
+
+    let start = "./etcd-restore.yml -t etcd_keys -e etcd_restore_key=/users/1 -e etcd_restore_revision";
+    assert_eq!(command(&script.deletions()), format!("{start}=3"));
+    let table = script.table(&Query { selection: key("/users/1").selection(0), ..query("") });
+    assert_eq!((table.len(), &table[3]), (6, &format!("  undo: {start}=2 -e etcd_restore_overwrite=true")));
+}
+
+#[test]
+fn a_row_ends_where_its_undo_would_reach_the_keys_of_another() {
+    let mut script = Script::default();
+    let range = script.fill("/app/old/*", 10);
+    script.delete("/app/users/1");
+    script.push(Change::Delete(range));
+    script.delete("/app/users/2");
+    script.delete("/app/name");
+    assert_eq!(
+        rows(&script.deletions()),
+        [(prefix("/app/old/"), 10, 11), (prefix("/app/users/"), 2, 10), (key("/app/name"), 1, 13)]
+    );
 }
 
 #[test_case("/registry/", TERMINATING; "plain")]
@@ -209,7 +239,7 @@ fn objects_return_from_before_their_finalizers_ran() {
     script.put("/registry/example.com/widgets/shop/a", b"");
     script.put("/registry/example.com/widgets/shop/a", br#"{"metadata": {"uid": "1", "deletionTimestamp": "now"}}"#);
     script.delete("/registry/example.com/widgets/shop/a");
-    assert_eq!(rows(&script.deletions()), [(prefix("/registry/example.com/widgets/shop/a"), 1, 2)]);
+    assert_eq!(rows(&script.deletions()), [(key("/registry/example.com/widgets/shop/a"), 1, 2)]);
     script.delete("/registry/secrets/shop/b");
     assert_eq!(rows(&script.deletions()), [(Scope::Objects(shop("/registry/")), 2, 2)]);
 }
@@ -229,6 +259,7 @@ fn the_table_has_the_newest_changes_as_inert_text() {
             r"2027-01-15T08:00:00Z                          5         put     16     /app/\xff\x1b[2J",
             r"  value: {\x7b 1 }}{\x25 é\n\xe2\x80\xae",
             "2027-01-15T08:00:00Z to 2027-01-15T08:01:00Z  6         delete  -      /app/0",
+            "  undo: ./etcd-restore.yml -t etcd_keys -e etcd_restore_key=/app/0 -e etcd_restore_revision=5",
             "Earlier changes that are left out: 3.",
             "A row with two times happened between them, and was recorded late. Its revision is exact.",
         ]
@@ -244,7 +275,7 @@ fn the_table_of_a_namespace_has_its_objects_without_events() {
         script.put(format!("/registry/{path}"), b"");
     }
     assert_eq!(
-        script.table(&Query { namespace: Some("shop".into()), ..query("") })[1..],
+        script.table(&Query { selection: Scope::Namespace(shop("/registry/")).selection(0), ..query("") })[1..],
         [
             "2027-01-15T08:00:00Z  1         put     0      /registry/pods/shop/web",
             "Changes of Events that are left out: 1."

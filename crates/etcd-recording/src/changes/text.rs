@@ -1,5 +1,7 @@
 //! Keys and values as text. Any client of the cluster chooses them, so a terminal or Jinja must not act on them.
 
+use etcd_facts::changes::Scope;
+
 /// How many bytes of a key or a value are shown.
 pub(super) const SHOWN: usize = 4096;
 
@@ -12,6 +14,14 @@ pub(super) struct Excerpt {
 impl Excerpt {
     pub(super) fn of(bytes: &[u8]) -> Self {
         Self { start: bytes[..bytes.len().min(SHOWN)].to_vec(), size: bytes.len() }
+    }
+
+    /// The key, or as much of its start as a variable can hold.
+    pub(super) fn scope(&self) -> Scope {
+        match settable(&self.start) {
+            key if key.len() == self.size && self.size < SHOWN => Scope::Key(key.into()),
+            prefix => Scope::Prefix(prefix.into()),
+        }
     }
 
     pub(super) fn shown(&self) -> String {

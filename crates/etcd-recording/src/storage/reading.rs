@@ -82,6 +82,9 @@ impl Request {
                 for deletion in changes.deletions.iter_mut().filter(|_| self.selection.is_abandoned) {
                     deletion.timeline = Some(self.selection.timeline.clone());
                 }
+                for event in changes.events.iter_mut().filter(|_| self.selection.is_abandoned) {
+                    event.timeline = Some(self.selection.timeline.clone());
+                }
                 Ok(Outcome::new(false).with("changes", changes))
             }
             Err(failure) if failure.code.is_none() => Err(failure),

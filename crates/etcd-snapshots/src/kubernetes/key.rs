@@ -15,6 +15,20 @@ const RENAMED: [(&str, &str); 6] = [
     ("services/specs", "services"),
 ];
 
+/// The short names of kubectl that people type most.
+const SHORT: [(&str, &str); 10] = [
+    ("cm", "configmaps"),
+    ("deploy", "deployments"),
+    ("ds", "daemonsets"),
+    ("ing", "ingresses"),
+    ("ns", "namespaces"),
+    ("pv", "persistentvolumes"),
+    ("pvc", "persistentvolumeclaims"),
+    ("sa", "serviceaccounts"),
+    ("sts", "statefulsets"),
+    ("svc", "services"),
+];
+
 /// The `--etcd-prefix` of an API server, with a slash at both ends.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Root(String);
@@ -85,6 +99,19 @@ impl Key<'_> {
     pub(crate) fn resource(&self) -> String {
         let renamed = RENAMED.iter().find(|(stored, _)| *stored == self.directory);
         self.definition().unwrap_or_else(|| renamed.map_or(self.directory, |(_, name)| name).to_owned())
+    }
+
+    /// Whether this names its resource: by the plural, the singular or a short name. A custom one needs its group too.
+    pub(crate) fn is_of(&self, name: &str) -> bool {
+        let resource = self.resource();
+        let [(plural, own_group), (word, group)] =
+            [&resource, name].map(|name| name.split_once('.').unwrap_or((name, "")));
+        // The keys of built-in resources have no group.
+        let is_built_in = own_group.is_empty() && (!group.contains('.') || group.ends_with(".k8s.io"));
+        let is_named = matches!(plural.strip_prefix(word), Some("" | "s" | "es"))
+            || word.strip_suffix('y').is_some_and(|stem| plural.strip_prefix(stem) == Some("ies"))
+            || SHORT.contains(&(word, plural));
+        is_named && (is_built_in || group == own_group)
     }
 
     /// The name of its `CustomResourceDefinition`, if the resource has a group.

@@ -24,7 +24,7 @@ impl<'a> Namespace<'a> {
     }
 
     /// The key of the Namespace object.
-    fn key(&self) -> String {
+    pub(super) fn key(&self) -> String {
         self.root.join("namespaces", self.name)
     }
 
@@ -32,18 +32,11 @@ impl<'a> Namespace<'a> {
         self.root.parse(key).is_some_and(|key| key.belongs_to(self.name))
     }
 
-    /// Skips from one resource to the next, so that the member sends no value of another namespace.
+    /// Reads one resource after the other, so that the member sends no value of another namespace.
     pub(super) async fn read(&self, live: &Live, revision: i64) -> Result<Keys, Failure> {
         let (mut keys, revision) = live.read_one(&self.key(), revision).await?;
-        let (mut from, end) = (self.root.as_str().as_bytes().to_vec(), range_end(self.root.as_str()));
-        while let Some(first) = live.first_key(&from, &end, revision).await? {
-            from = match self.root.split(&first) {
-                Some((directory, _)) => {
-                    keys.extend(live.read(&(self.root.join(directory, self.name) + "/"), revision).await?);
-                    range_end(&self.root.join(directory, ""))
-                }
-                None => [first.as_slice(), &[0]].concat(),
-            };
+        for directory in directories(&self.root, live, revision).await? {
+            keys.extend(live.read(&(self.root.join(&directory, self.name) + "/"), revision).await?);
         }
         keys.retain(|key, _| self.has(key));
         Ok(keys)
@@ -85,6 +78,21 @@ impl<'a> Namespace<'a> {
              put back only what is missing, without overwriting or deleting; or give the volumes that you need the policy \
              Retain, and delete these claims with kubectl first; nothing was changed", listed(&claims), self.name))
     }
+}
+
+/// The resources that have objects, as they are stored. It skips from one to the next.
+pub(super) async fn directories(root: &Root, live: &Live, revision: i64) -> Result<Vec<String>, Failure> {
+    let (mut found, mut from, end) = (Vec::new(), root.as_str().as_bytes().to_vec(), range_end(root.as_str()));
+    while let Some(first) = live.first_key(&from, &end, revision).await? {
+        from = match root.split(&first) {
+            Some((directory, _)) => {
+                found.push(directory.to_owned());
+                range_end(&root.join(directory, ""))
+            }
+            None => [first.as_slice(), &[0]].concat(),
+        };
+    }
+    Ok(found)
 }
 
 /// Whether a claim that may have a volume would be gone, or may get another UID or volume.

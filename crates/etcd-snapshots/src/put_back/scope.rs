@@ -1,61 +1,82 @@
-//! Which keys go back: those with a prefix, or those of a namespace of Kubernetes.
+//! Reads the keys of a selection, with those that the checks of a namespace need.
 
-use super::namespace::Namespace;
+use super::namespace::{Namespace, directories};
 use crate::database::Keys;
+use crate::selector::Selector;
 use ansible_protocol::Failure;
 use etcd_advice::refused;
+use etcd_facts::KeySelection;
 use etcd_keyspace::Live;
-use std::fmt::{self, Display, Formatter};
 
-pub(super) enum Scope<'a> {
-    Prefix(&'a str),
-    Namespace(Namespace<'a>),
+pub(super) struct Scope<'a> {
+    pub(super) selector: Selector<'a>,
+    pub(super) namespace: Option<Namespace<'a>>,
 }
 
 impl<'a> Scope<'a> {
-    pub(super) fn new(prefix: &'a str, namespace: Option<&'a str>) -> Result<Self, Failure> {
-        match namespace {
-            Some(name) => Namespace::new(prefix, name).map(Self::Namespace),
-            None if prefix.is_empty() => {
-                Err(Failure::invalid_option("prefix is empty: name the start of the keys to put back, such as /app/"))
-            }
-            None => Ok(Self::Prefix(prefix)),
+    pub(super) fn new(selection: &'a KeySelection) -> Result<Self, Failure> {
+        let selector = Selector::new(selection)?;
+        if selection.is_unset() {
+            return Err(Failure::invalid_option(
+                "prefix is empty: name the start of the keys to put back, such as /app/",
+            ));
         }
+
+        let namespace =
+            selection.namespace.as_deref().map(|name| Namespace::new(&selection.prefix, name)).transpose()?;
+        Ok(Self { selector, namespace })
     }
 
     pub(super) fn has(&self, key: &[u8]) -> bool {
-        match self {
-            Self::Prefix(prefix) => key.starts_with(prefix.as_bytes()),
-            Self::Namespace(namespace) => namespace.has(key),
-        }
+        self.namespace.as_ref().map_or_else(|| self.selector.has(key), |namespace| namespace.has(key))
     }
 
     /// Its keys in the cluster at one revision; 0 stands for the current one.
     pub(super) async fn read(&self, live: &Live, revision: i64) -> Result<Keys, Failure> {
-        match self {
-            Self::Prefix(prefix) => live.read(prefix, revision).await,
-            Self::Namespace(namespace) => Box::pin(namespace.read(live, revision)).await,
+        let Selector { selection, root, object } = &self.selector;
+        let names = match (&self.namespace, object) {
+            (Some(namespace), _) => return Box::pin(namespace.read(live, revision)).await,
+            (None, Some((_, name))) => {
+                let directories = Box::pin(directories(root, live, revision)).await?;
+                directories.iter().map(|directory| root.join(directory, name)).collect()
+            }
+            (None, None) if selection.keys.is_empty() => return live.read(&selection.prefix, revision).await,
+            (None, None) => selection.keys.clone(),
+        };
+
+        let mut keys = Keys::new();
+        for name in names.iter().filter(|name| self.has(name.as_bytes())) {
+            keys.extend(live.read_one(name, revision).await?.0);
         }
+        Ok(keys)
     }
 
     /// Refuses a source from after the accident. With `delete`, it would take the rest too.
     pub(super) fn check(&self, source: &str, then: &Keys, now: &Keys) -> Result<(), Failure> {
-        match self {
-            Self::Prefix(prefix) if then.is_empty() => Err(refused!(KeysNotFound;
-                "{source} has no key that begins with {prefix}: correct the prefix, or use an earlier snapshot or \
-                 revision; nothing was changed")),
-            Self::Prefix(_) => Ok(()),
-            Self::Namespace(namespace) => namespace.check(source, then, now),
+        let selection = self.selector.selection;
+        if let Some(namespace) = &self.namespace {
+            namespace.check(source, then, now)?;
+            let key = namespace.key();
+            if !now.contains_key(key.as_bytes())
+                && (!self.selector.has(key.as_bytes()) || selection.until_revision.is_some())
+            {
+                return Err(refused!(KeysNotFound;
+                    "namespace {} does not exist, so no object can return to it: create it, or put all of it back; nothing \
+                     was changed", namespace.name));
+            }
         }
-    }
-}
 
-/// The words after "keys".
-impl Display for Scope<'_> {
-    fn fmt(&self, formatter: &mut Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Prefix(prefix) => write!(formatter, "that begin with {prefix}"),
-            Self::Namespace(namespace) => write!(formatter, "of namespace {}", namespace.name),
-        }
+        let has = |key: &[u8]| then.contains_key(key) && self.selector.has(key);
+        let problem = match (selection.keys.iter().find(|key| !has(key.as_bytes())), &selection.object) {
+            (Some(key), _) => format!("no key {key}: correct its name"),
+            _ if then.keys().any(|key| has(key)) => return Ok(()),
+            (None, Some(_)) => {
+                format!("no key {selection}: correct its name or namespace, add the group of a custom resource")
+            }
+            (None, None) => format!("no key that begins with {}: correct the prefix", selection.prefix),
+        };
+        Err(
+            refused!(KeysNotFound; "{source} has {problem}, or use an earlier snapshot or revision; nothing was changed"),
+        )
     }
 }

@@ -202,3 +202,36 @@ fn ten_thousand_keys_return_and_no_concurrent_write_is_overwritten() {
         |index| now[index]["value"] == if index < kept { saved[index]["value"].clone() } else { json!("bmV3ZXI=") }
     ));
 }
+
+#[test]
+fn an_undo_brings_back_only_the_keys_of_its_row() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    for key in ["/users/1", "/users/10", "/users/2", "other"] {
+        cluster.etcdctl(&["put", key, "then"]);
+    }
+    let (before, path) = (revision(&cluster), save(&cluster, "before.db"));
+    cluster.etcdctl(&["del", "/users/1"]);
+    cluster.etcdctl(&["put", "/users/2", "changed within the row"]);
+    cluster.etcdctl(&["del", "other"]);
+    let (last, until_path) = (revision(&cluster), save(&cluster, "last.db"));
+    cluster.etcdctl(&["del", "", "--prefix"]);
+
+    let all = json!({ "prefix": "" });
+    let undo = |source: Value| {
+        let result = put_back(&cluster, &source, &all);
+        let keys = cluster.etcdctl(&["get", "", "--prefix", "--keys-only"]);
+        cluster.etcdctl(&["del", "", "--prefix"]);
+        assert_eq!(result["differences"]["created"], json!(Vec::from_iter(keys.split_whitespace())), "{result}");
+        result["differences"]["created"].clone()
+    };
+    assert_eq!(undo(json!({ "revision": before, "key": "/users/1" })), json!(["/users/1"]));
+    assert_eq!(undo(json!({ "revision": before, "until_revision": last })), json!(["/users/1", "other"]));
+
+    cluster.etcdctl(&["compact", &revision(&cluster).to_string()]);
+    assert_eq!(
+        undo(json!({ "path": path, "until_revision": last, "until_path": until_path })),
+        json!(["/users/1", "other"])
+    );
+    let mistyped = put_back(&cluster, &json!({ "path": path, "key": ["/users/1", "/users/"] }), &all);
+    assert_eq!(mistyped["refusals"][0]["code"], "keys_not_found", "{mistyped}");
+}
