@@ -26,10 +26,11 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
     options: &[
         Opt::new("state", Kind::Str, &[
             "What to plan: V(start), to bring members to their desired state; V(takeover), to take over members that another installer has set up; V(restart), the order of restarts; V(remove), to remove members or clusters; V(restore), to restore a snapshot or to put the previous data back; V(restore_ready), whether all hosts are ready for that; V(restored), whether the cluster has reached the requested state; V(recover), to repair clusters; V(upgrade), to upgrade clusters by one step; V(status), the state of clusters and what they need; V(maintain), what O(tags) ask for; V(perf), how fast clusters are and what is slow; V(preflight), whether hosts are ready for etcd; V(monitor), whether monitoring servers can be certified; V(jobs), the scheduled jobs of one role; V(backup), whether backups can be set up; V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged snapshot of each cluster.",
+            "V(worker) chooses a host that answers and has room, from O(indexed).",
             "V(usage_readers) chooses the members whose databases are read, and V(usage) reports what fills them.",
             "V(history) reports the changes that were read from recordings.",
         ])
-        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys", "usage_readers", "usage", "history"])
+        .choices(&["start", "restart", "remove", "restore", "restore_ready", "restored", "recover", "upgrade", "status", "maintain", "perf", "preflight", "jobs", "backup", "monitor", "consumers", "fetch", "takeover", "catalogue", "keys", "usage_readers", "usage", "history", "worker"])
         .required(),
         Opt::new("clusters", Kind::Dict, &["The clusters, as M(quorum.etcd.etcd_inventory) returned them."]),
         Opt::new("read", Kind::Dict, &["Options to fill with the results that a task registered on the hosts of the batch: the option's name, and that of the variable."]),
@@ -242,6 +243,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Ret::new("voices", "dict", "The former name of RV(delegates).").when("O(state=start)"),
         Ret::new("restore", "dict", "The plan: whether it C(moves) data, is a C(rollback) and C(sends) the snapshot; why it is C(refused), empty if all hosts are ready; the C(token) and C(initial_cluster) of the restored cluster; C(bump), how far revisions are raised; the C(snapshot), and the C(source), C(fetched) and C(digest) of its copies. Pass all of it to the next call.").when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("serving_config", "dict", "The keys of the configuration with which a host that was prepared for a restore creates no other cluster.").when("O(state=restore) or O(state=restore_ready)"),
+        Ret::new("host", "str", "The chosen host.").when("O(state=worker)"),
+        Ret::new("reachable", "list", "All hosts that have answered.").when("O(state=worker)"),
         Ret::new("same_history", "bool", "That option of M(quorum.etcd.etcd_keys).").when("O(state=keys)"),
         Ret::new("failing", "dict", "The messages for a run that fails while it is C(replacing) data, or C(starting) members.").when("O(state=restore) or O(state=restore_ready)"),
         Ret::new("proof", "dict", "The result of the check: a C(message), and C(password), whether the cluster accepts the root password of the inventory.").when("O(state=restored)"),

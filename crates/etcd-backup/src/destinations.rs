@@ -75,7 +75,7 @@ fn copy_to(
     taken: &Taken<'_>,
     warnings: &mut Vec<String>,
 ) -> Result<String, Failure> {
-    let Destination { place, packing, keep, keep_days, tiers } = destination;
+    let Destination { place, packing, keep, keep_days, tiers, .. } = destination;
     if let Some(problem) = copy::is_no_copy(place, &config.dir) {
         return Err(Failure::invalid_option(problem));
     }

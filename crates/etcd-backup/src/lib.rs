@@ -64,6 +64,7 @@ use command::What;
 pub use config::Config;
 pub use desired::DesiredCopies;
 pub use drill::{drill_file, drill_status};
+pub use record::bases::look_for_bases;
 use reports::Reports;
 use serde::Serialize;
 use serde_json::Value;

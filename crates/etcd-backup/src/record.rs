@@ -1,5 +1,7 @@
 //! Runs the recorder, and writes its status. It ends when its configuration or its executable changes, and systemd starts it again.
 
+/// The bases in destinations.
+pub(crate) mod bases;
 /// The status as metrics.
 mod metrics;
 

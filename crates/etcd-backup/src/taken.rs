@@ -1,8 +1,8 @@
 //! A snapshot that was taken.
 
 use ansible_protocol::clock;
-use etcd_history::Retention;
 use etcd_history::series::{Entry, Series};
+use etcd_history::{Retention, Saved};
 use std::path::Path;
 use std::time::Instant;
 
@@ -28,7 +28,10 @@ impl Taken<'_> {
     /// Those of these files to delete, once this one is among them. Where nothing is packed, packed files are the user's. Warns of
     /// those that another cluster with the same ID has saved.
     pub(crate) fn expired<'a>(&self, names: impl Iterator<Item = &'a str>, warnings: &mut Vec<String>) -> Vec<String> {
-        let entries: Vec<Entry> = names.filter_map(|name| self.entry(name)).collect();
+        let names: Vec<&str> = names.collect();
+        warnings.extend(self.living_parent(&names).map(|id| etcd_facts::recorder::shared_with(&id, "a destination")));
+
+        let entries: Vec<Entry> = names.into_iter().filter_map(|name| self.entry(name)).collect();
         warnings.extend(Retention::of_twins(&entries, self.name).last().map(|last| {
             format!(
                 "{} has this cluster's ID, and a revision that this cluster has not had at that time, so a clock was wrong, or another \
@@ -37,6 +40,17 @@ impl Taken<'_> {
             )
         }));
         self.retention.expired(&entries, self.name, clock::now())
+    }
+
+    /// The ID of a cluster that this one was restored from, and that has saved a snapshot here since the previous one of this cluster.
+    fn living_parent(&self, names: &[&str]) -> Option<String> {
+        let own = Saved::of_path(self.name)?;
+        let others =
+            Vec::from_iter(names.iter().filter(|name| **name != self.name).filter_map(|name| Saved::of_path(name)));
+        let previous = others.iter().filter(|other| other.id() == own.id()).map(|other| other.entry.taken).max()?;
+        let mut later =
+            others.iter().filter(|other| other.entry.taken > previous && !other.entry.is_ahead(clock::now()));
+        later.find(|other| own.lineage.has(other.id())).map(|parent| parent.id().to_owned())
     }
 
     /// The file, if it may be an earlier one of this cluster. A higher revision is from another cluster with the same ID.

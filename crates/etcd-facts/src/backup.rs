@@ -85,6 +85,18 @@ pub struct Index {
     /// The host's last restore.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_restore: Option<LastRestore>,
+    /// The cluster ID that the host's last rollback has given up.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rolled_back: Option<String>,
+    /// Those of the destinations that are only read.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub read_only: Vec<String>,
+    /// The bytes that temporary files may take in the first directory.
+    #[serde(default)]
+    pub room: Option<u64>,
+    /// The peer URLs of cluster IDs, as far as they are cheap to read.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub peer_urls: BTreeMap<String, Vec<String>>,
 }
 
 /// One of them.

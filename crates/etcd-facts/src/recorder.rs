@@ -73,8 +73,26 @@ pub struct Shipped {
     pub destination: String,
     /// The last revision that is known to be there; 0 without any.
     pub revision: i64,
-    /// For how long this host has had revisions that are not known to be there. A follower looks only once a minute.
+    /// For how long this host has had revisions that are not known to be there.
     pub lag_seconds: u64,
     /// Why the last attempt has failed.
     pub error: Option<String>,
+    /// The name of the newest base that is known to be there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub base: Option<String>,
+    /// Whether that is still there. Only the status asks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub has_base: Option<bool>,
+    /// The ID of a cluster that this one was restored from, and that still uploads there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub parent: Option<String>,
+}
+
+/// The warning about such a parent.
+#[must_use]
+pub fn shared_with(parent: &str, destination: &str) -> String {
+    format!(
+        "the cluster ID {parent}, from which this cluster was restored, still uploads to {destination}, where this one may look \
+         like its successor: in etcd_backup_copy_to of the copy, give that destination read_only: true"
+    )
 }

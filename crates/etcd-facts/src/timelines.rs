@@ -15,6 +15,9 @@ pub struct Summary {
     pub is_copy: bool,
     /// Whether any of its files is encrypted.
     pub encrypted: bool,
+    /// Whether the host that has found it lacks room for the temporary files with which it is read.
+    #[serde(default)]
+    pub lacks_room: bool,
     /// The cluster ID, and those that it was restored from.
     pub lineage: Vec<String>,
     /// The first and the last moment of each period that can be restored, oldest first.
@@ -87,6 +90,9 @@ pub struct Recipe {
     /// The revision that was reached.
     pub revision: i64,
 }
+
+/// Where a host keeps the record of a restore that was rolled back.
+pub const ROLLBACK_RECORD: &str = "/var/lib/etcd-restore/rolled-back.json";
 
 /// The part of a host's record of a restore that says how to repeat it.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]

@@ -20,6 +20,7 @@ mod recorder;
 /// The settings of a job.
 mod settings;
 
+pub use etcd_backup_program::look_for_bases;
 pub use installed::{Installed, timers};
 pub use modules::{CREDENTIALS, MetricsParams, Params, run, run_metrics};
 pub use plan::{Host, differences};

@@ -65,6 +65,7 @@ impl Settings {
             "wal_dir": self.own.wal_dir,
             "timers": true,
             "hash": extent.hashes,
+            "hash_dirs": [&self.status_dir, &self.own.data_dir],
             "logins": extent.logins,
             "timeout": if extent.hashes { 180 } else { 20 },
         });

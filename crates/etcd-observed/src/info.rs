@@ -6,6 +6,8 @@ mod contents;
 mod executable;
 /// The keys of other etcd processes on the host.
 mod foreign;
+/// The comparison of the members' data.
+mod hashes;
 /// The facts of the host.
 mod host;
 /// Whom the host's member lets in.
@@ -20,20 +22,19 @@ mod previews;
 mod usage;
 
 use ansible_protocol::{Context, ErrorKind, Failure, Fault, Object, Outcome};
-use etcd_client::{HashKvResponse, ResponseHeader};
+use etcd_client::ResponseHeader;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
-use etcd_cluster::{block_on, hex, turn};
-use etcd_facts::{AuthState, Facts, Hashes, Live, Place, Trouble};
+use etcd_cluster::{block_on, turn};
+use etcd_facts::{AuthState, Facts, Live, Place, Trouble};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::running::Files;
 use host::Host;
 use itertools::Itertools;
 pub use options::TABLE;
 use serde::Deserialize;
-use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -57,6 +58,7 @@ pub struct Params {
     cluster: bool,
     cluster_without_data: bool,
     hash: bool,
+    hash_dirs: Vec<PathBuf>,
     contents_at: Option<i64>,
     restore_file: PathBuf,
     backup_status_dir: PathBuf,
@@ -156,7 +158,7 @@ async fn own_report(connection: &Connection, serving: bool) -> (String, String) 
     let metrics = client.with_deadline(session.soon()).metrics().await;
     // Without a leader, a member may not answer at all.
     let hash = if serving {
-        hash_at(&client, 0).await.map_or_else(
+        hashes::hash_at(&client, 0).await.map_or_else(
             |failure| failure.msg,
             |hash| {
                 let revision = hash.header().map_or(0, ResponseHeader::revision);
@@ -286,7 +288,7 @@ async fn describe(
     }
     live.v2_keys = contents::has_v2_keys(session, view).await;
     if params.hash {
-        live.hashes = Some(hashes(session, view).await?);
+        live.hashes = Some(hashes::hashes(session, view, &params.hash_dirs).await?);
     }
     if let Some(revision) = params.contents_at {
         live.contents = contents::contents(session, view, revision).await?;
@@ -296,60 +298,6 @@ async fn describe(
         live.usage = usage::usage(session, view).await?;
     }
     Ok(())
-}
-
-/// The hash of all keys of each healthy member, at the newest revision that all of them have. A member that lost its
-/// last revisions has the same hash at that revision, so the newest revision of each member is returned too. While
-/// clients write, the newest revisions differ anyway.
-async fn hashes(session: &Session, view: &ClusterView) -> Result<Hashes, Failure> {
-    let mut clients = Vec::new();
-    for member in view.members.iter().filter(|member| member.health.is_healthy()) {
-        if let Some(url) = member.reached_at().first() {
-            clients.push((hex(member.id), session.connect(url).await?));
-        }
-    }
-    let mut poll = etcd_cluster::polling(Duration::from_millis(500));
-    loop {
-        poll.tick().await;
-        match hashes_once(&clients).await {
-            Ok(Some(found)) => return Ok(found),
-            Err(failure) if Instant::now() >= session.deadline() => return Err(failure),
-            Ok(None) if Instant::now() >= session.deadline() => {
-                let msg = "the members' data cannot be compared while they compact it: try again".to_owned();
-                return Err(Failure::new(Fault::Timeout, msg));
-            }
-            Ok(None) => {}
-            // A compaction may have removed the common revision. After a restore, etcd up to 3.5 also reports the first
-            // revision as compacted.
-            Err(failure) if failure.msg.contains("compacted") || failure.msg.contains("future revision") => {}
-            Err(failure) => return Err(failure),
-        }
-    }
-}
-
-/// Returns `None` if the members have compacted up to different revisions, because their hashes are then not
-/// comparable. If there are no writes, all members are at the same revision, and one call for each is enough.
-async fn hashes_once(clients: &[(String, MemberClient)]) -> Result<Option<Hashes>, Failure> {
-    let mut found = Vec::new();
-    for (_, client) in clients {
-        let hash = hash_at(client, 0).await?;
-        found.push((hash.header().map_or(0, ResponseHeader::revision), hash));
-    }
-    let revision = found.iter().map(|(revision, _)| *revision).min().unwrap_or(0);
-    let (mut members, mut revisions) = (BTreeMap::new(), BTreeMap::new());
-    let mut compacted = BTreeSet::new();
-    for ((id, client), (at, hash)) in clients.iter().zip(found) {
-        revisions.insert(id.clone(), at);
-        let hash = if at == revision { hash } else { hash_at(client, revision).await? };
-        compacted.insert(hash.compact_version());
-        members.insert(id.clone(), hash.hash());
-    }
-    Ok((compacted.len() < 2).then_some(Hashes { revision, members, revisions }))
-}
-
-/// The hash of all keys at this revision; 0 means the newest one.
-async fn hash_at(client: &MemberClient, revision: i64) -> Result<HashKvResponse, Failure> {
-    client.call("hash the keys", async |mut etcd| etcd.hash_kv(revision).await).await
 }
 
 /// The URLs on which something answers, in the given order.

@@ -11,6 +11,8 @@ mod eras;
 pub(crate) mod history;
 /// What `latest` stands for with a recording.
 mod latest;
+/// Descendants and parents of the cluster.
+mod relatives;
 /// The backups under other names.
 mod renamed;
 /// Chooses the timeline for a target, or refuses to.
@@ -222,6 +224,10 @@ impl<'a> Catalogue<'a> {
 
     /// Chooses what `file` stands for, unless it is a file.
     fn source(&self, request: &Request, file: &Location, findings: &mut Findings) -> Result<Planned, Refusal> {
+        if file.form == Form::Time {
+            self.check_descendants(request, &file.path)?;
+        }
+
         let reach = match file.form {
             Form::Plain | Form::Packed => return Ok((Vec::new(), Outcome::new(false))),
             Form::Time if !file.path.is_empty() => None,
@@ -238,6 +244,10 @@ impl<'a> Catalogue<'a> {
             let lines = chosen.lines().into_iter().chain(self.copies(&chosen)).chain(self.later(&chosen)).collect();
             (lines, Location::of(chosen.snapshot), self.histories.lineage(chosen.snapshot.id()), Some(chosen))
         };
+        if request.purpose == Purpose::Restore {
+            findings.warnings.extend(history.id().and_then(|id| self.beside_parent(id)));
+        }
+
         let mut outcome = Outcome::new(false).with("chosen", location).with("history", history.ids());
         if request.purpose == Purpose::Drill {
             let mut drills =

@@ -81,6 +81,8 @@ mod usage;
 mod v2;
 /// The order of restarts.
 mod waves;
+/// The host for work that any member can do.
+mod worker;
 /// The loss of a zone.
 mod zones;
 
@@ -164,6 +166,7 @@ pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
         Params::Consumers(request) => consumers::run(&request, context, &mut findings)?,
         Params::Catalogue(request) => catalogue::run(&request, &mut findings)?,
         Params::History(scanned) => catalogue::history::report(scanned),
+        Params::Worker(request) => worker::run(&request)?,
         Params::Keys(request) => keys::run(&request, &mut findings)?,
         Params::Takeover(request) => takeover::run(&request, context, &mut findings)?,
         Params::Fetch(fetch) => {

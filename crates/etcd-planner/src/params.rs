@@ -67,6 +67,8 @@ pub enum Params {
     History(catalogue::history::Scanned),
     /// Check a request to put keys back.
     Keys(keys::Request),
+    /// Choose a host for work that any member can do.
+    Worker(crate::worker::Request),
 }
 
 impl Params {
@@ -105,6 +107,7 @@ impl Params {
             | Self::Catalogue(catalogue::Request { clusters, .. })
             | Self::History(catalogue::history::Scanned { clusters, .. })
             | Self::Keys(keys::Request { clusters, .. })
+            | Self::Worker(crate::worker::Request { clusters, .. })
             | Self::Fetch(Fetch { clusters, .. })
             | Self::Takeover(takeover::Request { clusters, .. }) => Some(clusters),
             Self::RestoreReady(_) => None,

@@ -12,6 +12,7 @@ use etcd_cluster::{block_on, polling};
 use etcd_history::Lineage;
 use etcd_recording::segment::{Link, Record};
 use etcd_snapshots::origin;
+use futures_util::FutureExt;
 use jiff::Timestamp;
 use std::collections::VecDeque;
 use std::convert::Infallible;
@@ -24,6 +25,9 @@ use tokio::sync::mpsc::{self, UnboundedReceiver};
 const BACKLOG: (u64, u64) = (20_000, 32 << 20);
 /// How long a watch that is behind may be silent.
 const SILENCE: Duration = Duration::from_secs(60);
+/// How long changes gather in the socket, unless this many events and responses have arrived at once.
+const GATHER: Duration = Duration::from_millis(5);
+const BATCH: usize = 64;
 const BEHIND: &str = "catching up would hold up writers";
 
 /// A timeline that cannot go on, and why.
@@ -140,11 +144,7 @@ impl Follower<'_> {
             tokio::select! {
                 received = watch.receive() => {
                     received?;
-                    self.heard = Instant::now();
-                    let now = Timestamp::now();
-                    while let Some(arrived) = watch.arrived()? {
-                        self.take(arrived, now)?;
-                    }
+                    self.drain(&mut watch)?;
                 }
                 Some(answer) = answers.recv() => match answer {
                     Answer::Probe(probe) => self.compare(probe)?,
@@ -153,6 +153,27 @@ impl Follower<'_> {
                 _ = tick.tick() => self.publish()?,
             }
         }
+    }
+
+    /// Takes all that has arrived. Under load, it then lets more arrive: waking for each revision costs more than recording it.
+    fn drain(&mut self, watch: &mut Watch) -> Result<(), Stop> {
+        let (now, is_busy, mut count) = (Timestamp::now(), self.heard.elapsed() < GATHER, 0);
+        loop {
+            while let Some(arrived) = watch.arrived()? {
+                self.take(arrived, now)?;
+                count += 1;
+            }
+            if watch.receive().now_or_never().transpose()?.is_none() {
+                break;
+            }
+        }
+
+        if is_busy && (1..BATCH).contains(&count) {
+            // The connection's task has this thread too, so it waits as well.
+            thread::sleep(GATHER);
+        }
+        self.heard = Instant::now();
+        Ok(())
     }
 
     fn take(&mut self, arrived: Arrived, received: Timestamp) -> Result<(), Stop> {

@@ -7,10 +7,9 @@ use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
 use etcd_recording::segment::Record;
 use etcd_snapshots::database::draft::Reported;
+use etcd_snapshots::digest::SMALL;
 use std::time::{Duration, Instant};
 
-/// The largest database that the member is asked to hash. With the smallest keys, that takes about half a heartbeat.
-const SMALL: u64 = 4 << 20;
 /// A rebuild reads an hour beyond its target to find a hash.
 const LONGEST_PAUSE: Duration = Duration::from_secs(55 * 60);
 

@@ -1,7 +1,8 @@
 //! Brings the recording to a destination.
 //!
 //! There is no election. Each member makes sure that the destination has what it has: the leader at once, and the others after they have
-//! given the leader time. So they make up for its gaps and failures, and overlaps are harmless. Without changes, nobody makes a request.
+//! given the leader time. So they make up for its gaps and failures, and overlaps are harmless. Without changes, only the leader makes
+//! a request, once an hour.
 
 /// What a destination has of a timeline on this host.
 mod held;
@@ -11,6 +12,10 @@ mod remote;
 mod shipper;
 /// Parts of segments.
 mod slice;
+/// Complete listings.
+mod survey;
+/// Listings that skip the past.
+mod view;
 
 use crate::state::{Progress, Shared, TICK};
 use shipper::Shipper;
@@ -33,18 +38,19 @@ pub(crate) fn run(shared: &Arc<Shared>, index: usize) {
             let state = shared.state();
             (state.progress, state.leads, state.watching.is_some())
         };
-        if !leads {
-            shipper.forget();
+        if !leads || !is_watching {
+            shipper.expect_others();
         }
-        if settled == Some(progress) && !shipper.is_busy() {
+        if settled == Some(progress) && !shipper.is_busy(leads) {
             continue;
         }
         let (since, due) = *owed.get_or_insert((Instant::now(), progress));
         shared.state().shipped[index].1 = Some(since);
         // A member that is down may be the last one with its revisions.
-        let patience = if is_watching { 2 * shared.settings.grace } else { 2 * PERIOD };
+        let grace = shared.settings.grace;
+        let patience = if is_watching { (grace / 3).max(2 * PERIOD).min(2 * grace) } else { 2 * PERIOD };
         let began = Instant::now();
-        if !is_last && (began < next || !leads && since.elapsed() < patience) {
+        if !is_last && (began < next || !leads && !shipper.stands_in && since.elapsed() < patience) {
             continue;
         }
         let due = if is_last { progress } else { due };
@@ -55,6 +61,7 @@ pub(crate) fn run(shared: &Arc<Shared>, index: usize) {
         match round {
             Ok(round) => {
                 shipped.revision = round.revision.unwrap_or(shipped.revision);
+                (shipped.base, shipped.parent) = (round.base, shipper.parent.clone());
                 (settled, owed, *lacking) = (round.is_complete.then_some(progress), None, None);
             }
             Err(_) => next += (since.elapsed() / 10).min(shared.settings.grace),

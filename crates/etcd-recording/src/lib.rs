@@ -16,5 +16,5 @@ mod store;
 mod unfinished;
 
 pub use recording::{Recording, abridged};
-pub use store::{DIRECTORY, Store};
+pub use store::{DIRECTORY, Page, Store};
 pub use unfinished::{UNFINISHED, Unfinished};

@@ -4,6 +4,8 @@
 mod archive;
 /// Summarizes the timelines in a place.
 mod listing;
+/// The members of cluster IDs.
+mod members;
 /// The states that read a part of a timeline.
 mod reading;
 

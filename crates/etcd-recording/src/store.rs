@@ -42,6 +42,15 @@ pub struct Store {
     others: Vec<String>,
 }
 
+/// A part of a listing, in the order of the names.
+#[derive(Debug)]
+pub struct Page {
+    /// Its files.
+    pub pieces: Vec<Piece>,
+    /// The name that the next page follows. `None` after the last one.
+    pub next: Option<String>,
+}
+
 enum Access {
     Directory { path: PathBuf, mount: Option<PathBuf> },
     Host { host: String, path: PathBuf },
@@ -110,21 +119,31 @@ impl Store {
     ///
     /// Kind `io` or `timeout`, with the place.
     pub fn list(&mut self) -> Result<Vec<Piece>, Failure> {
-        let (mut pieces, mut empty): (Vec<_>, Vec<_>) =
-            self.listed(true)?.into_iter().partition(|piece| piece.size > 0);
+        let (mut pieces, mut empty): (Vec<_>, Vec<_>) = self.listed()?.into_iter().partition(|piece| piece.size > 0);
         // An empty file counts as missing, unless nothing else would show that its revisions have existed.
         empty.retain(|one| !pieces.iter().any(|other| other.timeline == one.timeline && other.last >= one.last));
         pieces.append(&mut empty);
         Ok(pieces)
     }
 
-    /// The same without deleted objects and empty files.
+    /// The files whose names begin with `start` and follow `after`, without deleted and empty ones. A directory has one page.
     ///
     /// # Errors
     ///
     /// Like [`Self::list`].
-    pub fn current(&mut self) -> Result<Vec<Piece>, Failure> {
-        Ok(self.listed(false)?.into_iter().filter(|piece| piece.size > 0).collect())
+    pub fn page(&mut self, start: &str, after: &str) -> Result<Page, Failure> {
+        self.begin();
+        let (mut pieces, next) = if let Access::Bucket(client) = &self.access {
+            let (objects, has_more) = client.page(start, after)?;
+            let pieces = objects.iter().filter_map(|(name, size)| Piece::read(&self.cluster, name, *size));
+            (pieces.collect(), objects.into_keys().next_back().filter(|_| has_more))
+        } else {
+            (self.listed()?, None)
+        };
+
+        pieces.retain(|piece| piece.size > 0 && piece.name.starts_with(start) && piece.name.as_str() > after);
+        pieces.sort_by(|one, other| one.name.cmp(&other.name));
+        Ok(Page { pieces, next })
     }
 
     /// What [`Self::list`] finds, by timeline.
@@ -146,7 +165,7 @@ impl Store {
         matches!(&self.access, Access::Bucket(client) if client.was_denied())
     }
 
-    fn listed(&mut self, with_deleted: bool) -> Result<Vec<Piece>, Failure> {
+    fn listed(&mut self) -> Result<Vec<Piece>, Failure> {
         let (until, mut pieces) = (self.begin(), Vec::new());
         let files = match &self.access {
             Access::Directory { path, .. } => {
@@ -160,7 +179,7 @@ impl Store {
             Access::Host { host, path } => over_ssh(host, path, until)?,
             Access::Bucket(client) => {
                 let mut sizes = client.current()?;
-                self.originals = if with_deleted { client.originals()? } else { BTreeMap::new() };
+                self.originals = client.originals()?;
                 sizes.extend(self.originals.iter().map(|(name, (size, _))| (name.clone(), *size)));
                 sizes.into_iter().map(|(name, size)| (name, size, false)).collect()
             }

@@ -24,8 +24,8 @@ pub use contents::{Contents, KeyValue, SavedMember, key_value};
 pub use damage::Damage;
 pub use etcd_keyspace::{Keys, Stored};
 pub use fingerprint::{Access, Fingerprint, Permission};
+pub(crate) use keys::{read_compacted, read_matching, read_parts};
 pub use keys::{read_keys, walk_changes};
-pub(crate) use keys::{read_matching, read_parts};
 pub use verify::{
     Snapshot, Trouble, is_other_file, read_applied, read_cluster_version, read_contents, read_members, read_revision,
     verify,

@@ -10,6 +10,7 @@ mod access;
 mod choose;
 /// Reads and verifies the database in a snapshot or a data directory.
 pub mod database;
+pub mod digest;
 /// Paths, directories and free space on the host.
 pub mod disk;
 /// The keys of files.

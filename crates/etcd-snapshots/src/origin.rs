@@ -47,6 +47,11 @@ pub(crate) fn last_restore() -> Lineage {
     recorded(&std::fs::read(RESTORE_RECORD).unwrap_or_default())
 }
 
+/// The cluster ID that this host's last rollback has given up.
+pub(crate) fn rolled_back() -> Option<String> {
+    recorded(&std::fs::read(etcd_facts::timelines::ROLLBACK_RECORD).ok()?).id().map(str::to_owned)
+}
+
 /// The ID of this host's cluster, and those that the host's last restore has made it from.
 #[must_use]
 pub fn of_cluster(id: u64) -> Lineage {

@@ -28,7 +28,7 @@ mod upload;
 mod versioning;
 
 pub use bucket::Client;
-pub use copy_to::{destinations, read_destinations};
+pub use copy_to::{cluster_in, destinations, read_destinations};
 pub use credentials::Credentials;
 pub use directory::{check_mounted, in_directory, over_ssh};
 pub use index::Search;

@@ -6,8 +6,20 @@ use serde_json::Value;
 use std::path::{Component, Path, PathBuf};
 
 const TIERS: [&str; 4] = ["keep_hourly", "keep_daily", "keep_weekly", "keep_monthly"];
-const COMMON: &[&str] =
-    &["path", "anywhere", "compression", "recipients", "keep", "keep_days", TIERS[0], TIERS[1], TIERS[2], TIERS[3]];
+const COMMON: &[&str] = &[
+    "path",
+    "anywhere",
+    "read_only",
+    "cluster",
+    "compression",
+    "recipients",
+    "keep",
+    "keep_days",
+    TIERS[0],
+    TIERS[1],
+    TIERS[2],
+    TIERS[3],
+];
 const OF_BUCKETS: &[&str] = &[
     "endpoint",
     "region",
@@ -33,6 +45,10 @@ pub struct Destination {
     pub keep_days: Option<u32>,
     /// Of how many hours, days, weeks and months to keep the last one.
     pub tiers: [u32; 4],
+    /// Whether runs only restore from it, as from the copies of another cluster.
+    pub is_read_only: bool,
+    /// The name of that cluster, if it has another one.
+    pub cluster: Option<String>,
 }
 
 /// Where a copy goes.
@@ -252,7 +268,15 @@ impl Settings<'_> {
         for (tier, key) in tiers.iter_mut().zip(TIERS) {
             *tier = self.count(key, 0)?.unwrap_or(0);
         }
+
+        let (is_read_only, cluster) = (self.flag("read_only")?.unwrap_or(false), self.text("cluster")?);
+        if cluster.is_some() && !is_read_only {
+            return Err("cluster applies only with read_only: true".into());
+        }
+
         Ok(Destination {
+            is_read_only,
+            cluster,
             place,
             packing: Packing { compresses, recipients },
             keep: self.count("keep", 1)?,

@@ -4,6 +4,9 @@
   vars:
     _etcd_snapshot_purpose: drill
 
+- name: Choose a host
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/choose_worker.yml
+
 - name: Run a drill with each
   ansible.builtin.include_tasks: drill_file.yml
   loop: "{{ _etcd_catalogue.drills | default([_etcd_inventory.file]) }}"

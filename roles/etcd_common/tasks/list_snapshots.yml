@@ -7,6 +7,8 @@
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
     damaged: "{{ _etcd_damaged | default([]) }}"
     credentials: "{{ _etcd_credentials }}"
+    dest: "{{ lookup('quorum.etcd.etcd_scratch') if _etcd_may_offer else omit }}"
+    identity: "{{ _etcd_private_key | default(omit, true) if _etcd_may_offer else omit }}"
     timeout: "{{ _etcd_parsed_backup_timeout }}"
   delegate_to: localhost
   connection: local
@@ -23,6 +25,7 @@
     data_dir: "{{ _etcd_parsed_data }}"
     wal_dir: "{{ _etcd_member.wal_dir }}"
     dirs: "{{ [_etcd_parsed_backup_dir, _etcd_parsed_rm_snapshot_dir] | select | unique }}"
+    dest: "{{ _etcd_parsed_backup_dir if _etcd_may_offer else omit }}"
     copy_to: "{{ _etcd_parsed_backup_copy_to }}"
     damaged: "{{ _etcd_damaged | default([]) }}"
     timeout: "{{ _etcd_parsed_backup_timeout }}"

@@ -41,7 +41,13 @@ mod tests {
 
     #[test]
     fn the_file_has_each_destination_and_is_recognized_as_ours() {
-        let failed = Shipped { destination: "/mnt".into(), revision: 1, lag_seconds: 9, error: Some("full".into()) };
+        let failed = Shipped {
+            destination: "/mnt".into(),
+            revision: 1,
+            lag_seconds: 9,
+            error: Some("full".into()),
+            ..Shipped::default()
+        };
         let (cluster, member) = ("a".into(), "b".into());
         let text =
             metrics(&RecorderStatus { cluster, member, destinations: vec![failed], ..RecorderStatus::default() });

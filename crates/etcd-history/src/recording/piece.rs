@@ -88,6 +88,12 @@ impl Piece {
         Self { name, time: second(self.time), unwatched: self.unwatched.map(|ends| ends.map(second)), ..self }
     }
 
+    /// What the names of its timeline begin with. Their time follows, so a store lists them in that order.
+    #[must_use]
+    pub fn stem(&self) -> &str {
+        self.name.rmatch_indices('-').nth(3).map_or("", |(end, _)| &self.name[..=end])
+    }
+
     /// Whether it is a snapshot.
     #[must_use]
     pub fn is_base(&self) -> bool {

@@ -30,6 +30,10 @@ pub const TABLE: ModuleSpec = ModuleSpec {
             .default(Default::Bool(false)),
         Opt::new("logins", Kind::Bool, &["Check the logins on the host's own member: O(login_password) for root, and an empty password for each user. Each takes the member about 0.1 s, and it logs a warning for each that it rejects."])
             .default(Default::Bool(false)),
+        Opt::new("hash_dirs", Kind::List(&Kind::Path), &[
+            "With O(hash), databases above 4 MiB are compared by snapshots, each saved for a moment in the first of these that has room.",
+            "Writes then do not wait, and the hashes are not those of etcdctl.",
+        ]).default(Default::Strs(&[])),
         Opt::new("password_file", Kind::Path, &["If this file has another password than O(login_password), O(logins) is implied. If the member rejects the password, O(configuration) leaves the file out."]),
         Opt::new("metrics", Kind::Bool, &["Return the metrics of the host's own member, and the hash of its keys, as text."]).default(Default::Bool(false)),
         Opt::new("wait", Kind::Bool, &["Wait first, at most O(timeout), while another run adds, removes or restarts a member of the cluster. It continues on its host if its controller was killed."])

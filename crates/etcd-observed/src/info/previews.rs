@@ -59,6 +59,11 @@ pub(crate) fn add(facts: &mut Facts, params: &mut Params, check_mode: bool) -> V
             ..Default::default()
         };
         facts.job_differences = etcd_scheduled::differences(jobs, &host);
+        if let Some(recorder) =
+            facts.backups.as_mut().and_then(|backups| backups.recorder.as_mut()).filter(|_| params.timers)
+        {
+            etcd_scheduled::look_for_bases(recorder);
+        }
     }
     // Its metrics need no login.
     if let Some(options) = params.perf.take().filter(|_| facts.serving) {

@@ -128,14 +128,16 @@ impl<'a> Catalogue<'a> {
     }
 
     /// Adds the option that chooses each of these cluster IDs.
-    fn offer(&self, refusal: Refusal, newest: &[&Found<'a>]) -> Refusal {
+    pub(super) fn offer(&self, refusal: Refusal, newest: &[&Found<'a>]) -> Refusal {
         let own = self.own();
         newest.iter().fold(refusal, |refusal, found| {
             let Entry { taken, revision, .. } = &found.entry;
             let is_own = if own.as_deref() == Some(found.id()) { ", which the hosts have" } else { "" };
             let (id, place) = (self.described(found.id()), address(found));
+            let urls = self.indexes.iter().find_map(|index| index.peer_urls.get(found.id()));
+            let members = urls.map(|urls| format!(", with members at {}", urls.join(" "))).unwrap_or_default();
             refusal.or(
-                &format!("for {id}{is_own}, last saved at {taken} at revision {revision} in {place}:"),
+                &format!("for {id}{is_own}{members}, last saved at {taken} at revision {revision} in {place}:"),
                 choice(found.id()),
             )
         })

@@ -28,10 +28,17 @@ impl Drills {
 }
 
 impl Catalogue<'_> {
+    /// Those that get the copies of this cluster.
+    pub(super) fn written_destinations(&self) -> BTreeSet<&String> {
+        self.indexes
+            .iter()
+            .flat_map(|index| index.destinations.iter().filter(|place| !index.read_only.contains(place)))
+            .collect()
+    }
+
     pub(super) fn drills(&self, chosen: &Chosen<'_>, decrypts: bool, findings: &mut Findings) -> Drills {
         let mut plan = Drills { drills: vec![Location::of(chosen.snapshot)], unproved: Vec::new() };
-        let destinations: BTreeSet<&String> = self.indexes.iter().flat_map(|index| &index.destinations).collect();
-        for destination in destinations {
+        for destination in self.written_destinations() {
             let mut copies =
                 self.histories.line(chosen.id()).filter(|copy| copy.item.1.destination.as_ref() == Some(destination));
             let has_any = copies.clone().next().is_some();
@@ -76,11 +83,11 @@ impl Catalogue<'_> {
             return;
         }
         let target = reach.map_or(Target::Latest, |reach| reach.target);
-        let destinations: BTreeSet<&String> = self.indexes.iter().flat_map(|index| &index.destinations).collect();
-        for destination in destinations {
+        for destination in self.written_destinations() {
             let there: Vec<&Recorded<'_>> =
                 recorded.iter().copied().filter(|one| one.summary.place == *destination).collect();
-            let missing: Vec<String> = there.iter().flat_map(|one| one.missing()).collect();
+            let missing: Vec<String> =
+                there.iter().filter(|one| !one.is_covered_by(&there)).flat_map(|one| one.missing()).collect();
             match best(&there, target).first() {
                 Some(copy) if copy.summary.encrypted && !request.decrypts => findings.warnings.push(format!(
                     "the drill does not prove the recording in {destination}, because it is encrypted: set \

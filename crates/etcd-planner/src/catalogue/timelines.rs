@@ -17,6 +17,8 @@ pub(super) struct Recorded<'a> {
     pub(super) spans: Vec<Span>,
     /// The first and the last state that can be restored, as if they were snapshots.
     ends: Vec<Indexed>,
+    /// Whether it is encrypted, and the run has no key.
+    is_locked: bool,
 }
 
 fn point(Moment { revision, time }: Moment) -> Point {
@@ -45,7 +47,7 @@ impl<'a> Recorded<'a> {
         for host in &cluster.hosts {
             for (finder, answers) in [(host.as_str(), &request.indexed), ("", &request.stored)] {
                 let timelines = answers.found.get(host).into_iter().flat_map(|index| &index.timelines);
-                all.extend(timelines.map(|summary| Self::new(finder, summary)));
+                all.extend(timelines.map(|summary| Self::new(finder, summary, request.decrypts)));
             }
         }
         all.sort_by_key(|one| (one.effort(), Reverse(one.summary.end.revision)));
@@ -53,9 +55,9 @@ impl<'a> Recorded<'a> {
         all.into_iter().unique_by(|one| (&one.summary.timeline, &one.summary.place)).collect()
     }
 
-    fn new(host: &'a str, summary: &'a Summary) -> Self {
+    fn new(host: &'a str, summary: &'a Summary, decrypts: bool) -> Self {
         let spans = summary.spans.iter().map(span).collect();
-        let new = Self { host, summary, spans, ends: Vec::new() };
+        let new = Self { host, summary, spans, ends: Vec::new(), is_locked: summary.encrypted && !decrypts };
         let ends = new.first().into_iter().chain(new.last()).map(|end| Indexed {
             place: new.path(),
             taken_at: end.time.to_string(),
@@ -102,8 +104,15 @@ impl<'a> Recorded<'a> {
     }
 
     /// Less is easier to read.
-    pub(super) fn effort(&self) -> [bool; 4] {
-        [self.summary.encrypted, self.is_remote(), self.host.is_empty(), self.summary.is_copy]
+    pub(super) fn effort(&self) -> [bool; 6] {
+        [
+            self.is_locked,
+            self.summary.lacks_room,
+            self.summary.encrypted,
+            self.is_remote(),
+            self.host.is_empty(),
+            self.summary.is_copy,
+        ]
     }
 
     fn is_remote(&self) -> bool {
@@ -164,6 +173,14 @@ impl<'a> Recorded<'a> {
         }
     }
 
+    /// Whether other timelines can restore all that it has lost, as after a recorder has filled an emptied destination again.
+    pub(super) fn is_covered_by(&self, others: &[&Self]) -> bool {
+        let end = self.summary.end.revision;
+        let mut lost = self.summary.missing.iter().copied().chain(self.spans.is_empty().then_some([end, end]));
+        let spans = others.iter().flat_map(|other| &other.spans);
+        lost.all(|ends| spans.clone().any(|span| ends.iter().all(|revision| span.has(Target::Revision(*revision)))))
+    }
+
     /// A sentence for each of its files that is lost.
     pub(super) fn missing(&self) -> Vec<String> {
         let timeline = self.described();
@@ -220,7 +237,11 @@ impl<'a> Catalogue<'a> {
                 lines.extend(era.iter().map(|(one, span)| span_row(one, span)));
                 lines.extend(described_gaps(era.iter().map(|(_, span)| *span)));
             }
-            lines.extend(self.timelines_of(id).into_iter().flat_map(Recorded::missing));
+            for one in self.timelines_of(id) {
+                let mut beside = self.timelines_of(id);
+                beside.retain(|other| other.address() == one.address());
+                lines.extend(one.missing().into_iter().filter(|_| !one.is_covered_by(&beside)));
+            }
         }
         lines
     }

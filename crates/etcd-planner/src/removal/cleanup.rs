@@ -18,6 +18,7 @@ const FILES: &[&str] = &[
     // The data that a restore has moved is kept.
     restoring::FENCE,
     restoring::NOTE,
+    etcd_facts::timelines::ROLLBACK_RECORD,
     "/etc/etcd/ca.crt",
     "/etc/etcd/server.crt",
     "/etc/etcd/server.key",

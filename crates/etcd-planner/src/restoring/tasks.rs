@@ -6,6 +6,7 @@ use super::{Plan, released};
 use crate::kubernetes::Release;
 use crate::steps::{StepList, Task};
 use ansible_protocol::{Context, Outcome};
+use etcd_facts::timelines::ROLLBACK_RECORD;
 use etcd_facts::{Directory, File, MEMBER_RECORD, Phase};
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -213,7 +214,7 @@ impl Plan {
 
     fn files(&self, note: Option<&Note>, has_unit: bool) -> Files {
         let (starts, ends) =
-            if self.rollback { (Phase::Returned, None) } else { (Phase::Starting, Some(Phase::Restored)) };
+            if self.rollback { (Phase::Returned, Phase::Returned) } else { (Phase::Starting, Phase::Restored) };
         let noted = |phase| note.map(|note| note.file(phase));
         // The restored member has another ID. The record of the host's member is written again once it serves.
         // A static pod needs no fence, because it stays down once it is stopped.
@@ -222,7 +223,10 @@ impl Plan {
             stop: note.map(|note| note.file(note.phase)).into_iter().chain(fencing).collect(),
             // The record is kept until the restore is checked, because only it shows what is left to do.
             start: noted(starts).into_iter().chain([File::absent(FENCE)]).collect(),
-            end: ends.map_or_else(|| note.map(|_| File::absent(NOTE)), noted).into_iter().collect(),
+            end: match noted(ends) {
+                Some(file) if self.rollback => vec![File { path: ROLLBACK_RECORD.into(), ..file }, File::absent(NOTE)],
+                file => file.into_iter().collect(),
+            },
         }
     }
 

@@ -6,13 +6,13 @@ use crate::report::{Finding, Urgency};
 use ansible_protocol::clock;
 use etcd_advice::Playbook;
 use etcd_facts::Job;
-use etcd_facts::recorder::{RecorderStatus, STALE_SECONDS, Shipped};
+use etcd_facts::recorder::{RecorderStatus, STALE_SECONDS, Shipped, shared_with};
 use jiff::Timestamp;
 use std::collections::BTreeSet;
 
 /// By how many seconds a recorder may be behind its cluster.
 const LAG: u64 = 60;
-/// The same for a destination, at which a follower looks only once a minute.
+/// The same for a destination.
 const COPY_LAG: u64 = 300;
 /// For how many seconds a gap is a warning. Nothing fills it, so it is a note afterwards.
 const RECENT: i64 = 86_400;
@@ -28,8 +28,27 @@ impl ClusterStatus<'_> {
             return Vec::new();
         }
         let running = self.seen.iter().filter(|(_, facts)| has_running_recorder(facts));
-        let messages = running.flat_map(|(host, facts)| self.of_recorder(host, facts));
+        let messages = running.flat_map(|(host, facts)| self.of_recorder(host, facts)).chain(self.of_destinations());
         messages.map(|message| Finding { urgency: Urgency::Warning, message }).chain(self.gaps()).collect()
+    }
+
+    /// Destinations that have lost the recording, or that a parent shares. One host may know only a base that has expired.
+    fn of_destinations(&self) -> BTreeSet<String> {
+        let running = self.seen.values().filter(|facts| has_running_recorder(facts));
+        let all = Vec::from_iter(running.filter_map(Observed::recorder).flat_map(|status| &status.destinations));
+
+        let mut messages = BTreeSet::new();
+        for Shipped { destination, has_base, parent, .. } in &all {
+            messages.extend(parent.as_ref().map(|parent| shared_with(parent, destination)));
+            let is_found = all.iter().any(|other| other.destination == *destination && other.has_base == Some(true));
+            if *has_base == Some(false) && !is_found {
+                messages.insert(format!(
+                    "{destination} has lost the base of the recording of cluster {}: find out what deletes files there; the \
+                     recorders upload it again after their next listing, or at once after systemctl restart etcd-recorder",
+                    self.cluster.name));
+            }
+        }
+        messages
     }
 
     fn of_recorder(&self, host: &str, facts: &Observed) -> Vec<String> {

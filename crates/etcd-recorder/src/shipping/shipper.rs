@@ -3,13 +3,15 @@
 use super::held::{Held, Step, held, step};
 use super::remote::Remote;
 use super::slice;
+use super::survey::Survey;
+use super::view;
 use crate::state::{Progress, Shared, TICK, new_timeline};
 use ansible_protocol::Failure;
 use etcd_history::recording::{Piece, Span, Target, Timeline};
 use etcd_recording::Store;
 use etcd_variables::Destination;
 use jiff::Timestamp;
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::panic::resume_unwind;
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
@@ -21,6 +23,8 @@ pub(super) struct Round {
     pub(super) revision: Option<i64>,
     /// False if a follower has left the newest revisions to the leader.
     pub(super) is_complete: bool,
+    /// The name of the newest base there that it follows.
+    pub(super) base: Option<String>,
 }
 
 pub(super) struct Shipper<'a> {
@@ -28,6 +32,15 @@ pub(super) struct Shipper<'a> {
     destination: &'a Destination,
     local: Store,
     remote: Option<Remote<'a>>,
+    survey: Survey,
+    /// Whether another member may have uploaded since the last round.
+    is_outdated: bool,
+    /// The timeline in the destination that has the present one.
+    followed: Option<String>,
+    /// Whether this follower uploads, because the leader does not.
+    pub(super) stands_in: bool,
+    /// See `Shipped::parent`.
+    pub(super) parent: Option<String>,
     /// The tags of own revisions, by timeline and revision.
     tags: HashMap<(String, i64), u32>,
     /// The uploaded parts of unfinished segments: by own timeline and first revision, and the timeline in the destination.
@@ -35,24 +48,39 @@ pub(super) struct Shipper<'a> {
     /// The count of hashes and leases at the last upload.
     notes: u64,
     /// A base takes long, so segments do not wait for it.
-    base: Option<JoinHandle<Result<(), Failure>>>,
+    base: Option<JoinHandle<Result<Piece, Failure>>>,
     base_failure: Option<(Instant, Failure)>,
 }
 
 impl<'a> Shipper<'a> {
     pub(super) fn new(shared: &'a Arc<Shared>, destination: &'a Destination) -> Self {
         let (local, tags, parts) = (shared.store(), HashMap::new(), BTreeMap::new());
-        Self { shared, destination, local, remote: None, tags, parts, notes: 0, base: None, base_failure: None }
+        Self {
+            shared,
+            destination,
+            local,
+            remote: None,
+            survey: Survey::new(shared),
+            is_outdated: true,
+            followed: None,
+            stands_in: false,
+            parent: None,
+            tags,
+            parts,
+            notes: 0,
+            base: None,
+            base_failure: None,
+        }
     }
 
-    /// Forgets what the destination has, because another member writes there.
-    pub(super) fn forget(&mut self) {
-        self.remote = None;
+    /// Notes that another member writes to the destination.
+    pub(super) fn expect_others(&mut self) {
+        self.is_outdated = true;
     }
 
-    /// Whether a base is on its way, or has to be tried again.
-    pub(super) fn is_busy(&self) -> bool {
-        self.base.is_some() || self.base_failure.is_some()
+    /// Whether a base is on its way or has to be tried again, or a survey needs a round.
+    pub(super) fn is_busy(&self, leads: bool) -> bool {
+        self.base.is_some() || self.base_failure.is_some() || self.survey.needs_round(leads)
     }
 
     pub(super) fn base_failure(&self) -> Option<&Failure> {
@@ -61,16 +89,8 @@ impl<'a> Shipper<'a> {
 
     /// Uploads what the destination lacks. A follower does that for its present timeline only if the revision `due` is missing.
     pub(super) fn round(&mut self, progress: Progress, due: Option<i64>) -> Result<Round, Failure> {
-        if let Some(upload) = self.base.take_if(|upload| upload.is_finished()) {
-            let result = upload.join().unwrap_or_else(|panic| resume_unwind(panic));
-            (self.base_failure, self.remote) = (result.err().map(|failure| (Instant::now(), failure)), None);
-        }
-        // Listing again shows what was deleted there.
-        let period = 2 * self.shared.settings.grace;
-        let mut remote = match self.remote.take().filter(|remote| remote.listed.elapsed() < period) {
-            Some(remote) => remote,
-            None => self.list()?,
-        };
+        let mut remote = self.look()?;
+        let due = due.filter(|_| !self.stands_in);
         let (current, confirmed) = {
             let state = self.shared.state();
             (state.current.clone(), state.confirmed)
@@ -78,12 +98,12 @@ impl<'a> Shipper<'a> {
         let mut timelines = self.local.timelines()?;
         let current = current.map(|current| current.timeline).unwrap_or_default();
         timelines.sort_by_key(|timeline| timeline.id == current);
-        let (mut round, mut bases) = (Round { revision: None, is_complete: true }, Vec::new());
+        let (mut round, mut bases) = (Round { revision: None, is_complete: true, base: None }, Vec::new());
         for own in &timelines {
             for span in own.spans() {
                 let is_current = own.id == current && span.to.revision == own.end.revision;
                 let Some(wanted) = self.wanted(own, span, is_current) else { continue };
-                if due.is_some() && self.is_young(span) {
+                if due.is_some() && self.is_young(span) && !has_begun(&remote, own, span) {
                     round.is_complete = false;
                     continue;
                 }
@@ -92,6 +112,10 @@ impl<'a> Shipper<'a> {
                     self.ship(&mut remote, own, (span, wanted), is_latest, due.filter(|_| is_current))?;
                 if is_current {
                     round.revision = Some(held.to);
+                    round.base =
+                        bases_of(&remote, &held).rfind(|base| !base.name.is_empty()).map(|base| base.name.clone());
+                    self.followed = Some(held.timeline.clone());
+                    self.stands_in |= has_uploaded && due.is_some();
                     round.is_complete &= held.to >= span.to.revision;
                     if due.is_none()
                         && !has_uploaded
@@ -109,20 +133,68 @@ impl<'a> Shipper<'a> {
         }
         self.start_base(bases.into_iter().next());
         self.merge(&mut remote, &timelines)?;
+        if self.survey.start_if_due(self.shared, self.destination) {
+            remote.await_survey();
+        }
         (self.notes, self.remote) = (progress.notes, Some(remote));
         Ok(round)
     }
 
-    /// Lists the destination. If that is ahead of this host, the next probe tells whether it is ahead of the cluster too.
-    fn list(&mut self) -> Result<Remote<'a>, Failure> {
-        let remote = Remote::list(self.shared, self.destination)?;
+    /// Takes the results of the other threads, and asks what other members have uploaded. A leader in office makes no request.
+    fn look(&mut self) -> Result<Remote<'a>, Failure> {
+        let mut remote = if let Some(remote) = self.remote.take() {
+            remote
+        } else {
+            (self.is_outdated, self.followed) = (true, None);
+            Remote::open(self.shared, self.destination)?
+        };
+        remote.renew()?;
+        self.collect(&mut remote)?;
+
+        if std::mem::take(&mut self.is_outdated) {
+            let has_grown = self.followed.as_ref().map_or(Ok(false), |timeline| remote.follow(timeline))?;
+            self.stands_in &= !has_grown && self.followed.is_some();
+            // The others may have begun another timeline.
+            if !has_grown && !self.stands_in {
+                let own = self.local.timelines()?;
+                let ids = BTreeSet::from_iter(own.iter().filter_map(|timeline| timeline.lineage.id()));
+                self.survey.pages = self.survey.pages.max(remote.skim(&ids)?);
+                self.is_outdated = ids.is_empty();
+            }
+        }
+
         if self.tags.len() > 10_000 {
             self.tags.clear();
         }
+        // If the destination is ahead of this host, the next probe tells whether it is ahead of the cluster too.
         while remote.listed.elapsed() < self.shared.settings.grace && self.is_behind(&remote) {
             thread::sleep(TICK);
         }
         Ok(remote)
+    }
+
+    fn collect(&mut self, remote: &mut Remote<'_>) -> Result<(), Failure> {
+        if let Some(upload) = self.base.take_if(|upload| upload.is_finished()) {
+            let result = upload.join().unwrap_or_else(|panic| resume_unwind(panic));
+            self.base_failure =
+                result.map(|base| self.note_base(remote, base)).err().map(|failure| (Instant::now(), failure));
+        }
+
+        if let Some(found) = self.survey.take()? {
+            let lineage = self.shared.state().current.clone().map(|current| current.lineage).unwrap_or_default();
+            self.parent = view::living_parent(&found.pieces, &lineage, Timestamp::now());
+            remote.take_survey(found.pieces);
+            let own = remote.pieces.iter().filter(|piece| piece.lineage.id() == lineage.id());
+            // The leader may be back, with another timeline.
+            self.stands_in &=
+                own.max_by_key(|piece| piece.time).map(|newest| &newest.timeline) == self.followed.as_ref();
+        }
+        Ok(())
+    }
+
+    fn note_base(&mut self, remote: &mut Remote<'_>, stored: Piece) {
+        self.survey.expires = Some(stored.lineage.clone());
+        remote.add(stored);
     }
 
     fn is_behind(&self, remote: &Remote<'_>) -> bool {
@@ -134,7 +206,9 @@ impl<'a> Shipper<'a> {
 
     /// Whether the leader may still be uploading the base that it took when this span began, at a MiB a second.
     fn is_young(&self, span: Span) -> bool {
-        let upload = Duration::from_secs(self.shared.state().database >> 20).min(self.shared.settings.timeout);
+        let (state, settings) = (self.shared.state(), &self.shared.settings);
+        let start = if state.is_ending { Duration::ZERO } else { 2 * settings.grace };
+        let upload = Duration::from_secs(state.database >> 20).min(settings.timeout).max(start);
         Timestamp::now().duration_since(span.from.time).unsigned_abs() < upload
     }
 
@@ -185,7 +259,8 @@ impl<'a> Shipper<'a> {
                 .into_iter()
                 .find(|segment| segment.last >= wanted.from.revision && segment.tag != 0);
             if first.is_some_and(|segment| segment.tag == self.tag(own, segment.last)) {
-                remote.put_base(base, &timeline.id)?;
+                let stored = remote.put_base(base, &timeline.id)?;
+                self.note_base(remote, stored);
                 self.notice(&format!("timeline {} had lost its bases, and got one again", timeline.id));
             }
         }
@@ -202,7 +277,8 @@ impl<'a> Shipper<'a> {
             own.base_for(Target::Revision(revision)).ok_or_else(|| self.shared.unwritable("a base is missing"))?;
         let mut held =
             Held { timeline: new_timeline()?, from: base.end(), to: base.last, proven: base.last, has_parted: false };
-        remote.put_base(base, &held.timeline)?;
+        let stored = remote.put_base(base, &held.timeline)?;
+        self.note_base(remote, stored);
         self.notice(&format!("timeline {} begins at revision {}", held.timeline, base.last));
         while held.to < revision {
             held = self.append(remote, own, &held)?;
@@ -250,7 +326,7 @@ impl<'a> Shipper<'a> {
             && self.base_failure.as_ref().is_none_or(|(at, _)| at.elapsed() > 2 * self.shared.settings.grace)
         {
             let (shared, destination) = (Arc::clone(self.shared), self.destination.clone());
-            self.base = Some(thread::spawn(move || Remote::list(&shared, &destination)?.put_base(&base, &timeline)));
+            self.base = Some(thread::spawn(move || Remote::open(&shared, &destination)?.put_base(&base, &timeline)));
         }
     }
 
@@ -274,14 +350,23 @@ fn segment_with(own: &Timeline, revision: i64) -> Option<&Piece> {
         .max_by_key(|segment| segment.end())
 }
 
+/// Whether the destination can restore a part of the span.
+fn has_begun(remote: &Remote<'_>, own: &Timeline, span: Span) -> bool {
+    let mut there = remote.timelines(&own.lineage).into_iter().flat_map(|timeline| timeline.spans());
+    there.any(|other| {
+        other.to.revision >= span.from.revision
+            && other.from.revision <= span.to.revision
+            && other.to.time >= span.from.time
+    })
+}
+
+fn bases_of<'a>(remote: &'a Remote<'_>, held: &'a Held) -> impl DoubleEndedIterator<Item = &'a Piece> {
+    remote.pieces.iter().filter(|piece| piece.is_base() && piece.timeline == held.timeline)
+}
+
 /// The first own base that is newer than those of the timeline in the destination, with that timeline.
 fn next_base(remote: &Remote<'_>, own: &Timeline, held: &Held) -> Option<(Piece, String)> {
-    let newest = remote
-        .pieces
-        .iter()
-        .filter(|piece| piece.is_base() && piece.timeline == held.timeline)
-        .map(Piece::end)
-        .max()?;
+    let newest = bases_of(remote, held).map(Piece::end).max()?;
     let base = own.bases().find(|base| base.end() > newest && base.last <= held.proven && !held.has_parted)?;
     Some((base.clone(), held.timeline.clone()))
 }

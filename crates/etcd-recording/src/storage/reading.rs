@@ -10,7 +10,7 @@ use etcd_history::recording::{Piece, Target, Timeline};
 use etcd_history::series::Series;
 use etcd_host::files::parent;
 use etcd_snapshots::disk;
-use etcd_snapshots::stores::{Credentials, destinations};
+use etcd_snapshots::stores::{Credentials, cluster_in, destinations};
 use etcd_variables::Place;
 use secrecy::SecretString;
 use serde::Deserialize;
@@ -119,7 +119,7 @@ impl Request {
                 let extracted = tempfile::tempdir_in(scratch)
                     .and_then(|directory| archive::extract(src, directory.path()).map(|()| directory))
                     .map_err(|error| Failure::io(format_args!("unpack the recording of {}", self.address()), error))?;
-                (Store::local(&self.cluster, extracted.path()), Some(extracted))
+                (Store::local(&self.recorded_cluster(), extracted.path()), Some(extracted))
             }
         };
         Ok((self.open(store.known_as(&self.address()))?, extracted))
@@ -145,6 +145,10 @@ impl Request {
         }
     }
 
+    fn recorded_cluster(&self) -> String {
+        cluster_in(&self.selection.place, &self.copy_to, &self.cluster)
+    }
+
     /// The place as the user knows it.
     fn address(&self) -> String {
         let place = &self.selection.place;
@@ -154,7 +158,7 @@ impl Request {
 
     fn store(&self, scratch: &Path) -> Result<Store, Failure> {
         let mut store =
-            Store::new(&self.cluster, &self.place()?, &self.credentials, Duration::from_secs(self.timeout))?;
+            Store::new(&self.recorded_cluster(), &self.place()?, &self.credentials, Duration::from_secs(self.timeout))?;
         scratch.clone_into(&mut store.scratch);
         Ok(store)
     }

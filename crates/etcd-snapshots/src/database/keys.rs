@@ -39,6 +39,14 @@ pub(crate) fn read_parts(
     Ok(keys)
 }
 
+/// The revision up to which earlier versions may be gone.
+pub(crate) fn read_compacted(file: &File) -> Result<i64, Damage> {
+    let bolt = super::verify::open(file)?;
+    let mut walk = Walk::new(&bolt);
+    let Some(meta) = walk.buckets()?.into_iter().find(|bucket| bucket.name == b"meta") else { return Ok(0) };
+    super::contents::compaction(&mut walk, &meta).map(|compaction| compaction.finished.max(compaction.scheduled))
+}
+
 /// Passes on each change that is not compacted, oldest first: its revision, its key, and `None` for a delete.
 ///
 /// # Errors

@@ -6,11 +6,25 @@ use itertools::Itertools;
 use serde_json::Value;
 
 /// The valid destinations, and the problems of the other items. Those begin with the name of the `option`.
-#[must_use]
-pub fn read_destinations(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
+fn read_all(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
     let read = |item| Destination::read(item).map_err(|problem| format!("{option} {problem}"));
     let (destinations, problems) = items.iter().map(read).partition_result();
     (Destination::together(destinations), problems)
+}
+
+/// The same without those that are only read. All that writes or deletes copies takes its destinations from here.
+#[must_use]
+pub fn read_destinations(option: &str, items: &[Value]) -> (Vec<Destination>, Vec<String>) {
+    let (mut destinations, problems) = read_all(option, items);
+    destinations.retain(|destination| !destination.is_read_only);
+    (destinations, problems)
+}
+
+/// The name of the cluster whose copies a run reads in this place.
+#[must_use]
+pub fn cluster_in(place: &str, copy_to: &[Value], own: &str) -> String {
+    let found = read_all("", copy_to).0.into_iter().find(|destination| destination.place.to_string() == place);
+    found.and_then(|destination| destination.cluster).unwrap_or_else(|| own.to_owned())
 }
 
 /// The destinations of `etcd_backup_copy_to`.
@@ -19,6 +33,6 @@ pub fn read_destinations(option: &str, items: &[Value]) -> (Vec<Destination>, Ve
 ///
 /// Kind `invalid_option`, with the first problem.
 pub fn destinations(copy_to: &[Value]) -> Result<Vec<Destination>, Failure> {
-    let (destinations, problems) = read_destinations("etcd_backup_copy_to", copy_to);
+    let (destinations, problems) = read_all("etcd_backup_copy_to", copy_to);
     problems.first().map_or(Ok(destinations), |problem| Err(Failure::invalid_option(problem)))
 }

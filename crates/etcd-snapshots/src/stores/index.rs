@@ -1,7 +1,7 @@
 //! Finds the snapshots of a cluster by their names, also those of earlier clusters with its name. Reads none of them.
 
 use super::bucket::Client;
-use super::copy_to::destinations;
+use super::copy_to::{cluster_in, destinations};
 use super::credentials::Credentials;
 use super::directory::{Listing, in_directory, over_ssh};
 use crate::origin;
@@ -11,7 +11,9 @@ use etcd_history::Lineage;
 use etcd_host::datadir;
 use etcd_host::files::recorded;
 use etcd_host::kubernetes::MemberPod;
-use etcd_variables::Place;
+use etcd_host::space::FileSystem;
+use etcd_variables::{Bucket, Place};
+use secrecy::SecretString;
 use serde::Deserialize;
 use serde_json::Value;
 use std::collections::BTreeSet;
@@ -21,8 +23,7 @@ use std::time::{Duration, Instant};
 /// The parameters.
 #[derive(Debug, Deserialize)]
 pub struct Search {
-    /// The name of the cluster.
-    pub cluster: String,
+    cluster: String,
     dirs: Vec<PathBuf>,
     copy_to: Vec<Value>,
     /// The keys for buckets.
@@ -34,6 +35,10 @@ pub struct Search {
     data_dir: Option<PathBuf>,
     wal_dir: Option<PathBuf>,
     status_file: Option<PathBuf>,
+    /// A directory in which small copies may be unpacked, to name their members.
+    pub dest: Option<PathBuf>,
+    /// The private keys for that.
+    pub identity: Option<SecretString>,
 }
 
 impl Search {
@@ -52,7 +57,20 @@ impl Search {
         });
         let restored = origin::last_restore().ids().to_vec();
         let last_restore = recorded(Path::new(origin::RESTORE_RECORD));
-        Ok((Index { cluster_id: self.cluster_id(), restored, last: self.last_backup(), last_restore, ..index }, listed))
+        let disk = self.dirs.first().and_then(|dir| FileSystem::of(dir).ok().flatten());
+        let room = Some(disk.map_or(u64::MAX, |disk| disk.free.saturating_sub(disk.reserve())));
+        Ok((
+            Index {
+                room,
+                rolled_back: origin::rolled_back(),
+                cluster_id: self.cluster_id(),
+                restored,
+                last: self.last_backup(),
+                last_restore,
+                ..index
+            },
+            listed,
+        ))
     }
 
     fn cluster_id(&self) -> Option<String> {
@@ -79,11 +97,30 @@ impl Search {
     pub fn in_buckets(&self) -> Result<(Index, Vec<Place>), Failure> {
         let places = destinations(&self.copy_to)?.into_iter().map(|destination| destination.place);
         Ok(self.index(places, |place| match place {
-            Place::Bucket(bucket) => {
-                Some(Client::new(bucket, &self.credentials, self.until()).and_then(|client| client.list()))
-            }
+            Place::Bucket(bucket) => Some(self.client(bucket).and_then(|client| client.list())),
             _ => None,
         }))
+    }
+
+    /// A client that gives up on a store that is down, because another place may have the same.
+    ///
+    /// # Errors
+    ///
+    /// For a bucket without keys.
+    pub fn client(&self, bucket: &Bucket) -> Result<Client, Failure> {
+        Client::new(bucket, &self.credentials, self.until()).inspect(|client| client.transport.give_up_soon())
+    }
+
+    /// The name of the cluster in this place.
+    #[must_use]
+    pub fn cluster_in(&self, place: &Place) -> String {
+        cluster_in(&place.to_string(), &self.copy_to, &self.cluster)
+    }
+
+    /// The size of the member's database; 0 without one.
+    #[must_use]
+    pub fn database_size(&self) -> u64 {
+        self.data_dir.as_ref().and_then(|dir| dir.join("member/snap/db").metadata().ok()).map_or(0, |found| found.len())
     }
 
     fn until(&self) -> Instant {
@@ -97,14 +134,14 @@ impl Search {
     ) -> (Index, Vec<Place>) {
         let (mut index, mut answered) = (Index::default(), Vec::new());
         for place in places {
-            let parent = place.to_string();
+            let (parent, cluster) = (place.to_string(), self.cluster_in(&place));
             let is_own = matches!(&place, Place::Directory { path, .. } if self.dirs.contains(path));
             let (destination, listed) = ((!is_own).then(|| parent.clone()), index.snapshots.len());
             match list(&place) {
                 Some(Ok(files)) => {
                     answered.push(place);
                     for (name, size, deleted) in files {
-                        match indexed(&self.cluster, &parent, &name, size) {
+                        match indexed(&cluster, &parent, &name, size) {
                             Some(own) => index.snapshots.push(Indexed { deleted, ..own }),
                             None => note_other(&mut index, &parent, &name, size),
                         }
@@ -116,6 +153,10 @@ impl Search {
             index.snapshots[listed..].iter_mut().for_each(|copy| copy.destination.clone_from(&destination));
             index.destinations.extend(destination);
         }
+
+        let read_only =
+            destinations(&self.copy_to).into_iter().flatten().filter(|destination| destination.is_read_only);
+        index.read_only = read_only.map(|destination| destination.place.to_string()).collect();
         (index, answered)
     }
 }

@@ -95,6 +95,28 @@ impl Client {
         Ok(objects.into_iter().map(|object| (object.key, object.size)).collect())
     }
 
+    /// One page of [`Self::current`]: the names that begin with `start`, and follow `after`. Also returns whether there are more.
+    ///
+    /// # Errors
+    ///
+    /// Like [`Self::list`].
+    pub fn page(&self, start: &str, after: &str) -> Result<(BTreeMap<String, u64>, bool), Failure> {
+        let prefix = self.prefix();
+        let [start, marker] = [start, after].map(|name| format!("{prefix}{name}"));
+        let (mut objects, mut next) =
+            (BTreeMap::new(), Vec::from_iter((!after.is_empty()).then_some(("start-after", marker))));
+        // A store may ignore `start-after`, and a page may have only delete markers.
+        loop {
+            let page = self.one_page(("list-type", "2"), &start, &next)??;
+            next = page.next();
+            let later = page.below(&prefix).into_iter().filter(|object| object.key.as_str() > after);
+            objects.extend(later.map(|object| (object.key, object.size)));
+            if next.is_empty() || !objects.is_empty() {
+                return Ok((objects, !next.is_empty()));
+            }
+        }
+    }
+
     /// The size and the ID of the first version of each object that was deleted or overwritten, if the keys may list those.
     ///
     /// # Errors
@@ -125,9 +147,7 @@ impl Client {
         let (prefix, mut objects, mut next) = (self.prefix(), Vec::new(), Vec::<(&str, String)>::new());
         let start = format!("{prefix}{start}");
         loop {
-            let mut query = vec![operation, ("prefix", &start), ("delimiter", "/"), ("encoding-type", "url")];
-            query.extend(next.iter().map(|(name, value)| (*name, value.as_str())));
-            let page: Page = match self.ask(&query)? {
+            let page = match self.one_page(operation, &start, &next)? {
                 Ok(page) => page,
                 Err(rejection) => return Ok(Err(rejection)),
             };
@@ -137,6 +157,17 @@ impl Client {
                 return Ok(Ok(objects));
             }
         }
+    }
+
+    fn one_page(
+        &self,
+        operation: (&str, &str),
+        start: &str,
+        position: &[(&str, String)],
+    ) -> Result<Answer<Page>, Failure> {
+        let mut query = vec![operation, ("prefix", start), ("delimiter", "/"), ("encoding-type", "url")];
+        query.extend(position.iter().map(|(name, value)| (*name, value.as_str())));
+        self.ask(&query)
     }
 
     /// Reads a document about the bucket. It fails if the store gives no answer that counts.

@@ -24,6 +24,12 @@ pub fn call_into(until: Instant, host: &str, script: &str, input: Stdio, output:
     let seconds = left.to_string();
     let mut command = Command::new("timeout");
     command.args([&seconds, "ssh", "-o", "BatchMode=yes", "-o", "ConnectTimeout=10", "-o", "ServerAliveInterval=15"]);
+    if nix::unistd::geteuid().is_root() {
+        // Firewalls block a host that logs in every few seconds. The master is this process's own, because it ends with its unit.
+        let path = format!("ControlPath=/run/quorum-etcd-ssh-{}-%C", std::process::id());
+        command.args(["-o", "ControlMaster=auto", "-o", "ControlPersist=20", "-o", &path]);
+    }
+
     let output = command.args(["--", host, script]).stdin(input).stdout(output).output();
     let output = output.map_err(|error| Failure::io("run ssh", error))?;
     if output.status.success() {

@@ -15,6 +15,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 const CONNECT: Duration = Duration::from_secs(10);
+/// How long a store that has never answered may hold up a run that has other places.
+const SOON: Duration = Duration::from_secs(1);
 /// How long a store may be silent, at least. That includes the time that a part takes to arrive there.
 const SILENCE: Duration = Duration::from_secs(180);
 /// A repeated request has the same signature, which stores accept for 15 minutes.
@@ -35,6 +37,7 @@ pub(super) struct Transport {
 #[derive(Debug, Default)]
 struct History {
     has_answered: bool,
+    gives_up_soon: bool,
     /// Since when requests fail, and the last cause.
     failing: Option<(Instant, String)>,
 }
@@ -96,6 +99,10 @@ impl Transport {
         Ok(Self { http, limit, history: Arc::default() })
     }
 
+    pub(super) fn give_up_soon(&self) {
+        self.history().gives_up_soon = true;
+    }
+
     /// Why the last request has failed, unless one has succeeded since.
     pub(super) fn last_fault(&self) -> Option<String> {
         self.history().failing.as_ref().map(|(_, cause)| cause.clone())
@@ -119,7 +126,9 @@ impl Transport {
         history.failing = Some((since, cause));
         // The pauses grow with the length of the fault.
         let pause = (since.elapsed() / 2).clamp(Duration::from_millis(200), Duration::from_secs(10));
-        (since.elapsed() < fault.patience(history.has_answered, self.limit)).then_some(pause)
+        let is_down = history.gives_up_soon && !history.has_answered;
+        let patience = if is_down { SOON } else { fault.patience(history.has_answered, self.limit) };
+        (since.elapsed() < patience).then_some(pause)
     }
 }
 

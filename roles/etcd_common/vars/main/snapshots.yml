@@ -26,6 +26,9 @@ _etcd_stays: "{{ _etcd_source.form | default('plain') == 'plain' and _etcd_sourc
 # How the paths of this run's files on a member begin. Another run leaves them alone.
 _etcd_run_file: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_parsed_backup_dir }}/.quorum-restore-run-{{ lookup('quorum.etcd.etcd_scratch') | basename }}
+# Whether a restore may have to offer several clusters, each with its members.
+_etcd_may_offer: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_snapshot_purpose | default('') == 'restore' and not _etcd_parsed_snapshot_cluster_id }}
 # Where lend_snapshot.yml puts the snapshot there.
 _etcd_lent: "{{ _etcd_run_file }}.db"  # noqa: var-naming[no-role-prefix]
 # Where fetch_recording.yml puts the files of a recording: on their host, and on this machine.
