@@ -45,6 +45,13 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
             &["Do not promote the member. A voter stays a voter, because etcd cannot make it a learner again."],
         )
         .default(Default::Bool(false)),
+        Opt::new(
+            "standing_learners",
+            Kind::List(&Kind::Str),
+            &["The peer URLs of members that stay learners. If they are as many as O(max_learners), a new member is added as a voter, and V(withdrawn) removes it as such."],
+        )
+        .default(Default::Strs(&[])),
+        Opt::new("max_learners", Kind::Int, &["The cluster's C(max-learners), which etcd has from 3.6."]).default(Default::Int(1)),
         Opt::new("cluster_id", Kind::Str, &["The ID of the cluster. The task fails if the endpoints belong to another one."]),
         Opt::new(
             "names",

@@ -75,9 +75,11 @@ class Step:
 
     def _members(self) -> list[str]:
         """How far a step is that the plan repeats for one wave of members after the other."""
-        waves = {index: len(step.get("hosts", [])) for index, step in enumerate(self._plan) if step.get("name") == self.planned.get("name")}
-        reached = sum(count for index, count in waves.items() if index <= self._index)
-        return [f"{reached} of {sum(waves.values())} members"] if len(waves) > 1 and reached else []
+        waves = {index: step.get("hosts", []) for index, step in enumerate(self._plan) if step.get("name") == self.planned.get("name")}
+        members = {host for hosts in waves.values() for host in hosts}
+        reached = {host for index, hosts in waves.items() if index <= self._index for host in hosts}
+        is_wave = 0 < len(waves[self._index]) < len(members)
+        return [f"{len(reached)} of {len(members)} members"] if is_wave else []
 
     def finished(self) -> str:
         """Its line. The name of a single task says more than that of its step."""

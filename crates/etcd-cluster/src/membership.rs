@@ -85,6 +85,12 @@ impl Peer {
     }
 }
 
+/// A number of learners, for messages.
+#[must_use]
+pub fn learners(count: usize) -> String {
+    if count == 1 { "one learner".to_owned() } else { format!("{count} learners") }
+}
+
 /// The members of a cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Roster {

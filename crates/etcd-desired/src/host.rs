@@ -140,7 +140,7 @@ fn host<'a>(
     let security = &member.security;
     let wal_dir = member.wal_dir.clone().unwrap_or_else(|| format!("{}/member/wal", member.data_dir));
     Host {
-        options: options(member, &desired, &wal_dir, params),
+        options: options(cluster, member, &desired, &wal_dir, params),
         inspection: inspection(member, &desired, steps),
         desired,
         address: member.address,
@@ -191,8 +191,8 @@ fn inspection(member: &Member, desired: &Desired, steps: Steps) -> Vec<&'static 
     inspection
 }
 
-/// Those for a `connection`, those that locate the `member`, and those of `etcd_data`.
-fn options(member: &Member, desired: &Desired, wal_dir: &str, run: &Inventory) -> Value {
+/// Those for a `connection`, those that locate the `member`, those of `etcd_data`, and those of `etcd_member` for `joining`.
+fn options(cluster: &Cluster, member: &Member, desired: &Desired, wal_dir: &str, run: &Inventory) -> Value {
     let role = run.role.as_str();
     let own = Security { files: ClientFiles::default(), ..member.security.clone() };
     let mut connection = json!(if GUESTS.contains(&role) { &member.security } else { &own }.connection());
@@ -202,8 +202,10 @@ fn options(member: &Member, desired: &Desired, wal_dir: &str, run: &Inventory) -
     }
     connection["endpoints"] = json!(desired.jobs.member.endpoints);
     connection["login_user"] = json!("root");
+    let learners = cluster.members.iter().filter(|other| other.learns).map(|other| &other.peer_url);
     json!({
         "connection": connection,
+        "joining": { "standing_learners": Vec::from_iter(learners), "max_learners": cluster.max_learners() },
         "member": { "binary": desired.configuration.etcd_binary, "data_dir": member.data_dir, "wal_dir": wal_dir },
         "data": { "data_dir": member.data_dir, "wal_dir": member.wal_dir },
     })

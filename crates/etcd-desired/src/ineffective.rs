@@ -77,7 +77,7 @@ pub(crate) fn overridden(cluster: &Cluster, hosts: &BTreeMap<String, Object>, mo
     let mut found: BTreeMap<(String, String), Vec<&str>> = BTreeMap::new();
     for (host, variables) in cluster.hosts.iter().filter_map(|host| Some((host, hosts.get(host)?))) {
         let mut reasons = vec![
-            ("etcd_defrag_schedule", cluster.hosts.len() == 1, "a single member would not answer meanwhile"),
+            ("etcd_defrag_schedule", cluster.voters().count() == 1, "a single member would not answer meanwhile"),
             ("etcd_targets_dir", !monitored, "the inventory has no hosts in the group infra"),
         ];
         let method = text_or_default(variables, "etcd_install_method");

@@ -74,6 +74,17 @@ impl Cluster {
         self.members.iter().any(|member| member.is_forced(force))
     }
 
+    /// The members that do not stay learners.
+    pub fn voters(&self) -> impl Iterator<Item = &Member> {
+        self.members.iter().filter(|member| !member.learns)
+    }
+
+    /// How many learners each of its members allows.
+    #[must_use]
+    pub fn max_learners(&self) -> usize {
+        self.members.iter().map(|member| member.max_learners.unwrap_or(1)).min().unwrap_or(1)
+    }
+
     /// Whether the inventory turns a job off on all its hosts.
     #[must_use]
     pub fn turns_off(&self, job: Job) -> bool {
@@ -142,6 +153,9 @@ pub struct Member {
     pub joins: bool,
     /// Whether it stays a learner after it has joined (`etcd_learner`).
     pub learns: bool,
+    /// `max-learners`, which etcd has from 3.6.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub max_learners: Option<usize>,
     /// The WAL directory, if it is outside of the data directory.
     pub wal_dir: Option<String>,
     /// The requested version or series of etcd.

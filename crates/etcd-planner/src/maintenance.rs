@@ -312,7 +312,7 @@ impl ClusterStatus<'_> {
                 "{} of cluster {name} does not serve, and a member is defragmented only while all others do: bring it back first; {status} says how",
                 listed.label())
         }));
-        let joining = self.cluster.members.iter().filter(|member| !member.learns).filter_map(|member| {
+        let joining = self.cluster.voters().filter_map(|member| {
             let listed = self.listed(member).filter(|listed| listed.healthy && listed.is_learner)?;
             Some(refusal!(DefragUnsafe, member.host, converge = Playbook::Etcd.run().limit(&member.host);
                 "{} of cluster {name} is still a learner: promote it first: {converge}", listed.label()))

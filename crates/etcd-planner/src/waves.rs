@@ -29,7 +29,7 @@ pub(crate) fn order(
 /// Warnings about clusters that have no quorum while one of these hosts restarts.
 pub(crate) fn interruptions(clusters: &BTreeMap<String, Cluster>, waves: &BTreeMap<String, usize>) -> Vec<String> {
     let is_interrupted = |cluster: &&Cluster| {
-        let voters: Vec<_> = cluster.members.iter().filter(|member| !member.learns).collect();
+        let voters: Vec<_> = cluster.voters().collect();
         voters.len() < 3 && voters.iter().any(|member| waves.contains_key(&member.host))
     };
     let warning = |cluster: &Cluster| {
@@ -43,7 +43,7 @@ pub(crate) fn interruptions(clusters: &BTreeMap<String, Cluster>, waves: &BTreeM
 
 /// Whether restarts wait for Patroni. After members have changed, it may know only one of them.
 pub(crate) fn awaits_consumers(cluster: &Cluster) -> bool {
-    cluster.has_consumers && cluster.members.len() > 2 && !cluster.is_forced(Force::InUse)
+    cluster.has_consumers && cluster.voters().count() > 2 && !cluster.is_forced(Force::InUse)
 }
 
 /// The restarts as steps.

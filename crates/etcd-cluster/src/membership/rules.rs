@@ -14,17 +14,18 @@ impl Roster {
     /// # Errors
     ///
     /// Fails with kind `quorum_risk` if too few voters serve, or if a voter would be added to a single member; with
-    /// kind `conflict` if there is a learner already.
-    pub fn add(&self, learner: bool) -> Result<(), Failure> {
+    /// kind `conflict` if there are `max_learners` learners already.
+    pub fn add(&self, learner: bool, max_learners: usize) -> Result<(), Failure> {
         let what = "a member cannot be added";
         self.decides(what)?;
         let voters = self.voters().count();
-        if let (true, Some(other)) = (learner, self.peers.iter().find(|peer| !peer.voter)) {
+        let is_full = learner && self.peers.len() - voters >= max_learners;
+        if let (true, Some(other)) = (is_full, self.peers.iter().find(|peer| !peer.voter)) {
             let state =
                 if other.standing == Standing::Unstarted { "has not started yet" } else { "is still a learner" };
             return Err(refused!(SeveralLearners, remove = Command::remove_member(other.address());
-                "a learner cannot be added, because {} {state}, and etcd allows one learner at a time: wait until it \
-                 is promoted, or remove it: {remove}", other.label));
+                "a learner cannot be added, because {} {state}, and etcd allows {} at a time: wait until it \
+                 is promoted, or remove it: {remove}", other.label, super::learners(max_learners)));
         }
         if !learner && voters == 1 {
             return Err(refused!(QuorumLoss;

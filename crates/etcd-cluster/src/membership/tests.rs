@@ -92,7 +92,7 @@ proptest! {
     fn adding(roster in clusters(), learner: bool) {
         let mut etcd = Etcd::of(&roster);
         let done = etcd.add(learner);
-        match roster.add(learner) {
+        match roster.add(learner, 1) {
             Ok(()) => prop_assert!(done.is_ok() && etcd.has_quorum(), "{:?}", done),
             Err(failure) => {
                 prop_assert!(done.is_err() || !etcd.has_quorum(), "{}", failure);
@@ -219,10 +219,10 @@ fn three(states: [u8; 3]) -> Roster {
 #[test_case(roster(&[(false, 0)], 0, None).remove(1), "cannot remove member etcd-1 (1): it is the only voter, and its removal would delete the cluster with its data; to remove the whole cluster: ./etcd-rm.yml"; "the last one")]
 #[test_case(roster(&[(false, 0), (false, 0), (false, 0), (false, 6), (false, 8)], 0, None).remove(4), "cannot remove member etcd-4 (4): etcd-5 (5) has never started, and the cluster could not lose another member during the removal: start etcd on 10.0.0.5, or remove that one first: bin/etcd-rm 10.0.0.5; to remove etcd-4 (4) anyway: -e etcd_force=remove"; "no reserve")]
 #[test_case(three([0, 0, 0]).remove(10), "there is no member a; the members are etcd-1 (1), etcd-2 (2), etcd-3 (3)"; "unknown")]
-#[test_case(three([0, 0, 6]).add(true), "a member cannot be added, because 2 of 4 voters would be below the quorum of 3; etcd-3 (3) is down (no answer); bring etcd-3 (3) back first, then run the same command again"; "a learner beside one that is down")]
-#[test_case(roster(&[(false, 0), (false, 0), (false, 6)], 0, Some("3.4.23")).add(true), "a member cannot be added, because this version of etcd requires that all 3 voters are connected; etcd-3 (3) is down (no answer); bring etcd-3 (3) back first, then run the same command again"; "older")]
-#[test_case(roster(&[(false, 0), (true, 8)], 0, None).add(true), "a learner cannot be added, because etcd-2 (2) has not started yet, and etcd allows one learner at a time: wait until it is promoted, or remove it: bin/etcd-rm 10.0.0.2"; "two learners")]
-#[test_case(roster(&[(false, 0)], 0, None).add(false), "a voter is not added to a cluster of one member, because the cluster would have no quorum until the new one has started: add it as a learner, and promote it later"; "two voters")]
+#[test_case(three([0, 0, 6]).add(true, 1), "a member cannot be added, because 2 of 4 voters would be below the quorum of 3; etcd-3 (3) is down (no answer); bring etcd-3 (3) back first, then run the same command again"; "a learner beside one that is down")]
+#[test_case(roster(&[(false, 0), (false, 0), (false, 6)], 0, Some("3.4.23")).add(true, 1), "a member cannot be added, because this version of etcd requires that all 3 voters are connected; etcd-3 (3) is down (no answer); bring etcd-3 (3) back first, then run the same command again"; "older")]
+#[test_case(roster(&[(false, 0), (true, 8)], 0, None).add(true, 1), "a learner cannot be added, because etcd-2 (2) has not started yet, and etcd allows one learner at a time: wait until it is promoted, or remove it: bin/etcd-rm 10.0.0.2"; "two learners")]
+#[test_case(roster(&[(false, 0)], 0, None).add(false, 1), "a voter is not added to a cluster of one member, because the cluster would have no quorum until the new one has started: add it as a learner, and promote it later"; "two voters")]
 #[test_case(roster(&[(false, 0), (true, 8)], 0, None).promote(2), "member etcd-2 (2) cannot be promoted: it has never started; start etcd there, then run the same command again"; "promote what never started")]
 #[test_case(roster(&[(false, 0), (true, 6)], 0, None).promote(2), "member etcd-2 (2) cannot be promoted, because 1 of 2 voters would be below the quorum of 2; etcd-2 (2) is down (no answer); bring etcd-2 (2) back first, then run the same command again"; "promote what is down")]
 #[test_case(three([0, 0, 0]).promote(2), "member etcd-2 (2) cannot be promoted: it is a voter already"; "promote a voter")]

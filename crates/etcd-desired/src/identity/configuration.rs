@@ -70,7 +70,8 @@ pub(crate) fn environment(cluster: &Cluster) -> File {
         named.filter(|named| cluster.members.iter().all(|member| member.security.client.as_ref() == Some(named)));
     let client = client.unwrap_or_default();
     let values = json!({
-        "endpoints": cluster.endpoints.join(","),
+        // A learner refuses most requests.
+        "endpoints": Vec::from_iter(cluster.voters().map(|member| member.client_url.as_str())).join(","),
         "tls": tls,
         "cert": client.cert,
         "key": client.key,

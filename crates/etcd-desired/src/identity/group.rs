@@ -107,11 +107,12 @@ pub(super) fn shared_addresses(clusters: &BTreeMap<String, Cluster>) -> Vec<Refu
 /// Warnings about settings that are allowed but not recommended.
 pub(super) fn advice(params: &Inventory, cluster: &Cluster) -> Vec<String> {
     let mut warnings = Vec::new();
-    let count = cluster.members.len();
+    let count = cluster.voters().count();
     if count > 0 && count.is_multiple_of(2) && !params.removes {
         let tolerated = count - (count / 2 + 1);
+        let members = if count == cluster.members.len() { "members" } else { "voters" };
         warnings.push(format!(
-            "cluster {} has {count} members: it survives the loss of {tolerated}, no more than with {}; use an odd number",
+            "cluster {} has {count} {members}: it survives the loss of {tolerated}, no more than with {}; use an odd number",
             cluster.name,
             count - 1
         ));

@@ -118,6 +118,7 @@ pub(super) fn read(
         zone: text_or_default(variables, "etcd_zone").trim().to_owned(),
         joins: text_or_default(variables, "etcd_init") == "existing",
         learns: flag(variables, "etcd_learner") == Some(true),
+        max_learners: extra(variables, "max-learners").and_then(|count| count.parse().ok()),
         wal_dir: extra(variables, "wal-dir"),
         version: text(variables, "etcd_version"),
         // An invalid value is already reported.

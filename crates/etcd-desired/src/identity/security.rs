@@ -169,6 +169,12 @@ pub(crate) fn gateway_warning(cluster: &Cluster) -> Option<String> {
     })
 }
 
+/// Whether a client gets in without a certificate. Kubernetes has no users in etcd, and relies on certificates alone.
+fn admits_anybody(security: &Security) -> bool {
+    !security.tls
+        || [Opening::AnonymousClients, Opening::PlainNetwork].iter().any(|opening| security.openings.contains(opening))
+}
+
 /// Warnings about protection that is turned off.
 pub(super) fn warnings(cluster: &Cluster) -> Vec<String> {
     let any = |has: fn(&Security) -> bool| cluster.members.iter().any(|member| has(&member.security));
@@ -182,7 +188,7 @@ pub(super) fn warnings(cluster: &Cluster) -> Vec<String> {
             "serves clients without TLS too: once all of them use https, remove etcd_plain_clients",
         ),
         (
-            any(|security| !security.authentication),
+            any(|security| !security.authentication && admits_anybody(security)),
             "has no authentication (etcd_authentication), so each client can read and write all keys",
         ),
     ];

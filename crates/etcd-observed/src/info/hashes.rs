@@ -13,12 +13,13 @@ use std::path::PathBuf;
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// The hash of all keys of each healthy member, at the newest revision that all of them have. A member that lost its
+/// The hash of all keys of each healthy voter, at the newest revision that all of them have. A member that lost its
 /// last revisions has the same hash at that revision, so the newest revision of each member is returned too. While
 /// clients write, the newest revisions differ anyway.
 pub(super) async fn hashes(session: &Session, view: &ClusterView, scratch: &[PathBuf]) -> Result<Hashes, Failure> {
     let mut clients = Vec::new();
-    for member in view.members.iter().filter(|member| member.health.is_healthy()) {
+    // A learner refuses the requests.
+    for member in view.voters().filter(|member| member.health.is_healthy()) {
         if let Some(url) = member.reached_at().first() {
             clients.push((hex(member.id), session.connect(url).await?));
         }

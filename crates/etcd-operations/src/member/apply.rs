@@ -125,10 +125,10 @@ impl<'a> Work<'a> {
                 }
                 return Ok(Err(Trouble::Awaited));
             }
-            Step::Announce => {
+            Step::Announce | Step::AnnounceVoter => {
                 // During a downgrade, etcd only lets members with the older release join.
                 downgrade::cancel(client).await?;
-                calls::add(client, &what, urls, true).await
+                calls::add(client, &what, urls, step == Step::Announce).await
             }
             Step::Update(id) => calls::update(client, &what, id, urls).await,
             Step::Promote(id) => calls::promote(client, &what, id).await,
@@ -217,7 +217,7 @@ fn is_temporary(step: Step, rejection: Rejection) -> bool {
         // etcd counts peers as connected only after a while, and learners catch up.
         Rejection::Unhealthy | Rejection::NotInSync | Rejection::NotLeader => true,
         // An ID is a hash of the peer URLs and the current second, and a removed one cannot be used again.
-        Rejection::NotFound | Rejection::IdExists => step == Step::Announce,
+        Rejection::NotFound | Rejection::IdExists => matches!(step, Step::Announce | Step::AnnounceVoter),
         Rejection::TooManyLearners | Rejection::NotLearner | Rejection::NotEnoughStarted | Rejection::PeerUrlExists => {
             false
         }
@@ -231,6 +231,7 @@ fn wants_new_login(learner: &MemberView) -> bool {
 fn what(view: &ClusterView, step: Step, desired: &Desired) -> String {
     match step {
         Step::Announce => format!("add {} as a learner", desired.label()),
+        Step::AnnounceVoter => format!("add {} as a voter", desired.label()),
         Step::Update(id) => format!("change the peer URLs of {}", view.label(id)),
         Step::Promote(id) => format!("promote {}", view.label(id)),
         Step::MoveLeadership(id) => format!("move leadership away from {}", view.label(id)),

@@ -16,6 +16,8 @@ pub struct Params {
     peer_urls: Vec<String>,
     id: Option<String>,
     learner: bool,
+    standing_learners: Vec<String>,
+    max_learners: usize,
     cluster_id: Option<String>,
     names: BTreeMap<String, String>,
     force: bool,
@@ -40,6 +42,9 @@ pub(crate) struct Desired {
     pub(crate) id: Option<u64>,
     /// Whether the member stays a learner.
     pub(crate) learner: bool,
+    /// The peer URLs of all members that stay learners.
+    pub(crate) standing_learners: Vec<String>,
+    pub(crate) max_learners: usize,
     pub(crate) cluster_id: Option<u64>,
     /// Peer URLs with the names of members that have none yet.
     pub(crate) names: Vec<(String, String)>,
@@ -91,6 +96,8 @@ impl Params {
             peer_urls: self.peer_urls.clone(),
             id,
             learner: self.learner,
+            standing_learners: self.standing_learners.clone(),
+            max_learners: self.max_learners,
             cluster_id,
             names: self.names.clone().into_iter().collect(),
             force: self.force,

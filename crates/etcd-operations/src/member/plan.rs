@@ -15,6 +15,8 @@ pub(crate) enum Step {
     Done,
     /// Add the member as a learner.
     Announce,
+    /// Add it as a voter, because it cannot be a learner.
+    AnnounceVoter,
     /// Change its peer URLs.
     Update(u64),
     /// Wait until another task has started it.
@@ -33,7 +35,7 @@ impl Step {
     /// The action in the result; none for waiting.
     pub(crate) fn action(self) -> Option<&'static str> {
         match self {
-            Self::Announce => Some("announced"),
+            Self::Announce | Self::AnnounceVoter => Some("announced"),
             Self::Update(_) => Some("updated"),
             Self::Promote(_) => Some("promoted"),
             Self::MoveLeadership(_) => Some("leadership_moved"),
@@ -101,7 +103,8 @@ pub(crate) fn next(view: &ClusterView, desired: &Desired) -> Result<Step, Failur
     match (desired.state, target) {
         (State::Absent | State::Withdrawn, None) => Ok(Step::Done),
         (State::Withdrawn, Some(member)) => {
-            let waiting = member.is_learner && member.health == Health::Unstarted;
+            let is_new = member.is_learner || (joins_as_voter(view, desired) && roster.remove(member.id).is_ok());
+            let waiting = is_new && member.health == Health::Unstarted;
             Ok(if waiting { Step::Remove(member.id) } else { Step::Done })
         }
         (State::Absent, Some(member)) => {
@@ -122,8 +125,11 @@ pub(crate) fn next(view: &ClusterView, desired: &Desired) -> Result<Step, Failur
                 let msg = format!("{} is not a member yet: set peer_urls to add it", desired.label());
                 return Err(Failure::invalid_option(msg));
             }
-            roster.add(true).map_err(|refusal| refusal.context(format!("cannot add {}", desired.label())))?;
-            Ok(Step::Announce)
+            let learns = !joins_as_voter(view, desired);
+            roster
+                .add(learns, desired.max_learners)
+                .map_err(|refusal| refusal.context(format!("cannot add {}", desired.label())))?;
+            Ok(if learns { Step::Announce } else { Step::AnnounceVoter })
         }
         (_, Some(member)) if !is_at(member, desired) => {
             roster.update(member.id)?;
@@ -132,6 +138,13 @@ pub(crate) fn next(view: &ClusterView, desired: &Desired) -> Result<Step, Failur
         (State::Announced, Some(_)) => Ok(Step::Done),
         (State::Present, Some(member)) => start_and_promote(&roster, member, desired),
     }
+}
+
+/// Whether learners that are never promoted take all places. A single voter would lose its quorum to a second one that has not started.
+fn joins_as_voter(view: &ClusterView, desired: &Desired) -> bool {
+    let stands =
+        |member: &&MemberView| member.is_learner && address::share_url(&member.peer_urls, &desired.standing_learners);
+    !desired.learner && view.voters().count() > 1 && view.members.iter().filter(stands).count() >= desired.max_learners
 }
 
 fn start_and_promote(roster: &Roster, member: &MemberView, desired: &Desired) -> Result<Step, Failure> {
@@ -156,12 +169,12 @@ pub(crate) fn after(mut view: ClusterView, step: Step, desired: &Desired) -> Clu
     };
     match step {
         Step::Done => {}
-        Step::Announce => view.members.push(MemberView {
+        Step::Announce | Step::AnnounceVoter => view.members.push(MemberView {
             id: 0,
             name: String::new(),
             peer_urls: desired.peer_urls.clone(),
             client_urls: vec![],
-            is_learner: true,
+            is_learner: step == Step::Announce,
             health: Health::Unstarted,
             status: None,
         }),

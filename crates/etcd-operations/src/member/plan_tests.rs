@@ -65,6 +65,8 @@ fn desired(state: State, id: u64) -> Desired {
         peer_urls: vec![url(id)],
         id: None,
         learner: false,
+        standing_learners: vec![],
+        max_learners: 1,
         cluster_id: None,
         names: vec![],
         force: false,
@@ -93,6 +95,7 @@ fn options() -> impl Strategy<Value = Desired> {
     let states = [State::Announced, State::Present, State::Absent];
     (0..3usize, 1..10u64, any::<bool>(), any::<bool>(), 0..4u8).prop_map(move |(state, id, learner, force, which)| {
         let mut desired = Desired { learner, force, ..desired(states[state], id) };
+        desired.standing_learners = [2, 3, 4].map(url).into();
         match which {
             0 => desired.name = None,
             1 => desired.peer_urls = vec![],
@@ -166,6 +169,20 @@ fn the_urls_of_a_learner_are_kept_if_a_change_could_promote_it() {
         let step = next(&view(members, 0), &desired).map_err(|failure| failure.kind);
         assert_eq!(step, if allowed { Ok(Step::Update(2)) } else { Err(ErrorKind::VersionGate) });
     }
+}
+
+#[test]
+fn a_voter_joins_beside_a_standing_learner() {
+    let mut cluster = three();
+    cluster.members[2].is_learner = true;
+    let beside = |state| Desired { standing_learners: vec![url(3)], ..desired(state, 4) };
+
+    let (steps, announced) = predict(&cluster, &beside(State::Announced)).unwrap();
+    assert_eq!(steps, [Step::AnnounceVoter]);
+    assert_eq!(next(&announced, &beside(State::Withdrawn)).unwrap(), Step::Remove(0));
+    assert_eq!(next(&cluster, &Desired { max_learners: 2, ..beside(State::Announced) }).unwrap(), Step::Announce);
+    // A learner that is about to be promoted makes room.
+    assert_eq!(refused(&cluster, &desired(State::Announced, 4)).kind, ErrorKind::Conflict);
 }
 
 #[test]

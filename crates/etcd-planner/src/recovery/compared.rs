@@ -41,8 +41,7 @@ impl ClusterRecovery<'_> {
         let voters = || live.members.iter().filter(|listed| !listed.is_learner);
         // A single voter has nothing to be compared with. If there are more, a quorum means that at least two serve, even if only one can
         // be reached.
-        let healthy = live.members.iter().filter(|listed| listed.healthy);
-        if healthy.count() < 2 && voters().count() < 2 && !live.has_alarm(AlarmKind::Corrupt) {
+        if voters().count() < 2 && !live.has_alarm(AlarmKind::Corrupt) {
             return Compared::Known(Sameness::default());
         }
         let Some(delegate) = self.delegate(live, &|_| true) else {
@@ -127,7 +126,9 @@ impl ClusterRecovery<'_> {
         }
         let stays = |listed: &LiveMember| !gone.iter().any(|(_, goes)| goes.id == listed.id);
         let mut staying = live.members.iter().filter(|listed| stays(listed) && listed.started);
-        let same = staying.all(|listed| sameness.right.contains(&listed.id.as_str()));
+        // A learner has no hash.
+        let same = staying
+            .all(|listed| sameness.right.contains(&listed.id.as_str()) || (listed.is_learner && !live.accuses(listed)));
         let Some(delegate) = self.delegate(live, &stays).filter(|_| same) else {
             let sentence = refusal!(RepairIncomplete, name;
                 "cluster {name} has the alarm CORRUPT and rejects writes: it is disarmed once all members serve and have the same data");

@@ -1,10 +1,10 @@
 //! Plans force-new-cluster, which continues with the data of one member when the quorum is lost for good.
 
 use super::cluster::ClusterRecovery;
-use super::remains::{Remains, with_logs};
+use super::remains::{Found, Remains, with_logs};
 use super::{Action, Recovery};
 use crate::observed::Observed;
-use etcd_advice::{Playbook, Refusal, refusal};
+use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_facts::{Force, Member};
 use itertools::Itertools;
 
@@ -15,13 +15,20 @@ impl ClusterRecovery<'_> {
         let Some((_, own)) = remains.whole.iter().find(|(member, _)| member.host == from.host) else {
             return vec![self.unusable(from, remains)];
         };
+        if !self.votes(remains, (from, own)) {
+            let newest = self.newest(remains, &remains.whole).unwrap_or((from, own));
+            return vec![refusal!(SurvivorUnusable, from.host, next = self.continuing_with(remains, newest);
+                "the member on {} is a learner, so force-new-cluster would leave cluster {name} without a voter; to continue with the newest data, that of {}: {next}",
+                from.host, newest.0.host)];
+        }
+
         let mut problems = Vec::new();
         // An interrupted force-new-cluster appends to the log, which does not make the data newer.
         let newer =
             remains.whole.iter().filter(|(_, seen)| !seen.may_be_own_cluster() && seen.newness() > own.newness());
-        if let Some((member, seen)) = newer.max_by_key(|(_, seen)| seen.newness()) {
+        if let Some((member, seen)) = self.newest(remains, &newer.copied().collect_vec()) {
             problems.push(refusal!(NewerData, member.host,
-                recover_from = Playbook::Recover.run().set("etcd_recover_from", &member.host);
+                recover_from = self.continuing_with(remains, (member, seen));
                 "{} has newer data of cluster {name} than {} ({}, while {} has {}): {recover_from}", member.host,
                 from.host, seen.log(), from.host, own.log()));
         }
@@ -61,6 +68,20 @@ impl ClusterRecovery<'_> {
                 unreachable.join(", ")));
         }
         problems
+    }
+
+    /// The member with the newest data, and a voter if one has it.
+    pub(super) fn newest<'b>(&self, remains: &Remains<'_>, among: &[Found<'b>]) -> Option<Found<'b>> {
+        among.iter().copied().max_by_key(|found| (found.1.newness(), self.votes(remains, *found)))
+    }
+
+    /// The command that continues with the data of a member. On a learner, force-new-cluster panics with "removed all voters".
+    pub(super) fn continuing_with(&self, remains: &Remains<'_>, found: Found<'_>) -> Command {
+        let Member { host, data_dir, .. } = found.0;
+        if self.votes(remains, found) {
+            return Playbook::Recover.run().set("etcd_recover_from", host);
+        }
+        Playbook::Recover.run().set("etcd_snapshot", format!("{host}:{data_dir}/member/snap/db")).force(Force::Unhashed)
     }
 
     fn unusable(&self, from: &Member, remains: &Remains<'_>) -> Refusal {

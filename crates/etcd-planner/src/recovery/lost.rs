@@ -234,15 +234,17 @@ impl ClusterRecovery<'_> {
     }
 
     fn options(&self, found: &str, remains: &Remains<'_>) -> Refusal {
-        let newest = remains.whole.iter().max_by_key(|(_, seen)| seen.newness());
-        let newest = newest.map_or("HOST", |(member, _)| member.host.as_str());
+        let (newest, recover_from) = self.newest(remains, &remains.whole).map_or_else(
+            || ("HOST", Playbook::Recover.run().set("etcd_recover_from", "HOST")),
+            |found| (found.0.host.as_str(), self.continuing_with(remains, found)),
+        );
         let back = if self.away().is_none() {
             String::new()
         } else {
             "bring these hosts back first if you can (a restore needs each host of the inventory); ".to_owned()
         };
         let refusal = refusal!(NoQuorum, self.cluster.name, restore = Playbook::Recover.run().set("etcd_snapshot", "FILE"),
-            recover_from = Playbook::Recover.run().set("etcd_recover_from", newest);
+            recover_from = recover_from;
             "{found}; {back}to restore a snapshot: {restore}; to continue with the data of {newest}, which may lack the newest writes: {recover_from}");
         self.recorded().into_iter().fold(refusal, |refusal, (purpose, latest)| refusal.or(&purpose, latest))
     }

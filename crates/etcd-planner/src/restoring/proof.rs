@@ -156,7 +156,8 @@ impl RestoredCluster<'_> {
         match &hashes {
             Some(hashes) => {
                 let different: BTreeSet<&u32> = hashes.members.values().collect();
-                let count = self.members().count();
+                let learners = live.members.iter().filter(|listed| listed.is_learner).count();
+                let count = self.members().count().saturating_sub(learners);
                 if different.len() > 1 || hashes.members.len() != count {
                     self.problems.push(format!(
                         "its members differ at revision {}: their hashes are {:?}",

@@ -156,12 +156,13 @@ impl ClusterStart<'_> {
         let later: Vec<&str> =
             self.outside().filter(|host| scope.batched.iter().any(|batched| batched == host)).collect();
         let runs = self.live.is_some() || self.seen.values().any(|seen| seen.serving);
-        let enough = self.with_data().count() >= guard::quorum(self.cluster.hosts.len());
+        let voting = self.with_data().filter(|(member, _)| !member.learns);
+        let enough = voting.count() >= guard::quorum(self.cluster.voters().count());
         let batch: Vec<&str> = self.seen.keys().copied().collect();
         (scope.starts && !runs && !enough && !later.is_empty()).then(|| batches(&self.cluster.name, &batch, &later))
     }
 
-    /// Refuses several new learners, because by default etcd allows only one at a time.
+    /// Refuses more new learners than etcd allows.
     pub(super) fn several_learners(&self) -> Option<Refusal> {
         let learning = self
             .joining
@@ -169,10 +170,10 @@ impl ClusterStart<'_> {
             .keys()
             .filter(|host| self.cluster.members.iter().any(|member| member.host == **host && member.learns));
         let hosts: Vec<&str> = learning.map(String::as_str).collect();
-        (hosts.len() > 1).then(|| {
+        (hosts.len() > self.cluster.max_learners()).then(|| {
             refusal!(SeveralLearners, self.cluster.name;
-                "etcd_learner is true for {} of cluster {}, and etcd allows one learner at a time: set it for only one of them",
-                hosts.join(" and "), self.cluster.name)
+                "etcd_learner is true for {} of cluster {}, and etcd allows {} at a time: set it for fewer, or from etcd 3.6 raise max-learners in etcd_config_extra first",
+                hosts.join(" and "), self.cluster.name, etcd_cluster::membership::learners(self.cluster.max_learners()))
         })
     }
 

@@ -14,7 +14,7 @@ _etcd_info_options: "{{ _etcd_connection | combine(_etcd_inventory.hosts[_etcd_h
 _etcd_service_options: "{{ _etcd_info_options | combine({'host': inventory_hostname}) }}"  # noqa: var-naming[no-role-prefix]
 _etcd_member_options: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_connection | combine({'name': _etcd_member.name, 'peer_urls': [_etcd_member.peer_url], 'names': _etcd_peers.names,
-  'learner': _etcd_parsed_learner}) }}
+  'learner': _etcd_parsed_learner}, _etcd_member.options.joining) }}
 
 _etcd_authentication:  # noqa: var-naming[no-role-prefix]
   root_password: "{{ _etcd_parsed_root_password }}"
