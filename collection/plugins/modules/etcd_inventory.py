@@ -89,6 +89,14 @@ options:
     type: list
     elements: str
     default: []
+  input:
+    description:
+      - >
+        What O(read) finds: our C(roles) in the command's playbooks, its C(extra) variables, the C(hosts)
+        that stand for the group C(etcd),
+      - and variables beside a playbook that are C(unloaded).
+    type: dict
+    default: {}
   configures:
     description:
       - >
@@ -513,6 +521,10 @@ def main():
                 "type": "list",
                 "elements": "str",
                 "default": [],
+            },
+            "input": {
+                "type": "dict",
+                "default": {},
             },
             "configures": {
                 "type": "bool",

@@ -13,8 +13,8 @@ short_description: Puts keys back into a running etcd cluster
 version_added: "1.0.0"
 description:
   - >
-    Compares the keys with a prefix with those of a snapshot, or of an earlier revision, and creates
-    the missing ones.
+    Compares the selected keys with those of a snapshot, or of an earlier revision, and creates the
+    missing ones.
   - >
     A key is written only if no other client has written it since it was read. Keys that had or have a
     lease are never written.
@@ -22,6 +22,10 @@ description:
     Nothing is written if the keys may take a database to its quota. A key that is larger than the
     members accept fails the task, after all others were written.
 options:
+  key:
+    description:
+      - Exactly this key, or those of a list.
+    type: raw
   prefix:
     description:
       - >
@@ -32,6 +36,18 @@ options:
     description:
       - A namespace of Kubernetes, to put back with its objects under all resources.
     type: str
+  object:
+    description:
+      - One object of Kubernetes, such as V(configmap/web). Without O(namespace), a cluster-scoped one.
+    type: str
+  until_revision:
+    description:
+      - Undo only the changes up to this revision. A key that was deleted later stays deleted.
+    type: int
+  until_path:
+    description:
+      - A snapshot of that revision, if the cluster has compacted it.
+    type: path
   path:
     description:
       - The snapshot on the host to take them from.
@@ -137,11 +153,24 @@ from ansible.module_utils.basic import AnsibleModule, env_fallback
 def main():
     module = AnsibleModule(
         argument_spec={
+            "key": {
+                "type": "raw",
+                "no_log": False,
+            },
             "prefix": {
                 "type": "str",
             },
             "namespace": {
                 "type": "str",
+            },
+            "object": {
+                "type": "str",
+            },
+            "until_revision": {
+                "type": "int",
+            },
+            "until_path": {
+                "type": "path",
             },
             "path": {
                 "type": "path",
@@ -222,7 +251,7 @@ def main():
             ["client_cert", "client_key"],
         ],
         required_one_of=[
-            ["prefix", "namespace"],
+            ["prefix", "namespace", "key", "object", "until_revision"],
             ["path", "revision"],
         ],
         supports_check_mode=True,

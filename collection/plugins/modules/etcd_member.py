@@ -62,6 +62,19 @@ options:
       - Do not promote the member. A voter stays a voter, because etcd cannot make it a learner again.
     type: bool
     default: false
+  standing_learners:
+    description:
+      - >
+        The peer URLs of members that stay learners. If they are as many as O(max_learners), a new member
+        is added as a voter, and V(withdrawn) removes it as such.
+    type: list
+    elements: str
+    default: []
+  max_learners:
+    description:
+      - The cluster's C(max-learners), which etcd has from 3.6.
+    type: int
+    default: 1
   cluster_id:
     description:
       - The ID of the cluster. The task fails if the endpoints belong to another one.
@@ -194,6 +207,15 @@ def main():
             "learner": {
                 "type": "bool",
                 "default": False,
+            },
+            "standing_learners": {
+                "type": "list",
+                "elements": "str",
+                "default": [],
+            },
+            "max_learners": {
+                "type": "int",
+                "default": 1,
             },
             "cluster_id": {
                 "type": "str",

@@ -32,6 +32,7 @@ options:
         V(consumers), the endpoints and updates of applications; V(catalogue), to list all snapshots, or to
         choose one by its time; V(keys), whether keys can be put back; V(fetch), to choose the newest undamaged
         snapshot of each cluster.
+      - V(worker) chooses a host that answers and has room, from O(indexed).
       - V(usage_readers) chooses the members whose databases are read, and V(usage) reports what fills them.
       - V(history) reports the changes that were read from recordings.
     type: str
@@ -60,6 +61,7 @@ options:
       - usage_readers
       - usage
       - history
+      - worker
   clusters:
     description:
       - The clusters, as M(quorum.etcd.etcd_inventory) returned them.
@@ -176,6 +178,14 @@ options:
       - The variables of C(-t etcd_history), for which O(state=catalogue) returns RV(scans) and RV(query).
     type: dict
     suboptions:
+      key:
+        description:
+          - C(etcd_restore_key).
+        type: raw
+      object:
+        description:
+          - C(etcd_restore_object).
+        type: str
       prefix:
         description:
           - C(etcd_restore_prefix).
@@ -268,6 +278,18 @@ options:
       - The same for C(etcd_restore_namespace).
     type: str
     default: ""
+  key:
+    description:
+      - The same for C(etcd_restore_key).
+    type: raw
+  object:
+    description:
+      - The same for C(etcd_restore_object).
+    type: str
+  until_revision:
+    description:
+      - The same for C(etcd_restore_until).
+    type: int
   replaces:
     description:
       - Whether keys may be overwritten or deleted. With O(state=keys).
@@ -831,6 +853,15 @@ serving_config:
     cluster.
   type: dict
   returned: O(state=restore) or O(state=restore_ready)
+host:
+  description: The chosen host.
+  type: str
+  returned: O(state=worker)
+reachable:
+  description: All hosts that have answered.
+  type: list
+  returned: O(state=worker)
+  elements: str
 same_history:
   description: That option of M(quorum.etcd.etcd_keys).
   type: bool
@@ -1017,6 +1048,7 @@ def main():
                     "usage_readers",
                     "usage",
                     "history",
+                    "worker",
                 ],
             },
             "clusters": {
@@ -1095,6 +1127,13 @@ def main():
             "inquiry": {
                 "type": "dict",
                 "options": {
+                    "key": {
+                        "type": "raw",
+                        "no_log": False,
+                    },
+                    "object": {
+                        "type": "str",
+                    },
                     "prefix": {
                         "type": "str",
                         "default": "",
@@ -1168,6 +1207,16 @@ def main():
             "namespace": {
                 "type": "str",
                 "default": "",
+            },
+            "key": {
+                "type": "raw",
+                "no_log": False,
+            },
+            "object": {
+                "type": "str",
+            },
+            "until_revision": {
+                "type": "int",
             },
             "replaces": {
                 "type": "bool",

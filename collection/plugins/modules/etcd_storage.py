@@ -125,6 +125,7 @@ options:
   dest:
     description:
       - The snapshot to write, with mode V(0600). A snapshot there is replaced, but no other file.
+      - For a listing, a directory in which small copies are unpacked to name their members.
     type: path
   identity:
     description:

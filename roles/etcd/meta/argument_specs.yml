@@ -30,6 +30,13 @@ argument_specs:
           - The name of the cluster. An inventory group of that name must have exactly its hosts.
         type: str
         default: etcd
+      etcd_host_pattern:
+        description:
+          - >
+            The groups or hosts on which the collection's playbooks run instead of the group C(etcd), separated
+            by commas.
+          - Set it with C(-e), or in C(vars) of C(import_playbook). Your own play does not need it.
+        type: str
       etcd_address:
         description:
           - >

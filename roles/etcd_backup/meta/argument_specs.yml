@@ -22,7 +22,8 @@ argument_specs:
             When to take a backup, in systemd's OnCalendar format. It must be the same moment on all members,
             so end it with C(UTC) or another time zone. Without one it is local time, which may differ between
             hosts, and which exists twice or not at all when clocks change. If it is set, role C(etcd) installs
-            backups too. V(false) removes backups, drills and the recorder, and keeps the snapshots.
+            backups too. V(false) removes backups, drills and, unless C(etcd_recording) is true, the recorder; it
+            keeps the snapshots.
         type: str
         default: "*-*-* *:17:00 UTC"
       etcd_backup_keep:

@@ -35,7 +35,7 @@ argument_specs:
           - >
             Seconds between comparisons of the members' hashes, for which each reads all its keys, and between
             checks for empty passwords. V(0) turns both off.
-          - Writes through a member wait while it hashes, for about two seconds with a million keys.
+          - Above 4 MiB, the leader's host compares a snapshot of each member instead, so that no write waits.
         type: raw
         default: 3600
       etcd_monitor_runbook_url:

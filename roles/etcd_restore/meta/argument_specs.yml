@@ -54,11 +54,30 @@ argument_specs:
             With C(-t etcd_keys), the namespace of Kubernetes to put back with its objects; with C(-t
             etcd_history), to show.
         type: str
+      etcd_restore_key:
+        description:
+          - >
+            With C(-t etcd_keys), exactly the key to put back, or a list of keys; with C(-t etcd_history), to
+            show.
+        type: raw
+      etcd_restore_object:
+        description:
+          - The same for one object of Kubernetes, such as V(configmap/web) or V(widgets.example.com/blue).
+          - It is in C(etcd_restore_namespace), or else cluster-scoped.
+        type: str
+      etcd_restore_until:
+        description:
+          - >
+            With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted later
+            stays deleted.
+          - The commands of C(-t etcd_history) set it to the end of their row.
+        type: int
       etcd_restore_time:
         description:
           - >
             The time to go back to with the recording, instead of C(etcd_snapshot); in UTC unless it has an
             offset.
+          - An age such as V(2m) counts back from the start of each run.
           - Also for C(-t etcd_keys), C(-t etcd_fetch), C(-t etcd_drill) and a recovery.
         type: str
       etcd_restore_revision:

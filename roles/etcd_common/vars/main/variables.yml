@@ -21,13 +21,14 @@ _etcd_variables: >-  # noqa: var-naming[no-role-prefix]
   etcd_peer_key_file etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds
   etcd_pki_dir etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes
   etcd_reboot_timeout etcd_reboot_when etcd_recording etcd_recording_keep etcd_recover_from
-  etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_namespace etcd_restore_overwrite
-  etcd_restore_prefix etcd_restore_revision etcd_restore_show_values etcd_restore_time etcd_restore_timeline
-  etcd_rm_data etcd_rm_pkg etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles
-  etcd_safeguard etcd_sandbox etcd_seq etcd_snapshot etcd_snapshot_cluster_id
-  etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir etcd_timeout
-  etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since
-  etcd_usage_top etcd_version etcd_zone
+  etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_key etcd_restore_namespace
+  etcd_restore_object etcd_restore_overwrite etcd_restore_prefix etcd_restore_revision etcd_restore_show_values
+  etcd_restore_time etcd_restore_timeline etcd_restore_until etcd_rm_data etcd_rm_pkg
+  etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox
+  etcd_seq etcd_snapshot etcd_snapshot_cluster_id etcd_status_format etcd_status_html
+  etcd_status_strict etcd_targets_dir etcd_timeout etcd_tls etcd_upgrade_path
+  etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since etcd_usage_top etcd_version
+  etcd_zone
 _etcd_secrets: >-  # noqa: var-naming[no-role-prefix]
   etcd_consumers etcd_root_password etcd_root_password_previous etcd_users
 _etcd_play: >-  # noqa: var-naming[no-role-prefix]
@@ -47,13 +48,21 @@ _etcd_play: >-  # noqa: var-naming[no-role-prefix]
   etcd_peer_key_file etcd_peer_port etcd_perf etcd_perf_load etcd_perf_seconds
   etcd_pki_dir etcd_plain_clients etcd_port etcd_preflight etcd_quota_backend_bytes
   etcd_reboot_timeout etcd_reboot_when etcd_recording etcd_recording_keep etcd_recover_from
-  etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_namespace etcd_restore_overwrite
+  etcd_restore_bump etcd_restore_delete etcd_restore_dir etcd_restore_key etcd_restore_namespace
+  etcd_restore_object etcd_restore_overwrite etcd_restore_prefix etcd_restore_revision etcd_restore_show_values
+  etcd_restore_time etcd_restore_timeline etcd_restore_until etcd_rm_data etcd_rm_pkg
+  etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles etcd_safeguard etcd_sandbox
+  etcd_seq etcd_snapshot etcd_snapshot_cluster_id etcd_status_format etcd_status_html
+  etcd_status_strict etcd_targets_dir etcd_timeout etcd_tls etcd_upgrade_path
+  etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since etcd_usage_top etcd_version
+  etcd_zone
+# What one run is to do. A suggested command repeats no file with one of these.
+_etcd_requests: >-  # noqa: var-naming[no-role-prefix]
+  etcd_adopt_inventory etcd_clean etcd_force etcd_history_limit etcd_history_since
+  etcd_history_until etcd_perf etcd_perf_load etcd_perf_seconds etcd_recover_from
+  etcd_restore_delete etcd_restore_key etcd_restore_namespace etcd_restore_object etcd_restore_overwrite
   etcd_restore_prefix etcd_restore_revision etcd_restore_show_values etcd_restore_time etcd_restore_timeline
-  etcd_rm_data etcd_rm_pkg etcd_rm_snapshot etcd_rm_snapshot_dir etcd_roles
-  etcd_safeguard etcd_sandbox etcd_seq etcd_snapshot etcd_snapshot_cluster_id
-  etcd_status_format etcd_status_html etcd_status_strict etcd_targets_dir etcd_timeout
-  etcd_tls etcd_upgrade_path etcd_upgrade_pause_after etcd_usage_dir etcd_usage_since
-  etcd_usage_top etcd_version etcd_zone
+  etcd_restore_until etcd_rm_members etcd_snapshot etcd_snapshot_cluster_id etcd_usage_since
 
 # Tasks use these instead of the variables. etcd_inventory returns the values that are not in their plain form, but no secrets.
 _etcd_parsed_backup_copy_to: >-  # noqa: var-naming[no-role-prefix]
@@ -112,8 +121,12 @@ _etcd_parsed_restore_delete: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_delete | default(etcd_restore_delete) | default(false) }}
 _etcd_parsed_restore_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_dir | default(etcd_restore_dir) | default("/var/lib/etcd-restore") }}
+_etcd_parsed_restore_key: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_key | default(etcd_restore_key) | default("") }}
 _etcd_parsed_restore_namespace: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_namespace | default(etcd_restore_namespace) | default("") }}
+_etcd_parsed_restore_object: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_object | default(etcd_restore_object) | default("") }}
 _etcd_parsed_restore_overwrite: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_overwrite | default(etcd_restore_overwrite) | default(false) }}
 _etcd_parsed_restore_prefix: >-  # noqa: var-naming[no-role-prefix]
@@ -126,6 +139,8 @@ _etcd_parsed_restore_time: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_time | default(etcd_restore_time) | default("") }}
 _etcd_parsed_restore_timeline: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_timeline | default(etcd_restore_timeline) | default("") }}
+_etcd_parsed_restore_until: >-  # noqa: var-naming[no-role-prefix]
+  {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_restore_until | default(etcd_restore_until) | default("") }}
 _etcd_parsed_rm_snapshot_dir: >-  # noqa: var-naming[no-role-prefix]
   {{ _etcd_inventory.hosts[inventory_hostname].parsed.etcd_rm_snapshot_dir | default(etcd_rm_snapshot_dir) | default("/var/backups/etcd") }}
 _etcd_parsed_roles: >-  # noqa: var-naming[no-role-prefix]
