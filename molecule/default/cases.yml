@@ -78,6 +78,16 @@ steps:
     leaves: []
     says: ["etcd_safeguard is true on {{ addresses[0] }}", -e etcd_safeguard=false]
 
+  - name: A safeguard that Ansible has not loaded
+    prepare: |
+      mkdir -p {{ bed_dir }}/project/group_vars
+      echo 'etcd_safeguard: true' >{{ bed_dir }}/project/group_vars/etcd.yml
+      echo '- import_playbook: quorum.etcd.etcd_rm' >{{ bed_dir }}/project/remove.yml
+    playbook: "{{ bed_dir }}/project/remove.yml"
+    fails: true
+    leaves: []
+    says: [which set etcd_safeguard for these hosts, "ANSIBLE_PLAYBOOK_DIR={{ bed_dir }}/project"]
+
   - name: The cluster is removed with its timers, and its backups are kept
     prepare: "{{ count_snapshots }} >{{ bed_dir }}/snapshots"
     playbook: etcd-rm.yml

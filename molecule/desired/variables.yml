@@ -282,6 +282,7 @@ of_a_run:
   [
     etcd_init, etcd_preflight, etcd_clean, etcd_root_password_previous, etcd_timeout, etcd_force, etcd_safeguard, etcd_leader_prefer,
     etcd_backup_identity, etcd_backup_max_size, etcd_fetch_dir, etcd_monitor_dir, etcd_snapshot, etcd_snapshot_cluster_id,
+    etcd_host_pattern, etcd_restore_key, etcd_restore_object, etcd_restore_until,
     etcd_restore_bump, etcd_restore_prefix, etcd_restore_revision, etcd_restore_overwrite, etcd_restore_delete, etcd_restore_show_values,
     etcd_restore_dir, etcd_recover_from, etcd_upgrade_path, etcd_upgrade_pause_after, etcd_diagnose_dir, etcd_perf, etcd_perf_load,
     etcd_perf_seconds, etcd_status_format, etcd_status_html, etcd_status_strict, etcd_rm_data, etcd_rm_pkg, etcd_rm_snapshot,

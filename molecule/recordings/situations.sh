@@ -61,8 +61,10 @@ foreign_instances() {
     on 3 sh -c 'mkdir /wal; mount -t tmpfs tmpfs /wal'
     variables='{"192.0.2.13": {"etcd_config_extra": {"wal-dir": "/wal"}}}' record foreign host cluster recover
     no_drop_in 1
-    on 2 sh -c 'systemctl stop etcd; rm -r /var/lib/etcd/default'
+    on 2 systemctl stop etcd
     on 3 sh -c 'systemctl stop hand; umount /wal; mv /var/lib/etcd/hand /var/tmp/other'
+    record foreign_stopped host cluster recover
+    on 2 rm -r /var/lib/etcd/default
 }
 
 http_cluster() {

@@ -26,6 +26,11 @@ steps:
     leaves: []
     says: ["dnf reports: Error: Unable to find a match", "zypper reports: No provider of", set etcd_packages to packages that]
 
+  - name: Check mode predicts that, with the lines for the inventory
+    args: [--check, -e, '{"etcd_packages": ["no-such-etcd"]}']
+    fails: true
+    says: [extras of PGDG, "etcd_install_method:"]
+
   - name: The default names stand for those of each distribution
     prepare: "{{ functions }} offer 3.5.16 1"
     proves: on etcd-3 rpm --query etcd etcdctl etcdutl
@@ -113,3 +118,30 @@ steps:
   - name: The default names bring a removed package back, too
     prepare: on etcd-3 sh -ec 'systemctl stop etcd; rpm --erase etcd'
     proves: on etcd-3 rpm --query etcd
+
+  - name: An upgrade closes /etc/etcd, which is found before a reboot
+    prepare: "{{ functions }} offer 3.5.16 4; on etcd-2 dnf --assumeyes upgrade etcd"
+    playbook: etcd-maintain.yml
+    args: [-t, etcd_reboot]
+    fails: true
+    leaves: []
+    says: [cannot enter /etc/etcd]
+
+  - name: A run opens it again
+    set: {etcd_backup_schedule: '2199-01-01 00:00 UTC'}
+    proves: on etcd-2 systemctl restart etcd
+
+  - name: An upgrade gives it to the user etcd, whose settings no job trusts
+    prepare: |
+      {{ functions }} offer 3.5.16 5 etcd; on etcd-2 dnf --assumeyes upgrade etcd
+      on etcd-2 sh -ec 'systemctl start etcd-backup; chown etcd /etc/etcd/backup.json; ! systemctl start etcd-backup'
+    proves: on etcd-2 sh -ec 'test "$(stat -c %U /etc/etcd)" = root; systemctl start etcd-backup'
+
+  - name: No restart uses another series that an upgrade has put under the member
+    prepare: |
+      {{ functions }} for host in etcd-{1,2,3}; do fake_etcd $host 3.7.0; done
+      offer 3.7.0 1 root /usr/local/bin/etcd-fake; on etcd-2 dnf --assumeyes upgrade etcd
+    args: [-e, etcd_quota_backend_bytes=3GiB]
+    fails: true
+    leaves: []
+    says: ["has etcd 3.5.16, but 3.7.0 has been installed over that"]

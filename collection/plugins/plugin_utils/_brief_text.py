@@ -14,7 +14,7 @@ from ansible_collections.quorum.etcd.plugins.plugin_utils._invocation import FLA
 
 # A word for a shell, without the punctuation of the sentence around it.
 WORD = r"(?:'[^']*'|\\'|[\w+=.,:/@%{}~-])+(?<![.,:])"
-ANY_PLAYBOOK = rf"(?:ANSIBLE_PLAYBOOK_DIR=(?:'[^']*'|\S+) )?(?:ansible-playbook (?:quorum\.etcd\.\w+|\S+\.ya?ml)|\./etcd[\w-]*\.yml)"
+ANY_PLAYBOOK = r"(?:ANSIBLE_PLAYBOOK_DIR=(?:'[^']*'|\S+) )?(?:ansible-playbook (?:quorum\.etcd\.\w+|\S+\.ya?ml)|\./etcd[\w-]*\.yml)"
 # An action plugin suggests this, so it is no remedy.
 SKIP = "--skip-tags never"
 # The words with which a clause goes on after a command. They come first, so that the command does not tear the clause apart.

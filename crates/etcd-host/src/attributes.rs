@@ -43,3 +43,24 @@ pub fn carry_over(old: &Path, new: &Path) -> io::Result<()> {
     }
     entries(new).try_for_each(|entry| carry_over(&old.join(entry.file_name()), &entry.path()))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_replacement_gets_the_labels_of_what_it_replaces() {
+        let scratch = tempfile::tempdir_in("/var/tmp").unwrap();
+        let [old, new] = ["old", "new"].map(|name| scratch.path().join(name));
+        for directory in [&old, &new] {
+            std::fs::create_dir_all(directory.join("snap")).unwrap();
+        }
+        for directory in [old.clone(), old.join("snap")] {
+            lsetxattr(&directory, "user.label", b"etcd", XattrFlags::empty()).unwrap();
+        }
+        assert!(has_own(&old) && !has_own(&old.join("snap")) && !has_own(&new));
+
+        carry_over(&old, &new).unwrap();
+        assert_eq!(read(&new.join("snap"))["user.label"], b"etcd");
+    }
+}

@@ -52,6 +52,12 @@ impl Store {
         store
     }
 
+    /// Where it has its files.
+    #[must_use]
+    pub fn directory(&self) -> &Path {
+        self.directory.path()
+    }
+
     /// Kills it, and waits for its end.
     pub fn kill(&mut self) {
         let _ = self.server.kill().and_then(|()| self.server.wait());

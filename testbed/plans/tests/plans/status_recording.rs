@@ -28,6 +28,12 @@ fn copy(lag: u64, error: Option<&str>) -> Value {
     json!({ "destinations": [{ "destination": "/mnt", "revision": 1, "lag_seconds": lag, "error": error }] })
 }
 
+fn copy_with(key: &str, value: Value) -> Value {
+    let mut status = copy(0, None);
+    status["destinations"][0][key] = value;
+    status
+}
+
 fn arguments(scene: &Scene, changes: &[Value; 3]) -> Value {
     let unit = json!({
         "name": "etcd-recorder.service", "load_state": "loaded", "active_state": "active", "sub_state": "running",
@@ -61,6 +67,8 @@ fn finds(arguments: Value, part: Option<&str>) {
 #[test_case(copy(70, None), None; "a follower between two looks")]
 #[test_case(copy(400, None), Some("in /mnt is 400 s behind"); "a slow destination")]
 #[test_case(copy(400, Some("denied")), Some("cannot copy to /mnt (denied)"); "a failing destination")]
+#[test_case(copy_with("has_base", json!(false)), Some("/mnt has lost the base"); "an emptied destination")]
+#[test_case(copy_with("parent", json!("0000000a")), Some("read_only: true"); "the destination of a parent")]
 fn each_problem_of_a_recorder_is_one_finding(changes: Value, part: Option<&str>) {
     finds(arguments(&healthy(), &[json!({}), changes, json!({})]), part);
 }

@@ -27,6 +27,7 @@ fn the_scenario_knows_each_variable() {
 #[test_case("etcd_backup", json!({}), "present absent absent"; "own role")]
 #[test_case("etcd", json!({ "etcd_recording": true }), "present as_installed present as_installed as_installed"; "recording")]
 #[test_case("etcd", json!({ "etcd_recording": false }), "as_installed as_installed absent as_installed as_installed"; "no recording")]
+#[test_case("etcd", json!({ "etcd_recording": true, "etcd_backup_schedule": false }), "absent absent present as_installed as_installed"; "only recording")]
 fn the_inventory_decides_about_jobs(role: &str, variables: Value, expected: &str) {
     let result = Run::on("healthy").set(variables).with(json!({ "role": role })).inventory().accepted();
     let desired = result["hosts"][FIRST]["jobs"]["desired"].as_array().unwrap();

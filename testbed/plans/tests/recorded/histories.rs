@@ -1,8 +1,8 @@
 //! Snapshots of several clusters with one name, from their real file names to the choice.
 
-use crate::FIRST;
 use crate::run::{Run, call, merged};
 use crate::verdict::{Verdict, says};
+use crate::{FIRST, SECOND, THIRD};
 use ansible_protocol::{Failure, Outcome};
 use etcd_advice::Code;
 use etcd_modules::{EtcdPlan, EtcdStorage};
@@ -176,4 +176,30 @@ fn a_copy_behind_a_delete_marker_is_marked_in_the_table() {
     });
     let stored = json!({ "file": null, "stored": { FIRST: { "etcd": { "snapshots": [deleted], "problems": [] } } } });
     says(&Site::new(Some(OWN)).plan("latest", stored).accepted()["table"], &["-5.db  (deleted; a version is left)"]);
+}
+
+#[test]
+fn a_descendant_is_passed_over_only_after_a_recorded_rollback() {
+    let site = Site::new(Some(OWN));
+    site.save("shared", OWN, 1, 5);
+    site.save("shared", "0000000b-from-0000000a", 2, 1_000_000_007);
+    let choices = ["no rollback is recorded", "cluster_id=0000000b", "cluster_id=0000000a"];
+    site.restore().refused(&[Code::SeveralHistories], &choices);
+
+    // The cluster that kubeadm has created again takes a backup.
+    let own = site.save("shared", OWN, 3, 6);
+    site.restore().refused(&[Code::SeveralHistories], &choices);
+
+    let rolled_back = Site { known: json!({ "cluster_id": OWN, "rolled_back": "0000000b" }), ..site };
+    assert_eq!(rolled_back.restore().accepted()["chosen"]["path"], own);
+}
+
+#[test]
+fn the_worker_is_a_host_that_answers_and_has_room() {
+    let clusters = Run::on("healthy").inventory().accepted()["clusters"].take();
+    let index = |room: u64| json!({ "etcd": { "snapshots": [], "problems": [], "room": room } });
+    let indexed = json!({ FIRST: { "unreachable": true, "msg": "no route" }, SECOND: index(2), THIRD: index(90) });
+
+    let plan = call::<EtcdPlan>(json!({ "state": "worker", "clusters": clusters, "indexed": indexed })).accepted();
+    assert_eq!(plan["host"], THIRD);
 }

@@ -138,3 +138,29 @@ fn no_etcd_and_no_installation_method() {
         &["192.0.2.13 has no etcd", "set etcd_install_method to package or archive"],
     );
 }
+
+#[test]
+fn no_cluster_takes_the_place_of_a_stopped_member() {
+    let parts = ["192.0.2.12 has an etcd member that is down: unit etcd.service", "/var/lib/etcd/default (1 key)"];
+    let run = Run::on("foreign_stopped");
+    for result in [run.converge(), run.force("foreign").converge(), run.recover()] {
+        result.refused(&[Code::ForeignInstance], &parts);
+    }
+
+    let unused = run
+        .edit(|_, facts| facts.pointer_mut("/host/stopped/0/keys/known").into_iter().for_each(|keys| *keys = 0.into()));
+    unused.converge().accepted();
+}
+
+#[test]
+fn no_member_starts_with_a_series_that_a_package_has_put_under_it() {
+    let replaced = |situation| Run::on(situation).edit(|_, facts| facts["host"]["replaced_release"] = "3.4.23".into());
+    replaced("member_down").converge().refused(&[Code::ReleaseChanged], &["install 3.4.23 there again"]);
+    says(&replaced("healthy").converge().accepted()["warnings"], &["has been installed over that"]);
+}
+
+#[test]
+fn an_old_systemd_is_named() {
+    let run = Run::on("fresh").edit(|_, facts| facts["host"]["old_systemd"] = 219.into());
+    run.converge().refused(&[Code::NoSystemd], &["has systemd 219", "need 239"]);
+}

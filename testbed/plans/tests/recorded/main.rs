@@ -27,10 +27,14 @@ mod histories;
 mod host_names;
 /// Other instances, and other problems of hosts.
 mod hosts;
+/// Tags and variables that a run would ignore.
+mod input;
 /// Mistakes in the inventory.
 mod inventory;
 /// kubeadm's static pods, and API servers beside other members.
 mod kubernetes;
+/// Members that stay learners.
+mod learners;
 /// `etcd-maintain.yml` and `etcd-status.yml`.
 mod maintain;
 /// The data, names and versions of existing members.

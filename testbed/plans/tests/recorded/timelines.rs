@@ -298,6 +298,27 @@ fn a_drill_includes_the_recording_in_each_destination() {
 }
 
 #[test]
+fn an_orphan_fails_a_drill_unless_another_timeline_has_its_revisions() {
+    let unproved = |end| {
+        let orphan = merged(stored((1, 10), end), &json!({ "timeline": "orphan", "spans": [] }));
+        let site = Site::new(&[local("own", (1, 10), (3, 30))], &[orphan, stored((2, 20), (3, 30))]);
+        site.with(json!({ "purpose": "drill", "decrypts": true })).plan(latest()).accepted()["unproved"].take()
+    };
+
+    assert_eq!(unproved((2, 25)), json!([]));
+    says(&unproved((1, 15)), &["the base of", "orphan"]);
+}
+
+#[test]
+fn a_member_without_room_is_read_last() {
+    let full = merged(local("full", (1, 10), (3, 30)), &json!({ "lacks_room": true }));
+    let site = Site::new(&[full], &[stored((1, 10), (3, 30))]);
+
+    assert_eq!(site.with(json!({ "decrypts": true })).selection(revision(20))["timeline"], "stored");
+    assert_eq!(site.selection(revision(20))["timeline"], "full");
+}
+
+#[test]
 fn the_history_reads_each_revision_once() {
     let plan = Site::usual().with(json!({ "decrypts": true })).history(json!({ "since": "2020-01-01" })).accepted();
     says(&plan["table"], &["11 to 20 of timeline stored", "21 to 40 of timeline early", "61 to 90 of timeline late"]);

@@ -31,6 +31,7 @@ def fixture_fetch(tmp_path, monkeypatch):
         if content is not None:
             src.write_bytes(content)
         action = object.__new__(module.ActionModule)
+        action._connection = SimpleNamespace(transport="local")
         sha256 = hashlib.sha256(content or b"").hexdigest()
         action._task = SimpleNamespace(_uuid="task", args={"src": str(src), "dest": str(dest), "sha256": sha256,
                                                            "size": len(content or b"") if size is None else size})

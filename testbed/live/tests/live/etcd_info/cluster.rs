@@ -60,6 +60,26 @@ fn three_members_serve_and_hold_the_same() {
 }
 
 #[test]
+fn large_databases_are_compared_without_a_member_hashing_them() {
+    let cluster = Cluster::start(Version::Debian, 2, Options::tls());
+    etcd_trial::filled::small(&cluster, None, 30_000, &mut etcd_trial::chance::Chance::new(1)).unwrap();
+    let options = json!({ "hash": true, "hash_dirs": [cluster.directory()] });
+    let hashes = || {
+        let facts = observe(&cluster, 0, &options);
+        Vec::from_iter(facts["cluster"]["hashes"]["members"].as_object().unwrap().values().cloned())
+    };
+
+    let before = hashes();
+    cluster.etcdctl(&["put", "key", "value"]);
+    let after = hashes();
+
+    assert!(before[0] == before[1] && after[0] == after[1] && before != after, "{before:?} {after:?}");
+    for member in cluster.members() {
+        assert_eq!(member.metric("etcd_mvcc_hash_rev_duration_seconds_count"), Some(0.0));
+    }
+}
+
+#[test]
 fn what_a_cluster_holds_is_told_as_of_a_revision_by_version() {
     for version in Version::tested(&[Version::V3_4, Version::V3_7]) {
         let cluster = Cluster::start(version, 1, Options::auth("secret"));

@@ -54,6 +54,23 @@ fn members_are_added_while_clients_write_by_version() {
 }
 
 #[test]
+fn a_voter_joins_beside_a_standing_learner() {
+    let cluster = start(Version::Debian, 2);
+    let (learner, voter) = (cluster.spare("etcd-3"), cluster.spare("etcd-4"));
+    for (member, learns) in [(&learner, true), (&voter, false)] {
+        let mut options = member_options("announced", member);
+        (options["learner"], options["standing_learners"]) = (json!(learns), json!([learner.peer_url()]));
+        prepare(member, &ok(&cluster, &options));
+        member.spawn();
+
+        options["state"] = json!("present");
+        assert_eq!(ok(&cluster, &options)["member"]["is_learner"], learns);
+    }
+
+    assert_eq!((view(&cluster).voters().count(), view(&cluster).members.len()), (3, 4));
+}
+
+#[test]
 fn one_call_adds_a_member_and_waits_until_it_has_started() {
     for version in Version::tested(&[Version::Debian]) {
         let cluster = start(version, 1);

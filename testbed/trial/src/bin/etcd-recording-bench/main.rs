@@ -2,6 +2,12 @@
 
 #![expect(clippy::print_stdout, reason = "a command line tool")]
 
+/// A bucket with many objects.
+mod aged;
+/// What passes to the store.
+mod gateway;
+/// Writes beside the jobs.
+mod jobs;
 /// A rebuild beside a replay.
 mod rebuilding;
 /// What recorders lose and cost.
@@ -13,7 +19,7 @@ use anyhow::Result;
 use clap::{Arg, ArgAction, Command, value_parser};
 use std::time::Duration;
 
-const PARTS: [&str; 6] = ["loss", "throughput", "hash", "memory", "rebuild", "idle"];
+const PARTS: [&str; 8] = ["loss", "aged", "throughput", "hash", "jobs", "memory", "rebuild", "idle"];
 
 fn main() -> Result<()> {
     let matches = Command::new("etcd-recording-bench")
@@ -30,6 +36,7 @@ fn main() -> Result<()> {
         .get_matches();
     let (runs, is_small) = (matches.get_one("runs").copied().unwrap_or(1), matches.get_flag("small"));
     let size = if is_small { 100_000 } else { 1_000_000 };
+    let period = Duration::from_secs(if is_small { 18 } else { 180 });
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     println!("Recording (etcd 3.6 and MinIO on this machine, medians of {runs} runs):\n");
     println!("| | measured | aim |\n| --- | --- | --- |");
@@ -38,9 +45,11 @@ fn main() -> Result<()> {
             "loss" => runtime.block_on(recorders::loss(runs)),
             "throughput" => recorders::throughput(is_small, runs),
             "hash" => recorders::hash(&runtime, size, runs),
+            "aged" => runtime.block_on(aged::compare(size / 10 * 3, period)),
+            "jobs" => jobs::longest_writes(&runtime, size),
             "memory" => recorders::memory(size),
             "rebuild" => runtime.block_on(rebuilding::compare(size, runs)),
-            _ => recorders::idle(Duration::from_secs(if is_small { 18 } else { 180 })),
+            _ => recorders::idle(period),
         }?;
     }
     Ok(())

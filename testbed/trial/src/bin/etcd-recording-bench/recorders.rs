@@ -133,6 +133,6 @@ pub(crate) fn idle(period: Duration) -> Result<()> {
     sleep(period);
     let (idle, settling) = (site.requests() - before, before - uploading);
     let measured = format!("{idle} in {seconds} s, after {settling} in the first {seconds} s since the last write");
-    row("requests to the store by an idle cluster", &measured, "none");
+    row("requests to the store by an idle cluster", &measured, "one an hour");
     Ok(())
 }

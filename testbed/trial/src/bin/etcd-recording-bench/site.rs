@@ -1,20 +1,19 @@
 //! Three members that sync their writes, a recorder for each, and a bucket behind a gateway that counts requests.
 
+use crate::gateway::Gateway;
 use anyhow::{Context as _, Result, ensure};
 use etcd_facts::recorder::RecorderStatus;
 use etcd_history::recording::{Piece, Timeline};
 use etcd_testbed::{Cluster, Options, Store, Version, wait_for};
 use etcd_trial::executable;
 use serde_json::{Value, json};
-use std::io::{self, BufRead, BufReader, Read, Write};
-use std::net::{Shutdown, TcpListener, TcpStream};
+use std::fs;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::{fs, thread};
+use std::sync::atomic::Ordering;
 
-const NAME: &str = "bench";
+pub(crate) const NAME: &str = "bench";
 
 /// A cluster that syncs as in production. Its leader outlasts the deletion of a million keys.
 pub(crate) fn cluster(members: usize) -> Cluster {
@@ -24,8 +23,8 @@ pub(crate) fn cluster(members: usize) -> Cluster {
 
 pub(crate) struct Site {
     pub(crate) cluster: Cluster,
-    store: Store,
-    requests: Arc<AtomicU64>,
+    pub(crate) store: Store,
+    pub(crate) gateway: Arc<Gateway>,
     recorders: Vec<Child>,
 }
 
@@ -33,13 +32,13 @@ impl Site {
     /// Returns when all record, and the bucket has a base.
     pub(crate) fn start() -> Result<Self> {
         let (cluster, store) = (cluster(3), Store::start("minio", None));
-        let mut site = Self { cluster, store, requests: Arc::default(), recorders: Vec::new() };
+        let mut site = Self { cluster, store, gateway: Arc::default(), recorders: Vec::new() };
         let keys = site.cluster.directory().join("keys.json");
         fs::write(&keys, json!([{ "access_key_id": Store::KEY_ID, "secret_access_key": Store::SECRET }]).to_string())?;
         let recipient = Command::new("sh").args(["-c", "age-keygen | age-keygen -y"]).output()?;
         ensure!(recipient.status.success(), "age-keygen failed: run testbed/setup tests");
         let bucket = json!({
-            "path": "s3://backups", "endpoint": gateway(&site.store, site.requests.clone())?, "region": "home",
+            "path": "s3://backups", "endpoint": site.gateway.clone().serve(&site.store)?, "region": "home",
             "recipients": [String::from_utf8(recipient.stdout)?.trim()],
         });
         for (index, member) in site.cluster.members().iter().enumerate() {
@@ -47,18 +46,31 @@ impl Site {
             let config = json!({
                 "cluster": NAME, "member": member.name(), "endpoints": [member.client_url()],
                 "dir": dir.join("backups"), "status_dir": dir, "credentials_file": keys, "copy_to": [bucket],
+                "etcd": Version::V3_6.executable("etcd"), "user": "root",
             });
             fs::write(dir.join("backup.json"), config.to_string())?;
-            let mut command = Command::new("setpriv");
-            command.args(["--pdeathsig", "KILL"]).arg(executable::path()?);
-            command.args(["etcd-backup", "--record", "--config"]).arg(dir.join("backup.json"));
-            site.recorders.push(command.stdout(Stdio::null()).spawn()?);
         }
+        site.start_recorders()?;
         site.settle()?;
         Ok(site)
     }
 
-    fn dir(&self, index: usize) -> PathBuf {
+    pub(crate) fn start_recorders(&mut self) -> Result<()> {
+        for index in 0..self.cluster.members().len() {
+            self.recorders.push(self.job("backup", index)?.arg("--record").spawn()?);
+        }
+        Ok(())
+    }
+
+    /// The program of a job on a member's host.
+    pub(crate) fn job(&self, name: &str, index: usize) -> Result<Command> {
+        let mut command = Command::new("setpriv");
+        command.args(["--pdeathsig", "KILL"]).arg(executable::path()?).arg(format!("etcd-{name}"));
+        command.arg("--config").arg(self.dir(index).join(format!("{name}.json"))).stdout(Stdio::null());
+        Ok(command)
+    }
+
+    pub(crate) fn dir(&self, index: usize) -> PathBuf {
         self.cluster.directory().join(self.cluster.member(index).name())
     }
 
@@ -87,7 +99,7 @@ impl Site {
 
     /// How many requests the recorders have sent to the store.
     pub(crate) fn requests(&self) -> u64 {
-        self.requests.load(Ordering::Relaxed)
+        self.gateway.requests.load(Ordering::Relaxed)
     }
 
     /// The most resident memory that any recorder has had.
@@ -111,34 +123,4 @@ impl Drop for Site {
     fn drop(&mut self) {
         self.kill_recorders();
     }
-}
-
-/// Forwards to the store. Returns its URL.
-fn gateway(store: &Store, requests: Arc<AtomicU64>) -> Result<String> {
-    let (listener, behind) = (TcpListener::bind("127.0.0.1:0")?, store.endpoint().replace("http://", ""));
-    let url = format!("http://{}", listener.local_addr()?);
-    thread::spawn(move || {
-        for client in listener.incoming().flatten() {
-            let (behind, requests) = (behind.clone(), requests.clone());
-            thread::spawn(move || forward(&client, &TcpStream::connect(behind)?, &requests));
-        }
-    });
-    Ok(url)
-}
-
-fn forward(client: &TcpStream, mut server: &TcpStream, requests: &AtomicU64) -> io::Result<()> {
-    let (mut from, mut to) = (server.try_clone()?, client.try_clone()?);
-    [client, server].iter().try_for_each(|stream| stream.set_nodelay(true))?;
-    thread::spawn(move || io::copy(&mut from, &mut to).and_then(|_| to.shutdown(Shutdown::Both)));
-    let (mut input, mut head) = (BufReader::new(client), String::new());
-    while input.read_line(&mut head)? > 0 {
-        if head.ends_with("\r\n\r\n") {
-            requests.fetch_add(1, Ordering::Relaxed);
-            let length = head.lines().find_map(|line| line.strip_prefix("content-length: ")?.parse().ok());
-            server.write_all(head.as_bytes())?;
-            io::copy(&mut input.by_ref().take(length.unwrap_or(0)), &mut server)?;
-            head.clear();
-        }
-    }
-    server.shutdown(Shutdown::Both)
 }
