@@ -38,7 +38,7 @@ steps:
     playbook: "{{ site }}"
     fails: true
     leaves: []
-    says: [etcd_port is 3379 for the play, and 2379 in the inventory]
+    says: ["etcd_port is 3379 for the play, and not set in the inventory"]
 
   - name: A variable that needs facts
     in_test_all: the tests of the refusal unrendered_variable

@@ -16,6 +16,12 @@ steps:
     proves: cp {{ bed_dir }}/files/backups/*.db {{ bed_dir }}/it.db
     unaudited: &unchanged no member has changed
 
+  - name: A drill leaves nothing for the next run to remove
+    playbook: etcd-backup.yml
+    args: [-t, etcd_drill, -e, etcd_snapshot=latest]
+    proves: "{{ shared }}/play {{ bed }} etcd.yml --check | grep --count ' changed=0 ' | grep 3"
+    unaudited: *unchanged
+
   - name: One key is put back while the first host is off, and the disk of the second is full
     prepare: |
       {{ functions }} etcdctl etcd-1 del --prefix /users
@@ -49,6 +55,25 @@ steps:
     set: {etcd_recording: false}
     says: [recovery to a time ends]
     proves: all test ! -e /etc/etcd/backup.json
+
+  - name: A safeguard in the defaults of the user's role
+    prepare: |
+      mkdir -p {{ bed_dir }}/roles/mine/{defaults,tasks}; cd {{ bed_dir }}
+      echo 'etcd_safeguard: true' >roles/mine/defaults/main.yml
+      echo '- include_role: {name: quorum.etcd.etcd_remove}' >roles/mine/tasks/main.yml
+      echo '- {hosts: etcd, gather_facts: false, roles: [mine]}' >site.yml
+    playbook: "{{ bed_dir }}/site.yml"
+    fails: true
+    says: [etcd_safeguard in the defaults of your role has no effect]
+
+  - name: A tag of the user's selects only the status
+    prepare: |
+      echo '- {import_playbook: quorum.etcd.etcd_status, tags: etcd_health}' >{{ bed_dir }}/site.yml
+    playbook: "{{ bed_dir }}/site.yml"
+    args: [-t, etcd_health]
+    says: [leader]
+    omits: [there is no tag, .tar.gz]
+    unaudited: *unchanged
 
   - name: The cluster is removed
     playbook: etcd-rm.yml

@@ -48,6 +48,7 @@ class ActionModule(Native):
         if read.pop("input", False):
             from ansible_collections.quorum.etcd.plugins.plugin_utils import _input
             module_args["input"] = self._plain(_input.read(self._task, self._loader, task_vars), self._lossy)
+            module_args["input"]["inherited_tags"] = sorted(map(str, self._inherited_tags()))
         if "own" in read:
             own = self._field(task_vars, read["own"], "hosts")[task_vars["inventory_hostname"]]
             module_args.update({name: own[name] for name in own["inspection"]})

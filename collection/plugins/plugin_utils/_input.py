@@ -25,8 +25,22 @@ COLLECTION = Path(__file__).resolve().parents[2]
 def read(task: Any, loader: Any, variables: Mapping[str, Any]) -> dict[str, object]:
     pattern = _invocation.host_pattern(task.get_play(), variables)
     compared = (_compare(directory, task, loader, variables) for directory in _other_directories(loader, variables))
+    settings = sorted(name for name in variables["hostvars"].raw_get(variables["inventory_hostname"]) if name.startswith(PREFIX))
     return {"roles": _roles(variables), "extra": _extra(loader, variables), "hosts": _invocation.hosts_of(pattern, variables["groups"]),
-            "unloaded": [found for found in compared if found["names"] or found["error"]]}
+            "unloaded": [found for found in compared if found["names"] or found["error"]],
+            "settings": settings, "shadowed": sorted(_shadowed(task, variables).difference(settings))}
+
+
+def _shadowed(task: Any, variables: Mapping[str, Any]) -> set[str]:
+    """The defaults of the user's roles around this task, in whose place it sees ours."""
+    roles = [role for role in (*(task.get_dep_chain() or ()), task._role) if role]
+    ours = {name: value for role in roles if _is_ours(role) for name, value in role._default_vars.items()}
+    theirs = {name: value for role in roles if not _is_ours(role) for name, value in role._default_vars.items()}
+    return {name for name in ours.keys() & theirs.keys() if _differs(theirs[name], ours[name]) and not _differs(variables[name], ours[name])}
+
+
+def _is_ours(role: Any) -> bool:
+    return Path(role._role_path).with_name("etcd_common").joinpath("tasks/steps.yml").is_file()
 
 
 def _roles(variables: Mapping[str, Any]) -> list[str]:
@@ -71,6 +85,9 @@ def _other_directories(loader: Any, variables: Mapping[str, Any]) -> list[str]:
         above = (parent for directory in inventories for parent in (Path(directory), *Path(directory).parents[:2]))
         roots = [Path.cwd(), *(Path(file).parent for file in files), *above]
         places = [root / name for root in roots for name in ("", "playbooks", "plays")]
+        # Beside a playbook with variables of its own, these are other environments.
+        if not _invocation.has_variables(loader.get_basedir()):
+            places += [found.parent for root in set(roots) for name in ("playbooks", "plays") for found in root.glob(f"{name}/*/*_vars")]
 
     others = {os.path.realpath(place) for place in places} - inventories - {os.path.realpath(loader.get_basedir())}
     return sorted(directory for directory in others if _invocation.has_variables(directory) and _has_playbook(directory))

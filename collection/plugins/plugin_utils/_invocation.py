@@ -6,11 +6,14 @@
 # mypy: disable-error-code="import-not-found, import-untyped", allow-subclassing-any
 from __future__ import annotations
 
+import contextlib
 import os
 from collections.abc import Iterator, Mapping
 from typing import Any
 
 from ansible import constants, context
+from ansible.errors import AnsibleError
+from ansible.template import Templar
 
 GROUP = "etcd"
 PATTERN = "etcd_host_pattern"
@@ -31,7 +34,7 @@ VALUES = {
 def of_play(task: Any, loader: Any, variables: Mapping[str, Any]) -> dict[str, object]:
     """For a task of the roles."""
     play = task.get_play()
-    extra_vars = [f"@{short(path)}" for path in _files(play, loader) if _has_only_settings(loader.load_from_file(path), variables)]
+    extra_vars = [f"@{short(path)}" for path in _files(play, loader, variables) if _has_only_settings(loader.load_from_file(path), variables)]
     if pattern := host_pattern(play, variables):
         extra_vars.append(f"{PATTERN}={pattern}")
 
@@ -81,7 +84,7 @@ def _playbook_dir(loader: Any, variables: Mapping[str, Any]) -> str | None:
 
 def _own_playbook(task: Any) -> str | None:
     """Another playbook would remove the users, applications or jobs that only this play names."""
-    play, playbooks = task.get_play(), context.CLIARGS.get("args") or ()
+    play, playbooks = task.get_play(), list(context.CLIARGS.get("args") or ())
     role = next((role for role in play.get_roles() if role.get_name().startswith("quorum.etcd.")), None)
     if not role or role.get_name() != "quorum.etcd.etcd" or len(playbooks) != 1:
         return None
@@ -90,12 +93,15 @@ def _own_playbook(task: Any) -> str | None:
     return playbooks[0] if os.path.isfile(playbooks[0]) and any(name.startswith("etcd_") for name in names) else None
 
 
-def _files(play: Any, loader: Any) -> Iterator[str]:
+def _files(play: Any, loader: Any, variables: Mapping[str, Any]) -> Iterator[str]:
     """Those of `vars_files` and of `-e`, by rising precedence."""
-    for name in play.get_vars_files():
-        places = (os.path.join(loader.get_basedir(), directory, os.path.expanduser(str(name))) for directory in ("vars", ""))
-        if path := next(filter(os.path.isfile, places), None):
-            yield path
+    for entry in play.get_vars_files():
+        # Ansible skips a name that needs facts, until it has them. Of a list, it takes the first file that exists.
+        with contextlib.suppress(AnsibleError):
+            names = Templar(loader, variables).template(entry if isinstance(entry, list) else [entry])
+            places = (os.path.join(loader.get_basedir(), directory, os.path.expanduser(str(name))) for name in names for directory in ("vars", ""))
+            if path := next(filter(os.path.isfile, places), None):
+                yield path
 
     given = (os.path.abspath(os.path.expanduser(word[1:])) for word in context.CLIARGS.get("extra_vars") or () if word.startswith("@"))
     yield from filter(os.path.isfile, given)

@@ -8,7 +8,7 @@ impl From<&Unloaded> for Refusal {
         let Unloaded { directory, names, error, in_our_playbook } = unloaded;
         let content = match error {
             Some(error) => format!("may have settings for these hosts ({error})"),
-            None => format!("set {} for these hosts", names.join(", ")),
+            None => format!("set {} for these hosts, so this run goes by other values", names.join(", ")),
         };
         let mut refusal = refusal!(VariablesNotLoaded, "";
             "Ansible has not loaded the group_vars and host_vars in {directory}, which {content}: move them beside the \

@@ -100,6 +100,8 @@ pub struct Config {
     pub(crate) window: Duration,
     pub(crate) grace: Duration,
     pub(crate) recording_keep: Duration,
+    /// False if the host only records.
+    pub(crate) is_scheduled: bool,
 }
 
 impl Config {
@@ -138,6 +140,7 @@ impl Config {
         };
         let (timeout, window, grace) = (seconds("timeout"), seconds("window"), seconds("grace"));
         let recording_keep = seconds("recording_keep");
+        let is_scheduled = given.get(etcd_facts::Job::SCHEDULED).is_none_or(|value| value != false);
         let retention = Retention { keep: count(&given, "keep"), days: count(&given, "keep_days"), tiers: [0; 4] };
         let items = given.get("copy_to").and_then(Value::as_array).map(Vec::as_slice).unwrap_or_default();
         let (copy_to, unusable) = stores::read_destinations("copy_to", items);
@@ -183,6 +186,7 @@ impl Config {
             window,
             grace,
             recording_keep,
+            is_scheduled,
         })
     }
 

@@ -29,6 +29,9 @@ const SYNONYMS: &[(&str, &[&str])] = &[
     ("pki_dir", &["cert_dir", "ca_dir", "tls_dir"]),
     ("port", &["client_port", "port_client", "listen_port"]),
     ("quota_backend_bytes", &["quota", "quota_bytes"]),
+    ("restore_namespace", &["namespace", "restore_ns"]),
+    ("restore_prefix", &["prefix", "key_prefix", "keys_prefix", "restore_key_prefix"]),
+    ("rm_members", &["rm_host", "rm_hosts", "rm_node", "rm_nodes", "remove_member", "remove_members"]),
     ("root_password", &["password", "pass", "root_pass"]),
     ("seq", &["id"]),
     ("name", &["member_name"]),
@@ -63,7 +66,9 @@ pub(crate) fn meant(name: &str) -> Option<String> {
     let ours: Vec<&str> = variables.filter_map(|variable| variable.option.name.strip_prefix(PREFIX)).collect();
     let stem = ENDINGS.iter().find_map(|ending| name.strip_suffix(ending)).unwrap_or(name);
     let synonym = SYNONYMS.iter().find(|(_, others)| others.contains(&name) || others.contains(&stem));
-    let is_same = |known: &&str| *known == stem || known.strip_suffix("_dir") == Some(stem);
+    let is_same = |known: &&str| {
+        known.trim_end_matches('s') == stem.trim_end_matches('s') || known.strip_suffix("_dir") == Some(stem)
+    };
     let key = name.replace('_', "-");
     let variable = synonym.map(|(ours, _)| *ours).or_else(|| ours.iter().copied().find(is_same));
     if variable.is_none() && KEYS.iter().any(|known| known.name == key) {

@@ -1,8 +1,8 @@
 //! Tags and variables that the user has given, and that the run would ignore.
 
-use crate::ineffective;
+use crate::{ineffective, steps};
 use ansible_protocol::Object;
-use etcd_advice::{Command, Playbook, Refusal, refusal};
+use etcd_advice::{Command, Findings, Playbook, Refusal, refusal};
 use etcd_facts::Unloaded;
 use etcd_variables::readers::{self, Reader, Runs};
 use etcd_variables::{named, tags};
@@ -32,6 +32,12 @@ pub(crate) struct Input {
     /// The hosts that take the place of the group `etcd`.
     pub(crate) hosts: Vec<String>,
     unloaded: Vec<Unloaded>,
+    /// The defaults of a role that includes ours, over which our own defaults prevail.
+    shadowed: Vec<String>,
+    /// The variables with our prefix that the inventory gives the first host.
+    settings: Vec<String>,
+    /// The tags that the user's playbook gives to our role.
+    pub(crate) inherited_tags: Vec<String>,
 }
 
 /// The role that runs, and what selects its steps.
@@ -41,6 +47,7 @@ pub(crate) struct Run<'a> {
     pub(crate) tags: &'a [String],
     /// Whether role `etcd` includes a removal.
     pub(crate) cleans: bool,
+    pub(crate) check_mode: bool,
 }
 
 impl Run<'_> {
@@ -49,9 +56,18 @@ impl Run<'_> {
         readers::of(name).iter().any(|reader| reader.includes(self.role, self.tags) || is_included(reader))
     }
 
+    fn describes(self) -> bool {
+        self.role == "etcd_adopt" && !self.tags.iter().any(|tag| tag == "etcd_takeover")
+    }
+
+    fn destroys(self) -> bool {
+        (self.cleans || ["etcd_remove", "etcd_restore", "etcd_recover"].contains(&self.role)) && !self.only_reads()
+    }
+
     fn only_reads(self) -> bool {
-        let describes = self.role == "etcd_adopt" && !self.tags.iter().any(|tag| tag == "etcd_takeover");
-        describes || self.role == "etcd_status" || self.tags.iter().all(|tag| READING_TAGS.contains(&tag.as_str()))
+        self.describes()
+            || self.role == "etcd_status"
+            || self.tags.iter().all(|tag| READING_TAGS.contains(&tag.as_str()))
     }
 }
 
@@ -62,7 +78,8 @@ impl Input {
             return Vec::new();
         }
 
-        let of_tags: Vec<String> = run.tags.iter().filter_map(|tag| self.ignored_tag(tag)).collect();
+        let tags = run.tags.iter().filter(|tag| !self.inherited_tags.contains(tag));
+        let of_tags: Vec<String> = tags.filter_map(|tag| self.ignored_tag(tag, run)).collect();
         if !of_tags.is_empty() {
             // Their commands have the variables too.
             return of_tags;
@@ -70,7 +87,7 @@ impl Input {
 
         let is_read = |name: &str| self.roles.iter().any(|role| Run { role, ..run }.reads(name));
         let unread = self.extra.keys().filter(|name| named(name).is_some() && !is_read(name));
-        let meant = unread.filter_map(|name| Some((self.command(self.likely(readers::of(name))?)?.to_string(), name)));
+        let meant = unread.filter_map(|name| Some((self.command(self.likely(readers::of(name))?, run)?, name)));
         let by_command = meant.into_group_map().into_iter().sorted();
         by_command
             .map(|(command, names)| {
@@ -79,7 +96,7 @@ impl Input {
             .collect()
     }
 
-    fn ignored_tag(&self, name: &str) -> Option<String> {
+    fn ignored_tag(&self, name: &str, run: Run<'_>) -> Option<String> {
         let owners =
             tags::named(name).map(|(role, tag)| Reader { role, runs: Runs::Tagged(tag.names[0]) }).collect_vec();
         // Every role checks the inventory, and Pigsty's other roles share the names without our prefix.
@@ -87,7 +104,7 @@ impl Input {
             return None;
         }
 
-        let command = self.command(self.likely(&owners)?)?;
+        let command = self.command(self.likely(&owners)?, run)?;
         Some(format!(
             "the tag {name} selects nothing in role {}: you may have meant {command}",
             self.roles.join(" or ")
@@ -105,16 +122,40 @@ impl Input {
 
     fn read_by(&self, reader: Reader) -> Object {
         let tags = [if let Runs::Tagged(tag) = reader.runs { tag } else { "all" }.to_owned()];
-        let run = Run { role: reader.role, tags: &tags, cleans: false };
+        let run = Run { role: reader.role, tags: &tags, cleans: false, check_mode: false };
         let mut variables = self.extra.clone();
         // An override was given for this run's refusals.
         variables.retain(|name, value| !value.is_null() && name != "etcd_force" && run.reads(name));
         variables
     }
 
-    fn command(&self, reader: Reader) -> Option<Command> {
+    /// It is only a guess, so one that could destroy data has `--check`.
+    fn command(&self, reader: Reader, run: Run<'_>) -> Option<String> {
         let command = Command { variables: self.read_by(reader), ..Playbook::of_role(reader.role)?.run().same_limit() };
-        Some(if let Runs::Tagged(tag) = reader.runs { command.tag(tag) } else { command })
+        let command = if let Runs::Tagged(tag) = reader.runs { command.tag(tag) } else { command };
+
+        let tags = [command.tags.first().map_or("all", String::as_str).to_owned()];
+        let cleans = steps::select(&tags, &[]).clean || command.variables.contains_key("etcd_clean");
+        let is_preview = run.check_mode || Run { role: reader.role, tags: &tags, cleans, ..run }.destroys();
+        Some(format!("{command}{}", if is_preview { " --check" } else { "" }))
+    }
+
+    /// Reports the user's settings that are lost on the way: to our role, or to the inventory that an adoption writes.
+    pub(crate) fn check_lost(&self, run: Run<'_>, findings: &mut Findings) {
+        for name in self.shadowed.iter().filter(|name| run.reads(name)) {
+            let protects = name == "etcd_safeguard" || name.starts_with("etcd_rm_");
+            findings.refuse_if(protects && run.destroys(), [refusal!(PlayVariable, "";
+                "{name} in the defaults of your role has no effect, because Ansible prefers the defaults of the included role: set \
+                 it in the inventory")]);
+        }
+
+        let settings =
+            self.settings.iter().filter(|name| named(name).is_some() && !self.extra.contains_key(*name)).join(", ");
+        if run.describes() && !settings.is_empty() {
+            findings.warnings.push(format!(
+                "your inventory sets {settings}, and the one that this run writes has only what the members run with: to keep your \
+                 groups and settings, copy its variables into yours, and go on with that"));
+        }
     }
 
     /// Refuses a mistyped variable that was to narrow what the run destroys.

@@ -128,7 +128,7 @@ pub struct Params {
 
 impl Params {
     /// Checks what the run would ignore. Returns the unloaded variables that only matter if role `etcd` plans a change.
-    fn check_input(&self, findings: &mut Findings) -> Vec<Unloaded> {
+    fn check_input(&self, check_mode: bool, findings: &mut Findings) -> Vec<Unloaded> {
         let role = match self.role.as_str() {
             _ if self.removes => "etcd_remove",
             "etcd" if !self.configures => "etcd_consumers",
@@ -136,9 +136,13 @@ impl Params {
         };
         let cleans = steps::select(&self.run_tags, &[]).clean
             || self.hosts.values().any(|variables| flag(variables, "etcd_clean") == Some(true));
-        let run = input::Run { role, tags: &self.run_tags, cleans };
+        let run = input::Run { role, tags: &self.run_tags, cleans, check_mode };
+        let mut typed = self.run_tags.clone();
+        typed.retain(|tag| !self.input.inherited_tags.contains(tag));
+        findings.warnings.extend(steps::mistyped(&typed, &self.skip_tags));
         findings.warnings.extend(self.input.ignored(run));
         findings.problems.extend(self.input.mistyped(run));
+        self.input.check_lost(run, findings);
 
         let (bypassed, others) = self.input.unloaded(run);
         findings.refuse_if(false, others.iter().map(Refusal::from));
@@ -155,12 +159,14 @@ impl Params {
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut findings = Findings::new(if params.round > 0 { Progress::LaterRound } else { Progress::Unchanged });
     findings.problems.extend(play::strategy(&context.strategy));
-    let unloaded = params.check_input(&mut findings);
+    let unloaded = params.check_input(context.check_mode, &mut findings);
     findings.report()?;
     let monitored = params.groups.get("infra").is_some_and(|hosts| !hosts.is_empty());
     // Role `etcd` passes its tag `etcd_clean` on to a removal, which must not select the other steps of that role.
     let selected = params.selected.filter(|selected| !(params.removes && *selected));
-    let tags = steps::effective(&params.run_tags, selected);
+    let mut tags = steps::effective(&params.run_tags, selected);
+    // In a removal of its own, no task has those tags.
+    tags.retain(|tag| !(params.removes && selected.is_some() && steps::CLEAN.contains(&tag.as_str())));
     let mut steps = steps::select(&tags, &params.skip_tags);
     let registers = steps.register;
     // Monitoring hosts have certificates too.
@@ -205,7 +211,6 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     }
     findings.problems.extend(steps::mixed(&params.run_tags));
     findings.problems.extend(unreadable::problems(unreadable.iter().chain(&secrets.unreadable)));
-    findings.warnings.extend(steps::mistyped(&params.run_tags, &params.skip_tags));
     findings.warnings.extend(ineffective::unknown(&params.named));
     findings.warnings.extend(secrets.warnings());
     let mut clusters = identity::clusters(&inventory, &mut findings);

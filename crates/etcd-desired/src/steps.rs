@@ -6,7 +6,7 @@ use etcd_facts::Steps;
 use etcd_variables::tags;
 
 /// The tags that remove members and clusters.
-const CLEAN: [&str; 2] = ["etcd_clean", "etcd_purge"];
+pub(crate) const CLEAN: [&str; 2] = ["etcd_clean", "etcd_purge"];
 
 /// The tags that need all steps of role `etcd`.
 const WHOLE: [&str; 3] = ["all", "etcd_ca_rotate", "etcd_takeover"];

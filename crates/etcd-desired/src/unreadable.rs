@@ -34,7 +34,7 @@ pub(crate) fn problems<'a>(unreadable: impl IntoIterator<Item = &'a Unreadable>)
             let what = template.map(|template| format!(", {template},")).unwrap_or_default();
             let next = match template {
                 Some(template) if template.contains("ansible_") => {
-                    "; the playbook gathers no facts: set the value itself, or gather facts in an earlier play (ansible.builtin.setup), or use a fact cache"
+                    "; the playbook gathers no facts of these hosts: set the value itself, or gather those of all members in an earlier play (ansible.builtin.setup), or use a fact cache"
                 }
                 _ => "",
             };

@@ -60,9 +60,9 @@ pub(crate) fn play_only(play: &Object, host: &str, variables: &Object) -> Vec<Re
         let inventory = plain(variables, name).unwrap_or_else(|| default_of(name));
         let seen = plain(play, name).unwrap_or_default();
         if !seen.is_empty() && seen != inventory {
-            let inventory = if inventory.is_empty() { "not set" } else { &inventory };
+            let inventory = if inventory.is_empty() || !variables.contains_key(name) { "not set" } else { &inventory };
             problems.push(refusal!(PlayVariable, host;
-                "{name} is {seen} for the play, and {inventory} in the inventory of {host}: set it in the inventory, or with -e, so \
+                "{name} is {seen} for the play, and {inventory} in the inventory of {host}: set it in the inventory, or with -e or -e @FILE, so \
                  that it applies to all hosts"));
         }
     }

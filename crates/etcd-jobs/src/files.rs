@@ -47,6 +47,11 @@ pub(crate) fn add_directory(set: &mut FileSet, path: Option<PathBuf>, mode: &str
 pub(crate) fn absent(job: Job, installed: &Installed, with_settings: bool) -> FileSet {
     let mut paths = metrics(job, &installed.settings(job).unwrap_or_default());
     paths.extend(job.owned().flat_map(|owned| owned.spec().records).map(PathBuf::from));
+    if job.is_base() && !with_settings && !installed.has(job) {
+        // They are from drills of the recording.
+        paths.clear();
+    }
+
     paths.push(job.unit_file());
     paths.extend(timed(job).map(Job::service_file));
     paths.extend(with_settings.then(|| job.settings_file()));

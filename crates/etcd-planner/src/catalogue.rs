@@ -224,6 +224,9 @@ impl<'a> Catalogue<'a> {
 
     /// Chooses what `file` stands for, unless it is a file.
     fn source(&self, request: &Request, file: &Location, findings: &mut Findings) -> Result<Planned, Refusal> {
+        if matches!(file.form, Form::Time | Form::Recorded) {
+            self.check_sources(request)?;
+        }
         if file.form == Form::Time {
             self.check_descendants(request, &file.path)?;
         }

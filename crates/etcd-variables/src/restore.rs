@@ -51,7 +51,7 @@ const UNTIL: Variable = Variable::new(
     "etcd_restore_until",
     Kind::Int,
     &[
-        "With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted later stays deleted.",
+        "With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted only later stays deleted.",
         "The commands of C(-t etcd_history) set it to the end of their row.",
     ],
 )

@@ -68,7 +68,7 @@ argument_specs:
       etcd_restore_until:
         description:
           - >
-            With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted later
+            With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted only later
             stays deleted.
           - The commands of C(-t etcd_history) set it to the end of their row.
         type: int

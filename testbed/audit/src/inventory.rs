@@ -128,7 +128,8 @@ impl Member {
 
     /// Whether it turns the recorder on or off.
     pub(crate) fn records(&self) -> Option<bool> {
-        if self.jobs_off().contains(&"backup") { Some(false) } else { self.etcd_recording.as_ref()?.as_bool() }
+        let named = self.etcd_recording.as_ref().and_then(Value::as_bool);
+        named.or(self.jobs_off().contains(&"backup").then_some(false))
     }
 
     /// The jobs that it turns off.

@@ -46,7 +46,7 @@ pub(super) fn write_chosen(config: &Config, drilled: &Drill) -> Result<(), Failu
     let place = places().find(|place| place.has(&drilled.path)).or_else(|| places().find(|place| place.has(&mounted)));
     // The recording of a destination is drilled before its snapshot, so the time says that both have passed.
     let is_snapshot = drilled.path.rsplit('/').next().is_some_and(|name| name.contains(".db"));
-    let Some(place) = place.filter(|_| is_snapshot) else { return Ok(()) };
+    let Some(place) = place.filter(|_| is_snapshot || !config.is_scheduled) else { return Ok(()) };
     let path = status.with_file_name(DRILLED_COPIES);
     let mut times: BTreeMap<String, String> = files::recorded(&path).unwrap_or_default();
     times.insert(place.to_string(), drilled.finished_at.clone());

@@ -128,7 +128,10 @@ pub(super) fn advice(params: &Inventory, cluster: &Cluster) -> Vec<String> {
         ));
     }
     if cluster.authenticates() && cluster.members.iter().any(|member| params.default_passwords.contains(&member.host)) {
-        warnings.push(format!("cluster {} has the default root password: set etcd_root_password", cluster.name));
+        warnings.push(format!(
+            "cluster {} has the default root password in the inventory: set etcd_root_password",
+            cluster.name
+        ));
     }
     warnings
 }

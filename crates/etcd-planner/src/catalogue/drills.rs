@@ -83,6 +83,7 @@ impl Catalogue<'_> {
             return;
         }
         let target = reach.map_or(Target::Latest, |reach| reach.target);
+        let has_snapshots = plan.drills.iter().any(|drill| drill.selection.is_none());
         for destination in self.written_destinations() {
             let there: Vec<&Recorded<'_>> =
                 recorded.iter().copied().filter(|one| one.summary.place == *destination).collect();
@@ -97,6 +98,9 @@ impl Catalogue<'_> {
                     let location = copy.location(copy.extent(target), None);
                     plan.drills.extend((!plan.drills.contains(&location)).then_some(location));
                 }
+                // With snapshots, the destination is judged by their copies.
+                None if there.is_empty() && !has_snapshots => plan.unproved.push(refusal!(NotRecorded, self.name, status = Playbook::Status.run().limit(self.name);
+                    "{destination} has neither a snapshot nor a recording of cluster {}: this shows why: {status}", self.name)),
                 None => findings.warnings.push(format!(
                     "the drill does not prove the recording in {destination}, because no timeline there has its target"
                 )),

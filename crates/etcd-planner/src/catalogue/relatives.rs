@@ -12,11 +12,34 @@ const SETTLED: SignedDuration = SignedDuration::from_hours(7 * 24);
 const ALIVE: SignedDuration = SignedDuration::from_hours(25);
 
 impl<'a> Catalogue<'a> {
-    /// Refuses to pass over the data of a descendant. kubeadm gives a new cluster the first ID again, which looks like a rollback.
-    pub(super) fn check_descendants(&'a self, request: &Request, until: &str) -> Result<(), Refusal> {
+    /// The ID on the hosts, if a restore leaves the choice of the history to the run.
+    fn presumed(&'a self, request: &Request) -> Option<String> {
         let is_open =
             request.purpose == Purpose::Restore && request.cluster_id.is_empty() && request.timeline.is_empty();
-        let Some(own) = self.own().filter(|_| is_open && self.unfinished(request).is_none()) else { return Ok(()) };
+        self.own().filter(|_| is_open && self.unfinished(request).is_none())
+    }
+
+    /// Refuses to choose between a copy's own backups and its source. The same command would repair it, or fill it again.
+    pub(super) fn check_sources(&'a self, request: &Request) -> Result<(), Refusal> {
+        let Some(own) = self.presumed(request).and_then(|id| self.combined.of(&id).first()) else { return Ok(()) };
+
+        let is_source = |place: &String| self.indexes.iter().any(|index| index.read_only.contains(place));
+        let is_in_source = |id: &str| {
+            self.histories.of(id).iter().any(|one| one.item.1.destination.as_ref().is_some_and(is_source))
+                || self.timelines_of(id).iter().any(|one| is_source(&one.summary.place))
+        };
+        let others =
+            self.combined.newest().into_iter().filter(|newest| newest.id() != own.id() && is_in_source(newest.id()));
+        let Some(source) = others.max_by_key(|newest| newest.entry.taken) else { return Ok(()) };
+
+        let refusal = refusal!(SeveralHistories, self.name;
+            "cluster {} has backups of its own, and a source with read_only: choose one", self.name);
+        Err(self.offer(refusal, &[source, own]))
+    }
+
+    /// Refuses to pass over the data of a descendant. kubeadm gives a new cluster the first ID again, which looks like a rollback.
+    pub(super) fn check_descendants(&'a self, request: &Request, until: &str) -> Result<(), Refusal> {
+        let Some(own) = self.presumed(request) else { return Ok(()) };
 
         let query = Query { until: clock::read(until), ..Query::default() };
         let mut offered = self.combined.newest();

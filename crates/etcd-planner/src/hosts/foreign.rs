@@ -161,7 +161,7 @@ impl HostCheck<'_> {
             Some(Fact::Known(keys)) if *keys > 0 => {
                 let url = process.settings.known().and_then(endpoint);
                 format!(
-                    "; to keep its keys, save them first: ETCDCTL_API=3 etcdctl --endpoints {} snapshot save FILE",
+                    "; to keep its keys, save them first: ETCDCTL_API=3 ETCDCTL_ENDPOINTS={} etcdctl snapshot save FILE",
                     url.unwrap_or("URL")
                 )
             }

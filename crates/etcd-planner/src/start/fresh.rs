@@ -8,6 +8,7 @@ use etcd_advice::{Command, Playbook, Refusal, refusal};
 use etcd_cluster::guard;
 use etcd_facts::{DataState, Force, Member};
 use itertools::Itertools;
+use std::path::Path;
 
 impl ClusterStart<'_> {
     /// Checks hosts without data while the cluster runs.
@@ -87,6 +88,15 @@ impl ClusterStart<'_> {
         let of = |(member, evidence): &(&Member, String)| format!("{} ({evidence})", member.host);
         let hosts: Vec<String> = former.iter().map(of).collect();
         let (first, _) = former.first()?;
+        let configured = self.seen.get(first.host.as_str()).and_then(Observed::configured);
+        if let Some(own) = configured.filter(|own| own.name != first.name && own.data_dir != Path::new(&first.data_dir))
+        {
+            return Some(refusal!(FormerMember, self.cluster.name;
+                "{} has a member that this inventory does not describe: to keep it, set etcd_name: {} and etcd_data: {} for it, and \
+                 after a takeover the other variables of the inventory that it was made with",
+                of(&former[0]), own.name, own.data_dir.display()));
+        }
+
         Some(refusal!(FormerMember, self.cluster.name, recover = Playbook::Recover,
             restore = Playbook::Restore.run().set("etcd_snapshot", "FILE"), force = Force::Bootstrap;
             "{} of cluster {} had data in {}, which is missing, and a new cluster would be empty: mount the disk with the data, and etcd starts by itself; if the data is lost on some of the hosts: {recover}; if it is lost on all of them, restore a snapshot: {restore}; to create a new, empty cluster anyway: {force}",

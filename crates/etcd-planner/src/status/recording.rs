@@ -44,7 +44,7 @@ impl ClusterStatus<'_> {
             if *has_base == Some(false) && !is_found {
                 messages.insert(format!(
                     "{destination} has lost the base of the recording of cluster {}: find out what deletes files there; the \
-                     recorders upload it again after their next listing, or at once after systemctl restart etcd-recorder",
+                     recorders upload it again after their next listing, or at once after systemctl restart etcd-recorder on the leader",
                     self.cluster.name));
             }
         }

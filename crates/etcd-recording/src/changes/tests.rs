@@ -181,13 +181,13 @@ fn a_revision_is_one_row_whose_undo_ends_with_it(keys: &str, wanted: &str) {
 #[test]
 fn the_undo_of_a_key_or_of_an_overwrite_names_that_key() {
     let mut script = Script::default();
-    ["/users/1", "/users/10", "/users/1"].iter().for_each(|key| script.put(key, b"v"));
+    ["/a", "/users/10", "/users/1", "/users/1"].iter().for_each(|key| script.put(key, b"v"));
     script.delete("/users/1");
 
     let start = "./etcd-restore.yml -t etcd_keys -e etcd_restore_key=/users/1 -e etcd_restore_revision";
-    assert_eq!(command(&script.deletions()), format!("{start}=3"));
+    assert_eq!(command(&script.deletions()), format!("{start}=4"));
     let table = script.table(&Query { selection: key("/users/1").selection(0), ..query("") });
-    assert_eq!((table.len(), &table[3]), (6, &format!("  undo: {start}=2 -e etcd_restore_overwrite=true")));
+    assert_eq!((table.len(), &table[3]), (6, &format!("  undo: {start}=3 -e etcd_restore_overwrite=true")));
 }
 
 #[test]

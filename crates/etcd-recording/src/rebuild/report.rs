@@ -93,7 +93,7 @@ impl Proof {
         let reach = if revision < target {
             format!("; only checksums protect revisions {} to {target}", revision + 1)
         } else if keys < total_keys {
-            format!(", and covers {keys} of the keys; the others were changed and compacted by then")
+            format!(", and hashes cover {keys} of the keys; the others were changed and compacted before one")
         } else {
             String::new()
         };

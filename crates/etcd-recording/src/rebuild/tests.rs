@@ -118,7 +118,7 @@ fn hash_of(revision: i64) -> Record<'static> {
 
 #[test_case(
     403,
-    "hash of revision 404 matches, and covers 401 of the keys; the others were changed and compacted by then"
+    "hash of revision 404 matches, and hashes cover 401 of the keys; the others were changed and compacted before one"
 )]
 #[test_case(404, "hash of revision 404 matches")]
 #[test_case(406, "hash of revision 404 matches; only checksums protect revisions 405 to 406")]

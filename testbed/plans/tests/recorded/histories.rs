@@ -203,3 +203,22 @@ fn the_worker_is_a_host_that_answers_and_has_room() {
     let plan = call::<EtcdPlan>(json!({ "state": "worker", "clusters": clusters, "indexed": indexed })).accepted();
     assert_eq!(plan["host"], THIRD);
 }
+
+#[test]
+fn a_copy_with_its_own_backups_is_not_silently_restored_onto_itself() {
+    let site = Site::new(None);
+    let site = Site {
+        known: json!({ "cluster_id": OWN, "restored": [OWN, OTHER], "read_only": [site.run.path("shared")] }),
+        ..site
+    };
+    let production = site.save("shared", OTHER, 3, 9);
+    assert_eq!(site.restore().accepted()["chosen"]["path"], production);
+
+    site.save("own", "0000000a-from-0000000f", 2, 1_000_000_007);
+    site.restore()
+        .refused(&[Code::SeveralHistories], &["a source with read_only", "cluster_id=0000000f", "cluster_id=0000000a"]);
+    assert_eq!(
+        site.plan("latest", json!({ "purpose": "restore", "cluster_id": OTHER })).accepted()["chosen"]["path"],
+        production
+    );
+}

@@ -143,7 +143,7 @@ fn a_key_that_is_derived_from_a_variable() {
 #[test]
 fn a_variable_that_is_set_only_for_the_play() {
     let run = Run::on("fresh").with(json!({ "play": { "etcd_port": 3379 } }));
-    run.converge().refused(&[Code::PlayVariable], &["etcd_port is 3379 for the play, and 2379 in the inventory"]);
+    run.converge().refused(&[Code::PlayVariable], &["etcd_port is 3379 for the play, and not set in the inventory"]);
     run.set(json!({ "etcd_port": 3379 })).converge().accepted();
 }
 

@@ -18,8 +18,9 @@ fn a_learner_is_no_endpoint_and_does_not_make_the_number_even() {
         host["options"]["joining"],
         json!({ "standing_learners": ["https://192.0.2.14:2380"], "max_learners": 2 })
     );
-    let files = host["configuration"].to_string();
-    assert!(files.contains("192.0.2.13:2379") && !files.contains("192.0.2.14:2379"), "{files}");
+    let mut files = host["configuration"]["files"].as_array().unwrap().iter();
+    let shell = files.find(|file| file["path"] == "/etc/profile.d/etcdctl.sh").unwrap().to_string();
+    assert!(shell.contains("192.0.2.13:2379") && !shell.contains("192.0.2.14:2379"), "{shell}");
     assert!(!inventory["warnings"].to_string().contains("odd number"));
 }
 

@@ -310,6 +310,12 @@ fn an_orphan_fails_a_drill_unless_another_timeline_has_its_revisions() {
 }
 
 #[test]
+fn an_empty_destination_fails_the_drill_of_a_cluster_that_only_records() {
+    let site = Site::new(&[local("own", (1, 10), (3, 30))], &[]).with(json!({ "purpose": "drill" }));
+    says(&site.plan(latest()).accepted()["unproved"], &["s3://b has neither a snapshot nor a recording"]);
+}
+
+#[test]
 fn a_member_without_room_is_read_last() {
     let full = merged(local("full", (1, 10), (3, 30)), &json!({ "lacks_room": true }));
     let site = Site::new(&[full], &[stored((1, 10), (3, 30))]);

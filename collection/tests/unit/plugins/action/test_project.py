@@ -11,6 +11,7 @@ from ansible import context
 from ansible.inventory.manager import InventoryManager
 from ansible.parsing.dataloader import DataLoader
 from ansible.playbook import Playbook
+from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
 PLAY = "- hosts: [dcs]\n  vars: {_etcd_requests: etcd_force, _etcd_variables: etcd_port}\n  tasks: [debug: {}]\n"
@@ -34,6 +35,7 @@ def project(tmp_path, monkeypatch):
         loader, sources = DataLoader(), [str(tmp_path / "inventory/hosts.ini")]
         inventory = InventoryManager(loader, sources)
         manager = VariableManager(loader, inventory)
+        HostVars(inventory, manager, loader)
         play = Playbook.load(str(tmp_path / playbook), manager, loader).get_plays()[0]
         loader.set_basedir(str((tmp_path / playbook).parent))
         task = play.tasks[0].block[0]
@@ -49,7 +51,8 @@ def project(tmp_path, monkeypatch):
     ("elsewhere/play.yml", {"inventory/group_vars/dcs.yml": "etcd_safeguard: true"}, []),
     ("elsewhere/play.yml", {"group_vars/dcs.yml": "{}", "group_vars/web.yml": "etcd_port: 1"}, []),
     ("elsewhere/play.yml", {"site.yml": "all: {hosts: {db1: {}}}"}, []),
-], ids=["loaded", "not loaded", "for one host", "the same value", "other hosts", "another inventory"])
+    ("elsewhere/play.yml", {"group_vars/dcs.yml": "{}", "playbooks/db/a.yml": PLAY, "playbooks/db/group_vars/dcs.yml": "etcd_port: 1"}, [["etcd_port"]]),
+], ids=["loaded", "not loaded", "for one host", "the same value", "other hosts", "another inventory", "a subdirectory"])
 def test_variables_that_are_not_loaded(start, playbook, files, names):
     found = plugin_util("_input").read(*start(playbook, files))
     assert [unloaded["names"] for unloaded in found["unloaded"]] == names
@@ -62,3 +65,8 @@ def test_advice_repeats_the_project_but_no_secret_or_request(start):
     invocation = plugin_util("_invocation").of_play(*start("site.yml", files, extra_vars=extra_vars, remote_user="admin", ask_vault_pass=True))
     assert invocation == {"limit": None, "playbook_dir": ".", "own_playbook": None, "access": ["-J", "-u", "admin"],
                           "extra_vars": ["@settings.yml", "etcd_host_pattern=dcs"]}
+
+
+def test_advice_names_a_file_of_variables_that_a_template_has_chosen(start):
+    files = {"site.yml": PLAY + "  vars_files: ['{{ stage }}.yml']", "vars/prod.yml": "etcd_port: 2479", "group_vars/all.yml": "stage: prod"}
+    assert plugin_util("_invocation").of_play(*start("site.yml", files))["extra_vars"][0] == "@vars/prod.yml"
