@@ -49,7 +49,7 @@ steps:
     args: [-l, "{{ addresses[2] }}", -e, etcd_timeout=20, -e, '{"ansible_ssh_args": "-C -o ControlMaster=auto -o ControlPersist=60s"}']
     fails: true
     says: [UNREACHABLE]
-    restore: "{{ functions }} hosts reconnect etcd-3; hosts power-on etcd-3"
+    restore: "{{ functions }} hosts power-on etcd-3"
 
   - name: A run that removes the recorder says so
     set: {etcd_recording: false}

@@ -109,7 +109,7 @@ impl DesiredCopies {
         let places = installed.copy_to.iter().map(|destination| destination.place.to_string());
         let warning = |place| {
             format!(
-                "copies to {place} end, because etcd_backup_copy_to no longer has it; if they should go on, add it and run this again"
+                "copies to {place} end, because etcd_backup_copy_to no longer has it, or only with read_only; if they should go on, correct that and run this again"
             )
         };
         places.filter(|place| !desired.contains(place)).map(warning).collect()

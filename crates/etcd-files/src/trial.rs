@@ -10,7 +10,7 @@ use crate::values::{text, urls};
 use ansible_protocol::{Failure, Fault, Object};
 use etcd_advice::{Playbook, Setting};
 use etcd_config::file;
-use etcd_host::access::{User, named};
+use etcd_host::access::{User, closed_configuration, named};
 use etcd_host::beside::{self, Beside};
 use etcd_host::programs;
 use nix::unistd::Uid;
@@ -108,7 +108,7 @@ fn check_named_files(config: &Object, owner: Option<(u32, u32)>) -> Result<(), F
 /// Why etcd does not start with the configuration. Ignores errors that only existing certificates cause, because a
 /// later step of the same run may replace them.
 fn cause(config: &Object, changed: &[String], etcd: &Path, owner: (u32, u32)) -> Result<Option<String>, Failure> {
-    let Some(said) = complaint(config, etcd, owner, Path::exists)? else { return Ok(None) };
+    let Some(said) = complaint(config, etcd, owner, is_ready)? else { return Ok(None) };
     if complaint(config, etcd, owner, |_| false)?.is_some() {
         return Ok(Some(said));
     }
@@ -119,6 +119,11 @@ fn cause(config: &Object, changed: &[String], etcd: &Path, owner: (u32, u32)) ->
             Playbook::Etcd.run().tag("etcd_cert")
         )
     }))
+}
+
+/// An rpm may have closed the directory of the configuration, which is opened again only after the test.
+fn is_ready(path: &Path) -> bool {
+    path.exists() && !closed_configuration().iter().any(|closed| path.starts_with(&closed.path))
 }
 
 /// Checks what the test replaces: the addresses to listen on, and the directories for logs.

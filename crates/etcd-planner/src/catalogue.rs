@@ -24,9 +24,9 @@ use crate::answers::Answers;
 use crate::status::size;
 use ansible_protocol::{Failure, Outcome, clock};
 use etcd_advice::{Command, Findings, Refusal, refusal};
-use etcd_facts::Cluster;
 use etcd_facts::backup::{Form, Index, Indexed};
 use etcd_facts::timelines::Selection;
+use etcd_facts::{Cluster, Job};
 use etcd_history::series::Entry;
 use etcd_history::{Histories, Lineage, Saved};
 use serde::{Deserialize, Serialize};
@@ -224,11 +224,15 @@ impl<'a> Catalogue<'a> {
 
     /// Chooses what `file` stands for, unless it is a file.
     fn source(&self, request: &Request, file: &Location, findings: &mut Findings) -> Result<Planned, Refusal> {
-        if matches!(file.form, Form::Time | Form::Recorded) {
+        let restores = request.purpose == Purpose::Restore;
+        if restores && matches!(file.form, Form::Time | Form::Recorded) {
             self.check_sources(request)?;
         }
         if file.form == Form::Time {
-            self.check_descendants(request, &file.path)?;
+            match self.check_descendants(request, &file.path) {
+                Err(refusal) if !restores => findings.warnings.push(refusal.message),
+                checked => checked?,
+            }
         }
 
         let reach = match file.form {
@@ -255,6 +259,11 @@ impl<'a> Catalogue<'a> {
         if request.purpose == Purpose::Drill {
             let mut drills =
                 snapshot.map(|chosen| self.drills(&chosen, request.decrypts, findings)).unwrap_or_default();
+            // A cluster that only records may have old snapshots, and would never copy another one.
+            let only_records = !self.timelines.is_empty() && request.clusters[self.name].turns_off(Job::Backup);
+            if only_records && file.path.is_empty() {
+                drills.unproved.clear();
+            }
             if reach.is_some() || file.path.is_empty() {
                 self.add_recordings(&mut drills, reach.as_ref(), &history, request, findings);
             }

@@ -83,12 +83,16 @@ impl Catalogue<'_> {
             return;
         }
         let target = reach.map_or(Target::Latest, |reach| reach.target);
-        let has_snapshots = plan.drills.iter().any(|drill| drill.selection.is_none());
+        let lacks_copy = !plan.unproved.is_empty();
         for destination in self.written_destinations() {
             let there: Vec<&Recorded<'_>> =
                 recorded.iter().copied().filter(|one| one.summary.place == *destination).collect();
             let missing: Vec<String> =
                 there.iter().filter(|one| !one.is_covered_by(&there)).flat_map(|one| one.missing()).collect();
+            let has_snapshot = self
+                .histories
+                .line(history.id().unwrap_or_default())
+                .any(|copy| copy.item.1.destination.as_ref() == Some(destination));
             match best(&there, target).first() {
                 Some(copy) if copy.summary.encrypted && !request.decrypts => findings.warnings.push(format!(
                     "the drill does not prove the recording in {destination}, because it is encrypted: set \
@@ -98,8 +102,7 @@ impl Catalogue<'_> {
                     let location = copy.location(copy.extent(target), None);
                     plan.drills.extend((!plan.drills.contains(&location)).then_some(location));
                 }
-                // With snapshots, the destination is judged by their copies.
-                None if there.is_empty() && !has_snapshots => plan.unproved.push(refusal!(NotRecorded, self.name, status = Playbook::Status.run().limit(self.name);
+                None if there.is_empty() && !has_snapshot && !lacks_copy => plan.unproved.push(refusal!(NotRecorded, self.name, status = Playbook::Status.run().limit(self.name);
                     "{destination} has neither a snapshot nor a recording of cluster {}: this shows why: {status}", self.name)),
                 None => findings.warnings.push(format!(
                     "the drill does not prove the recording in {destination}, because no timeline there has its target"

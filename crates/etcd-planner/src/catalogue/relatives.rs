@@ -1,9 +1,9 @@
 //! The clusters that a restore has made of the one on the hosts, and the one that it is about to be made from.
 
-use super::{Catalogue, Found, Purpose, Request};
+use super::{Catalogue, Found, Request};
 use ansible_protocol::clock;
 use etcd_advice::{Refusal, refusal};
-use etcd_history::Query;
+use etcd_history::{Lineage, Query};
 use jiff::{SignedDuration, Timestamp};
 
 /// After this time in use, a cluster is no stand-in for a lost one.
@@ -12,10 +12,9 @@ const SETTLED: SignedDuration = SignedDuration::from_hours(7 * 24);
 const ALIVE: SignedDuration = SignedDuration::from_hours(25);
 
 impl<'a> Catalogue<'a> {
-    /// The ID on the hosts, if a restore leaves the choice of the history to the run.
+    /// The ID on the hosts, if the user leaves the choice of the history to the run.
     fn presumed(&'a self, request: &Request) -> Option<String> {
-        let is_open =
-            request.purpose == Purpose::Restore && request.cluster_id.is_empty() && request.timeline.is_empty();
+        let is_open = request.cluster_id.is_empty() && request.timeline.is_empty();
         self.own().filter(|_| is_open && self.unfinished(request).is_none())
     }
 
@@ -57,6 +56,15 @@ impl<'a> Catalogue<'a> {
             "the hosts of cluster {} have the ID {own}, but a cluster that was restored from that ID has data of its own, and no \
              rollback is recorded: choose that one if these hosts were set up again, and {own} if it is only a copy", self.name);
         Err(self.offer(refusal, &offered))
+    }
+
+    /// The time by which a history had left one of its earlier IDs. What that ID saved later is from another cluster, such as the empty
+    /// one that kubeadm has made with it.
+    pub(super) fn parted(&self, lineage: &Lineage, id: &str) -> Option<Timestamp> {
+        let later = lineage.ids().iter().take_while(|later| *later != id);
+        let saved = later.clone().flat_map(|id| self.histories.of(id)).map(|one| one.entry.taken);
+        let recorded = later.flat_map(|id| self.timelines_of(id)).filter_map(|one| Some(one.first()?.time));
+        saved.chain(recorded).min()
     }
 
     /// Whether the cluster on the hosts is known to have gone on without this descendant.

@@ -210,7 +210,7 @@ impl ClusterRestore<'_> {
         let of = if members.is_empty() { members } else { format!(", of a cluster with the members {members}") };
         let mut dirs = self.cluster.members.iter().map(|member| &member.data_dir).sorted().dedup();
         format!(
-            "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}). All its members stop; their current data is kept as {}.MEMBER_ID.{time}, or inside that directory if it holds other files or cannot be renamed. \
+            "This {verb} cluster {} on {} from {} (revision {}, {} keys{of}). All its members stop; their current data is kept as {}.MEMBER_ID.{time}, or inside that directory if it holds other files or has to stay. \
  If the run is interrupted, etcd stays down on all hosts until you run the same command again, or {rollback}, which puts the previous data back",
             self.name(),
             self.cluster.hosts.join(", "),

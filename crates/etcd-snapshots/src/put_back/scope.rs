@@ -71,7 +71,9 @@ impl<'a> Scope<'a> {
             (Some(key), _) => format!("no key {key}: correct its name"),
             _ if then.keys().any(|key| has(key)) => return Ok(()),
             (None, Some(_)) => {
-                format!("no key {selection}: correct its name or namespace, add the group of a custom resource")
+                format!(
+                    "no key {selection}: correct its name or etcd_restore_namespace, add the group of a custom resource"
+                )
             }
             (None, None) => format!("no key that begins with {}: correct the prefix", selection.prefix),
         };

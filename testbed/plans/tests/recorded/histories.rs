@@ -185,6 +185,7 @@ fn a_descendant_is_passed_over_only_after_a_recorded_rollback() {
     site.save("shared", "0000000b-from-0000000a", 2, 1_000_000_007);
     let choices = ["no rollback is recorded", "cluster_id=0000000b", "cluster_id=0000000a"];
     site.restore().refused(&[Code::SeveralHistories], &choices);
+    says(&site.plan("latest", json!({ "purpose": "compare" })).accepted()["warnings"], &choices);
 
     // The cluster that kubeadm has created again takes a backup.
     let own = site.save("shared", OWN, 3, 6);

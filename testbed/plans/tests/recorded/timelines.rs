@@ -316,6 +316,27 @@ fn an_empty_destination_fails_the_drill_of_a_cluster_that_only_records() {
 }
 
 #[test]
+fn what_an_earlier_id_saves_after_the_restore_is_not_in_the_history() {
+    let restored = merged(local("restored", (3, 1030), (4, 1040)), &json!({ "lineage": [NEW, OLD] }));
+    let saved = |at: (u8, i64)| json!({ "place": format!("/b/{}.db", at.0), "taken_at": moment(at)["time"], "revision": at.1, "size": 1, "cluster_id": OLD });
+    let site = Site::new(&[restored, local("empty", (5, 1), (7, 70))], &[])
+        .host(json!({ "cluster_id": NEW, "snapshots": [saved((2, 20)), saved((6, 60))] }));
+
+    assert_eq!(site.plan(json!({ "named": "2020-01-01" })).accepted()["chosen"]["path"], "/b/2.db");
+    site.plan(time("06:00")).refused(&[Code::NotRecorded], &["revision 1040"]);
+}
+
+#[test]
+fn without_scheduled_backups_a_drill_asks_for_no_copy_of_a_snapshot() {
+    let clusters =
+        Run::on("healthy").set(json!({ "etcd_backup_schedule": false })).inventory().accepted()["clusters"].take();
+    let site = Site::usual().snapshot((9, 90)).with(json!({ "purpose": "drill", "decrypts": true }));
+
+    says(&site.plan(latest()).accepted()["unproved"], &["no copy of a snapshot"]);
+    assert_eq!(site.with(json!({ "clusters": clusters })).plan(latest()).accepted()["unproved"], json!([]));
+}
+
+#[test]
 fn a_member_without_room_is_read_last() {
     let full = merged(local("full", (1, 10), (3, 30)), &json!({ "lacks_room": true }));
     let site = Site::new(&[full], &[stored((1, 10), (3, 30))]);

@@ -25,7 +25,7 @@ fn a_deletion_is_told_from_the_end_of_a_lease_that_only_the_base_has() {
     assert_eq!((rows, found.routine), (vec![(Scope::Prefix("/app/".into()), 2, 4)], 1));
     assert_eq!(scratch.path().read_dir().unwrap().count(), 0);
 
-    let query = Query { prefix: "/app/".into(), ..query };
+    let query = Query { selection: etcd_facts::KeySelection { prefix: "/app/".into(), ..Default::default() }, ..query };
     let parts = [(2, 4), (4, 6)]
         .map(|(after, last)| changes::scan(&mut recording, after, last, &query, scratch.path(), 0).unwrap());
     let found = Changes::merge(parts, query.limit);
