@@ -72,7 +72,7 @@ steps:
     playbook: "{{ bed_dir }}/site.yml"
     args: [-t, etcd_health]
     says: [leader]
-    omits: [there is no tag, .tar.gz]
+    omits: [there is no tag, /diagnos]
     unaudited: *unchanged
 
   - name: The cluster is removed

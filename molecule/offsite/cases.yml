@@ -161,7 +161,7 @@ steps:
     playbook: etcd-restore.yml
     args: [-t, etcd_history]
     recap: 0
-    says: [prefix /app/, -t etcd_keys -e etcd_restore_prefix=/app/ -e etcd_restore_revision=]
+    says: [prefix /app/, -t etcd_keys -e etcd_restore_prefix=/app/ -e etcd_restore_until=, -e etcd_restore_revision=]
     unaudited: its backup would be later than the deletion
     proves: |
       deleted=$(<{{ bed_dir }}/deleted)

@@ -119,13 +119,18 @@ steps:
     prepare: on etcd-3 sh -ec 'systemctl stop etcd; rpm --erase etcd'
     proves: on etcd-3 rpm --query etcd
 
-  - name: An upgrade closes /etc/etcd, which is found before a reboot
+  # etcd reads its certificate for each connection, so the member stops serving at once.
+  - name: No host reboots after an upgrade has closed /etc/etcd
     prepare: "{{ functions }} offer 3.5.16 4; on etcd-2 dnf --assumeyes upgrade etcd"
     playbook: etcd-maintain.yml
     args: [-t, etcd_reboot]
     fails: true
-    leaves: []
+    says: [does not serve, etcd-status.yml]
+
+  - name: The status names the cause
+    playbook: etcd-status.yml
     says: [cannot enter /etc/etcd]
+    unaudited: a member does not serve
 
   - name: A run opens it again
     set: {etcd_backup_schedule: '2199-01-01 00:00 UTC'}

@@ -67,10 +67,8 @@ fn of_file(file: &File, revision: i64) -> Result<Option<u32>, Damage> {
     walk_changes(file, |changed, key, put| match put {
         _ if changed > revision => {}
         Some(put) => {
-            _ = keys.insert(
-                hasher.hash_one(key),
-                hasher.hash_one((key, changed, put.create_revision, put.version, put.lease, put.value)) as u32,
-            )
+            let content = (key, changed, put.create_revision, put.version, put.lease, put.value);
+            keys.insert(hasher.hash_one(key), hasher.hash_one(content) as u32);
         }
         None => _ = keys.remove(&hasher.hash_one(key)),
     })?;

@@ -342,6 +342,8 @@ impl ClusterStatus<'_> {
                     next
                 } else if let Some(installer) = seen.host.dormant() {
                     installer.starting()
+                } else if let Some(closed) = crate::hosts::paths::closed_configuration(member, seen) {
+                    closed.message
                 } else if starts {
                     format!("start it with {converge}", converge = Playbook::Etcd)
                 } else {
