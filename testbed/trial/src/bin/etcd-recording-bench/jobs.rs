@@ -18,14 +18,14 @@ pub(crate) fn longest_writes(runtime: &Runtime, keys: u32) -> Result<()> {
     let mut site = Site::start()?;
     filled::small(&site.cluster, None, keys.into(), &mut Chance::new(1))?;
     site.settle()?;
-    let (leader, follower) = (site.cluster.leader(), site.cluster.follower());
+    let leader = site.cluster.leader();
     configure_metrics(&site, leader)?;
 
     let during = |site: &Site, command: &mut Command| runtime.block_on(longest_write(site, command));
     let beside = [
-        during(&site, Command::new("sleep").arg("30"))?,
-        during(&site, &mut site.job("backup", follower)?)?,
-        during(&site, site.job("backup", follower)?.arg("--drill"))?,
+        during(&site, Command::new("sleep").arg("20"))?,
+        during(&site, &mut site.job("backup", leader)?)?,
+        during(&site, site.job("backup", leader)?.arg("--drill"))?,
         during(&site, &mut site.job("metrics", leader)?)?,
     ];
     let metrics = fs::read_to_string(site.dir(leader).join(Job::Metrics.spec().metrics))?;
@@ -35,7 +35,7 @@ pub(crate) fn longest_writes(runtime: &Runtime, keys: u32) -> Result<()> {
     );
 
     site.kill_recorders();
-    let alone = during(&site, Command::new("sleep").arg("30"))?;
+    let alone = during(&site, Command::new("sleep").arg("20"))?;
     let what = format!(
         "the longest write with {keys} keys: beside the recorders; and a backup; a drill; the comparison of members"
     );
