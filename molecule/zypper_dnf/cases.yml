@@ -144,9 +144,9 @@ steps:
 
   - name: No restart uses another series that an upgrade has put under the member
     prepare: |
-      {{ functions }} for host in etcd-{1,2,3}; do fake_etcd $host 3.7.0; done
-      offer 3.7.0 1 root /usr/local/bin/etcd-fake; on etcd-2 dnf --assumeyes upgrade etcd
+      {{ functions }} for host in etcd-{1,2,3}; do fake_etcd $host 3.7.1; done
+      offer 3.7.1 1 root /usr/local/bin/etcd-fake; on etcd-2 dnf --assumeyes upgrade etcd
     args: [-e, etcd_quota_backend_bytes=3GiB]
     fails: true
     leaves: []
-    says: ["has etcd 3.5.16, but 3.7.0 has been installed over that"]
+    says: ["has etcd 3.5.16, but 3.7.1 has been installed over that"]
