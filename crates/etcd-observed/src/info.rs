@@ -117,7 +117,11 @@ pub fn observe(params: &mut Params) -> Result<Facts, Failure> {
     }
     let mut host = host::observe(params);
     let said = block_on(async {
-        foreign::ask(&mut host.facts, &host.unit.name).await;
+        // Counting keys holds up writes too.
+        if params.hash_dirs.is_empty() {
+            foreign::ask(&mut host.facts, &host.unit.name).await;
+        }
+
         if params.cluster || params.cluster_without_data && host.data == DataDir::Absent {
             return Ok(ask_with_any_password(params, &mut host).await);
         }
