@@ -149,4 +149,4 @@ steps:
     args: [-e, etcd_quota_backend_bytes=3GiB]
     fails: true
     leaves: []
-    says: ["has etcd 3.5.16, but 3.7.1 has been installed over that"]
+    says: ["has etcd 3.5, but 3.7.1 has been installed over that"]

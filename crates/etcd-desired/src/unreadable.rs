@@ -69,6 +69,6 @@ mod tests {
     fn for_templates_with_facts_the_message_explains_how_to_gather_them() {
         let marker = json!({ "unreadable": "no attribute", "template": "{{ ansible_facts['e'] }}" });
         let mut variables = json!({ "etcd_address": marker }).as_object().cloned().unwrap();
-        assert!(problems(&take("a", &mut variables))[0].message.contains("gather facts in an earlier play"));
+        assert!(problems(&take("a", &mut variables))[0].message.contains("all members in an earlier play"));
     }
 }
