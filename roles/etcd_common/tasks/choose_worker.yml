@@ -5,6 +5,7 @@
     state: listed
     cluster: "{{ _etcd_parsed_cluster }}"
     dirs: ["{{ _etcd_parsed_backup_dir }}"]
+  # The next task chooses among the other hosts, and fails with these errors if none is left.
   ignore_unreachable: true
   ignore_errors: true
   register: _etcd_rooms  # noqa: var-naming[no-role-prefix]
