@@ -142,6 +142,15 @@ steps:
       on etcd-2 sh -ec 'systemctl start etcd-backup; chown etcd /etc/etcd/backup.json; ! systemctl start etcd-backup'
     proves: on etcd-2 sh -ec 'test "$(stat -c %U /etc/etcd)" = root; systemctl start etcd-backup'
 
+  - name: No restart uses the next series, although the member cannot report its own
+    prepare: |
+      {{ functions }} for host in etcd-{1,2,3}; do fake_etcd $host 3.6.1; done
+      offer 3.6.1 1 root /usr/local/bin/etcd-fake; on etcd-2 dnf --assumeyes upgrade etcd
+    args: [-e, etcd_quota_backend_bytes=3GiB]
+    fails: true
+    leaves: []
+    says: ["has etcd 3.5.16, but 3.6.1 has been installed over that"]
+
   - name: No restart uses another series that an upgrade has put under the member
     prepare: |
       {{ functions }} for host in etcd-{1,2,3}; do fake_etcd $host 3.7.1; done
@@ -149,4 +158,4 @@ steps:
     args: [-e, etcd_quota_backend_bytes=3GiB]
     fails: true
     leaves: []
-    says: ["has etcd 3.5, but 3.7.1 has been installed over that"]
+    says: ["has etcd 3.5.16, but 3.7.1 has been installed over that"]

@@ -7,7 +7,9 @@ use etcd_host::systemd::Unit;
 use etcd_host::{programs, unit_file};
 use etcd_snapshots::database;
 use std::fs::File;
-use std::path::Path;
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::MetadataExt;
+use std::path::{Path, PathBuf};
 
 /// The etcd of the unit, unless that is `binary`. `running` is the version that the member reports.
 pub(crate) fn of_unit(params: &Params, unit: &Unit, binary: Option<&Path>, running: Option<&str>) -> Option<UnitEtcd> {
@@ -26,6 +28,20 @@ pub(crate) fn of_unit(params: &Params, unit: &Unit, binary: Option<&Path>, runni
         cluster: cluster_version(params),
         binary: started,
     })
+}
+
+/// The release of a process over whose executable a package has installed `binary`. A member that does not serve reports none.
+pub(crate) fn of_deleted(pid: u32, binary: &Path) -> Option<String> {
+    // By its descriptor, so that the file that is checked is the one that is run.
+    let file = File::open(format!("/proc/{pid}/exe")).ok()?;
+    let link = PathBuf::from(format!("/proc/{}/fd/{}", std::process::id(), file.as_raw_fd()));
+
+    let (was, is) = (link.read_link().ok()?, binary.canonicalize().ok()?);
+    let was_there = was.to_str()?.strip_prefix(is.to_str()?)?.ends_with(" (deleted)");
+    if !was_there || file.metadata().ok()?.uid() != is.metadata().ok()?.uid() {
+        return None;
+    }
+    programs::etcd_version(&link).map(|version| version.to_string())
 }
 
 /// The release of the member, if `installed` is of another series. During an upgrade, data is one series behind the release.

@@ -116,8 +116,10 @@ impl Host {
         let version = self.version(said.running.as_deref());
         let was_in_use = self.data.identity().is_some_and(|identity| identity.had_leader);
         if was_in_use && !self.facts.has_other_installer() {
+            let running =
+                said.running.clone().or_else(|| executable::of_deleted(self.unit.main_pid, self.binary.as_deref()?));
             self.facts.replaced_release =
-                version.and_then(|installed| executable::replaced(params, installed, said.running.as_deref()));
+                version.and_then(|installed| executable::replaced(params, installed, running.as_deref()));
         }
 
         Facts {
