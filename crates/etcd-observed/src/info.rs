@@ -85,6 +85,11 @@ pub struct Params {
 /// The failure to report.
 pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     let mut facts = observe(&mut params)?;
+    block_on(async {
+        foreign::ask(&mut facts.host, &facts.unit.name).await;
+        Ok(())
+    })?;
+
     let warnings = previews::add(&mut facts, &mut params, context.check_mode);
     let mut outcome = Outcome { warnings, ..Outcome::new(false) };
     if params.metrics {
@@ -95,7 +100,8 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     Ok(outcome.with("etcd", facts))
 }
 
-/// The facts of the host and its cluster, without what other modules would change.
+/// The facts of the host and its cluster, without what other modules would change. The keys of other processes are not
+/// counted, because that holds up their writes.
 ///
 /// # Errors
 ///
@@ -117,11 +123,6 @@ pub fn observe(params: &mut Params) -> Result<Facts, Failure> {
     }
     let mut host = host::observe(params);
     let said = block_on(async {
-        // Counting keys holds up writes too.
-        if params.hash_dirs.is_empty() {
-            foreign::ask(&mut host.facts, &host.unit.name).await;
-        }
-
         if params.cluster || params.cluster_without_data && host.data == DataDir::Absent {
             return Ok(ask_with_any_password(params, &mut host).await);
         }
