@@ -74,6 +74,8 @@ pub struct Histories<T> {
     /// Newest first.
     snapshots: BTreeMap<String, Vec<Saved<T>>>,
     lineages: Vec<Lineage>,
+    /// When each recording has begun, with its ID.
+    recorded: Vec<(String, Timestamp)>,
     now: Timestamp,
 }
 
@@ -90,7 +92,23 @@ impl<T> Histories<T> {
         snapshots.values_mut().for_each(|all| all.sort_by_key(|saved| Reverse(saved.entry.position(now))));
         // The longest has the right order.
         lineages.sort_by_key(|lineage| Reverse(lineage.ids().len()));
-        Self { snapshots, lineages, now }
+        Self { snapshots, lineages, recorded: Vec::new(), now }
+    }
+
+    /// Adds the times at which recordings have begun, each with its ID.
+    #[must_use]
+    pub fn with_recordings(self, recorded: Vec<(String, Timestamp)>) -> Self {
+        Self { recorded, ..self }
+    }
+
+    /// The time by which a history had left one of its earlier IDs. What that ID saved later is from another cluster, such as the empty
+    /// one that kubeadm has made with it.
+    #[must_use]
+    pub fn parted(&self, lineage: &Lineage, id: &str) -> Option<Timestamp> {
+        let later = Vec::from_iter(lineage.ids().iter().take_while(|later| *later != id));
+        let saved = later.iter().flat_map(|id| self.of(id)).map(|one| one.entry.taken);
+        let recorded = self.recorded.iter().filter(|(id, _)| later.contains(&id)).map(|(_, began)| *began);
+        saved.chain(recorded).min()
     }
 
     /// The ID, and all that it is known to be restored from.
@@ -117,9 +135,13 @@ impl<T> Histories<T> {
         self.snapshots.get(id).map(Vec::as_slice).unwrap_or_default()
     }
 
-    /// The snapshots of an ID, and then those of the earlier ones, newest first.
+    /// The snapshots of an ID, and then those of the earlier ones until the history left them, newest first.
     pub fn line(&self, id: &str) -> impl Iterator<Item = &Saved<T>> + Clone + use<'_, T> {
-        self.lineage(id).ids().to_vec().into_iter().flat_map(|id| self.of(&id))
+        let lineage = self.lineage(id);
+        lineage.ids().to_vec().into_iter().flat_map(move |id| {
+            let until = self.parted(&lineage, &id);
+            self.of(&id).iter().filter(move |saved| until.is_none_or(|until| saved.entry.taken <= until))
+        })
     }
 
     /// The newest snapshot of each ID. Those of one history are together, and earlier IDs come first.

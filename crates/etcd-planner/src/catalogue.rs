@@ -213,7 +213,9 @@ impl<'a> Catalogue<'a> {
         let known: Vec<Lineage> = known.chain(timelines.iter().map(|one| Lineage::of(&one.summary.lineage))).collect();
         let all = snapshots.iter().copied().chain(timelines.iter().flat_map(Recorded::ends));
         let combined = Histories::new(all.filter_map(found), known.clone(), clock::now());
-        let histories = Histories::new(snapshots.into_iter().filter_map(found), known, clock::now());
+        let begun = timelines.iter().filter_map(|one| Some((one.id().to_owned(), one.first()?.time))).collect();
+        let histories =
+            Histories::new(snapshots.into_iter().filter_map(found), known, clock::now()).with_recordings(begun);
         Self { name: &cluster.name, histories, timelines, combined, indexes, others, unlisted, unlisted_buckets }
     }
 

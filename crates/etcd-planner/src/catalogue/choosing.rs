@@ -5,7 +5,7 @@ use ansible_protocol::clock;
 use etcd_advice::{Code, Command, Playbook, Refusal, refusal};
 use etcd_facts::backup::Indexed;
 use etcd_history::series::Entry;
-use etcd_history::{Choice, Lineage, Query, Saved, Undecided};
+use etcd_history::{Lineage, Query, Saved, Undecided};
 
 /// The variable that chooses among histories.
 const VARIABLE: &str = "etcd_snapshot_cluster_id";
@@ -39,9 +39,6 @@ impl Chosen<'_> {
         Query { until: clock::read(self.until), ..Query::default() }.admits(found)
     }
 }
-
-/// A snapshot, and the host that has found it.
-type Item<'a> = (&'a str, &'a Indexed);
 
 pub(super) fn choice(id: &str) -> Command {
     Command::again().set(VARIABLE, id)
@@ -83,7 +80,7 @@ impl<'a> Catalogue<'a> {
     pub(super) fn choose(&'a self, request: &Request, until: &'a str) -> Result<Chosen<'a>, Refusal> {
         let name = self.name;
         self.check_listed()?;
-        let choice = self.ask(request, until, |query| self.in_past(query)).map_err(|refusal| {
+        let choice = self.ask(request, until, |query| self.histories.choose(query)).map_err(|refusal| {
             if refusal.code != Code::NoBackup || self.timelines.is_empty() {
                 return refusal;
             }
@@ -99,17 +96,6 @@ impl<'a> Catalogue<'a> {
                 address(snapshot)));
         }
         Ok(Chosen { snapshot, lineage: choice.lineage, until })
-    }
-
-    /// Passes over what an earlier ID has saved since the history left it.
-    fn in_past(&'a self, query: Query<'_>) -> Result<Choice<'a, Item<'a>>, Undecided<'a, Item<'a>>> {
-        let choice = self.histories.choose(query)?;
-        match self.parted(&choice.lineage, choice.snapshot.id()) {
-            Some(parted) if choice.snapshot.entry.taken > parted => {
-                self.in_past(Query { until: Some(parted), ..query })
-            }
-            _ => Ok(choice),
-        }
     }
 
     fn refusal(&self, undecided: Undecided<'_, (&'a str, &'a Indexed)>, query: Query<'_>, list: Command) -> Refusal {

@@ -3,7 +3,7 @@
 use super::{Catalogue, Found, Request};
 use ansible_protocol::clock;
 use etcd_advice::{Refusal, refusal};
-use etcd_history::{Lineage, Query};
+use etcd_history::Query;
 use jiff::{SignedDuration, Timestamp};
 
 /// After this time in use, a cluster is no stand-in for a lost one.
@@ -56,15 +56,6 @@ impl<'a> Catalogue<'a> {
             "the hosts of cluster {} have the ID {own}, but a cluster that was restored from that ID has data of its own, and no \
              rollback is recorded: choose that one if these hosts were set up again, and {own} if it is only a copy", self.name);
         Err(self.offer(refusal, &offered))
-    }
-
-    /// The time by which a history had left one of its earlier IDs. What that ID saved later is from another cluster, such as the empty
-    /// one that kubeadm has made with it.
-    pub(super) fn parted(&self, lineage: &Lineage, id: &str) -> Option<Timestamp> {
-        let later = lineage.ids().iter().take_while(|later| *later != id);
-        let saved = later.clone().flat_map(|id| self.histories.of(id)).map(|one| one.entry.taken);
-        let recorded = later.flat_map(|id| self.timelines_of(id)).filter_map(|one| Some(one.first()?.time));
-        saved.chain(recorded).min()
     }
 
     /// Whether the cluster on the hosts is known to have gone on without this descendant.

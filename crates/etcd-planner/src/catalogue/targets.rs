@@ -71,7 +71,10 @@ impl<'a> Catalogue<'a> {
         }
         let lineage = self.ask(request, "", |query| self.combined.history(query))?.lineage;
         let is_past = |one: &Recorded<'_>| {
-            self.parted(&lineage, one.id()).zip(one.first()).is_none_or(|(parted, first)| first.time <= parted)
+            self.histories
+                .parted(&lineage, one.id())
+                .zip(one.first())
+                .is_none_or(|(parted, first)| first.time <= parted)
         };
         let timelines = self.timelines.iter().filter(|one| lineage.has(one.id()) && is_past(one)).collect();
         Ok((lineage, timelines))
