@@ -107,7 +107,8 @@ impl Status {
         let copies = self.drilled_copies.iter().map(|(destination, at)| format!(", from {destination}: {}", time(at)));
         format!(
             "last backup: {}, last restore drill: {}{}",
-            time(&self.backup),
+            // The record goes with the job, and the snapshots stay.
+            self.backup.as_deref().unwrap_or("none on record"),
             time(&self.drill),
             String::from_iter(copies)
         )
