@@ -40,12 +40,12 @@ steps:
     leaves: []
     says: ["etcd_port is 3379 for the play, and not set in the inventory"]
 
-  - name: A variable that needs facts
+  - name: A variable with a fact that does not exist
     in_test_all: the tests of the refusal unrendered_variable
     args: [-e, "@{{ root }}/molecule/guards/facts.yml"]
     fails: true
     leaves: []
-    says: [etcd_address, etcd_targets_dir, "of {{ addresses | join(', ') }} cannot be rendered", the playbook gathers no facts]
+    says: [etcd_address, etcd_targets_dir, "of {{ addresses | join(', ') }} cannot be rendered", correct the name of the fact]
 
   - name: A play with the strategy free
     in_test_all: the tests of the refusal unsafe_strategy

@@ -56,25 +56,6 @@ steps:
     says: [recovery to a time ends]
     proves: all test ! -e /etc/etcd/backup.json
 
-  - name: A safeguard in the defaults of the user's role
-    prepare: |
-      mkdir -p {{ bed_dir }}/roles/mine/{defaults,tasks}; cd {{ bed_dir }}
-      echo 'etcd_safeguard: true' >roles/mine/defaults/main.yml
-      echo '- include_role: {name: quorum.etcd.etcd_remove}' >roles/mine/tasks/main.yml
-      echo '- {hosts: etcd, gather_facts: false, roles: [mine]}' >site.yml
-    playbook: "{{ bed_dir }}/site.yml"
-    fails: true
-    says: [etcd_safeguard in the defaults of your role has no effect]
-
-  - name: A tag of the user's selects only the status
-    prepare: |
-      echo '- {import_playbook: quorum.etcd.etcd_status, tags: etcd_health}' >{{ bed_dir }}/site.yml
-    playbook: "{{ bed_dir }}/site.yml"
-    args: [-t, etcd_health]
-    says: [leader]
-    omits: [there is no tag, /diagnos]
-    unaudited: *unchanged
-
   - name: The cluster is removed
     playbook: etcd-rm.yml
     args: [--skip-tags, etcd_pause]

@@ -173,6 +173,13 @@ options:
         then returns only RV(unresolved). Otherwise it refuses them.
     type: bool
     default: false
+  gathers:
+    description:
+      - >
+        Whether the caller would gather facts. If a variable may need them, the module then returns only
+        RV(unresolved).
+    type: bool
+    default: false
   resolved:
     description:
       - >
@@ -299,7 +306,9 @@ EXAMPLES = r"""
 
 RETURN = r"""
 unresolved:
-  description: With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any.
+  description: >
+    With O(resolves), the C(names) that these C(hosts) have to resolve first, if there are any. With
+    O(gathers), C(facts) if theirs are needed first.
   type: dict
   returned: success
 clusters:
@@ -573,6 +582,10 @@ def main():
                 "default": False,
             },
             "resolves": {
+                "type": "bool",
+                "default": False,
+            },
+            "gathers": {
                 "type": "bool",
                 "default": False,
             },

@@ -186,7 +186,7 @@ codes! {
             "the members would start, and authentication would stay off";
         QuotaTooSmall: InvalidOption, "a quota of 64 KiB or less, such as `8`",
             "etcd would refuse every write; the unit is missing";
-        UnrenderedVariable: InvalidOption, "a variable that cannot be rendered, such as one that needs facts",
+        UnrenderedVariable: InvalidOption, "a variable that cannot be rendered, such as one with the facts of a host that is down",
             "one message lists all hosts, variables and causes";
         LoginRejected: Conflict, "a wrong root password, or any for a root that logs in only by certificate",
             "no password is guessed; `./etcd-recover.yml -e etcd_force=root_password` resets a lost one";

@@ -120,6 +120,8 @@ pub struct Params {
     /// Whether the caller can have the hosts resolve names, and what they have answered.
     resolves: bool,
     resolved: Option<identity::Resolved>,
+    /// Whether the caller would gather the facts that variables need.
+    gathers: bool,
     /// The hosts whose members keep a peer URL with http for now.
     plain_peers: Vec<String>,
     /// How many rounds the run has had.
@@ -177,6 +179,12 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
     findings.warnings.extend(pigsty::adopt(&mut params.hosts, &mut params.play, play_host.as_ref()));
     let in_tasks = parsing::in_tasks(&params.hosts, params.each);
     let (given, unreadable) = rendered(params.hosts);
+    if params.gathers && unreadable.iter().chain(&secrets.unreadable).any(Unreadable::may_need_facts) {
+        // A variable of one host may use the facts of the others.
+        let hosts = Vec::from_iter(given.keys());
+        return Ok(Outcome::new(false).with("unresolved", json!({ "names": [], "hosts": hosts, "facts": true })));
+    }
+
     let current = params.current_dir.filter(|dir| dir.is_absolute()).or_else(|| std::env::current_dir().ok());
     let current = current.unwrap_or_default();
     let places =

@@ -47,6 +47,7 @@ pub const TABLE: ModuleSpec = ModuleSpec {
         Opt::new("removed_members", Kind::Raw, &["C(etcd_rm_members). With it, the hosts of a removal stay among the endpoints of applications."]),
         Opt::new("removes", Kind::Bool, &["Whether the run removes members. The task then fails if C(etcd_safeguard) is true, unless the run has the tag C(etcd_purge)."]).default(Default::Bool(false)),
         Opt::new("resolves", Kind::Bool, &["Whether the caller can resolve host names on the hosts. If the inventory has such names, the module then returns only RV(unresolved). Otherwise it refuses them."]).default(Default::Bool(false)),
+        Opt::new("gathers", Kind::Bool, &["Whether the caller would gather facts. If a variable may need them, the module then returns only RV(unresolved)."]).default(Default::Bool(false)),
         Opt::new("resolved", Kind::Dict, &["RV(unresolved) as C(asked), and as C(results) a list of pairs of a host and what M(quorum.etcd.etcd_resolve) returned there as C(etcd)."]),
         Opt::new("plain_peers", Kind::List(&Kind::Str), &["The hosts whose members keep a peer URL with http in this round of a move to TLS, as M(quorum.etcd.etcd_plan) returned them."]).default(Default::Strs(&[])),
         Opt::new("round", Kind::Int, &["The number of that round. After the first one, a refusal says that hosts have changed."]).default(Default::Int(0)),

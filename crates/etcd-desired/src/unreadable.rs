@@ -14,6 +14,14 @@ pub(crate) struct Unreadable {
     template: Option<String>,
 }
 
+impl Unreadable {
+    /// Whether facts may be what it lacks. Through another variable, only the reason shows that: it names a fact, or a key of `ansible_facts`.
+    pub(crate) fn may_need_facts(&self) -> bool {
+        self.template.iter().chain([&self.reason]).any(|text| text.contains("ansible_"))
+            || self.reason.contains("has no attribute")
+    }
+}
+
 /// Removes the variables that could not be rendered, and returns them.
 pub(crate) fn take(host: &str, variables: &mut Map<String, Value>) -> Vec<Unreadable> {
     let mut taken = Vec::new();
@@ -28,17 +36,15 @@ pub(crate) fn take(host: &str, variables: &mut Map<String, Value>) -> Vec<Unread
 
 /// One message for each variable and cause, with all hosts.
 pub(crate) fn problems<'a>(unreadable: impl IntoIterator<Item = &'a Unreadable>) -> Vec<Refusal> {
-    grouped(unreadable.into_iter().map(|one| ((&one.name, one.template.as_deref(), &one.reason), one.host.as_str())))
+    grouped(unreadable.into_iter().map(|one| ((&one.name, one.template.as_deref(), &one.reason, one.may_need_facts()), one.host.as_str())))
         .into_iter()
-        .map(|((name, template, reason), hosts)| {
+        .map(|((name, template, reason, needs_facts), hosts)| {
             let what = template.map(|template| format!(", {template},")).unwrap_or_default();
-            let next = match template {
-                Some(template) if template.contains("ansible_") => {
-                    "; the playbook gathers no facts of these hosts: set the value itself, or gather those of all members in an earlier play (ansible.builtin.setup), or use a fact cache"
-                }
-                _ => "",
-            };
-            refusal!(UnrenderedVariable, hosts.join(",");
+            let next = if needs_facts {
+"; facts exist only for hosts that can be reached and have Python: correct the name of the fact, or set the value \
+                 itself for these hosts"
+} else { "" };
+refusal!(UnrenderedVariable, hosts.join(",");
                 "{name}{what} of {} cannot be rendered: {reason}{next}", listed(&hosts))
         })
         .collect()
@@ -66,9 +72,9 @@ mod tests {
     }
 
     #[test]
-    fn for_templates_with_facts_the_message_explains_how_to_gather_them() {
+    fn for_templates_with_facts_the_message_says_which_hosts_have_any() {
         let marker = json!({ "unreadable": "no attribute", "template": "{{ ansible_facts['e'] }}" });
         let mut variables = json!({ "etcd_address": marker }).as_object().cloned().unwrap();
-        assert!(problems(&take("a", &mut variables))[0].message.contains("all members in an earlier play"));
+        assert!(problems(&take("a", &mut variables))[0].message.contains("hosts that can be reached and have Python"));
     }
 }

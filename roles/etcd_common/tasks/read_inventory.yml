@@ -3,6 +3,7 @@
   quorum.etcd.etcd_inventory:
     current_dir: "{{ lookup('ansible.builtin.env', 'PWD') }}"
     resolves: true
+    gathers: "{{ _etcd_has_gathered is not defined }}"
     read:
       # Of every member of the run's clusters, also of hosts that are not in the run.
       hosts: ansible_play_hosts_all

@@ -125,6 +125,13 @@ fn the_configuration_alone_shows_that_a_host_was_a_member() {
 }
 
 #[test]
+fn an_inventory_from_before_a_takeover_gets_the_name_and_directory_of_the_member() {
+    let run =
+        Run::on("all_data_lost").set(json!({ "etcd_data": "/srv/etcd" })).set_on(FIRST, json!({ "etcd_name": "db1" }));
+    run.converge().refused(&[Code::FormerMember], &["set etcd_name: etcd-1 and etcd_data: /data/etcd"]);
+}
+
+#[test]
 fn serial_needs_a_running_cluster() {
     let run = Run::on("stopped");
     run.converge_before(&[SECOND, THIRD]).refused(

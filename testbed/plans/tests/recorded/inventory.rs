@@ -179,7 +179,7 @@ fn variables_that_need_facts() {
             "etcd_address",
             "etcd_targets_dir",
             "of 192.0.2.11, 192.0.2.12, 192.0.2.13 cannot be rendered",
-            "the playbook gathers no facts",
+            "set the value itself for these hosts",
         ],
     );
 }

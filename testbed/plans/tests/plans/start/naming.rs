@@ -156,7 +156,7 @@ fn variables_that_cannot_be_rendered_are_reported_once() {
         &[Code::UnrenderedVariable],
         &[
             "3 problems: ",
-            "etcd_address, {{ ansible_facts['ens192'].ipv4.address }}, of 10.0.0.1, 10.0.0.2 cannot be rendered: no attribute 'ens192'; the playbook gathers no facts",
+            "etcd_address, {{ ansible_facts['ens192'].ipv4.address }}, of 10.0.0.1, 10.0.0.2 cannot be rendered: no attribute 'ens192'; facts exist only for hosts that can be reached",
             "etcd_timeout, {{ patience }}, of 10.0.0.3 cannot be rendered: 'patience' is undefined",
             "etcd_root_password of 10.0.0.1, 10.0.0.2, 10.0.0.3 cannot be rendered: no vault secrets found",
         ],
@@ -204,4 +204,18 @@ fn some_settings_must_be_the_same_on_all_members() {
         inventory["hosts"][HOSTS[1]][variable] = value;
         refused(run(inventory), &[Code::SettingsDiffer], &["in cluster etcd: all members need the same"]);
     }
+}
+
+#[test]
+fn facts_are_gathered_only_for_a_variable_that_may_need_them() {
+    let with = |reason: &str| {
+        let mut inventory = three();
+        inventory["gathers"] = json!(true);
+        inventory["hosts"][HOSTS[0]]["etcd_address"] = json!({ "unreadable": reason, "template": "{{ own }}" });
+        run(inventory)
+    };
+
+    let asked = with("'ansible_default_ipv4' is undefined").unwrap();
+    assert_eq!(asked.values["unresolved"], json!({ "facts": true, "hosts": HOSTS[..3], "names": [] }));
+    refused(with("'own' is undefined"), &[Code::UnrenderedVariable], &["'own' is undefined"]);
 }
