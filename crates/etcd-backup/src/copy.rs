@@ -45,7 +45,7 @@ pub(crate) fn copy(
     }
     let failed = |error: io::Error| Failure::io(format_args!("copy to {name}"), error);
     let part = Part::create(dir, taken.name).map_err(failed)?;
-    transfer(taken.path, part.file()).and_then(|()| part.complete(0o600)).map_err(failed)?;
+    transfer(taken.path, part.writer()).and_then(|()| part.complete(0o600)).map_err(failed)?;
     stored::evict(part.path());
     let found = stores::digest(part.path()).map_err(failed)?;
     if found.sha256 != taken.sha256 {
@@ -68,7 +68,7 @@ pub(crate) fn check(dir: &Path, anywhere: bool) -> Result<(), Failure> {
     usable.map_err(|error| Failure::io(format_args!("copy to {}", dir.display()), io::Error::from(error)))
 }
 
-fn transfer(from: &Path, mut to: &File) -> io::Result<()> {
+fn transfer(from: &Path, mut to: impl Write) -> io::Result<()> {
     let mut from = File::open(from)?;
     let mut buffer = vec![0; BUFFER];
     loop {

@@ -278,7 +278,8 @@ impl Store {
                 path.parent().into_iter().chain([path.as_path()]).try_for_each(|dir| disk::make_dir(dir, 0o700))?;
                 disk::check_room(path, piece.size, &piece.name, "")?;
                 let part = Part::create(path, DIRECTORY).map_err(failed)?;
-                let packed = open().and_then(|input| pack_stream(input, packing, &mut part.file())).map_err(failed)?;
+                let packed =
+                    open().and_then(|input| pack_stream(input, packing, &mut part.writer())).map_err(failed)?;
                 part.complete(0o600).and_then(|()| part.replace(&path.join(&piece.name))).map_err(failed)?;
                 packed
             }

@@ -21,6 +21,8 @@ pub mod kubernetes;
 pub mod member;
 /// Where the data of a cluster or a snapshot came from.
 pub mod origin;
+/// Syncs a large file while it is written.
+mod paced;
 /// The options of the state `saved`.
 mod params;
 /// A snapshot file under a temporary name.

@@ -1,5 +1,6 @@
 //! A snapshot file under a temporary name, which gets its final name once it is complete and synced.
 
+use crate::paced::Paced;
 use etcd_host::files::{parent, sync_dir};
 use etcd_host::temporary;
 use std::fs::{File, Permissions};
@@ -29,6 +30,12 @@ impl Part {
     #[must_use]
     pub fn file(&self) -> &File {
         self.0.as_file()
+    }
+
+    /// Appends to it without holding up a member on the same disk. For a file that will be synced anyway.
+    #[must_use]
+    pub fn writer(&self) -> impl io::Write + '_ {
+        Paced(self.file())
     }
 
     /// Sets its mode, and syncs it.

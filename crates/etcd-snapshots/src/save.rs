@@ -238,7 +238,7 @@ impl Sink for ToDisk<'_> {
     }
 
     fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
-        self.part.file().write_all(bytes).map_err(|error| self.target.failure("write the snapshot", &error))
+        self.part.writer().write_all(bytes).map_err(|error| self.target.failure("write the snapshot", &error))
     }
 }
 

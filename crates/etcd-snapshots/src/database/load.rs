@@ -4,6 +4,7 @@
 
 use super::bolt::{MAGIC, META_PAGE, PAGE_HEADER, VERSION, fnv};
 use super::tree::{BRANCH, BRANCH_ELEMENT, BUCKET, LEAF, LEAF_ELEMENT};
+use crate::paced::Paced;
 use sha2::{Digest, Sha256};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, BufWriter, Seek, SeekFrom, Write};
@@ -29,7 +30,7 @@ pub(super) fn size_of_tree(entries: u64, bytes: u64) -> u64 {
 
 /// A database that is being written. Buckets, and the entries of each, have to come in the order of their names.
 pub(super) struct Loader<'a> {
-    output: BufWriter<&'a File>,
+    output: BufWriter<Paced<'a>>,
     next_page: u64,
     /// Flags, length of the key and length of the value of each entry in the current leaf.
     elements: Vec<[u32; 3]>,
@@ -51,7 +52,7 @@ impl<'a> Loader<'a> {
     pub(super) fn new(mut file: &'a File) -> io::Result<Self> {
         file.seek(SeekFrom::Start(META_PAGES * PAGE as u64))?;
         Ok(Self {
-            output: BufWriter::with_capacity(BUFFER, file),
+            output: BufWriter::with_capacity(BUFFER, Paced(file)),
             next_page: META_PAGES,
             elements: Vec::new(),
             data: Vec::new(),
@@ -80,7 +81,7 @@ impl<'a> Loader<'a> {
         }
         let root = self.end_tree()?;
         self.output.flush()?;
-        let mut file = *self.output.get_ref();
+        let mut file = self.output.get_ref().0;
         for id in 0..META_PAGES {
             file.write_all_at(&meta(id, root, self.next_page)?, id * PAGE as u64)?;
         }

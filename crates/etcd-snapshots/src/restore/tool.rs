@@ -1,6 +1,7 @@
 //! The host's etcdutl, or an older etcdctl that can restore.
 
 use super::wanted::{Restore, Wanted};
+use crate::paced::syncing;
 use ansible_protocol::{Failure, Fault};
 use etcd_config::version::Version;
 use etcd_host::kubernetes::{MemberPod, image};
@@ -115,7 +116,8 @@ impl Tool {
             let msg = format!("{tool} could not restore {snapshot}: {said}; nothing was changed");
             Failure::new(Fault::Io, msg)
         };
-        let output = command.output().map_err(|error| failed(error.to_string()))?;
+        let output = syncing(&data_dir.join("member/snap/db"), || command.output())
+            .map_err(|error| failed(error.to_string()))?;
         if output.status.success() { Ok(()) } else { Err(failed(said(&output))) }
     }
 }
