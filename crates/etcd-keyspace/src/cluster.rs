@@ -36,12 +36,20 @@ impl Live {
         Err(Failure::joined(causes, |_| false))
     }
 
-    pub(crate) fn client(&self) -> MemberClient {
-        self.client.with_deadline(Instant::now() + self.timeout)
+    /// The time limit of a call that begins now.
+    #[must_use]
+    pub fn deadline(&self) -> Instant {
+        Instant::now() + self.timeout
+    }
+
+    /// The connected member.
+    #[must_use]
+    pub fn client(&self) -> MemberClient {
+        self.client.with_deadline(self.deadline())
     }
 
     fn session(&self) -> Session {
-        self.session.with_deadline(Instant::now() + self.timeout)
+        self.session.with_deadline(self.deadline())
     }
 
     /// The members with the sizes of their databases, and the quotas that they run with. None if the user may not know.

@@ -1,45 +1,17 @@
 //! A digest of a member's keys that holds up no write. Writes wait while a member answers `HashKV`, but not while it sends a snapshot.
 
 use crate::database::{Damage, read_compacted, read_revision, walk_changes};
-use crate::disk;
+use crate::scratch;
 use ansible_protocol::Failure;
 use etcd_cluster::client::MemberClient;
-use etcd_cluster::snapshot::{self, Patience, Sink};
 use std::collections::HashMap;
 use std::fs::File;
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
-use std::io::Write;
 use std::path::PathBuf;
-use std::time::Duration;
 use tokio::time::Instant;
 
 /// The largest database that a job asks a member to hash. With the smallest keys, that takes about half a heartbeat.
 pub const SMALL: u64 = 4 << 20;
-
-const WHAT: &str = "save a snapshot to compare";
-
-/// A file without a name, in the first of these directories that has room.
-struct Scratch<'a> {
-    directories: &'a [PathBuf],
-    file: Result<File, Failure>,
-}
-
-impl Sink for Scratch<'_> {
-    fn expect(&mut self, size: u64) -> Result<(), Failure> {
-        for directory in self.directories {
-            let room = disk::check_room(directory, size, "a snapshot to compare", "");
-            self.file = room.and_then(|()| tempfile::tempfile_in(directory).map_err(|error| Failure::io(WHAT, error)));
-            if self.file.is_ok() {
-                break;
-            }
-        }
-        self.file.as_ref().map(drop).map_err(Failure::clone)
-    }
-
-    fn write(&mut self, bytes: &[u8]) -> Result<(), Failure> {
-        self.file.as_ref().map_err(Failure::clone)?.write_all(bytes).map_err(|error| Failure::io(WHAT, error))
-    }
-}
 
 /// That of its keys at a revision. `None` if the member does not have that.
 ///
@@ -52,9 +24,8 @@ pub async fn of_member(
     directories: &[PathBuf],
     deadline: Instant,
 ) -> Result<Option<u32>, Failure> {
-    let mut scratch = Scratch { directories, file: Err(Failure::io(WHAT, "there is no directory for it")) };
-    snapshot::stream(client, Patience { deadline, silence: Duration::from_secs(60) }, &mut scratch).await?;
-    of_file(&scratch.file?, revision).map_err(|damage| Failure::io("read the snapshot of a member", damage))
+    let file = scratch::save(client, directories, deadline).await?;
+    of_file(&file, revision).map_err(|damage| Failure::io("read the snapshot of a member", damage))
 }
 
 /// It leaves out earlier versions, so it does not depend on how far a compaction has come.

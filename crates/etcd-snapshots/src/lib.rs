@@ -33,6 +33,8 @@ pub mod put_back;
 mod restore;
 /// The state `saved`.
 mod save;
+/// The snapshot of a member in a file without a name.
+mod scratch;
 /// The keys of a selection.
 pub mod selector;
 /// The keys that Kubernetes needs for a snapshot.

@@ -4,6 +4,8 @@
 mod namespace;
 /// Which keys go back.
 mod scope;
+/// The changes after `until_revision`.
+mod undo;
 
 use crate::database::{Keys, Stored};
 use crate::keys;
@@ -128,17 +130,6 @@ async fn read_later(scope: &Scope<'_>, live: &Live, source: i64, saved: Saved) -
     }
 }
 
-/// Whether the difference had come about when the key was like `later`.
-fn existed_by(one: &Difference<'_>, later: Option<&Stored>) -> bool {
-    let [created, created_later, created_now] =
-        [one.then, later, one.now].map(|stored| stored.map(|stored| stored.create_revision));
-    match (one.then, one.now) {
-        (_, None) => created_later != created,
-        (None, _) => created_later == created_now,
-        (then, _) => later != then,
-    }
-}
-
 async fn put_back(
     params: &Params,
     scope: &Scope<'_>,
@@ -173,8 +164,7 @@ async fn put_back(
         then.len()
     )];
     if let Some((later, until)) = later.zip(selection.until_revision) {
-        let count = differences.extract_if(.., |one| !existed_by(one, later.get(one.key))).count();
-        report.extend((count > 0).then(|| format!("{count} changed after revision {until}, and left as they are")));
+        report.extend(Box::pin(undo::leave_later(&live, until, &later, &mut differences)).await);
     }
 
     let mut due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();
@@ -200,10 +190,8 @@ async fn put_back(
         fates.entry(fate).or_default().push(one);
     }
 
-    for (fate, all) in fates.iter().filter(|(_, all)| !all.is_empty()) {
-        report.push(format!("{} {}:", all.len(), fate.heading(check_mode)));
-        report.extend(all.iter().take(NAMED).map(|one| line(one, params.show_values)));
-        report.extend((all.len() > NAMED).then(|| format!("  and {} more", all.len() - NAMED)));
+    for (fate, all) in &fates {
+        report.extend(listing(&fate.heading(check_mode), all.iter().map(|one| line(one, params.show_values))));
     }
     report.extend(notes.iter().map(|note| format!("NOTE: {note}")));
     let replaced = [Fate::Overwritten, Fate::Deleted].iter().flat_map(|fate| &fates[fate]);
@@ -221,6 +209,14 @@ async fn put_back(
         Some(failure) => Err(failure.with("changed", changed).with("differences", names).with("report", report)),
         None => Ok(Outcome::new(changed).with("differences", names).with("report", report)),
     }
+}
+
+/// The first of these lines below their count and a heading. Empty without any.
+fn listing(heading: &str, lines: impl ExactSizeIterator<Item = String>) -> Vec<String> {
+    let count = lines.len();
+    let heading = (count > 0).then(|| format!("{count} {heading}:"));
+    let more = (count > NAMED).then(|| format!("  and {} more", count - NAMED));
+    heading.into_iter().chain(lines.take(NAMED)).chain(more).collect()
 }
 
 fn line(one: &Difference<'_>, values: bool) -> String {

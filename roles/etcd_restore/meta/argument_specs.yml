@@ -68,8 +68,11 @@ argument_specs:
       etcd_restore_until:
         description:
           - >
-            With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted only later
+            With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted later
             stays deleted.
+          - >
+            To find those that were deleted twice, the run reads a temporary snapshot in C(/var/tmp) of a
+            member, and says if it cannot know them.
           - The commands of C(-t etcd_history) set it to the end of their row.
         type: int
       etcd_restore_time:

@@ -224,8 +224,8 @@ fn an_undo_brings_back_only_the_keys_of_its_row() {
         assert_eq!(result["differences"]["created"], json!(Vec::from_iter(keys.split_whitespace())), "{result}");
         result["differences"]["created"].clone()
     };
-    assert_eq!(undo(json!({ "revision": before, "key": "/users/1" })), json!(["/users/1"]));
     assert_eq!(undo(json!({ "revision": before, "until_revision": last })), json!(["/users/1", "other"]));
+    assert_eq!(undo(json!({ "revision": before, "key": "/users/1" })), json!(["/users/1"]));
 
     cluster.etcdctl(&["compact", &revision(&cluster).to_string()]);
     assert_eq!(
@@ -234,4 +234,26 @@ fn an_undo_brings_back_only_the_keys_of_its_row() {
     );
     let mistyped = put_back(&cluster, &json!({ "path": path, "key": ["/users/1", "/users/"] }), &all);
     assert_eq!(mistyped["refusals"][0]["code"], "keys_not_found", "{mistyped}");
+}
+
+#[test]
+fn an_undo_leaves_a_key_of_its_row_that_was_deleted_again() {
+    let cluster = Cluster::start(Version::Debian, 1, Options::default());
+    for key in ["/users/1", "/users/2"] {
+        cluster.etcdctl(&["put", key, "then"]);
+    }
+    let (before, path) = (revision(&cluster), save(&cluster, "before.db"));
+    cluster.etcdctl(&["del", "/users/", "--prefix"]);
+    let until_path = save(&cluster, "last.db");
+    cluster.etcdctl(&["put", "/users/2", "again"]);
+    cluster.etcdctl(&["del", "/users/2"]);
+
+    let row = json!({ "prefix": "/users/", "until_revision": before + 1 });
+    let report = put_back(&cluster, &json!({ "revision": before }), &row)["report"].to_string();
+    assert_eq!(cluster.etcdctl(&["get", "/users/", "--prefix", "--keys-only"]).trim(), "/users/1");
+    assert!(report.contains(r#"left as they are:","  /users/2""#) && !report.contains("NOTE"), "{report}");
+
+    cluster.etcdctl(&["compact", "--physical", &revision(&cluster).to_string()]);
+    let report = put_back(&cluster, &json!({ "path": path, "until_path": until_path }), &row)["report"].to_string();
+    assert!(report.contains("may come back too: the cluster is compacted"), "{report}");
 }
