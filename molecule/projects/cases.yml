@@ -16,9 +16,9 @@ steps:
   - name: A tag of the user's still selects the whole role
     prepare: |
       on etcd-2 systemctl stop etcd
-      echo '- {hosts: etcd, gather_facts: false, roles: [{role: quorum.etcd.etcd, tags: mine}]}' >{{ bed_dir }}/site.yml
+      echo '- {hosts: etcd, roles: [{role: quorum.etcd.etcd, tags: mine}]}' >{{ bed_dir }}/site.yml
     playbook: "{{ bed_dir }}/site.yml"
-    args: [-e, "{{ with_facts }}", -t, mine]
+    args: [-e, "{{ with_facts }}", -t, mine, -l, "{{ addresses[1] }}"]
 
   - name: Only the host that is down lacks its facts
     prepare: "{{ root }}/testbed/hosts power-cut {{ bed }} etcd-1"
