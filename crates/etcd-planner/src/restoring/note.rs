@@ -113,6 +113,11 @@ pub(crate) fn restored_at(seen: &Observed) -> Option<String> {
     matches!(note.phase, Phase::Starting | Phase::Restored).then_some(note.time)
 }
 
+/// Whether the host is in the middle of a restore or a rollback. The record of a finished restore stays.
+pub(crate) fn is_in_progress(seen: &Observed) -> bool {
+    read(seen.restore.as_ref()).ok().flatten().is_some_and(|note| note.phase != Phase::Restored)
+}
+
 /// Whether the host's member may serve restored data, although the restore has not finished.
 pub(crate) fn is_unchecked(seen: &Observed) -> bool {
     read(seen.restore.as_ref()).ok().flatten().is_some_and(|note| note.phase == Phase::Starting)

@@ -157,6 +157,11 @@ fn no_member_starts_with_a_series_that_a_package_has_put_under_it() {
     let replaced = |situation| Run::on(situation).edit(|_, facts| facts["host"]["replaced_release"] = "3.4.23".into());
     replaced("member_down").converge().refused(&[Code::ReleaseChanged], &["install 3.4.23 there again"]);
     says(&replaced("healthy").converge().accepted()["warnings"], &["has been installed over that"]);
+
+    let record = json!({ "cluster": "etcd", "phase": "restored", "token": "t", "cluster_id": "cc", "initial_cluster": "",
+        "snapshot": "/b/x.db", "sha256": "00", "time": "T", "former": "member" });
+    let restored = replaced("member_down").edit(|_, facts| facts["restore"] = record.clone());
+    restored.converge().refused(&[Code::ReleaseChanged], &["install 3.4.23 there again"]);
 }
 
 #[test]
