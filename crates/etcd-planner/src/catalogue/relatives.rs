@@ -6,8 +6,10 @@ use etcd_advice::{Refusal, refusal};
 use etcd_history::Query;
 use jiff::{SignedDuration, Timestamp};
 
-/// After this time in use, a cluster is no stand-in for a lost one.
+/// A cluster is no stand-in for one that has been silent for this long, if its own backups since then span `IN_USE`.
 const SETTLED: SignedDuration = SignedDuration::from_hours(7 * 24);
+/// Less than the backups span that are kept by default.
+const IN_USE: SignedDuration = SignedDuration::from_hours(20);
 /// A cluster with a daily backup may still run if its last upload is this old.
 const ALIVE: SignedDuration = SignedDuration::from_hours(25);
 
@@ -66,7 +68,10 @@ impl<'a> Catalogue<'a> {
 
         let Some(newest) = self.combined.of(own).first() else { return false };
         let since = newest.entry.taken.duration_since(descendant.entry.taken);
-        since > SETTLED || !since.is_negative() && self.hosts_have_saved(own, descendant.entry.taken)
+        let mut later =
+            self.combined.of(own).iter().map(|one| one.entry.taken).filter(|time| *time > descendant.entry.taken);
+        let is_in_use = later.any(|time| newest.entry.taken.duration_since(time) > IN_USE);
+        since > SETTLED && is_in_use || !since.is_negative() && self.hosts_have_saved(own, descendant.entry.taken)
     }
 
     /// Whether the members' own directories have something of this ID from before that time. New hosts do not.

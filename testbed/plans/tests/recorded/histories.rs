@@ -196,6 +196,18 @@ fn a_descendant_is_passed_over_only_after_a_recorded_rollback() {
 }
 
 #[test]
+fn a_long_outage_does_not_make_an_empty_replacement_the_cluster() {
+    let site = Site::new(Some(OWN));
+    let lost = site.save("shared", "0000000b-from-0000000a", 2, 1_000_000_007);
+    fs::rename(&lost, lost.replace("20200102", "20191202")).unwrap();
+    site.save("shared", OWN, 1, 6);
+    site.restore().refused(&[Code::SeveralHistories], &["no rollback is recorded"]);
+
+    let in_use = site.save("shared", OWN, 23, 900);
+    assert_eq!(site.restore().accepted()["chosen"]["path"], in_use);
+}
+
+#[test]
 fn the_worker_is_a_host_that_answers_and_has_room() {
     let clusters = Run::on("healthy").inventory().accepted()["clusters"].take();
     let index = |room: u64| json!({ "etcd": { "snapshots": [], "problems": [], "room": room } });
