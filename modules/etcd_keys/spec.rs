@@ -19,6 +19,8 @@ pub(crate) const SPEC: ModuleSpec = ModuleSpec {
         Opt::new("object", Kind::Str, &["One object of Kubernetes, such as V(configmap/web). Without O(namespace), a cluster-scoped one."]),
         Opt::new("until_revision", Kind::Int, &["Undo only the changes up to this revision. A key that was deleted later stays deleted."]),
         Opt::new("until_path", Kind::Path, &["A snapshot of that revision, if the cluster has compacted it."]),
+        Opt::new("recorded", Kind::List(&Kind::Dict), &["The C(changes) that M(quorum.etcd.etcd_storage) has found in the recording after that revision."])
+            .default(Default::Strs(&[])),
         Opt::new("path", Kind::Path, &["The snapshot on the host to take them from."]),
         Opt::new("origin", Kind::Str, &["What to call O(path) in the result."]),
         Opt::new("same_history", Kind::Bool, &["Whether O(path) is refused unless it is a snapshot of this cluster, or of one that it was restored from."])

@@ -7,6 +7,7 @@ const INQUIRY: &[Opt] = &[
     Opt::new("object", Kind::Str, &["C(etcd_restore_object)."]),
     Opt::new("prefix", Kind::Str, &["C(etcd_restore_prefix)."]).default(Default::Str("")),
     Opt::new("namespace", Kind::Str, &["C(etcd_restore_namespace)."]).default(Default::Str("")),
+    Opt::new("until_revision", Kind::Int, &["C(etcd_restore_until), to find the keys that were deleted after it."]),
     Opt::new("since", Kind::Str, &["C(etcd_history_since)."]).default(Default::Str("")),
     Opt::new("until", Kind::Str, &["C(etcd_history_until)."]).default(Default::Str("")),
     Opt::new("stray", Kind::Str, &["The words of C(-e) that belong to no variable."]).default(Default::Str("")),

@@ -22,6 +22,37 @@ steps:
     proves: "{{ shared }}/play {{ bed }} etcd.yml --check | grep --count ' changed=0 ' | grep 3"
     unaudited: *unchanged
 
+  - name: After a compaction, an undo still leaves a key that was deleted again
+    prepare: |
+      revision() { etcdctl etcd-1 "$@" -w json | jq .header.revision; }
+      row=$(revision del --prefix /users)
+      etcdctl etcd-1 put /users/10 again; etcdctl etcd-1 del /users/10
+      etcdctl etcd-1 compact --physical "$(revision put later again)"
+      echo "{etcd_restore_until: $row, etcd_restore_revision: $((row - 1))}" >{{ bed_dir }}/row.yml
+    playbook: etcd-restore.yml
+    args: [-t, etcd_keys, -e, etcd_restore_prefix=/users/, -e, "@{{ bed_dir }}/row.yml"]
+    says: [1 changed after revision]
+    omits: [may come back]
+    proves: "{{ functions }} has /users/1"
+    unaudited: *unchanged
+
+  - name: A recorder logs in to another host once, not for each upload
+    prepare: |
+      for host in etcd-{1,2,3}; do
+        on $host sh -c 'umask 077; cat >/root/.ssh/id_ed25519; echo StrictHostKeyChecking accept-new >/root/.ssh/config' <{{ bed_dir }}/key
+      done
+    args: [-e, "etcd_backup_copy_to=root@{{ addresses[2] }}:/srv/copies"]
+    proves: |
+      logins() { on etcd-3 journalctl --quiet --grep 'Accepted publickey .* from {{ addresses[0] }} ' | wc -l; }
+      is_copied() { on etcd-3 ls /srv/copies/recording | grep -- "-$1-"; }
+      write() { await is_copied "$(etcdctl etcd-1 put later write -w json | jq .header.revision)"; }
+      lead etcd-{1,2,3}; write; write
+      before=$(logins)
+      write; write; write
+      ((before > 0 && $(logins) == before))
+    restore: "{{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_backup_conf"
+    unaudited: the inventory does not have that destination
+
   - name: One key is put back while the first host is off, and the disk of the second is full
     prepare: |
       {{ functions }} etcdctl etcd-1 del --prefix /users

@@ -48,6 +48,12 @@ options:
     description:
       - A snapshot of that revision, if the cluster has compacted it.
     type: path
+  recorded:
+    description:
+      - The C(changes) that M(quorum.etcd.etcd_storage) has found in the recording after that revision.
+    type: list
+    elements: dict
+    default: []
   path:
     description:
       - The snapshot on the host to take them from.
@@ -171,6 +177,11 @@ def main():
             },
             "until_path": {
                 "type": "path",
+            },
+            "recorded": {
+                "type": "list",
+                "elements": "dict",
+                "default": [],
             },
             "path": {
                 "type": "path",

@@ -196,6 +196,10 @@ options:
           - C(etcd_restore_namespace).
         type: str
         default: ""
+      until_revision:
+        description:
+          - C(etcd_restore_until), to find the keys that were deleted after it.
+        type: int
       since:
         description:
           - C(etcd_history_since).
@@ -1141,6 +1145,9 @@ def main():
                     "namespace": {
                         "type": "str",
                         "default": "",
+                    },
+                    "until_revision": {
+                        "type": "int",
                     },
                     "since": {
                         "type": "str",

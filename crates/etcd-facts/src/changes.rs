@@ -3,7 +3,7 @@
 use crate::KeySelection;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The longest pause within one deletion, in milliseconds.
 pub const PAUSE: i64 = 10_000;
@@ -12,7 +12,7 @@ const PER_GROUP: usize = 4;
 /// The same for those with the same prefix or namespace.
 const PER_SCOPE: usize = 2;
 
-/// What to look for. Without a selection: the largest deletions.
+/// What to look for. Without a selection: the largest deletions. With its `until_revision`: the keys that were deleted after that.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
 pub struct Query {
     /// The keys.
@@ -39,6 +39,20 @@ pub struct Changes {
     pub left_out: u64,
     /// The number of changes that have no row because they are routine.
     pub routine: u64,
+    /// The deletions after `until_revision`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub later: Option<LaterDeletions>,
+}
+
+/// All keys of a selection that some revisions have deleted.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, PartialEq, Eq)]
+pub struct LaterDeletions {
+    /// The revision before them.
+    pub after: i64,
+    /// The last of them.
+    pub last: i64,
+    /// A digest of each key, because keys may be binary or long.
+    pub digests: BTreeSet<u64>,
 }
 
 /// Two times between which something has happened.

@@ -6,6 +6,8 @@ mod deletions;
 mod events;
 /// What is remembered about keys.
 mod keyspace;
+/// The deletions that an undo has to leave.
+mod later;
 /// Counts of deleted keys.
 mod tally;
 #[cfg(test)]
@@ -22,7 +24,9 @@ use etcd_facts::changes::{Changes, Interval, Query};
 use etcd_history::recording::{Piece, Target};
 use etcd_snapshots::database::{KeyValue, key_value, walk_changes};
 use etcd_snapshots::disk;
+use etcd_snapshots::selector::Selector;
 use events::Events;
+use later::Later;
 use std::ops::ControlFlow;
 use std::path::Path;
 
@@ -66,9 +70,12 @@ pub fn scan(
     let until = query.until.unwrap_or(i64::MAX).saturating_add(margin);
     // Names have whole seconds.
     let earlier = recording.timeline().segments().filter(|segment| segment.time.as_second() < since / 1000);
-    let after = earlier.map(|segment| segment.last).fold(after, i64::max);
+    let after = earlier.map(|segment| segment.last).chain(query.selection.until_revision).fold(after, i64::max);
     if after >= last {
         return Ok(Changes::default());
+    }
+    if query.selection.until_revision.is_some() {
+        return collect(recording, after, last, until, Later::new(Selector::new(&query.selection)?, after));
     }
     if !query.is_for_deletions() {
         return collect(recording, after, last, until, events);

@@ -13,6 +13,7 @@ use ansible_protocol::{Context, Failure, Outcome};
 use etcd_cluster::block_on;
 use etcd_cluster::connection::Connection;
 use etcd_facts::KeySelection;
+use etcd_facts::changes::Changes;
 use etcd_keyspace::{Difference, Live, Unwritten, Writer, differences, shown, too_large};
 use scope::Scope;
 use serde::{Deserialize, Serialize};
@@ -34,6 +35,7 @@ pub struct Params {
     selection: KeySelection,
     path: Option<PathBuf>,
     until_path: Option<PathBuf>,
+    recorded: Vec<Changes>,
     origin: Option<String>,
     revision: Option<i64>,
     overwrite: bool,
@@ -164,7 +166,7 @@ async fn put_back(
         then.len()
     )];
     if let Some((later, until)) = later.zip(selection.until_revision) {
-        report.extend(Box::pin(undo::leave_later(&live, until, &later, &mut differences)).await);
+        report.extend(Box::pin(undo::leave_later(&live, until, &later, &params.recorded, &mut differences)).await);
     }
 
     let mut due: Vec<&Difference<'_>> = differences.iter().filter(|one| Fate::of(one, params).writes()).collect();

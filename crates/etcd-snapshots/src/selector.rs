@@ -3,6 +3,7 @@
 use crate::kubernetes::{Key, Root, check_namespace};
 use ansible_protocol::Failure;
 use etcd_facts::KeySelection;
+use sha2::{Digest, Sha256};
 
 /// A selection whose names are valid.
 #[derive(Debug)]
@@ -44,6 +45,12 @@ impl<'a> Selector<'a> {
     pub fn parse<'k>(&self, key: &'k [u8]) -> Option<Key<'k>> {
         self.root.parse(key)
     }
+}
+
+/// A number that stands for a key, on every machine the same.
+#[must_use]
+pub fn digest(key: &[u8]) -> u64 {
+    Sha256::digest(key).iter().take(8).fold(0, |number, byte| number << 8 | u64::from(*byte))
 }
 
 fn resource_and_name(object: &str) -> Result<(String, &str), Failure> {

@@ -52,7 +52,7 @@ const UNTIL: Variable = Variable::new(
     Kind::Int,
     &[
         "With C(-t etcd_keys), the last revision whose changes are undone. A key that was deleted later stays deleted.",
-"To find those that were deleted twice, the run reads a temporary snapshot in C(/var/tmp) of a member, and says if it cannot know them.",
+"To find those that were deleted twice, the run reads a temporary snapshot in C(/var/tmp) of a member, and after a compaction the recording.",
         "The commands of C(-t etcd_history) set it to the end of their row.",
     ],
 )

@@ -8,6 +8,7 @@
       object: "{{ _etcd_parsed_restore_object }}"
       prefix: "{{ _etcd_parsed_restore_prefix }}"
       namespace: "{{ _etcd_parsed_restore_namespace }}"
+      until_revision: "{{ _etcd_undone_until | default(omit) }}"
       since: "{{ _etcd_parsed_history_since }}"
       until: "{{ _etcd_parsed_history_until }}"
       limit: "{{ _etcd_parsed_history_limit | default(0, true) }}"

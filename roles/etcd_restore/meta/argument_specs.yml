@@ -72,7 +72,7 @@ argument_specs:
             stays deleted.
           - >
             To find those that were deleted twice, the run reads a temporary snapshot in C(/var/tmp) of a
-            member, and says if it cannot know them.
+            member, and after a compaction the recording.
           - The commands of C(-t etcd_history) set it to the end of their row.
         type: int
       etcd_restore_time:

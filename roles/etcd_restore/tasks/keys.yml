@@ -77,6 +77,7 @@
         path: "{{ _etcd_borrowed.path }}"
         origin: "{{ _etcd_borrowed.origin }}"
         until_path: "{{ _etcd_restore_until_file if _etcd_parsed_restore_until else omit }}"
+        recorded: "{{ _etcd_scanned if _etcd_parsed_restore_until and _etcd_catalogue.scans else omit }}"
       when: _etcd_restore_needs_file and inventory_hostname == _etcd_borrowed.host
       register: _etcd_restore_put
 

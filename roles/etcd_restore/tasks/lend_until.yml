@@ -13,3 +13,10 @@
   check_mode: false
   changed_when: false
   when: inventory_hostname == _etcd_borrowed.host
+
+- name: Find the keys that were deleted since
+  ansible.builtin.import_tasks: ../../etcd_common/tasks/scan_period.yml
+  vars:
+    _etcd_undone_until: "{{ _etcd_parsed_restore_until }}"
+    _etcd_parsed_history_since: "{{ _etcd_rebuilt.rebuilt.time }}"
+    _etcd_parsed_history_until: ""

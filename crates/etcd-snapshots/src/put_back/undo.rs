@@ -3,7 +3,9 @@
 use super::{line, listing};
 use crate::database::{Keys, Stored, read_compacted, walk_changes};
 use crate::scratch;
+use crate::selector::digest;
 use ansible_protocol::Failure;
+use etcd_facts::changes::Changes;
 use etcd_keyspace::{Difference, Live};
 use std::collections::BTreeSet;
 
@@ -12,13 +14,15 @@ pub(super) async fn leave_later(
     live: &Live,
     until: i64,
     later: &Keys,
+    recorded: &[Changes],
     differences: &mut Vec<Difference<'_>>,
 ) -> Vec<String> {
     let mut left = Vec::from_iter(differences.extract_if(.., |one| !existed_by(one, later.get(one.key))));
 
     let mut missing = differences.iter().filter(|one| one.now.is_none()).map(|one| one.key).collect();
-    let doubt = match drop_deleted_again(live, until, &mut missing).await {
-        Ok(compacted) if compacted <= until => None,
+    let known = drop_recorded(recorded, until, &mut missing);
+    let doubt = match drop_deleted_again(live, known, &mut missing).await {
+        Ok(compacted) if compacted <= known => None,
         Ok(compacted) => Some(format!("the cluster is compacted up to revision {compacted}")),
         Err(failure) => Some(failure.msg),
     };
@@ -27,7 +31,7 @@ pub(super) async fn leave_later(
     let heading = format!("changed after revision {until}, and left as they are");
     let mut report = listing(&heading, left.iter().map(|one| line(one, false)));
     report.extend(doubt.map(|cause| {
-        format!("NOTE: a key that was created and deleted again after revision {until} may come back too: {cause}")
+        format!("NOTE: a key that was created and deleted again after revision {known} may come back too: {cause}")
     }));
     report
 }
@@ -43,7 +47,19 @@ fn existed_by(one: &Difference<'_>, later: Option<&Stored>) -> bool {
     }
 }
 
-/// Drops the keys that were deleted once more after `until`. Returns the revision up to which the cluster does not know that.
+/// Drops the keys that the recording has seen deleted once more. Returns the revision up to which it has seen all.
+fn drop_recorded(recorded: &[Changes], until: i64, missing: &mut BTreeSet<&[u8]>) -> i64 {
+    let mut known = until;
+    for part in recorded.iter().filter_map(|changes| changes.later.as_ref()) {
+        missing.retain(|key| !part.digests.contains(&digest(key)));
+        if part.after <= known {
+            known = known.max(part.last);
+        }
+    }
+    known
+}
+
+/// Drops the keys that the cluster has deleted after `until`. Returns the revision up to which the cluster does not know that.
 ///
 /// It reads a snapshot, because a watch of old revisions holds up writes, and has no reliable end.
 async fn drop_deleted_again(live: &Live, until: i64, missing: &mut BTreeSet<&[u8]>) -> Result<i64, Failure> {

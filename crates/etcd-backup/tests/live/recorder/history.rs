@@ -3,6 +3,7 @@
 use super::{reaches, record, start, timelines};
 use etcd_facts::changes::{Changes, Query, Scope};
 use etcd_recording::{Recording, Store, changes};
+use etcd_snapshots::selector::digest;
 use etcd_testbed::{Options, Version};
 
 #[test]
@@ -33,4 +34,12 @@ fn a_deletion_is_told_from_the_end_of_a_lease_that_only_the_base_has() {
     assert_eq!((rows, found.left_out), (vec![(4, "/app/b", Some(5)), (5, "/app/a", None), (5, "/app/b", None)], 1));
     let failure = changes::scan(&mut recording, 2, 7, &query, scratch.path(), 0).unwrap_err();
     assert!(failure.msg.contains("lacks the files for revision 7"), "{}", failure.msg);
+
+    let mut deleted_after = |revision| {
+        let query = Query { selection: Scope::Prefix("/app/".into()).selection(revision), ..Query::default() };
+        let later = changes::scan(&mut recording, 2, 6, &query, scratch.path(), 0).unwrap().later.unwrap();
+        (later.after, later.last, later.digests)
+    };
+    assert_eq!(deleted_after(4), (4, 6, [digest(b"/app/a"), digest(b"/app/b")].into()));
+    assert_eq!(deleted_after(5), (5, 6, [].into()));
 }
