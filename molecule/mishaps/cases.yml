@@ -50,7 +50,7 @@ steps:
       before=$(logins)
       write; write; write
       ((before > 0 && $(logins) == before))
-    restore: "{{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_backup_conf"
+      {{ shared }}/play {{ bed }} etcd-backup.yml -t etcd_backup_conf
     unaudited: the inventory does not have that destination
 
   - name: One key is put back while the first host is off, and the disk of the second is full
