@@ -73,7 +73,9 @@ pub fn list(config: &Config) -> Result<Listing, Failure> {
         (last.as_ref().and_then(|last| Saved::of_path(&last.path)), held(config).unwrap_or_default());
     let known = last_saved.iter().map(|last| last.lineage.clone()).chain([held.clone()]);
     let histories = histories(config, known.collect(), now)?;
-    let usable = histories.usable(held.id(), last_saved.as_ref());
+    let (mut usable, displaced) = (histories.usable(held.id(), last_saved.as_ref()), origin::displaced(&held));
+    usable.retain(|saved| displaced.as_deref() != Some(saved.id()));
+
     let mut damaged = Vec::new();
     let newest = usable.iter().find_map(|saved| {
         let snapshot = verify(&saved.item).map_err(|failure| damaged.push(failure.msg)).ok()?;

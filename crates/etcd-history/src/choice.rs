@@ -101,10 +101,15 @@ impl<T> Histories<T> {
         Self { recorded, ..self }
     }
 
+    /// Whether what an ID has saved at that time belongs to a history.
+    #[must_use]
+    pub fn is_past(&self, lineage: &Lineage, id: &str, time: Timestamp) -> bool {
+        lineage.has(id) && self.parted(lineage, id).is_none_or(|parted| time <= parted)
+    }
+
     /// The time by which a history had left one of its earlier IDs. What that ID saved later is from another cluster, such as the empty
     /// one that kubeadm has made with it.
-    #[must_use]
-    pub fn parted(&self, lineage: &Lineage, id: &str) -> Option<Timestamp> {
+    fn parted(&self, lineage: &Lineage, id: &str) -> Option<Timestamp> {
         let later = Vec::from_iter(lineage.ids().iter().take_while(|later| *later != id));
         let saved = later.iter().flat_map(|id| self.of(id)).map(|one| one.entry.taken);
         let recorded = self.recorded.iter().filter(|(id, _)| later.contains(&id)).map(|(_, began)| *began);

@@ -32,6 +32,8 @@ pub(crate) const RESTORE_RECORD: &str = "/var/lib/etcd-restore/restore.json";
 struct Record {
     cluster_id: String,
     restored_from: Vec<String>,
+    /// The ID of the data that the restore has replaced.
+    former_cluster_id: Option<String>,
     /// The path of the restored snapshot. Records of earlier releases have only that.
     snapshot: String,
 }
@@ -45,6 +47,19 @@ fn recorded(json: &[u8]) -> Lineage {
 /// The lineage of the cluster that this host's last restore has created. Empty without a readable record.
 pub(crate) fn last_restore() -> Lineage {
     recorded(&std::fs::read(RESTORE_RECORD).unwrap_or_default())
+}
+
+/// The ID of the cluster that the restore of `held` has replaced with the data of a descendant. What the host has saved of it is not the
+/// past of `held`: it may be the empty cluster to which kubeadm gave the first ID again.
+#[must_use]
+pub fn displaced(held: &Lineage) -> Option<String> {
+    displaced_by(&std::fs::read(RESTORE_RECORD).ok()?, held)
+}
+
+fn displaced_by(record: &[u8], held: &Lineage) -> Option<String> {
+    let former = Lineage::of(serde_json::from_slice::<Record>(record).ok()?.former_cluster_id);
+    let lineage = Some(recorded(record)).filter(|lineage| lineage.id() == held.id())?;
+    lineage.earlier().iter().skip(1).find(|id| former.has(id)).cloned()
 }
 
 /// The cluster ID that this host's last rollback has given up.
@@ -147,12 +162,23 @@ pub fn refuse_foreign(connection: &Connection, path: &Path, origin: &str) -> Res
 
 #[cfg(test)]
 mod tests {
-    use super::recorded;
+    use super::{Lineage, displaced_by, json, recorded};
 
     #[test]
     fn the_record_of_an_earlier_release_has_the_source_in_a_name() {
         let record = br#"{"cluster_id": "123456789abcdef", "snapshot": "h:/b/etcd-pg-0000000a-20260102T030405Z-7.db"}"#;
         assert_eq!(recorded(record).ids(), ["01234567", "0000000a"]);
         assert_eq!(recorded(b"no JSON").id(), None);
+    }
+
+    #[test]
+    fn only_the_data_of_a_descendant_displaces_a_cluster() {
+        let displaced = |former: &str, held: &str| {
+            let record = json!({ "cluster_id": "0000000c", "restored_from": ["0000000b", "279ea7f1"], "former_cluster_id": former });
+            displaced_by(record.to_string().as_bytes(), &Lineage::of([held]))
+        };
+        assert_eq!(displaced("279ea7f1aabbccdd", "0000000c").as_deref(), Some("279ea7f1"));
+        assert_eq!(displaced("0000000b", "0000000c"), None);
+        assert_eq!(displaced("279ea7f1aabbccdd", "279ea7f1"), None);
     }
 }

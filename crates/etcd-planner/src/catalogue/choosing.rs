@@ -213,7 +213,9 @@ impl<'a> Catalogue<'a> {
         let recorded = self.indexes.iter().filter_map(|index| index.last.as_deref());
         let recorded = recorded.filter_map(|path| Some((path, Saved::of_path(path)?)));
         let later = recorded.filter(|(_, last)| {
-            chosen.lineage.has(last.id()) && chosen.admits(last) && last.entry.revision > chosen.snapshot.entry.revision
+            self.histories.is_past(&chosen.lineage, last.id(), last.entry.taken)
+                && chosen.admits(last)
+                && last.entry.revision > chosen.snapshot.entry.revision
         });
         let (path, Saved { entry, .. }) = later.max_by_key(|(_, last)| last.entry.revision)?;
         Some(format!(

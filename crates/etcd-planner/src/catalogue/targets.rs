@@ -70,13 +70,7 @@ impl<'a> Catalogue<'a> {
             return Err(self.no_recording(request));
         }
         let lineage = self.ask(request, "", |query| self.combined.history(query))?.lineage;
-        let is_past = |one: &Recorded<'_>| {
-            self.histories
-                .parted(&lineage, one.id())
-                .zip(one.first())
-                .is_none_or(|(parted, first)| first.time <= parted)
-        };
-        let timelines = self.timelines.iter().filter(|one| lineage.has(one.id()) && is_past(one)).collect();
+        let timelines = self.timelines_in(&lineage);
         Ok((lineage, timelines))
     }
 
@@ -275,9 +269,15 @@ impl<'a> Catalogue<'a> {
         lines
     }
 
+    /// Those of a history.
+    fn timelines_in(&self, lineage: &Lineage) -> Vec<&Recorded<'a>> {
+        let began = |one: &Recorded<'_>| one.first().map_or(jiff::Timestamp::MIN, |first| first.time);
+        self.timelines.iter().filter(|one| self.histories.is_past(lineage, one.id(), began(one))).collect()
+    }
+
     /// Says that the recording has more than the chosen snapshot.
     pub(super) fn later(&self, chosen: &Chosen<'_>) -> Option<String> {
-        let last = best(&self.timelines_of(chosen.snapshot.id()), Target::Latest).first()?.last()?;
+        let last = pick(&chosen.lineage, &self.timelines_in(&chosen.lineage), Target::Latest)?.last()?;
         (last.revision > chosen.snapshot.entry.revision).then(|| {
             format!("the recording reaches {}; {TIME} instead of etcd_snapshot chooses a time in it", moment(last))
         })

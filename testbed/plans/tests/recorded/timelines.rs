@@ -322,7 +322,9 @@ fn what_an_earlier_id_saves_after_the_restore_is_not_in_the_history() {
     let site = Site::new(&[restored, local("empty", (5, 1), (7, 70))], &[])
         .host(json!({ "cluster_id": NEW, "snapshots": [saved((2, 20)), saved((6, 60))] }));
 
-    assert_eq!(site.plan(json!({ "named": "2020-01-01" })).accepted()["chosen"]["path"], "/b/2.db");
+    let plan = site.plan(json!({ "named": "2020-01-01" })).accepted();
+    assert_eq!(plan["chosen"]["path"], "/b/2.db");
+    says(&plan["table"], &["the recording reaches revision 1040"]);
     site.plan(time("06:00")).refused(&[Code::NotRecorded], &["revision 1040"]);
 }
 
