@@ -5,7 +5,7 @@ minor_changes:
   - etcd_backup role - a destination with ``read_only`` is only restored from, as by a staging cluster.
   - playbooks - ``etcd_host_pattern`` names another group than ``etcd``, and Ansible's ``playbook_dir`` the directory with your variables.
     Suggested commands repeat both, and the options for login and vault.
-  - roles - a run warns of tags and extra variables that it ignores.
+  - roles - a run warns of tags and extra variables that it ignores, and gathers facts if a variable needs them.
   - etcd_member - ``standing_learners`` and ``max_learners`` let a voter join beside a member that stays a learner.
 security_fixes:
   - jobs - settings in ``/etc/etcd`` that another user than root could have written are refused. An rpm may give that directory to ``etcd``.
@@ -19,5 +19,6 @@ bugfixes:
   - etcd_restore role - later data of a restored cluster is not passed over when kubeadm recreates the first cluster ID. Any member with room
     puts keys back, and a data directory keeps its label and ACL.
   - etcd_monitor role - comparing large databases does not hold up writes.
+  - etcd_backup role - snapshots are synced in parts, so that a member on the same disk waits less.
   - etcd_recover role - learners are not taken for voters, and a surviving one is restored from its database.
   - modules - a call to a host that has lost power ends near ``etcd_timeout``, whatever the settings of SSH.
