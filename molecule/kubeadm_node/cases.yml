@@ -21,3 +21,19 @@ steps:
     says: [the API server is ready on, the previous data is kept]
     foreign: true
     proves: "{{ tools }}; is_back_at saved"
+
+  # The rollback gives the node the first ID again, as kubeadm init would.
+  - name: No snapshot is fetched of a cluster that its descendant has replaced
+    in_test_all: the test only_the_data_of_a_descendant_displaces_a_cluster
+    prepare: |
+      play() { {{ shared }}/play {{ bed }} "$@" -e etcd_force=in_use -e etcd_backup_window=1 --skip-tags etcd_pause; }
+      play etcd-backup.yml -t all,etcd_fetch
+      play etcd-restore.yml -t etcd_rollback
+      on etcd-1 sh -c 'rm /var/backups/etcd/*-from-*'
+      play etcd-backup.yml
+      play etcd-restore.yml -e etcd_snapshot={{ bed_dir }}/files/backups/"$(ls {{ bed_dir }}/files/backups | grep -- -from-)"
+    playbook: etcd-backup.yml
+    args: [-t, etcd_fetch]
+    fails: true
+    says: [belongs to another cluster with this name, to take one now]
+    proves: "{{ shared }}/play {{ bed }} etcd-status.yml | grep 'last backup: none on record'"

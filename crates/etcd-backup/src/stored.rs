@@ -8,6 +8,7 @@ use etcd_advice::refused;
 use etcd_facts::backup::{self, Listing, Other};
 use etcd_history::{Histories, Lineage, Saved};
 use etcd_host::files::existing;
+use etcd_host::kubernetes::MemberPod;
 use etcd_host::{datadir, space};
 use etcd_snapshots::database::{self, Snapshot};
 use etcd_snapshots::{disk, origin};
@@ -55,9 +56,13 @@ fn saved(stem: &str, path: PathBuf) -> Option<Saved<PathBuf>> {
 /// The cluster ID of the member's data, and those that the host's last restore has made it from. After a restore or a rollback, the last
 /// backup has another one.
 pub(crate) fn held(config: &Config) -> Option<Lineage> {
-    let member = space::configured(config.member_file.as_ref()?).filter(|member| member.name == config.member)?;
+    let (file, pod) = (config.member_file.as_ref()?, MemberPod::find());
+    let member = pod.as_ref().map(MemberPod::settings).or_else(|| space::configured(file));
+    let member = member.filter(|member| member.name == config.member)?;
     let identity = datadir::observe(&member.data_dir, member.wal_dir.as_deref()).identity()?;
-    Some(origin::of_cluster(identity.cluster_id))
+
+    // A static pod that has lost its data has the first ID again, so only a restored one says more than the last backup.
+    Some(origin::of_cluster(identity.cluster_id)).filter(|held| pod.is_none() || !held.earlier().is_empty())
 }
 
 /// The newest undamaged snapshot on this host, and what may make it the wrong one: damaged newer ones, those with a time in the future,

@@ -8,6 +8,7 @@ use etcd_config::upgrade::{advisories, security_floor};
 use etcd_config::version::Version;
 use etcd_facts::backup::{CHOSEN_DRILL, DRILLED_COPIES, Drill, Status};
 use etcd_facts::{AuthEffects, Backups, Data, DataState, Fact, Facts, Installed, Log, StoppedMember};
+use etcd_history::Lineage;
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::facts::{Wanted, installer};
 use etcd_host::files::{read_parsed, recorded};
@@ -168,7 +169,11 @@ impl Host {
                 .0,
             job_differences: Vec::new(),
             clock: clock::now().as_second(),
-            backups: backups(&params.backup_status_dir, &params.files.config_file.with_file_name("backup.json")),
+            backups: backups(
+                &params.backup_status_dir,
+                &params.files.config_file.with_file_name("backup.json"),
+                &self.data,
+            ),
         }
     }
 
@@ -212,7 +217,7 @@ fn runs(pid: u32, binary: &Path) -> bool {
 }
 
 /// What `etcd-backup` has noted of its last runs. Without any, its configuration tells whether there will be one.
-fn backups(directory: &Path, config: &Path) -> Option<Backups> {
+fn backups(directory: &Path, config: &Path, data: &DataDir) -> Option<Backups> {
     let last = |status: &Status<Value>, field: &str| Some(status.last.as_ref()?[field].as_str()?.to_owned());
     let drill: Option<Status<Value>> = recorded(&directory.join("drill.json"));
     let chosen: Option<Drill> = recorded(&directory.join(CHOSEN_DRILL));
@@ -228,8 +233,11 @@ fn backups(directory: &Path, config: &Path) -> Option<Backups> {
     let Some(backup) = recorded::<Status<Value>>(&directory.join("status.json")) else {
         return mark::is_ours(config).then_some(drills);
     };
+
+    let displaced = data.identity().and_then(|identity| origin::displaced(&origin::of_cluster(identity.cluster_id)));
+    let is_own = displaced.is_none_or(|id| !Lineage::of(last(&backup, "cluster_id")).has(&id));
     Some(Backups {
-        taken_at: last(&backup, "taken_at"),
+        taken_at: last(&backup, "taken_at").filter(|_| is_own),
         error: backup.error,
         destinations: backup.destinations,
         drill_error: drill.and_then(|drill| drill.error),
