@@ -227,7 +227,10 @@ fn an_undo_brings_back_only_the_keys_of_its_row() {
     assert_eq!(undo(json!({ "revision": before, "until_revision": last })), json!(["/users/1", "other"]));
     assert_eq!(undo(json!({ "revision": before, "key": "/users/1" })), json!(["/users/1"]));
 
-    cluster.etcdctl(&["compact", &revision(&cluster).to_string()]);
+    // A compaction keeps the deletions of its own revision, and those of `undo` would count as second ones.
+    cluster.etcdctl(&["put", "unrelated", ""]);
+    cluster.etcdctl(&["del", "unrelated"]);
+    cluster.etcdctl(&["compact", "--physical", &revision(&cluster).to_string()]);
     assert_eq!(
         undo(json!({ "path": path, "until_revision": last, "until_path": until_path })),
         json!(["/users/1", "other"])
