@@ -41,10 +41,12 @@ pub(crate) fn problems<'a>(unreadable: impl IntoIterator<Item = &'a Unreadable>)
         .map(|((name, template, reason, needs_facts), hosts)| {
             let what = template.map(|template| format!(", {template},")).unwrap_or_default();
             let next = if needs_facts {
-"; facts exist only for hosts that can be reached and have Python: correct the name of the fact, or set the value \
+                "; facts exist only for hosts that can be reached and have Python: correct the name of the fact, or set the value \
                  itself for these hosts"
-} else { "" };
-refusal!(UnrenderedVariable, hosts.join(",");
+            } else {
+                ""
+            };
+            refusal!(UnrenderedVariable, hosts.join(",");
                 "{name}{what} of {} cannot be rendered: {reason}{next}", listed(&hosts))
         })
         .collect()
