@@ -40,14 +40,18 @@ sections:
       - awx
   - title: Reference
     toctree:
+      - glossary
       - commands
       - variables
       - tags
       - modules
       - safety
+      - steps
       - refusals
       - overrides
       - files
+      - connections
+      - snapshots
       - segments
       - sandbox
       - metrics
