@@ -5,6 +5,7 @@ use crate::connection::Session;
 use crate::guard;
 use crate::view::{self, ClusterView, MemberView};
 use ansible_protocol::{ErrorKind, Failure, Fault};
+use etcd_wait::Wait;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -26,20 +27,19 @@ pub struct Led {
 /// Fails if no endpoint answers. The message contains the cause for each endpoint.
 pub async fn find(session: &Session) -> Result<Led, Failure> {
     let patience = session.deadline().min(Instant::now() + ELECTION);
-    let mut poll = crate::polling(Duration::from_millis(200));
-    loop {
-        poll.tick().await;
-        let view = match Box::pin(ClusterView::observe(session)).await {
-            Ok(view) => view,
-            // Without a leader, logins fail, and with them even the request for an old member list.
-            Err(failure) if failure.kind == ErrorKind::NoLeader && Instant::now() < patience => continue,
-            Err(failure) => return Err(failure),
-        };
-        let led = Box::pin(attempt(session, &view)).await;
-        if matches!(led, Ok(Some(_))) || Instant::now() >= patience {
-            return Ok(Led { view, client: led? });
-        }
-    }
+    let ask = async || {
+        let view = Box::pin(ClusterView::observe(session)).await?;
+        let client = Box::pin(attempt(session, &view)).await;
+        Ok::<_, Failure>((view, client))
+    };
+
+    let found = Wait::deadline(patience).until(ask, |found| match found {
+        Ok((_, client)) => matches!(client, Ok(Some(_))),
+        // Without a leader, logins fail, and with them even the request for an old member list.
+        Err(failure) => failure.kind != ErrorKind::NoLeader,
+    });
+    let (view, client) = found.await?;
+    Ok(Led { view, client: client? })
 }
 
 /// Connects to the leader. Returns `None` if its member list differs from the view.
@@ -108,14 +108,11 @@ async fn step_down(session: &Session, view: &ClusterView, leader: u64, to: u64) 
     let client = session.connect(url).await?;
     let what = format!("transfer the leadership to {label}");
     let elected = async {
-        let mut poll = crate::polling(Duration::from_millis(20));
-        while poll.tick().await < session.deadline() {
-            // A login fails during the election.
-            if let Ok((_, status)) = view::status(&client).await
-                && ![0, leader].contains(&status.leader)
-            {
-                return Ok(Some(status.leader));
-            }
+        // A login fails during the election.
+        let ask = async || Some(view::status(&client).await.ok()?.1.leader).filter(|id| ![0, leader].contains(id));
+        let wait = Wait::deadline(session.deadline()).every(Duration::from_millis(20));
+        if let Some(elected) = wait.until(ask, Option::is_some).await {
+            return Ok(Some(elected));
         }
         let msg = format!(
             "the leadership was not transferred to {label} in time, and nothing else was done: run the same command again"

@@ -1,4 +1,4 @@
-//! The communication with etcd: connections, logins, cluster views, membership rules, and the restart turn.
+//! The communication with etcd: connections, logins, cluster views, membership rules, and the lock.
 
 /// Alarms, parsed from a member's status.
 pub mod alarms;
@@ -20,6 +20,8 @@ pub mod guard;
 pub mod leader;
 /// Writing to a cluster, to measure how fast it is.
 pub mod load;
+/// The lock, with which only one member of a cluster goes down at a time.
+pub mod lock;
 /// Rules for membership changes.
 pub mod membership;
 /// Validation of passwords.
@@ -32,8 +34,6 @@ pub mod series;
 pub mod snapshot;
 /// The TLS configuration of a session.
 mod tls;
-/// The turn, which only one member of a cluster has at a time.
-pub mod turn;
 /// The view of a cluster, as reported by its members.
 pub mod view;
 
@@ -54,7 +54,7 @@ pub fn block_on<T>(future: impl Future<Output = Result<T, Failure>>) -> Result<T
         .block_on(future)
 }
 
-/// The pace of a loop that waits for something. The first tick is at once, and a slow round causes no burst of ticks.
+/// The pace of work that is repeated. The first tick is at once, and a slow round causes no burst of ticks.
 #[must_use]
 pub fn polling(period: Duration) -> Interval {
     let mut poll = tokio::time::interval(period);

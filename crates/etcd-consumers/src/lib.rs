@@ -20,8 +20,6 @@ mod keys;
 mod options;
 /// Whether a file has settings of others.
 mod ownership;
-/// Asking again.
-mod patience;
 /// What Patroni reads, and when.
 mod patroni;
 /// Requests to the application.

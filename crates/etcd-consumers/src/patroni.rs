@@ -10,6 +10,7 @@ use crate::consumer::Consumer;
 use crate::probe;
 use ansible_protocol::Object;
 use etcd_config::file::parse;
+use etcd_wait::Wait;
 use http::Uri;
 use serde_json::Value;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -123,14 +124,15 @@ impl Timing {
     pub(crate) fn await_reload(self, consumer: &Consumer, patience: u64) -> Reloaded {
         // Not the time of the signal: a request to its REST API may have read the cluster since.
         let since = SystemTime::now();
-        loop {
-            let found = Reloaded::since(since, query(consumer, "/patroni").as_ref());
-            let limit = self.longest.max(Duration::from_secs(if found == Reloaded::CutOff { patience } else { 0 }));
-            if found == Reloaded::Connected || since.elapsed().unwrap_or_default() >= limit {
-                return found;
-            }
-            std::thread::sleep(Duration::from_millis(250));
-        }
+        let wait = Wait::timeout(self.longest.max(Duration::from_secs(patience)));
+        wait.block_until(
+            || Reloaded::since(since, query(consumer, "/patroni").as_ref()),
+            |found| match found {
+                Reloaded::Connected => true,
+                Reloaded::CutOff => false,
+                _ => since.elapsed().unwrap_or_default() >= self.longest,
+            },
+        )
     }
 }
 

@@ -8,12 +8,13 @@ use etcd_advice::Playbook;
 use etcd_host::files::{create_directories, parent, remove, write_atomic};
 use etcd_host::programs;
 use etcd_host::systemd::{self, Unit, systemctl};
+use etcd_wait::{Wait, nothing_pending};
 use jiff::Timestamp;
 use serde_json::{Value, json};
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 const POLL: Duration = Duration::from_millis(200);
 /// The manifest with which kubeadm runs the API server of Kubernetes.
@@ -168,17 +169,14 @@ impl<'a> Application<'a> {
         let check = self.consumer.check.clone().or(usual);
         let began = SystemTime::now();
         systemctl(&[verb, unit])?;
-        let deadline = Instant::now() + Duration::from_secs(timeout);
-        while let Some(trouble) = trouble(self.consumer, unit, check.as_deref())? {
-            if Instant::now() >= deadline {
-                let msg = format!(
-                    "{unit}, which uses etcd as {}, does not work {timeout} s after its {verb}: {trouble}; the hosts after this one were left as they are: correct that, then run {consumers}",
-                    self.consumer.name,
-                    consumers = Playbook::Consumers
-                );
-                return Err(failure(msg));
-            }
-            std::thread::sleep(POLL);
+        let wait = Wait::timeout(Duration::from_secs(timeout)).every(POLL);
+        if let Some(trouble) = wait.block_until(|| trouble(self.consumer, unit, check.as_deref()), nothing_pending)? {
+            return Err(failure(format!(
+                "{unit}, which uses etcd as {}, does not work {timeout} s after its {verb}: {trouble}; the hosts after \
+                 this one were left as they are: correct that, then run {}",
+                self.consumer.name,
+                Playbook::Consumers
+            )));
         }
         if reaction == Reaction::Reload && self.consumer.is_patroni() && self.needs_restart(news, timeout)? {
             return self.react(Reaction::Restart, news, timeout);

@@ -13,6 +13,7 @@ use etcd_config::file;
 use etcd_host::access::{User, closed_configuration, named};
 use etcd_host::beside::{self, Beside};
 use etcd_host::programs;
+use etcd_wait::Wait;
 use nix::unistd::Uid;
 use serde_json::{Value, json};
 use std::fs::Permissions;
@@ -20,7 +21,7 @@ use std::io;
 use std::net::TcpListener;
 use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tempfile::TempDir;
 
 /// The working directory. The user that etcd runs as may have no access to its parent directories.
@@ -179,18 +180,10 @@ pub fn complaint(
 
 /// Waits until etcd serves or exits.
 fn serves(etcd: &mut Beside, port: u16) -> bool {
-    let until = Instant::now() + PATIENCE;
-    while Instant::now() < until {
-        let healthy = is_healthy(port);
-        if etcd.ended().is_some() {
-            return false;
-        }
-        if healthy {
-            return true;
-        }
-        std::thread::sleep(POLL);
-    }
-    true
+    Wait::timeout(PATIENCE)
+        .every(POLL)
+        .block_until(|| is_healthy(port), |is_healthy| *is_healthy || etcd.ended().is_some());
+    etcd.ended().is_none()
 }
 
 /// Whether etcd reports itself as healthy on its metrics URL, which needs no TLS.

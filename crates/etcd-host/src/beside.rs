@@ -5,6 +5,7 @@
 
 use crate::startup;
 use ansible_protocol::Failure;
+use etcd_wait::Wait;
 use nix::errno::Errno;
 use nix::sys::memfd::{MFdFlags, memfd_create};
 use nix::sys::prctl::set_pdeathsig;
@@ -17,7 +18,7 @@ use std::os::unix::fs::{FileExt, OpenOptionsExt, chown};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
 use std::process::{Child, Command, ExitStatus, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The start of the link target of its stderr in `/proc/PID/fd`, which distinguishes it from a member.
 pub(crate) const LOG_LINK: &str = "/memfd:etcd";
@@ -88,10 +89,7 @@ impl Beside {
         {
             let _ = kill(Pid::from_raw(pid), Signal::SIGTERM);
         }
-        let until = Instant::now() + ENDING;
-        while self.ended().is_none() && Instant::now() < until {
-            std::thread::sleep(Duration::from_millis(20));
-        }
+        Wait::timeout(ENDING).every(Duration::from_millis(20)).block_until(|| self.ended(), Option::is_some);
     }
 }
 

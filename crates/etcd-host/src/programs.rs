@@ -2,10 +2,8 @@
 //!
 //! The `PATH`, the locale and the time zone of the caller are not used: they differ between root, sudo and systemd.
 
-use crate::kubernetes::{MemberPod, image};
 use crate::release::Releases;
 use crate::unit_file;
-use ansible_protocol::Failure;
 pub use etcd_advice::quoted;
 use etcd_config::version::Version;
 use std::ffi::OsString;
@@ -62,18 +60,6 @@ pub fn run(command: &mut Command) -> std::io::Result<Result<String, String>> {
 #[must_use]
 pub fn etcd(binary: &str) -> Option<PathBuf> {
     select(binary, &Releases::of_members(), Path::new(unit_file::PATH))
-}
-
-/// The same for an etcd that runs beside the member, or whose tools are needed. For a static pod, this may copy them from its image.
-///
-/// # Errors
-///
-/// Fails if the member is a static pod, and neither its image nor the host has one.
-pub fn provided_etcd(binary: &str) -> Result<Option<PathBuf>, Failure> {
-    match MemberPod::find().filter(|_| binary == "etcd") {
-        Some(pod) => image::etcd(&pod).or_else(|failure| etcd(binary).ok_or(failure)).map(Some),
-        None => Ok(etcd(binary)),
-    }
 }
 
 fn select(binary: &str, releases: &Releases, unit: &Path) -> Option<PathBuf> {

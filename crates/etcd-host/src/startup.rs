@@ -10,7 +10,7 @@ mod damage;
 mod words;
 
 pub use damage::is_damaged;
-pub use words::{complaint, loading};
+pub use words::{complaint, is_loading};
 
 use crate::own;
 use etcd_advice::{Command, Playbook};

@@ -46,6 +46,16 @@ pub fn show_all(units: &[&str]) -> Result<BTreeMap<String, Unit>, Failure> {
     Ok(parse_all(units, &properties(units)?))
 }
 
+/// The files from which a unit gets variables.
+///
+/// # Errors
+///
+/// Those of systemctl.
+pub fn environment_files(unit: &str) -> Result<Vec<PathBuf>, Failure> {
+    let listed = systemctl(&["show", unit, "--property=EnvironmentFiles", "--value"])?;
+    Ok(listed.lines().filter_map(|line| Some(line.rsplit_once(" (")?.0.into())).collect())
+}
+
 /// Its version. `None` without systemd.
 #[must_use]
 pub fn version() -> Option<u32> {

@@ -5,6 +5,7 @@ use etcd_facts::recorder::{RECORDER_STATUS, RecorderStatus};
 use etcd_facts::{Job, Unit};
 use etcd_host::files::recorded;
 use etcd_host::systemd;
+use etcd_wait::Wait;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -52,21 +53,22 @@ impl Progress {
 /// Waits until the status in this directory shows that it records. Returns a warning if its first base takes longer.
 pub(crate) fn wait(member: &str, directory: &Path) -> Result<Option<String>, Failure> {
     let (service, begun) = (Job::Recorder.service(), Instant::now());
-    let cause = loop {
-        let unit = systemd::show(&service)?;
-        match Progress::of(&unit, recorded(&directory.join(RECORDER_STATUS))) {
-            Progress::Ready => return Ok(None),
-            Progress::Preparing if begun.elapsed() > PATIENCE => {
-                return Ok(Some(format!(
-                    "the recorder of {member} still saves its first snapshot, and records after that"
-                )));
-            }
-            Progress::Failing(error) if begun.elapsed() > GRACE => break error,
-            Progress::Silent if begun.elapsed() > GRACE => {
-                break format!("it writes no status: {}", systemd::journal_of_run(&service, "", 5).join("; "));
-            }
-            _ => std::thread::sleep(Duration::from_millis(200)),
+    let ask = || systemd::show(&service).map(|unit| Progress::of(&unit, recorded(&directory.join(RECORDER_STATUS))));
+    let progress = Wait::timeout(PATIENCE).block_until(ask, |progress| match progress {
+        Ok(Progress::Preparing) => false,
+        Ok(Progress::Failing(_) | Progress::Silent) => begun.elapsed() > GRACE,
+        Ok(Progress::Ready) | Err(_) => true,
+    });
+
+    let cause = match progress? {
+        Progress::Ready => return Ok(None),
+        Progress::Preparing => {
+            return Ok(Some(format!(
+                "the recorder of {member} still saves its first snapshot, and records after that"
+            )));
         }
+        Progress::Failing(error) => error,
+        Progress::Silent => format!("it writes no status: {}", systemd::journal_of_run(&service, "", 5).join("; ")),
     };
     let next = "it keeps trying, so correct the cause; journalctl -u etcd-recorder on its host has more";
     Err(Failure::new(Fault::Io, format!("{service} of {member} does not record ({cause}): {next}")))

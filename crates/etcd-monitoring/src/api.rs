@@ -8,13 +8,10 @@ use jiff::Timestamp;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fmt::{self, Display, Formatter};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The prefixes of the servers' metrics about the configuration that we change.
 const SERVERS: [&str; 3] = ["prometheus", "vm_promscrape", "vmalert"];
-
-/// The pause between two questions.
-const POLL: Duration = Duration::from_millis(500);
 
 /// What a server has to report.
 #[derive(Debug, Default)]
@@ -51,16 +48,6 @@ impl Display for Expected {
         let parts = [(self.targets.len(), "targets are up"), (self.alerts.len(), "alerts are loaded")];
         let parts = parts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}"));
         formatter.write_str(&parts.collect::<Vec<_>>().join(", "))
-    }
-}
-
-/// Repeats a question until its answer is no error, or the time is over.
-pub(crate) fn until<T, E>(deadline: Instant, ask: impl Fn() -> Result<T, E>) -> Result<T, E> {
-    loop {
-        match ask() {
-            Err(_) if Instant::now() < deadline => std::thread::sleep(POLL),
-            result => return result,
-        }
     }
 }
 

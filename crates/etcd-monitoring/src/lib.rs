@@ -28,12 +28,13 @@ mod validate;
 use ansible_protocol::{Context, Failure, Fault, Outcome, listed};
 use etcd_advice::Findings;
 use etcd_facts::{File, Monitored, Policy};
+use etcd_wait::Wait;
 use plan::Plan;
 use serde::Deserialize;
 use server::Server;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The directory for our files on a monitoring host.
 const ROOT: &str = "/etc/etcd-monitor";
@@ -139,15 +140,15 @@ pub fn run(mut params: Params, context: &Context) -> Result<Outcome, Failure> {
 fn verify(plans: &[Plan<'_>], params: &Params, outcome: &mut Outcome) -> Result<Vec<String>, Failure> {
     // Prometheus takes up to five seconds for new targets, then up to one interval for their first scrape, and one for the rules.
     let interval = params.clusters.values().map(|cluster| cluster.interval).max().unwrap_or_default();
-    let deadline = Instant::now() + Duration::from_secs(params.timeout + 2 * interval);
+    let wait = Wait::timeout(Duration::from_secs(params.timeout + 2 * interval)).every(Duration::from_millis(500));
     let names: Vec<&str> = params.watched().map(|(name, _)| name.as_str()).collect();
     let mut report = Vec::new();
     for plan in plans {
         let Some(url) = &plan.server.url else { continue };
         let unit = &plan.server.name;
         let changed_at = plan.changed_at(params);
-        let answer = api::until(deadline, || api::ask(url, &plan.expected, changed_at)).and_then(|answer| {
-            outcome.warnings.extend(series::wait(plan.server, params, changed_at, deadline)?);
+        let answer = wait.block_until(|| api::ask(url, &plan.expected, changed_at), Result::is_ok).and_then(|answer| {
+            outcome.warnings.extend(series::wait(plan.server, params, changed_at, wait)?);
             Ok(answer)
         });
         match answer {

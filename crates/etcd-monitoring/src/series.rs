@@ -5,9 +5,9 @@ use crate::Params;
 use crate::api::{self, list, word};
 use crate::server::Server;
 use ansible_protocol::listed;
+use etcd_wait::Wait;
 use jiff::Timestamp;
 use serde_json::Value;
-use std::time::Instant;
 
 /// A series that each member has.
 struct Series {
@@ -18,23 +18,18 @@ struct Series {
 
 /// Waits until the server has samples of all members from after `since`. Returns warnings about those that the user's own job scrapes,
 /// perhaps on another server.
-pub(crate) fn wait(
-    server: &Server,
-    params: &Params,
-    since: Timestamp,
-    deadline: Instant,
-) -> Result<Vec<String>, Vec<String>> {
+pub(crate) fn wait(server: &Server, params: &Params, since: Timestamp, wait: Wait) -> Result<Vec<String>, Vec<String>> {
     let Some(url) = server.queries() else { return Ok(Vec::new()) };
     let mut warnings = Vec::new();
     for (name, cluster) in params.watched() {
         let name = Value::from(name.as_str());
         let up = Series { selector: format!("up{{job=\"etcd\",cls={name}}}"), member: "ins" };
         let status = Series { selector: format!("etcd_status_serving{{cluster={name}}}"), member: "member" };
-        api::until(deadline, || up.check(&url, &cluster.members, since)).map_err(|problem| vec![problem])?;
+        wait.block_until(|| up.check(&url, &cluster.members, since), Result::is_ok).map_err(|problem| vec![problem])?;
         if !params.status {
             continue;
         }
-        match api::until(deadline, || status.check(&url, &cluster.members, since)) {
+        match wait.block_until(|| status.check(&url, &cluster.members, since), Result::is_ok) {
             Err(problem) if cluster.node_exporter_port == 0 => {
                 warnings.push(format!("{} is configured, but {problem}", server.name));
             }

@@ -27,17 +27,17 @@ use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::membership::address::parts;
 use etcd_cluster::view::ClusterView;
-use etcd_cluster::{block_on, turn};
+use etcd_cluster::{block_on, lock};
 use etcd_facts::{AuthState, Facts, Live, Place, Trouble};
 use etcd_host::datadir::{self, DataDir};
 use etcd_host::running::Files;
+use etcd_wait::Wait;
 use host::Host;
 use itertools::Itertools;
 pub use options::TABLE;
 use serde::Deserialize;
 use std::path::PathBuf;
 use std::time::Duration;
-use tokio::time::Instant;
 
 /// How long to wait for an election.
 const ELECTION: Duration = Duration::from_secs(4);
@@ -117,7 +117,7 @@ pub fn observe(params: &mut Params) -> Result<Facts, Failure> {
         && let Ok(session) = Session::new(&params.connection)
     {
         block_on(async {
-            turn::until_free(&session).await;
+            lock::until_free(&session).await;
             Ok(())
         })?;
     }
@@ -260,20 +260,17 @@ async fn serving(params: &Params, host: &Host) -> Result<(String, bool), Failure
 /// Observes the cluster. If the member runs but has no leader, waits for a possible election.
 async fn observe_cluster(params: &Params, host: &Host) -> Result<(Session, ClusterView), Failure> {
     let session = Session::new(&params.connection)?.beside(&host.client_urls);
-    let patience = if host.runs() { Instant::now() + ELECTION } else { Instant::now() };
-    let mut poll = etcd_cluster::polling(Duration::from_millis(200));
-    loop {
-        poll.tick().await;
-        let view = ClusterView::observe(&session).await;
-        // Waiting does not help if the certificate or the login is rejected.
-        let settled = match &view {
+    let wait = Wait::timeout(if host.runs() { ELECTION } else { Duration::ZERO });
+    let view = wait.until(
+        async || ClusterView::observe(&session).await,
+        |view| match view {
             Ok(view) => view.leader.is_some(),
+            // Waiting does not help if the certificate or the login is rejected.
             Err(failure) => matches!(failure.kind, ErrorKind::Tls | ErrorKind::Auth),
-        };
-        if settled || Instant::now() >= patience || !host.runs() {
-            return Ok((session, view?));
-        }
-    }
+        },
+    );
+    let view = view.await?;
+    Ok((session, view))
 }
 
 /// Adds what was requested. If that fails, the members are still as they were observed.

@@ -29,7 +29,7 @@ use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
 use etcd_advice::refused;
 use etcd_cluster::connection::Session;
 use etcd_cluster::leader::Led;
-use etcd_cluster::turn::{self, Asked, Purpose};
+use etcd_cluster::lock::{self, Acquired, Lock, Purpose};
 use etcd_cluster::view::ClusterView;
 use etcd_cluster::{block_on, hex, leader};
 use tokio::time::Instant;
@@ -63,8 +63,8 @@ async fn connect_and_converge(session: &Session, desired: &Desired, context: &Co
     // The cluster may have changed while this run waited, so everything is checked again.
     let led = Box::pin(leader::find(&session)).await.map_err(|failure| unknown(failure, desired))?;
     let mut outcome = converge(&session, desired, &before, led).await?;
-    if let Asked::Untaken { reason, .. } = asked {
-        outcome.warn(turn::untaken_warning(&reason));
+    if let Acquired::Unavailable { reason, .. } = asked {
+        outcome.warn(lock::unavailable_warning(&reason));
     }
     Ok(outcome)
 }
@@ -84,7 +84,7 @@ async fn claim_turn(
     desired: &Desired,
     view: &ClusterView,
     steps: &[Step],
-) -> Result<Option<(Asked, Session)>, Failure> {
+) -> Result<Option<(Acquired<Lock>, Session)>, Failure> {
     let leaving = steps.iter().find_map(|step| if let Step::Remove(id) = step { view.member(*id) } else { None });
     let Some(member) = leaving.filter(|_| desired.state == State::Absent) else { return Ok(None) };
     let time = session.deadline().saturating_duration_since(Instant::now());
@@ -93,11 +93,11 @@ async fn claim_turn(
     let label = member.label();
     let purpose = Purpose { operation: "removal", member: &label, avoid: &member.client_urls };
     if !member.health.is_healthy() {
-        turn::reserved::cancel(&others, member.id, &member.client_urls).await;
+        lock::reserved::cancel(&others, member.id, &member.client_urls).await;
     }
-    let asked = turn::take(&others, purpose).await?;
+    let asked = lock::acquire(&others, purpose).await?;
     match asked {
-        Asked::Untaken { reason, serves: false } if !desired.force => Err(reason),
+        Acquired::Unavailable { reason, serves: false } if !desired.force => Err(reason),
         asked => Ok(Some((asked, session.with_deadline(Instant::now() + time)))),
     }
 }

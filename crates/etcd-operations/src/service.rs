@@ -1,4 +1,4 @@
-//! The systemd unit of a member, or its static pod.
+//! Starts and stops a member through its supervisor, without risk for its cluster.
 //!
 //! A member counts as started when it serves, not when its port is open. It is restarted only if it runs with an older
 //! configuration, only while all other voters serve, and only after its leadership is transferred. A member that does
@@ -6,59 +6,53 @@
 
 /// Carries a plan out.
 mod apply;
-/// Units that stop with the member.
-mod bound;
-/// Connections that keep a member from exiting.
-mod dead_peers;
-/// The time limit for a member's exit.
-mod exit;
 /// The state `force_new_cluster`: one start with `force-new-cluster`.
 mod force_new_cluster;
+/// What precedes a stop.
+#[doc(hidden)] // Public for tests/live.
+pub mod guard;
+/// The first start of a member whose settings are fixed.
+mod join;
+/// The host's own member.
+mod local;
 /// The options.
 mod params;
 /// The state `password_reset`: root's password is set without the current one.
 mod password_reset;
-/// The steps to the desired state of the unit.
+/// The plan of the states `started`, `restarted` and `stopped`.
 mod plan;
-/// A member that is a static pod.
-mod pod;
 /// Predicted results of earlier tasks, in check mode.
 mod predicted;
+/// Whether the quorum depends on a member.
+#[doc(hidden)] // Public for tests/live.
+pub mod quorum;
 /// The reboot of its host.
 pub mod reboot;
 /// The record of the member that serves.
 mod record;
-/// Restarts one member while the cluster keeps serving.
-#[doc(hidden)] // Public for tests/live.
-pub mod restart;
-/// Starts a member, or restarts it if it does not serve.
-#[doc(hidden)] // Public for tests/live.
-pub mod start;
-/// What a task can do to the unit.
+/// The steps of a plan.
 mod step;
-/// Stops a member, also after it has left its cluster.
-mod stop;
 /// The states of a takeover.
 mod takeover;
 /// A run of etcd with a temporary configuration.
 mod transient;
 /// The state `upgraded`: another release of etcd.
-#[doc(hidden)] // Public for tests/live.
-pub mod upgrade;
+mod upgrade;
 /// Waits until the member serves, or explains why it does not.
 #[doc(hidden)] // Public for tests/live.
 pub mod wait;
 
+pub use local::LocalMember;
+pub use params::Params;
+
 use ansible_protocol::{Context, Failure, Fault, Outcome};
-use apply::carry_out;
 use etcd_advice::Playbook;
 use etcd_cluster::block_on;
-use etcd_facts::Restart;
-use etcd_host::systemd::{self, Unit, systemctl};
-pub use params::Params;
-use params::{State, own_id};
+use etcd_host::datadir::DataDir;
+use etcd_host::systemd::Unit;
+use etcd_supervisor::{Phase, State, Supervisor};
+use params::Desired;
 use plan::{Plan, plan};
-use step::Step;
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
@@ -66,91 +60,119 @@ use step::Step;
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    if matches!(params.state, State::TakeoverPrepared | State::TakenOver | State::TakeoverSettled) {
-        return takeover::run(&params, context);
+    converge(&params, etcd_supervisor::select(&params.name, Some(&params.data_dir)).as_ref(), context)
+}
+
+/// Brings the member of this supervisor to the desired state.
+///
+/// # Errors
+///
+/// The failure to report.
+pub fn converge(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<Outcome, Failure> {
+    let observe = || observe(params, supervisor, context);
+    match params.state {
+        Desired::Started => start(params, supervisor, observe()?, context),
+        Desired::Restarted => {
+            let state = observe()?;
+            state.configurable()?;
+            block_on(launch(params, supervisor, state, context))
+        }
+        Desired::Stopped => block_on(async {
+            apply::stop(params, supervisor, &plan(params, observe()?, context).await?, context).await
+        }),
+        Desired::ForceNewCluster => force_new_cluster::run(params, supervisor, &observe()?, context),
+        Desired::PasswordReset => password_reset::run(params, supervisor, &observe()?, context),
+        Desired::Upgraded => {
+            observe()?.configurable()?;
+            change_release(params, supervisor, context)
+        }
+        Desired::TakeoverPrepared | Desired::TakenOver | Desired::TakeoverSettled => takeover::run(params, context),
     }
-    if let Some(member) = params.pod() {
-        return pod::run(&params, &member, context);
+}
+
+/// The member's state. In check mode, it is the one that the earlier tasks would have left.
+fn observe(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<State, Failure> {
+    let state = supervisor.state()?;
+    if context.check_mode {
+        let is_stopped = params.predicted.iter().any(predicted::Written::stops);
+        return Ok(if is_stopped { State { phase: Phase::Stopped, pid: None, ..state } } else { state });
     }
-    let mut unit = systemd::show(&params.name)?;
-    if context.check_mode && params.predicted.iter().any(predicted::Written::stops) {
-        unit.active_state = "inactive".into();
-        unit.main_pid = 0;
-    }
+
     // systemd may not have read the newest unit file yet, or the unit may have been unmasked.
-    if !context.check_mode && (unit.need_daemon_reload || unit.load_state != "loaded") {
-        systemctl(&["daemon-reload"])?;
-        unit = systemd::show(&params.name)?;
+    if state.configurable().is_ok_and(|unit| unit.need_daemon_reload || unit.load_state != "loaded") {
+        supervisor.reload()?;
+        return supervisor.state();
     }
-    if params.state == State::Upgraded {
-        return change_release(&params, context);
+    Ok(state)
+}
+
+/// Starts the member, with the settings that only its first start needs.
+fn start(params: &Params, supervisor: &dyn Supervisor, state: State, context: &Context) -> Result<Outcome, Failure> {
+    if context.check_mode || state.configurable().is_err() {
+        if !context.check_mode && params.data() == DataDir::Absent {
+            block_on(Box::pin(join::run(params, supervisor, &state)))?;
+        }
+        return block_on(launch(params, supervisor, state, context));
     }
-    let starts = params.state == State::Started && !context.check_mode;
+
     let mut listed = Outcome::new(false);
-    if let Some(members) = params.initial_cluster.as_deref().filter(|_| starts) {
+    if let Some(members) = params.initial_cluster.as_deref() {
         let keys = [("initial-cluster".into(), members.into())];
         listed = etcd_files::set_keys(&params.files.config_file, keys.into_iter().collect(), &params.binary)?;
     }
-    let mut outcome = converge(&params, unit, context)?;
+
+    let mut outcome = block_on(launch(params, supervisor, state, context))?;
     outcome.add(listed);
-    if let Some(keys) = params.serving_config.filter(|keys| starts && params.wait && !keys.is_empty()) {
+
+    if let Some(keys) = params.serving_config.clone().filter(|keys| params.wait && !keys.is_empty()) {
         let written = etcd_files::set_keys(&params.files.config_file, keys, &params.binary);
         outcome.add(written.map_err(|failure| failure.with("changed", outcome.changed))?);
     }
     Ok(outcome)
 }
 
-/// After a failure, the member may serve too, with its former release.
-fn change_release(params: &Params, context: &Context) -> Result<Outcome, Failure> {
-    let mut result = block_on(upgrade::run(params, &upgrade::Systemd(params), context));
-    if context.check_mode {
-        let mut outcome = result?;
-        if outcome.changed {
-            outcome.warnings.extend(bound::predict(&params.host, &params.name, &mut systemctl)?);
-        }
-        return Ok(outcome);
+async fn launch(
+    params: &Params,
+    supervisor: &dyn Supervisor,
+    state: State,
+    context: &Context,
+) -> Result<Outcome, Failure> {
+    let plan = Box::pin(plan(params, state, context)).await?;
+    match plan.state.configurable() {
+        Ok(unit) if unit.load_state != "loaded" => missing_unit(unit, &plan, context),
+        _ => Box::pin(apply::start(params, supervisor, plan, context)).await,
     }
-    let serves = result.is_ok() && params.wait || systemd::show(&params.name).is_ok_and(|unit| unit.is_active());
-    if serves {
-        let (Ok(Outcome { warnings, .. }) | Err(Failure { warnings, .. })) = &mut result;
-        warnings.extend(bound::resume(&params.host, &params.name));
-    }
-    result
-}
-
-/// Brings the unit to the desired state.
-#[doc(hidden)] // Public for tests/live.
-pub fn converge(params: &Params, unit: Unit, context: &Context) -> Result<Outcome, Failure> {
-    if params.state == State::ForceNewCluster {
-        return force_new_cluster::run(params, &unit, context);
-    }
-    if params.state == State::PasswordReset {
-        return password_reset::run(params, &unit, context);
-    }
-    let plan = block_on(plan(params, unit, context))?;
-    // A process may still run after its unit file was removed.
-    if plan.unit.load_state != "loaded" && params.state != State::Stopped {
-        return missing_unit(&plan, context);
-    }
-    block_on(carry_out(params, plan, context))
-}
-
-/// The result of a state that has no plan, and at most one action.
-fn outcome_of(action: Option<&str>) -> Outcome {
-    Outcome::new(action.is_some()).with("actions", Vec::from_iter(action)).with_fields(Restart::default())
 }
 
 /// Fails because the unit is missing, unless in check mode an earlier task would write it.
-fn missing_unit(plan: &Plan, context: &Context) -> Result<Outcome, Failure> {
+fn missing_unit(unit: &Unit, plan: &Plan, context: &Context) -> Result<Outcome, Failure> {
     // Our unit overrides the mask in /run with which the packages were installed.
-    if context.check_mode && (plan.unit.load_state == "not-found" || plan.unit.unit_file_state == "masked-runtime") {
+    if context.check_mode && (unit.load_state == "not-found" || unit.unit_file_state == "masked-runtime") {
         return Ok(plan.outcome());
     }
     let msg = format!(
         "cannot start the unit {}: systemd reports it as {}; write it with {write}, or unmask it",
-        plan.unit.name,
-        plan.unit.load_state,
+        unit.name,
+        unit.load_state,
         write = Playbook::Etcd.run().tag("etcd_conf")
     );
     Err(Failure::new(Fault::Io, msg))
+}
+
+fn change_release(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<Outcome, Failure> {
+    let mut result = block_on(upgrade::run(params, supervisor, context));
+    if context.check_mode {
+        let mut outcome = result?;
+        if outcome.changed {
+            outcome.warnings.extend(supervisor.stop_warning(&params.host)?);
+        }
+        return Ok(outcome);
+    }
+
+    // After a failure, the member may serve too, with its former release.
+    if result.is_ok() && params.wait || supervisor.state().is_ok_and(|state| state.phase == Phase::Ready) {
+        let (Ok(Outcome { warnings, .. }) | Err(Failure { warnings, .. })) = &mut result;
+        warnings.extend(supervisor.resume_dependents(&params.host));
+    }
+    result
 }

@@ -9,6 +9,7 @@ use etcd_client::{Client, Permission, PermissionType, RoleRevokePermissionOption
 use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
 use etcd_cluster::series::{self, Mixed};
+use etcd_wait::Wait;
 use secrecy::{ExposeSecret, SecretString};
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -184,19 +185,13 @@ async fn log_in_again(client: &mut MemberClient, name: &str, password: &SecretSt
 
 /// Enables authentication. Retries only if there was no leader or no answer, and authentication is still disabled.
 pub async fn enable(client: &MemberClient, deadline: Instant) -> Result<(), Failure> {
-    let mut poll = etcd_cluster::polling(Duration::from_millis(500));
-    loop {
-        poll.tick().await;
-        let enabled = client.call("enable authentication", async |mut etcd| etcd.auth_enable().await).await;
-        let Err(failure) = enabled else { return Ok(()) };
-        if !failure.is_passing() || Instant::now() >= deadline {
-            return Err(failure);
-        }
-        // The first attempt may have succeeded in spite of the error.
-        if matches!(client.auth_state().await, Ok(AuthState::On)) {
-            return Ok(());
-        }
-    }
+    let attempt = async || match client.call("enable authentication", async |mut etcd| etcd.auth_enable().await).await {
+        // It may have succeeded in spite of the error.
+        Err(failure) if failure.is_passing() && matches!(client.auth_state().await, Ok(AuthState::On)) => Ok(()),
+        result => result.map(drop),
+    };
+    let wait = Wait::deadline(deadline).every(Duration::from_millis(500));
+    wait.until(attempt, |result| !result.as_ref().is_err_and(Failure::is_passing)).await
 }
 
 /// Verifies that the user can log in as desired, which is impossible while authentication is disabled. If not, corrects

@@ -10,6 +10,7 @@ use etcd_cluster::client::{AuthState, MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Login, Session};
 use etcd_cluster::password;
 use etcd_facts::Force;
+use etcd_wait::Wait;
 use secrecy::SecretString;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -27,14 +28,8 @@ pub(crate) async fn find(session: &Session) -> Result<MemberClient, Failure> {
     let session = session.with_login(None);
     // Leaves time for a last complete attempt, which reports the cause.
     let patience = (Instant::now() + ELECTION).min(session.deadline() - session.dial_timeout());
-    let mut poll = etcd_cluster::polling(Duration::from_millis(200));
-    loop {
-        poll.tick().await;
-        match first_that_serves(&session).await {
-            Err(failure) if failure.kind == ErrorKind::NoLeader && Instant::now() < patience => {}
-            other => return other,
-        }
-    }
+    let ask = async || first_that_serves(&session).await;
+    Wait::deadline(patience).until(ask, |found| !matches!(found, Err(Failure { kind: ErrorKind::NoLeader, .. }))).await
 }
 
 async fn first_that_serves(session: &Session) -> Result<MemberClient, Failure> {

@@ -26,7 +26,6 @@ mod values;
 use ansible_protocol::{Context, Failure, Object, Outcome, clock};
 use archive::Archive;
 use etcd_host::files::write_atomic;
-use etcd_host::kubernetes::{MemberPod, kubelet};
 use etcd_host::systemd::{self, Unit};
 use secrets::Secrets;
 use serde::Deserialize;
@@ -85,16 +84,16 @@ pub fn shared_log(journal: &str, passwords: &[&str]) -> String {
 /// Reads the host. A part that cannot be read has the reason in its file.
 fn collect(params: &Params, passwords: &[&str]) -> Result<Outcome, Failure> {
     let failed = |error| Failure::io("compress the files", error);
-    let pod = MemberPod::find();
-    let name = if pod.is_some() { kubelet::UNIT } else { &params.unit };
+    let supervisor = etcd_supervisor::select(&params.unit, None);
+    let (name, state) = (supervisor.unit(), supervisor.state().ok());
     let unit = systemd::show(name).unwrap_or_else(|failure| Unit::unknown(name, failure));
     let secrets = Secrets::new(passwords);
     let mut archive = Archive::default();
     let mut add = |file: &str, text: &str| archive.add(&format!("{}/{file}", params.name), text).map_err(failed);
-    for (file, text) in parts::read(params, &unit, pod.as_ref()) {
+    for (file, text) in parts::read(params, supervisor.as_ref(), state.as_ref()) {
         add(file, &secrets.remove_from_settings(&text))?;
     }
-    let logs = if pod.is_some() { log::of_pod() } else { log::read(&unit) };
+    let logs = supervisor.full_log(log::LIMIT);
     let [before, since] = logs.map(|text| shared_log(&text, passwords));
     add(log::BEFORE, &before)?;
     add(log::SINCE, &since)?;
@@ -103,8 +102,12 @@ fn collect(params: &Params, passwords: &[&str]) -> Result<Outcome, Failure> {
         Some(error) => error,
         None => format!("{} is {} ({})", unit.name, unit.active_state, unit.sub_state),
     };
-    let summary = match pod.map(|pod| pod.pid()) {
-        Some(pid) => format!("{summary}, and the pod of etcd {}", if pid.is_some() { "runs" } else { "does not run" }),
+    let summary = match state.filter(|_| supervisor.name() != name) {
+        Some(state) => format!(
+            "{summary}, and {} {}",
+            supervisor.name(),
+            if state.pid.is_some() { "runs" } else { "does not run" }
+        ),
         None => summary,
     };
     Ok(Outcome::new(false)

@@ -10,9 +10,9 @@ use etcd_cluster::block_on;
 use etcd_cluster::client::{AuthState, MemberClient};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_host::beside::{self, Beside};
-use etcd_host::programs;
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
 use etcd_snapshots::database::{Access, Fingerprint};
+use etcd_wait::Wait;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -67,7 +67,7 @@ struct Server {
 impl Server {
     fn start(config: &Config, scratch: &Path, owner: Option<(u32, u32)>) -> Result<Self, Failure> {
         let program = &config.etcd;
-        let program = programs::provided_etcd(program)?.ok_or_else(|| {
+        let program = etcd_supervisor::of_host().etcd(program)?.ok_or_else(|| {
             let msg =
                 format!("this host has no {program} to serve the restored data: install it, or set its path with etcd");
             Failure::new(Fault::Io, msg)
@@ -112,22 +112,17 @@ impl Server {
 async fn answer(connection: &Connection, server: &mut Server, revision: i64) -> Result<Option<Answer>, Failure> {
     let base = Session::new(connection)?;
     let deadline = Instant::now() + Duration::from_secs(connection.timeout);
-    let mut poll = etcd_cluster::polling(POLL);
-    loop {
-        poll.tick().await;
-        if server.etcd.ended().is_some() {
-            return Ok(None);
-        }
-        let session = base.with_deadline(deadline).afresh();
-        let failure = match Box::pin(ask(&session, revision)).await {
-            Ok(answer) => return Ok(Some(answer)),
-            Err(failure) => failure,
-        };
-        // A failure passes while it is starting, or has no leader yet.
-        if !failure.is_passing() || Instant::now() >= deadline {
-            return Err(failure.context(format_args!("{} serves the restored data", server.program.display())));
-        }
-    }
+    let question = async || match server.etcd.ended() {
+        Some(_) => Ok(None),
+        None => ask(&base.with_deadline(deadline).afresh(), revision).await.map(Some),
+    };
+
+    // A failure passes while it is starting, or has no leader yet.
+    let answer = Wait::deadline(deadline)
+        .every(POLL)
+        .until(question, |answer| !answer.as_ref().is_err_and(Failure::is_passing))
+        .await;
+    answer.map_err(|failure| failure.context(format_args!("{} serves the restored data", server.program.display())))
 }
 
 async fn ask(session: &Session, revision: i64) -> Result<Answer, Failure> {

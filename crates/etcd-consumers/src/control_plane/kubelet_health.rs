@@ -1,11 +1,11 @@
 //! Whether the kubelet of a host works. Its unit is also active between the crashes of one that cannot start.
 
-use crate::patience::ask_until;
 use crate::probe;
 use etcd_config::{catalogue, file};
 use etcd_host::kubernetes::{Arguments, kubelet};
 use etcd_host::systemd;
 use etcd_http::address;
+use etcd_wait::{Wait, nothing_pending};
 use std::time::Duration;
 
 /// How long one that was just restarted may take to answer.
@@ -16,7 +16,7 @@ const DEFAULT_PORT: u16 = 10248;
 #[must_use]
 pub fn kubelet_trouble() -> Option<String> {
     // Waiting helps only one that runs.
-    ask_until(PATIENCE, || process().map(ask), |answer| !matches!(answer, Ok(Some(_)))).unwrap_or_else(Some)
+    Wait::timeout(PATIENCE).block_until(|| process().map(ask), nothing_pending).unwrap_or_else(Some)
 }
 
 fn ask(pid: u32) -> Option<String> {

@@ -1,11 +1,11 @@
 //! Whether API servers report that they are ready.
 
 use super::Node;
-use crate::patience::ask_until;
 use crate::probe;
 use ansible_protocol::{Failure, Fault};
 use etcd_host::kubernetes::{Arguments, Component, Manifests, logs};
 use etcd_http::address;
+use etcd_wait::{Wait, nothing_pending};
 use itertools::Itertools;
 use std::net::{IpAddr, Ipv4Addr};
 use std::path::PathBuf;
@@ -16,7 +16,7 @@ const PATIENCE: Duration = Duration::from_secs(10);
 
 pub(super) fn wait(node: &Node, timeout: u64) -> Result<(), Failure> {
     let trouble = || node.arguments().map(|server| ask(&server.unwrap_or_default()).err());
-    let cause = ask_until(Duration::from_secs(timeout), trouble, |answer| !matches!(answer, Ok(Some(_))))?;
+    let cause = Wait::timeout(Duration::from_secs(timeout)).block_until(trouble, nothing_pending)?;
     cause.map_or(Ok(()), |cause| {
         let msg = format!("the API server is not ready after {timeout} s ({cause}): see {}", log(node));
         Err(Failure::new(Fault::Timeout, msg))
@@ -28,7 +28,8 @@ pub(super) fn wait(node: &Node, timeout: u64) -> Result<(), Failure> {
 pub fn unready_at(hosts: &[String]) -> Vec<String> {
     let manifests = Manifests::read();
     let Some(pod) = manifests.of(Component::KubeApiserver) else { return Vec::new() };
-    ask_until(PATIENCE, || hosts.iter().filter_map(|host| ask_at(host, &pod.arguments).err()).collect(), Vec::is_empty)
+    Wait::timeout(PATIENCE)
+        .block_until(|| hosts.iter().filter_map(|host| ask_at(host, &pod.arguments).err()).collect(), Vec::is_empty)
 }
 
 fn ask(server: &Arguments) -> Result<(), String> {

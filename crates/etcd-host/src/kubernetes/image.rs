@@ -25,7 +25,7 @@ const DIRECTORIES: [&str; 3] = ["usr/local/bin", "usr/bin", "bin"];
 const SNAPSHOTTERS: [&str; 2] = ["overlayfs", "native"];
 
 /// The pod's etcd, with its tools beside it: from a release of its series that a run has unpacked, or else from its image.
-pub(crate) fn etcd(pod: &MemberPod) -> Result<PathBuf, Failure> {
+pub fn etcd(pod: &MemberPod) -> Result<PathBuf, Failure> {
     if let Some(etcd) = pod.version().and_then(|version| unpacked(Some(version))) {
         return Ok(etcd);
     }

@@ -10,11 +10,12 @@ use crate::process::Process;
 use crate::systemd::{self, systemctl};
 use ansible_protocol::{Failure, Fault};
 use etcd_facts::kubernetes::Obstacle;
+use etcd_wait::Wait;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use std::io;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 /// The kubelet's unit.
 pub const UNIT: &str = "kubelet.service";
@@ -104,14 +105,9 @@ pub fn stop(pods: &[&Manifest], grace: Duration) -> Result<(), Failure> {
 fn end(pid: u32, signal: Signal, patience: Duration) -> bool {
     // It may have ended by itself.
     let _ = kill(Pid::from_raw(pid.cast_signed()), signal);
-    let (process, until) = (Process { pid }, Instant::now() + patience);
-    while !process.command().is_empty() || crate::files::entries(process.path("task")).count() > 1 {
-        if Instant::now() >= until {
-            return false;
-        }
-        std::thread::sleep(POLL);
-    }
-    true
+    let process = Process { pid };
+    let has_ended = || process.command().is_empty() && crate::files::entries(process.path("task")).count() <= 1;
+    Wait::timeout(patience).every(POLL).block_until(has_ended, |has_ended| *has_ended)
 }
 
 /// Has the kubelet start the pods, without waiting for them.

@@ -25,16 +25,10 @@ pub fn complaint<S: AsRef<str>>(lines: &[S]) -> Option<String> {
     fatal.or_else(grave).or(lines.last()).map(|line| sentence(line))
 }
 
-/// What a member without errors is waiting for before it contacts the other members. `None` after that. `sub_state` is
-/// that of the systemd unit.
-#[must_use]
-pub fn loading<S: AsRef<str>>(sub_state: &str, lines: &[S]) -> Option<&'static str> {
+/// Whether a running etcd has no errors, and has not contacted the other members yet.
+pub fn is_loading<S: AsRef<str>>(lines: &[S]) -> bool {
     let has = |marks: &[&str]| lines.iter().any(|line| marks.iter().any(|mark| line.as_ref().contains(mark)));
-    match sub_state {
-        "condition" | "start-pre" => Some("the commands before etcd's start (ExecStartPre) still run"),
-        "start" if has(TALK) && !has(FATAL) && !has(LOADED) => Some("etcd is still loading its data"),
-        _ => None,
-    }
+    has(TALK) && !has(FATAL) && !has(LOADED)
 }
 
 /// The message of a log line, which may be JSON.
@@ -66,16 +60,13 @@ mod tests {
         assert_eq!(complaint(&log.lines().collect::<Vec<_>>()).as_deref(), wanted);
     }
 
-    #[test_case("start-pre", &[], true; "before etcd")]
-    #[test_case("start", &["{\"level\":\"info\",\"msg\":\"opened backend db\"}"], true; "its data")]
-    #[test_case("start", &["2026-11-21 I | etcdserver: data dir = /data/etcd"], true; "its data, as 3.4 writes")]
-    #[test_case("start", &["{\"level\":\"info\"}", "{\"level\":\"info\",\"msg\":\"starting etcd server\"}"], false; "waits for the others")]
-    #[test_case("start", &["Starting etcd.service"], false; "logs elsewhere")]
-    #[test_case("start", &["{\"logger\":\"raft\",\"msg\":\"a1 is starting a new election at term 5\"}"], false; "has long waited for the others")]
-    #[test_case("start", &["{\"level\":\"fatal\",\"msg\":\"x\"}"], false; "gives up")]
-    #[test_case("running", &[], false; "is up")]
-    #[test_case("auto-restart", &[], false; "has ended")]
-    fn a_member_that_loads_has_no_other_messages(sub_state: &str, lines: &[&str], wanted: bool) {
-        assert_eq!(loading(sub_state, lines).is_some(), wanted);
+    #[test_case(&["{\"level\":\"info\",\"msg\":\"opened backend db\"}"], true; "its data")]
+    #[test_case(&["2026-11-21 I | etcdserver: data dir = /data/etcd"], true; "its data, as 3.4 writes")]
+    #[test_case(&["{\"level\":\"info\"}", "{\"level\":\"info\",\"msg\":\"starting etcd server\"}"], false; "waits for the others")]
+    #[test_case(&["Starting etcd.service"], false; "logs elsewhere")]
+    #[test_case(&["{\"logger\":\"raft\",\"msg\":\"a1 is starting a new election at term 5\"}"], false; "has long waited for the others")]
+    #[test_case(&["{\"level\":\"fatal\",\"msg\":\"x\"}"], false; "gives up")]
+    fn a_member_that_loads_has_no_other_messages(lines: &[&str], wanted: bool) {
+        assert_eq!(is_loading(lines), wanted);
     }
 }

@@ -8,6 +8,7 @@ use etcd_cluster::hex;
 use etcd_cluster::view::ClusterView;
 use etcd_facts::Hashes;
 use etcd_snapshots::digest::{SMALL, of_member};
+use etcd_wait::Wait;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -30,28 +31,22 @@ pub(super) async fn hashes(session: &Session, view: &ClusterView, scratch: &[Pat
         .iter()
         .filter_map(|member| member.status.as_ref())
         .any(|status| status.db_size.unsigned_abs() > SMALL);
-    let mut poll = etcd_cluster::polling(Duration::from_millis(500));
-    loop {
-        poll.tick().await;
-        let found = if is_large && !scratch.is_empty() {
+    let ask = async || {
+        if is_large && !scratch.is_empty() {
             Box::pin(of_snapshots(&clients, scratch, session.deadline())).await
         } else {
             hashes_once(&clients).await
-        };
-        match found {
-            Ok(Some(found)) => return Ok(found),
-            Err(failure) if Instant::now() >= session.deadline() => return Err(failure),
-            Ok(None) if Instant::now() >= session.deadline() => {
-                let msg = "the members' data cannot be compared while they compact it: try again".to_owned();
-                return Err(Failure::new(Fault::Timeout, msg));
-            }
-            Ok(None) => {}
-            // A compaction may have removed the common revision. After a restore, etcd up to 3.5 also reports the first
-            // revision as compacted.
-            Err(failure) if failure.msg.contains("compacted") || failure.msg.contains("future revision") => {}
-            Err(failure) => return Err(failure),
         }
-    }
+    };
+
+    let found = Wait::deadline(session.deadline()).every(Duration::from_millis(500)).until(ask, |found| match found {
+        Ok(found) => found.is_some(),
+        // A compaction may have removed the common revision. After a restore, etcd up to 3.5 also reports the first
+        // revision as compacted.
+        Err(failure) => !failure.msg.contains("compacted") && !failure.msg.contains("future revision"),
+    });
+    let msg = "the members' data cannot be compared while they compact it: try again";
+    found.await?.ok_or_else(|| Failure::new(Fault::Timeout, msg))
 }
 
 /// Returns `None` if the members have compacted up to different revisions, because their hashes are then not

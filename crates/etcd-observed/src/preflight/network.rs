@@ -3,6 +3,7 @@
 use etcd_cluster::membership::address;
 use etcd_facts::Connection;
 use etcd_host::facts::addresses;
+use etcd_wait::Wait;
 use jiff::Timestamp;
 use std::io::{ErrorKind, Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream, ToSocketAddrs};
@@ -43,18 +44,11 @@ fn attempt(url: &str, end: Instant) -> Connection {
         result.blocked = Some("not a URL with a known address".into());
         return result;
     };
-    loop {
-        let left = end.saturating_duration_since(Instant::now());
-        match TcpStream::connect_timeout(&to, left.max(ANSWER)) {
-            Ok(_) => break,
-            Err(_) if left > PAUSE => std::thread::sleep(PAUSE),
-            Err(error) => {
-                result.blocked = Some(error.kind())
-                    .filter(|kind| *kind != ErrorKind::ConnectionRefused)
-                    .map(|kind| kind.to_string());
-                return result;
-            }
-        }
+    let connect = || TcpStream::connect_timeout(&to, end.saturating_duration_since(Instant::now()).max(ANSWER));
+    if let Err(error) = Wait::deadline(end - PAUSE).every(PAUSE).block_until(connect, Result::is_ok) {
+        result.blocked =
+            Some(error.kind()).filter(|kind| *kind != ErrorKind::ConnectionRefused).map(|kind| kind.to_string());
+        return result;
     }
     // The first connection also had to find the host in the network.
     let before = Instant::now();

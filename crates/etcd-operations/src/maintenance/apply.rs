@@ -8,10 +8,11 @@ use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmOptions, AlarmType, Client, CompactionOptions};
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
+use etcd_cluster::lock::{self, Acquired, Lock, Purpose};
 use etcd_cluster::quota::Quotas;
-use etcd_cluster::turn::{self, Asked, Purpose};
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_cluster::{hex, leader};
+use etcd_wait::Wait;
 use serde::Serialize;
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -182,11 +183,11 @@ impl<'a> Work<'a> {
         let Some(member) = self.view.member(id).filter(|member| again || self.is_due(member)) else { return Ok(()) };
         let before = sizes(member);
         self.until_room(member).await.map_err(|failure| self.with_completed(failure))?;
-        let turn = self.turn(member).await?;
-        if let Asked::Untaken { reason, .. } = &turn
+        let lock = self.lock(member).await?;
+        if let Acquired::Unavailable { reason, .. } = &lock
             && !std::mem::replace(&mut self.has_missed_a_turn, true)
         {
-            self.done.warnings.push(turn::untaken_warning(reason));
+            self.done.warnings.push(lock::unavailable_warning(reason));
         }
         // Another run may have taken one down while this one waited.
         self.view = self.until_all_serve(id).await?;
@@ -197,13 +198,13 @@ impl<'a> Work<'a> {
         let urls = member.reached_at();
         let url = urls.first().map_or("", String::as_str);
         let client = self.session.connect(url).await?;
-        if let Asked::Mine(turn) = &turn {
-            turn.proved()?;
+        if let Acquired::Held(lock) = &lock {
+            lock.check_lease()?;
         }
         client.call("defragment", async |mut etcd| etcd.defragment().await).await?;
         self.done.unchecked.extend(self.disks.is_unknown(id).then(|| member.name.clone()));
         self.view = self.until_all_serve(id).await?;
-        drop(turn);
+        drop(lock);
         let after = self.view.member(id).and_then(|member| member.status.as_ref()).map(|status| status.db_size);
         match self.done.sizes.iter_mut().find(|sizes| sizes.id == before.id) {
             Some(sizes) => sizes.after = after,
@@ -215,26 +216,30 @@ impl<'a> Work<'a> {
     /// Checks that the member's disk has room for the copy. After a compaction, a member counts the deleted revisions as in
     /// use until it has compacted too, and has counted again.
     async fn until_room(&self, member: &MemberView) -> Result<(), Failure> {
-        let mut member = member.clone();
+        if !self.wanted.compact || self.disks.check(member).is_ok() {
+            return self.disks.check(member);
+        }
+
+        let (mut member, mut unchanged) = (member.clone(), 0);
         let in_use = |member: &MemberView| member.status.as_ref().map(|status| status.db_size_in_use);
-        let mut poll = etcd_cluster::polling(Duration::from_secs(1));
-        let mut unchanged = 0;
-        while self.wanted.compact && unchanged < 5 && self.disks.check(&member).is_err() {
-            poll.tick().await;
+        let is_shrinking = async || {
             let before = in_use(&member);
             member.status = Some(recount::status(self.session, &member).await?);
             unchanged = if in_use(&member) < before { 0 } else { unchanged + 1 };
-        }
+            Ok::<_, Failure>(unchanged < 5 && self.disks.check(&member).is_err())
+        };
+        let wait = Wait::deadline(self.session.deadline()).every(Duration::from_secs(1));
+        wait.until(is_shrinking, |answer| !matches!(answer, Ok(true))).await?;
         self.disks.check(&member)
     }
 
-    /// Claims the turn to take a member down. A cluster without space accepts no claims, and is defragmented anyway.
-    async fn turn(&self, member: &MemberView) -> Result<Asked, Failure> {
+    /// Claims the lock to take a member down. A cluster without space accepts no claims, and is defragmented anyway.
+    async fn lock(&self, member: &MemberView) -> Result<Acquired<Lock>, Failure> {
         let label = member.label();
         let purpose = Purpose { operation: "defragmentation", member: &label, avoid: &member.client_urls };
         let others = self.view.members.iter().flat_map(|member| &member.client_urls);
-        match turn::take(&self.session.beside(others), purpose).await? {
-            Asked::Untaken { reason, serves: false } => Err(reason),
+        match lock::acquire(&self.session.beside(others), purpose).await? {
+            Acquired::Unavailable { reason, serves: false } => Err(reason),
             asked => Ok(asked),
         }
     }
@@ -242,19 +247,10 @@ impl<'a> Work<'a> {
     /// Waits until all members serve. The one that was just defragmented may need a moment.
     async fn until_all_serve(&self, id: u64) -> Result<ClusterView, Failure> {
         let patience = self.session.deadline().min(Instant::now() + Duration::from_secs(30));
-        let mut poll = etcd_cluster::polling(Duration::from_millis(200));
-        let mut previous = None;
-        loop {
-            poll.tick().await;
-            let attempt = find_leader(self.session).await;
-            match attempt.and_then(|(view, _)| plan::may_pause(&view, id).map(|()| view)) {
-                Ok(view) => return Ok(view),
-                Err(failure) if failure.kind == ErrorKind::Auth => return Err(failure),
-                // The last attempt may have been interrupted by the deadline, so the previous error is more useful.
-                Err(failure) if Instant::now() >= patience => return Err(previous.unwrap_or(failure)),
-                Err(failure) => previous = Some(failure),
-            }
-        }
+        let ask =
+            async || find_leader(self.session).await.and_then(|(view, _)| plan::may_pause(&view, id).map(|()| view));
+        let wait = Wait::deadline(patience).sharing_deadline();
+        wait.until(ask, |view| !view.as_ref().is_err_and(|failure| failure.kind != ErrorKind::Auth)).await
     }
 
     /// The active alarms to disarm, with their members.

@@ -8,6 +8,7 @@ use etcd_cluster::claim::BACKUPS;
 use etcd_cluster::client::MemberClient;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::ClusterView;
+use etcd_wait::Wait;
 use serde_json::Value;
 use std::time::Duration;
 use tokio::time::Instant;
@@ -18,18 +19,16 @@ pub(crate) async fn until_none_runs(
     session: &Session,
     wanted: &Wanted,
 ) -> Result<(ClusterView, MemberClient), Failure> {
-    let now = Instant::now();
-    let patience = now + session.deadline().saturating_duration_since(now) / 2;
-    let mut poll = etcd_cluster::polling(Duration::from_secs(2));
-    loop {
-        poll.tick().await;
+    let left = session.deadline().saturating_duration_since(Instant::now());
+    let wait = Wait::timeout(if wanted.only_local { left / 2 } else { Duration::ZERO }).every(Duration::from_secs(2));
+    let ask = async || {
         let (view, client) = find_leader(session).await?;
-        let backup = claimant(&client).await?;
-        if backup.is_none() || !wanted.only_local || Instant::now() >= patience {
-            plan::may_begin(&view, backup.as_deref())?;
-            return Ok((view, client));
-        }
-    }
+        Ok::<_, Failure>((claimant(&client).await?, view, client))
+    };
+
+    let (backup, view, client) = wait.until(ask, |answer| !matches!(answer, Ok((Some(_), ..)))).await?;
+    plan::may_begin(&view, backup.as_deref())?;
+    Ok((view, client))
 }
 
 /// The member that takes a backup.

@@ -62,13 +62,8 @@ impl<'a> Work<'a> {
     ///
     /// Returns why a step failed or was refused, or what was missing at the deadline.
     pub(crate) async fn converge(&mut self, mut led: Led) -> Result<ClusterView, Failure> {
-        let mut poll = etcd_cluster::polling(POLL);
         let mut last: Option<(Step, Trouble)> = None;
         loop {
-            // After a completed step, the next one follows at once.
-            if last.is_some() {
-                poll.tick().await;
-            }
             let step = plan::next(&led.view, self.desired)?;
             if let Some((lost, Trouble::Lost(_))) = &last
                 && *lost != step
@@ -99,6 +94,7 @@ impl<'a> Work<'a> {
                         return Err(Box::pin(self.give_up(&led.view, step, trouble)).await);
                     }
                     last = Some((step, trouble));
+                    tokio::time::sleep(POLL).await;
                 }
             }
             let found = Box::pin(leader::find(&self.waiting)).await;

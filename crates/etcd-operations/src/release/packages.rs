@@ -12,9 +12,10 @@ use etcd_host::patching::drop_ins;
 use etcd_host::release::PROGRAMS;
 use etcd_host::systemd::{self, systemctl};
 use etcd_host::{files, programs};
+use etcd_wait::Wait;
 use std::ffi::OsStr;
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use tempfile::TempDir;
 
 /// The unit of the packages.
@@ -257,19 +258,14 @@ impl Manager {
             command.arg(format!("--option=Dir::Etc::PreferencesParts={}", directory.display()));
         }
         command.args(arguments).args(request.packages).envs(ENVIRONMENT);
-        let until = Instant::now() + PATIENCE;
-        loop {
+        let attempt = || {
             let output = command.output().map_err(|error| Complaint::of(&error.to_string()))?;
             let text = [&output.stdout, &output.stderr].map(|text| String::from_utf8_lossy(text)).join("\n");
-            if output.status.success() {
-                return Ok(text);
-            }
-            let complaint = Complaint::of(&text);
-            if complaint.cause != Cause::Locked || Instant::now() >= until {
-                return Err(complaint);
-            }
-            std::thread::sleep(POLL);
-        }
+            if output.status.success() { Ok(text) } else { Err(Complaint::of(&text)) }
+        };
+        Wait::timeout(PATIENCE)
+            .every(POLL)
+            .block_until(attempt, |result| !matches!(result, Err(Complaint { cause: Cause::Locked, .. })))
     }
 }
 

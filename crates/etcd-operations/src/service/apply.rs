@@ -1,111 +1,167 @@
-//! Carries a plan out, and waits until the member serves.
+//! Carries out the plan of the states `started`, `restarted` and `stopped`.
 
-use super::params::{Params, State, own_id};
+use super::params::Params;
 use super::plan::{Plan, plan};
 use super::step::Step;
-use super::wait::{self, Run};
-use super::{bound, record, restart, start, stop, upgrade};
+use super::wait::{self, Run, Trouble};
+use super::{guard, record, upgrade};
 use ansible_protocol::{Context, ErrorKind, Failure, Outcome};
 use etcd_advice::Command;
 use etcd_cluster::connection::Session;
-use etcd_cluster::turn::{Asked, Turn, reserved};
+use etcd_cluster::lock::{Acquired, Lock, reserved};
 use etcd_cluster::view::ClusterView;
 use etcd_facts::Force;
 use etcd_host::datadir;
-use etcd_host::systemd::{self, systemctl};
+use etcd_supervisor::{Exit, Phase, Supervisor};
 
-pub(super) async fn carry_out(params: &Params, mut plan: Plan, context: &Context) -> Result<Outcome, Failure> {
+/// With `force`, the cluster is not asked, because it may not exist any more, or need a certificate that is gone.
+pub(super) async fn stop(
+    params: &Params,
+    supervisor: &dyn Supervisor,
+    plan: &Plan,
+    context: &Context,
+) -> Result<Outcome, Failure> {
     let mut outcome = plan.outcome();
-    if params.state == State::Stopped {
-        outcome.warnings.extend(stop::carry_out(params, &plan.unit, &plan.steps, context, &mut systemctl).await?);
-        return Ok(outcome);
+    if plan.has(Step::Stop) {
+        outcome.warnings.extend(supervisor.stop_warning(&params.host)?);
     }
+
+    let is_guarded = !params.force && plan.has(Step::Stop) && plan.state.pid.is_some();
     if context.check_mode {
-        // Check mode refuses what a real run would refuse.
-        if plan.has(Step::Restart) {
-            restart::guard(params, &params.session()?).await?;
+        if is_guarded {
+            guard::check(params, &params.session()?).await?;
         }
         return Ok(outcome);
     }
-    let mut session = params.session()?;
-    let mut turn = None;
-    if plan.takes_turn() {
-        if let Some(id) = own_id(params) {
-            reserved::cancel(&session, id, &params.own_urls()).await;
+
+    let clearance = if is_guarded { Some(guard::prepare_stop(params, "stop").await?) } else { None };
+    // First, so that it does not start at the next boot if this run is interrupted.
+    if plan.has(Step::Disable) {
+        supervisor.set_enabled(false)?;
+    }
+    let exit = if is_guarded { Exit::Rolling } else { Exit::Clean };
+    supervisor.stop(if params.kill { Exit::Killed } else { exit }).await?;
+    // It may also have failed while it stopped.
+    if params.force && outcome.changed {
+        supervisor.reset_failure()?;
+    }
+
+    outcome.warnings.extend(clearance.into_iter().flat_map(|clearance| clearance.warnings));
+    Ok(outcome)
+}
+
+/// Starts or restarts the member. A lock is held until it serves.
+pub(super) async fn start(
+    params: &Params,
+    supervisor: &dyn Supervisor,
+    mut planned: Plan,
+    context: &Context,
+) -> Result<Outcome, Failure> {
+    if context.check_mode {
+        if planned.has(Step::Restart) {
+            guard::check(params, &params.session()?).await?;
         }
-        let asked = restart::take_turn(params, "restart", &mut session).await?;
-        // The cluster may have changed during the wait: this member may serve now, or another one may be down.
-        plan = Box::pin(self::plan(params, systemd::show(&params.name)?, context)).await?;
-        outcome = plan.outcome();
-        turn = match asked {
-            Asked::Mine(turn) if plan.takes_turn() => Some(turn),
-            Asked::Untaken { reason, serves: false } if plan.takes_turn() => return Err(reason),
-            Asked::Mine(_) | Asked::Untaken { .. } => None,
+        return Ok(planned.outcome());
+    }
+
+    // After each wait, the member may serve, another run may have restarted it, or another member may be down.
+    let mut session = params.session()?;
+    let (mut lock, mut clearance) = (None, None);
+    if planned.needs_lock() {
+        let acquired = lock_for_repair(params, &mut session).await?;
+        planned = Box::pin(plan(params, supervisor.state()?, context)).await?;
+        lock = match acquired {
+            Acquired::Held(lock) if planned.needs_lock() => Some(lock),
+            Acquired::Unavailable { reason, serves: false } if planned.needs_lock() => return Err(reason),
+            Acquired::Held(_) | Acquired::Unavailable { .. } => None,
         };
     }
-    // When this is dropped, at the end of the function, other runs can take a member down.
-    let guarded =
-        if plan.has(Step::Restart) { Some(restart::prepare(params, "restart", &mut session).await?) } else { None };
-    if let Some(guarded) = &guarded {
-        // Another run may have restarted it while this one waited.
-        plan = Box::pin(self::plan(params, systemd::show(&params.name)?, context)).await?;
-        outcome = plan.outcome();
-        outcome.warnings.extend(guarded.warnings.iter().cloned());
+    if planned.has(Step::Restart) {
+        clearance = Some(guard::lock_and_check(params, "restart", &mut session).await?);
+        planned = Box::pin(plan(params, supervisor.state()?, context)).await?;
     }
-    if plan.has(Step::Enable) {
-        systemctl(&["enable", "--quiet", &params.name])?;
+
+    if planned.has(Step::Enable) {
+        supervisor.set_enabled(true)?;
     }
-    if plan.has(Step::Start) || plan.has(Step::RestartNotServing) {
-        turn.as_ref().map_or(Ok(()), Turn::proved)?;
-        start::start(params, &params.name, &plan.unit).await?;
+    if let Some(clearance) = clearance.as_mut().filter(|_| planned.has(Step::Restart)) {
+        clearance.hand_over(&session).await?;
+        supervisor.restart(&planned.state, clearance.exit()).await?;
+    } else if planned.has(Step::RestartNotServing) {
+        lock.as_ref().map_or(Ok(()), Lock::check_lease)?;
+        supervisor.restart(&planned.state, Exit::Urgent).await?;
+    } else {
+        supervisor.start(&planned.state).await?;
     }
-    if let (Some(guarded), true) = (&guarded, plan.has(Step::Restart)) {
-        outcome.warnings.extend(restart::restart(&plan.unit, &session, guarded).await?);
+
+    let mut outcome =
+        if params.wait { finish(params, supervisor, &planned, &session).await? } else { planned.outcome() };
+    outcome.warnings.extend(clearance.into_iter().flat_map(|clearance| clearance.warnings));
+    Ok(outcome)
+}
+
+/// The reboot after which the member does not serve may still have reserved the lock.
+async fn lock_for_repair(params: &Params, session: &mut Session) -> Result<Acquired<Lock>, Failure> {
+    if let Some(id) = params.stored_id() {
+        reserved::cancel(session, id, &params.own_urls()).await;
     }
-    if !params.wait {
-        return Ok(outcome);
-    }
-    let (view, id) = until_serving(params, &plan, &session).await.map_err(|mut failure| {
+    guard::lock(params, "restart", session).await
+}
+
+/// Waits until the member serves, and ends what has waited for that.
+async fn finish(
+    params: &Params,
+    supervisor: &dyn Supervisor,
+    plan: &Plan,
+    session: &Session,
+) -> Result<Outcome, Failure> {
+    let (view, id) = await_start(params, supervisor, plan, session).await.map_err(|mut failure| {
         // A member that rejects the login does serve, as after a restore of a snapshot with another password.
         if failure.kind == ErrorKind::Auth {
-            failure.warnings.extend(finish_start(params));
+            failure.warnings.extend(record_and_resume(params, supervisor, plan));
         }
         failure
     })?;
+
     if plan.has(Step::Unmark) {
         datadir::unmark_force_new_cluster(&params.data_dir)
             .map_err(|error| Failure::io(format!("unmark {}", params.data_dir.display()), error))?;
     }
     upgrade::finish(params, view.member(id));
-    outcome.warnings.extend(finish_start(params));
-    Ok(outcome
+
+    Ok(Outcome { warnings: record_and_resume(params, supervisor, plan), ..plan.outcome() }
         .with("member", view.member_facts(id))
         .with_fields(plan.restart(view.leader == Some(id)))
         .with("cluster_id", etcd_cluster::hex(view.id)))
 }
 
-/// Records the member that serves, and starts the units that were stopped with it. Returns the warnings.
-fn finish_start(params: &Params) -> impl Iterator<Item = String> {
-    record::write(params).into_iter().chain(bound::resume(&params.host, &params.name))
+/// Records the member that serves, and starts the services that were stopped with it. Returns warnings.
+fn record_and_resume(params: &Params, supervisor: &dyn Supervisor, plan: &Plan) -> Vec<String> {
+    let unrecorded = plan.state.configurable().ok().and_then(|_| record::write(params));
+    unrecorded.into_iter().chain(supervisor.resume_dependents(&params.host)).collect()
 }
 
-/// Waits until the member serves. If a process that was started before this call exits, it may have read an old
-/// configuration, so the member is started once more.
-async fn until_serving(params: &Params, plan: &Plan, session: &Session) -> Result<(ClusterView, u64), Failure> {
-    let state = || systemd::show(&params.name);
-    let before = plan.unit.invocation_id.as_str();
-    if plan.starts() {
-        return wait::until_serving(params, session, Run::Replaced(before), &state).await.map_err(wait::Trouble::into);
-    }
-    let run = if plan.unit.is_active() { Run::Any } else { Run::Earlier(before) };
-    match wait::until_serving(params, session, run, &state).await {
-        Err(wait::Trouble::EarlierRunEnded(unit)) => {
-            start::start(params, &params.name, &unit).await?;
-            wait::until_serving(params, session, Run::Replaced(&unit.invocation_id), &state)
-                .await
-                .map_err(wait::Trouble::into)
+/// If a process that was started before this call exits, it may have read an old configuration, so the member is started once more.
+async fn await_start(
+    params: &Params,
+    supervisor: &dyn Supervisor,
+    plan: &Plan,
+    session: &Session,
+) -> Result<(ClusterView, u64), Failure> {
+    let run = match plan.state.phase {
+        _ if plan.starts() => Run::Replaced(&plan.state.run),
+        Phase::Ready => Run::Any,
+        _ => Run::Earlier(&plan.state.run),
+    };
+
+    match wait::until_serving(params, supervisor, session, run).await {
+        Err(Trouble::EarlierRunEnded(_)) => {
+            let state = supervisor.state()?;
+            supervisor.restart(&state, Exit::Urgent).await?;
+            Ok(wait::until_serving(params, supervisor, session, Run::Replaced(&state.run)).await?)
         }
-        result => result.map_err(|trouble| held_back(plan, trouble.into())),
+        Err(trouble) if !plan.starts() => Err(held_back(plan, trouble.into())),
+        result => Ok(result?),
     }
 }
 

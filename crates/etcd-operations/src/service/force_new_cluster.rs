@@ -8,20 +8,18 @@
 /// Checks whether `force-new-cluster` would lose data.
 mod checks;
 
+use crate::service::params::Params;
+use crate::service::plan::outcome_of;
+use crate::service::predicted;
 use crate::service::transient::{self, Transient};
-use crate::service::{Params, outcome_of, predicted};
 use ansible_protocol::{Context, Diff, ErrorKind, Failure, Fault, Object, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client, Member};
 use etcd_cluster::connection::Session;
 use etcd_cluster::{block_on, hex, view};
 use etcd_host::datadir::{self, DataDir, Identity};
-use etcd_host::programs;
-use etcd_host::systemd::Unit;
+use etcd_supervisor::{State, Supervisor};
 use serde_json::json;
-use std::time::Duration;
-
-const POLL: Duration = Duration::from_millis(100);
 
 /// Makes the stopped member the only one of its cluster. It is stopped again afterwards.
 ///
@@ -29,24 +27,22 @@ const POLL: Duration = Duration::from_millis(100);
 ///
 /// Kind `conflict` if it runs, has no data, a restore is in progress, or etcd would lose data; otherwise etcd's own
 /// message if it does not start.
-pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Outcome, Failure> {
-    let DataDir::Member(identity) = datadir::observe(&params.data_dir, params.wal_dir.as_deref()) else {
+pub(crate) fn run(
+    params: &Params,
+    supervisor: &dyn Supervisor,
+    state: &State,
+    context: &Context,
+) -> Result<Outcome, Failure> {
+    let DataDir::Member(identity) = params.data() else {
         return Err(refused!(SurvivorUnusable;
             "{} contains no data of a member: choose another host with -e etcd_recover_from",
             params.data_dir.display()));
     };
-    checks::no_restore(&unit.name)?;
-    let etcd = programs::provided_etcd(&params.binary)?.ok_or_else(|| {
-        let msg = format!(
-            "{} is not installed: install it, then run {recover} again",
-            params.binary,
-            recover = Playbook::Recover
-        );
-        Failure::new(Fault::Io, msg)
-    })?;
+    checks::no_restore(&params.name)?;
+    let etcd = params.etcd(supervisor)?;
     // Of a running process, the log on disk is always behind, so the check is possible only after it was stopped.
     let to_be_stopped = context.check_mode && params.predicted.iter().any(predicted::Written::stops);
-    if !unit.is_running() && !to_be_stopped {
+    if !state.may_run() && !to_be_stopped {
         checks::no_loss(params, &etcd)?;
     }
     let mut outcome = outcome_of(Some("alone"));
@@ -55,13 +51,11 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
     if context.check_mode {
         return Ok(outcome);
     }
-    if unit.is_running() {
-        let name = &unit.name;
-        return Err(refused!(StillRunning; "{name} is {}: stop it first: systemctl stop {name}", unit.active_state));
-    }
+
+    transient::refuse_running(state)?;
     let marking = |error| Failure::io(format!("mark {}", params.data_dir.display()), error);
     datadir::mark_force_new_cluster(&params.data_dir).map_err(marking)?;
-    let mut member = Transient::start(params, &etcd, "alone", isolate)?;
+    let mut member = Transient::start(params, supervisor, &etcd, "alone", isolate)?;
     block_on(until_only_member(&mut member, params, &identity))?;
     Ok(outcome.with("cluster_id", hex(identity.cluster_id)))
 }
@@ -69,7 +63,7 @@ pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Out
 async fn until_only_member(member: &mut Transient, params: &Params, identity: &Identity) -> Result<(), Failure> {
     let session = Session::new(&member.connection(params))?;
     let url = member.url.clone();
-    let checked = member.retry(&session, POLL, async || match attempt(&url, &session, identity).await {
+    let checked = member.until_ok(&session, async || match attempt(&url, &session, identity).await {
         Ok(true) => Ok(Ok(())),
         Ok(false) => Err(Failure::new(Fault::Timeout, "it still has other members")),
         // Waiting does not help against a wrong password.

@@ -1,17 +1,14 @@
-//! The options, and what they lead to on the host.
+//! The options.
 
+use super::local::LocalMember;
 use super::predicted;
-use ansible_protocol::{Failure, Object};
-use etcd_cluster::connection::{Connection, Session};
-use etcd_host::datadir;
-use etcd_host::kubernetes::MemberPod;
-use etcd_host::running::{Files, Started};
+use ansible_protocol::Object;
 use serde::Deserialize;
 use std::path::PathBuf;
 
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum State {
+pub(super) enum Desired {
     Started,
     Restarted,
     Stopped,
@@ -32,23 +29,16 @@ pub(super) enum RestartWhen {
 }
 
 /// The options.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, derive_more::Deref)]
 pub struct Params {
     #[serde(flatten)]
-    pub(super) connection: Connection,
+    #[deref]
+    pub(super) member: LocalMember,
     pub(super) name: String,
-    pub(super) binary: String,
-    /// The host's name in messages.
-    pub(super) host: String,
-    pub(super) state: State,
+    pub(super) state: Desired,
     pub(super) restart_when: RestartWhen,
     pub(super) enabled: bool,
     pub(super) wait: bool,
-    pub(super) data_dir: PathBuf,
-    pub(super) wal_dir: Option<PathBuf>,
-    #[serde(flatten)]
-    pub(super) files: Files,
-    pub(super) force: bool,
     pub(super) kill: bool,
     pub(super) initial_cluster: Option<String>,
     pub(super) serving_config: Option<Object>,
@@ -63,34 +53,6 @@ pub struct Params {
     pub(super) downgrade: bool,
 }
 
-impl Params {
-    /// The member, if it is a static pod and the task names no unit.
-    pub(super) fn pod(&self) -> Option<MemberPod> {
-        MemberPod::with_data(&self.data_dir).filter(|_| self.name == "etcd")
-    }
-
-    /// The configuration of the running process.
-    pub(super) fn started(&self) -> Started {
-        Started::read(&self.files)
-    }
-
-    /// The client URLs of the host's own member: the configured one, and those that it was started with.
-    pub(super) fn own_urls(&self) -> Vec<String> {
-        self.connection.endpoints.iter().take(1).cloned().chain(self.started().client_urls).collect()
-    }
-
-    /// A session whose endpoints include the URLs that this member was started with.
-    #[doc(hidden)] // Public for tests/live.
-    pub fn session(&self) -> Result<Session, Failure> {
-        Ok(Session::new(&self.connection)?.beside(&self.started().client_urls))
-    }
-}
-
-/// The ID of the member whose data the host has.
-pub(super) fn own_id(params: &Params) -> Option<u64> {
-    datadir::observe(&params.data_dir, params.wal_dir.as_deref()).identity().map(|identity| identity.member_id)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -103,6 +65,6 @@ mod tests {
             "force": false, "kill": false, "predicted": [], "wait": true, "release_dir": "/x", "bin_dir": "/x",
             "check_v2_store": false, "delete_v2_store": false, "downgrade": false,
         });
-        assert_eq!(own_id(&serde_json::from_value(params).unwrap()), None);
+        assert_eq!(serde_json::from_value::<Params>(params).unwrap().stored_id(), None);
     }
 }

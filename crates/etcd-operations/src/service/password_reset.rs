@@ -4,19 +4,18 @@
 //! once with a temporary configuration: it takes part in its cluster as usual, but serves clients only on loopback, and
 //! only with a certificate for root that this module has just created. Authentication stays enabled on all members.
 
-use crate::service::transient::Transient;
-use crate::service::{Params, outcome_of};
-use ansible_protocol::{Context, Failure, Fault, Outcome};
+use crate::service::params::Params;
+use crate::service::plan::outcome_of;
+use crate::service::transient::{self, Transient};
+use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::refused;
 use etcd_client::Client;
 use etcd_cluster::client::{MemberClient, PasswordCheck};
 use etcd_cluster::connection::{Connection, Session};
 use etcd_cluster::{block_on, password, series};
-use etcd_host::datadir::{self, DataDir};
-use etcd_host::programs;
-use etcd_host::systemd::Unit;
+use etcd_host::datadir::DataDir;
+use etcd_supervisor::{State, Supervisor};
 use secrecy::{ExposeSecret, SecretString};
-use std::time::Duration;
 
 const ROOT: &str = "root";
 
@@ -25,37 +24,39 @@ const ROOT: &str = "root";
 /// # Errors
 ///
 /// Kind `conflict` if the member runs or has no data; otherwise etcd's own message if it does not serve.
-pub(crate) fn run(params: &Params, unit: &Unit, context: &Context) -> Result<Outcome, Failure> {
+pub(crate) fn run(
+    params: &Params,
+    supervisor: &dyn Supervisor,
+    state: &State,
+    context: &Context,
+) -> Result<Outcome, Failure> {
     let password = params.connection.login_password.as_ref().filter(|password| !password.expose_secret().is_empty());
     let password = password.ok_or_else(|| Failure::invalid_option("state password_reset needs login_password"))?;
     if let Some(problem) = password::problem(password.expose_secret()) {
         return Err(Failure::invalid_option(format!("root's new password {problem}")));
     }
-    let DataDir::Member(_) = datadir::observe(&params.data_dir, params.wal_dir.as_deref()) else {
+    let DataDir::Member(_) = params.data() else {
         return Err(refused!(MemberNotSetUp; "{} contains no data of a member", params.data_dir.display()));
     };
-    let etcd = programs::provided_etcd(&params.binary)?
-        .ok_or_else(|| Failure::new(Fault::Io, format!("{} is not installed: install it", params.binary)))?;
+    let etcd = params.etcd(supervisor)?;
     let outcome = outcome_of(Some("password_reset"));
     if context.check_mode {
         return Ok(outcome);
     }
-    if unit.is_running() {
-        return Err(refused!(StillRunning;
-            "{0} is {1}: stop it first: systemctl stop {0}", unit.name, unit.active_state));
-    }
-    let mut transient = Transient::start(params, &etcd, "reset", |_, _| ())?;
+
+    transient::refuse_running(state)?;
+    let mut transient = Transient::start(params, supervisor, &etcd, "reset", |_, _| ())?;
     block_on(async {
         let session =
             Session::new(&Connection { login_user: None, login_password: None, ..transient.connection(params) })?;
-        let client = until_serving(&mut transient, &session).await?;
+        let client = connect(&mut transient, &session).await?;
         set_password(params, &client, password).await
     })?;
     Ok(outcome)
 }
 
-async fn until_serving(transient: &mut Transient, session: &Session) -> Result<MemberClient, Failure> {
-    let served = transient.retry(session, Duration::from_millis(100), async || {
+async fn connect(transient: &mut Transient, session: &Session) -> Result<MemberClient, Failure> {
+    let served = transient.until_ok(session, async || {
         let client = session.connect_any().await?;
         client.with_deadline(session.soon()).read_linearizable().await?;
         Ok(client)

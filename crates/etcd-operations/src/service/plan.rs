@@ -1,17 +1,18 @@
 //! Plans the states `started`, `restarted` and `stopped`.
 
-use super::params::{Params, RestartWhen, State};
-use super::start::{self, QuorumRole, Request};
-use super::step::Step;
-use super::{record, stop};
+use super::params::{Desired, Params, RestartWhen};
+use super::quorum::{self, QuorumRole};
+use super::record;
+use super::step::{self, Request, Step};
 use ansible_protocol::{Context, Diff, Failure, Outcome};
 use etcd_facts::Restart;
-use etcd_host::systemd::Unit;
 use etcd_host::{datadir, running};
+use etcd_supervisor::State;
+use itertools::Itertools;
 
-/// The current state of the unit, and the steps to apply.
+/// The current state of the member, and the steps to apply.
 pub(super) struct Plan {
-    pub(super) unit: Unit,
+    pub(super) state: State,
     pub(super) pending: Vec<String>,
     pub(super) steps: Vec<Step>,
     pub(super) quorum_role: QuorumRole,
@@ -39,7 +40,7 @@ impl Plan {
     }
 
     /// Whether a member that does not serve is restarted while the others serve.
-    pub(super) fn takes_turn(&self) -> bool {
+    pub(super) fn needs_lock(&self) -> bool {
         self.has(Step::RestartNotServing) && self.quorum_role == QuorumRole::Dispensable
     }
 
@@ -50,46 +51,54 @@ impl Plan {
 
 /// Plans the steps. It compares the configuration files with those that the process was started with, and if they
 /// differ, checks whether the member has a leader.
-pub(super) async fn plan(params: &Params, unit: Unit, context: &Context) -> Result<Plan, Failure> {
-    let mut pending = running::pending(&params.files, &unit);
-    if context.check_mode && unit.is_running() {
-        let more: Vec<String> = params.predicted.iter().flat_map(|written| written.pending(&unit)).collect();
-        pending.extend(more.into_iter().filter(|key| !pending.contains(key)).collect::<Vec<_>>());
+pub(super) async fn plan(params: &Params, state: State, context: &Context) -> Result<Plan, Failure> {
+    let pending = pending(params, &state, context);
+    if params.state == Desired::Stopped {
+        let steps = step::to_stop(params.enabled, params.force, &state);
+        return Ok(Plan { state, pending, steps, quorum_role: QuorumRole::Needed });
     }
-    if params.state == State::Stopped {
-        let steps = stop::steps(params.enabled, params.force, &unit);
-        return Ok(Plan { unit, pending, steps, quorum_role: QuorumRole::Needed });
-    }
-    let quorum_role = if pending.is_empty() || !unit.is_running() {
+
+    let quorum_role = if pending.is_empty() {
         QuorumRole::Needed
     } else {
-        start::quorum_role(params, &unit, &params.session()?).await?
+        quorum::quorum_role(params, &state, &params.session()?).await?
     };
     let request = Request {
-        restarts: params.state == State::Restarted,
+        restarts: params.state == Desired::Restarted,
         always: params.restart_when == RestartWhen::Always,
         enabled: params.enabled,
     };
-    let mut steps = start::steps(request, &unit, !pending.is_empty(), quorum_role);
+
+    let mut steps = step::to_start(request, &state, !pending.is_empty(), quorum_role);
     // Once the member serves, the mark of force-new-cluster is no longer needed.
     steps.extend((params.wait && datadir::is_marked_force_new_cluster(&params.data_dir)).then_some(Step::Unmark));
-    steps.extend((params.wait && record::is_due(params, &unit)).then_some(Step::Note));
-    Ok(Plan { unit, pending, steps, quorum_role })
+    steps.extend((params.wait && record::is_due(params, &state)).then_some(Step::Note));
+    Ok(Plan { state, pending, steps, quorum_role })
+}
+
+/// The changes that a restart would apply.
+fn pending(params: &Params, state: &State, context: &Context) -> Vec<String> {
+    let Some(unit) = state.configurable().ok().filter(|_| state.may_run()) else { return Vec::new() };
+    let predicted = params.predicted.iter().filter(|_| context.check_mode).flat_map(|written| written.pending(unit));
+    running::pending(&params.files, unit).into_iter().chain(predicted).unique().collect()
+}
+
+/// The result of a state that has no plan, and at most one action.
+pub(super) fn outcome_of(action: Option<&str>) -> Outcome {
+    Outcome::new(action.is_some()).with("actions", Vec::from_iter(action)).with_fields(Restart::default())
 }
 
 fn diff(plan: &Plan) -> Option<Diff> {
     if plan.steps.is_empty() {
         return None;
     }
-    let running = |yes: bool| if yes { "running" } else { "stopped" };
-    let enabled = |yes: bool| if yes { "enabled" } else { "disabled" };
-    let now = (plan.unit.is_running(), plan.unit.is_enabled());
+    let now = (plan.state.may_run() && !plan.has(Step::Start), plan.state.is_enabled);
     let mut then = now;
     let mut remark = String::new();
     for step in &plan.steps {
         match step {
-            Step::Enable => then.1 = true,
-            Step::Disable => then.1 = false,
+            Step::Enable => then.1 = Some(true),
+            Step::Disable => then.1 = Some(false),
             Step::Start => then.0 = true,
             Step::Stop => then.0 = false,
             Step::Reset => remark = "no longer failed\n".into(),
@@ -98,13 +107,18 @@ fn diff(plan: &Plan) -> Option<Diff> {
             Step::Restart | Step::RestartNotServing => remark = format!("restarted for: {}\n", plan.pending.join(", ")),
         }
     }
-    let text = |state: (bool, bool)| format!("{}, {}\n", running(state.0), enabled(state.1));
-    Some(Diff::of(plan.unit.name.clone(), text(now), text(then) + &remark))
+    Some(Diff::of(plan.state.header(), described(now), described(then) + &remark))
+}
+
+fn described((runs, is_enabled): (bool, Option<bool>)) -> String {
+    let at_boot = is_enabled.map_or("", |is_enabled| if is_enabled { ", enabled" } else { ", disabled" });
+    format!("{}{at_boot}\n", if runs { "running" } else { "stopped" })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use etcd_facts::Unit;
     use proptest::prelude::*;
 
     fn unit(active: bool, enabled: bool) -> Unit {
@@ -134,21 +148,21 @@ mod tests {
         /// The steps reach the desired state, and a second plan is empty.
         #[test]
         fn steps_reach_the_state(active: bool, enabled: bool, want_enabled: bool, pending: bool, pick in 0..3usize) {
-            let state = [State::Started, State::Restarted, State::Stopped][pick];
+            let state = [Desired::Started, Desired::Restarted, Desired::Stopped][pick];
             let before = unit(active, enabled);
             let steps = |unit: &Unit, pending| match state {
-                State::Stopped => stop::steps(want_enabled, false, unit),
+                Desired::Stopped => step::to_stop(want_enabled, false, &unit.clone().into()),
                 _ => {
-                    let request = Request { restarts: state == State::Restarted, always: false, enabled: want_enabled };
-                    start::steps(request, unit, pending, QuorumRole::Needed)
+                    let request = Request { restarts: state == Desired::Restarted, always: false, enabled: want_enabled };
+                    step::to_start(request, &unit.clone().into(), pending, QuorumRole::Needed)
                 }
             };
             let planned = steps(&before, pending && active);
             let after = after(&before, &planned);
-            prop_assert_eq!(after.is_running(), state != State::Stopped);
+            prop_assert_eq!(after.is_running(), state != Desired::Stopped);
             prop_assert_eq!(steps(&after, false), vec![]);
             // A running member is never restarted by `started`, or without a reason.
-            if state == State::Started || !pending {
+            if state == Desired::Started || !pending {
                 prop_assert!(!planned.contains(&Step::Restart));
             }
         }
@@ -157,7 +171,7 @@ mod tests {
     #[test]
     fn the_diff_names_the_reason_for_a_restart() {
         let plan = Plan {
-            unit: unit(true, true),
+            state: unit(true, true).into(),
             pending: vec!["log-level".into()],
             steps: vec![Step::Restart],
             quorum_role: QuorumRole::Needed,

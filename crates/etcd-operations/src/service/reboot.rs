@@ -1,8 +1,10 @@
 //! The reboot of a member's host. It takes several tasks, with those of the user between them, so the host has a record,
-//! and the cluster a reserved turn. After an interruption, the next run takes both over.
+//! and the cluster a reserved lock. After an interruption, the next run takes both over.
 
 /// The run that calls the module.
 mod controller;
+/// What would go wrong.
+mod inspect;
 /// The kubelet and the API servers.
 mod kubeadm;
 /// How the member is started.
@@ -11,20 +13,20 @@ mod launcher;
 mod params;
 /// How far the host has come.
 mod record;
+/// The result.
+mod report;
 /// Members of other clusters on the host.
 mod second;
-/// What happens in the host's turn.
-mod turn;
+/// What leads from one stage to the next.
+mod transitions;
 
 pub use params::Params;
 
 use ansible_protocol::{Context, Failure, Outcome};
+use etcd_advice::refused;
 use etcd_cluster::block_on;
-use etcd_facts::reboot::{Inspection, Obstacle, When};
-use etcd_host::patching::{holds, needs};
-use launcher::Launcher;
 use params::State;
-use record::{Phase, Record, boot_id};
+use record::{Phase, Record, Stage};
 
 /// Does what the parameters ask for or, in check mode, predicts it.
 ///
@@ -32,43 +34,42 @@ use record::{Phase, Record, boot_id};
 ///
 /// The failure to report.
 pub fn run(params: Params, context: &Context) -> Result<Outcome, Failure> {
-    let record = Record::read()?;
-    match params.state {
-        State::Inspected => {
-            Ok(Outcome::new(false).with("etcd", block_on(Box::pin(inspect(&params, record.as_ref())))?))
-        }
-        State::Prepared => block_on(Box::pin(turn::prepare(&params, context.check_mode))),
-        State::Rebooted if context.check_mode => turn::predict(&params, record.as_ref()),
-        State::Rebooted => block_on(Box::pin(turn::reboot(&params, record))),
-        State::Completed | State::Released | State::Finished if context.check_mode => Ok(Outcome::new(false)),
-        State::Completed => block_on(Box::pin(turn::complete(&params, record))),
-        State::Released => block_on(Box::pin(turn::release(&params, record))),
-        State::Finished => {
-            if record.is_some_and(|record| record.phase == Phase::Done) {
-                Record::delete()?;
-            }
-            Ok(Outcome::new(false))
-        }
-    }
+    block_on(Box::pin(advance(&params, context.check_mode)))
 }
 
-async fn inspect(params: &Params, record: Option<&Record>) -> Result<Inspection, Failure> {
-    let (launcher, mut obstacles) = (Launcher::find(params)?, Vec::new());
-    if !params.work.tasks.is_empty() {
-        // A host that cannot hold packages fails now, before any other has rebooted.
-        holds::missing(&launcher.executable)?;
+/// What each state does at each stage of the host. The role asks for the states in this order.
+async fn advance(params: &Params, check_mode: bool) -> Result<Outcome, Failure> {
+    use Stage::{Ended, Patching, Returned, ShuttingDown, Unprepared};
+
+    let record = Record::read()?;
+    match (params.state, Stage::of(record.clone(), &params.controller.run)?) {
+        (State::Inspected, _) => Ok(Outcome::new(false).with("etcd", inspect::inspect(params, record.as_ref()).await?)),
+        (State::Prepared, _) => Box::pin(transitions::prepare(params, check_mode)).await,
+
+        // Check mode writes no record, so the host stays unprepared.
+        (State::Rebooted, _) if check_mode => report::predict(params, record.as_ref()),
+        (_, _) if check_mode => Ok(Outcome::new(false)),
+        (State::Rebooted | State::Completed, Unprepared) => Err(refused!(TurnTaken;
+            "this run has not prepared the reboot of {}, or another run has taken it over since: let that one finish",
+            params.host)),
+
+        (State::Rebooted, Patching(record)) => Box::pin(transitions::after_tasks(params, record)).await,
+        (State::Rebooted, ShuttingDown(record)) => Ok(report::rebooted(&params.host, &record, true)),
+        (State::Rebooted, Returned(record) | Ended(record)) => Box::pin(transitions::after_boot(params, &record)).await,
+
+        (State::Completed, Patching(record) | ShuttingDown(record) | Returned(record) | Ended(record)) => {
+            Box::pin(transitions::complete(params, record)).await
+        }
+
+        // After a failure. While the host shuts down, the lock has to stay. The record of a reboot stays too.
+        (State::Released, Patching(record)) => transitions::abandon(params, record).await,
+        (State::Released, Returned(_)) => transitions::unlock(params).await,
+        (State::Released, Unprepared | ShuttingDown(_) | Ended(_)) => Ok(Outcome::new(false)),
+
+        // An earlier run may have finished the host.
+        (State::Finished, _) if record.is_some_and(|record| record.phase == Phase::Done) => {
+            Record::delete().map(|()| Outcome::new(false))
+        }
+        (State::Finished, _) => Ok(Outcome::new(false)),
     }
-    if params.work.reboot_when != When::Never {
-        obstacles = launcher.obstacles()?;
-        obstacles.extend(launcher.unapplied()?);
-        obstacles.extend(kubeadm::kubelet_down(&launcher).await?);
-        obstacles.extend(second::obstacles(&second::find(params)?).await?);
-        obstacles.extend((params.controller.run.boot == boot_id()?).then_some(Obstacle::Controller));
-    }
-    if !params.work.is_empty() {
-        obstacles.extend(Box::pin(kubeadm::api_servers_down(params, &launcher)).await?);
-    }
-    obstacles.extend(record.map(|record| record.other_run(params)).transpose()?.flatten());
-    let progress = record.map(|record| record.progress(&params.work)).transpose()?.flatten();
-    Ok(Inspection { work: params.work.clone(), needs: needs::all(), progress, obstacles })
 }

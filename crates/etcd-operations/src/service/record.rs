@@ -1,16 +1,18 @@
 //! The record of the host's member, which is compared with the data before the next start.
 
-use crate::service::Params;
+use crate::service::params::Params;
 use etcd_advice::Playbook;
-use etcd_host::systemd::Unit;
 use etcd_host::{datadir, own};
+use etcd_supervisor::{Phase, State};
 
 /// Whether the record of a running member is missing or outdated. Other members get their record once they serve.
-pub(crate) fn is_due(params: &Params, unit: &Unit) -> bool {
+pub(crate) fn is_due(params: &Params, state: &State) -> bool {
     let (data_dir, wal_dir) = (&params.data_dir, params.wal_dir.as_deref());
     let recorded = || own::read(&own::path(&params.files.config_file)).ok().flatten();
     let due = || own::of(&datadir::observe(data_dir, wal_dir), data_dir, wal_dir);
-    unit.is_active() && params.files.config_file.is_file() && due().is_some_and(|due| recorded().as_ref() != Some(&due))
+    state.phase == Phase::Ready
+        && params.files.config_file.is_file()
+        && due().is_some_and(|due| recorded().as_ref() != Some(&due))
 }
 
 /// Writes the record of a member that serves. Returns a warning if that fails.

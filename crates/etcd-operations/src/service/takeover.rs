@@ -8,46 +8,47 @@ mod former;
 /// The files from before the takeover.
 mod saved;
 
+use super::params::{Desired, Params};
+use super::plan::outcome_of;
+use super::{guard, record};
 use crate::release::user;
 use crate::service::wait::{self, Run};
-use crate::service::{Params, State, bound, outcome_of, record, restart, start};
 use ansible_protocol::{Context, Failure, Outcome};
 use etcd_advice::{Playbook, refused};
 use etcd_cluster::block_on;
 use etcd_facts::Place;
-use etcd_host::facts::{self, Wanted};
 use etcd_host::programs;
-use etcd_host::running::Files;
 use etcd_host::systemd::{self, systemctl};
 use etcd_host::unit_file::{self, USER};
+use etcd_supervisor::{Exit, Supervisor, Systemd};
 use saved::Saved;
 
 pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure> {
-    if params.state == State::TakeoverSettled
+    if params.state == Desired::TakeoverSettled
         && !Saved::exists()
         && (!unit_file::is_ours() || former::units().is_empty())
     {
         return Ok(outcome_of(None));
     }
     if context.check_mode {
-        let stopping = if params.state == State::TakenOver { running_unit(params)? } else { None };
-        let warning = stopping.map(|unit| bound::predict(&params.host, &unit, &mut systemctl)).transpose()?.flatten();
+        let stopping = if params.state == Desired::TakenOver { running_unit(params)? } else { None };
+        let warning = stopping.map(|unit| Systemd::new(&unit).stop_warning(&params.host)).transpose()?.flatten();
         return Ok(Outcome { warnings: Vec::from_iter(warning), ..outcome_of(Some("takeover")) });
     }
     // The module of an interrupted run may still be at work.
     let _lock = saved::lock()?;
     let (action, warnings) = match (params.state, Saved::read()?) {
-        (State::TakeoverPrepared, None) => prepare(params).map(|()| (Some("prepare"), Vec::new()))?,
-        (State::TakenOver, None) => {
+        (Desired::TakeoverPrepared, None) => prepare(params).map(|()| (Some("prepare"), Vec::new()))?,
+        (Desired::TakenOver, None) => {
             return Err(Failure::invalid_option("state taken_over needs state takeover_prepared first"));
         }
-        (State::TakenOver, Some(saved)) => (Some("takeover"), block_on(Box::pin(switch(params, &saved)))?),
-        (State::TakeoverSettled, Some(saved)) if unit_file::is_ours() => {
+        (Desired::TakenOver, Some(saved)) => (Some("takeover"), block_on(Box::pin(switch(params, &saved)))?),
+        (Desired::TakeoverSettled, Some(saved)) if unit_file::is_ours() => {
             (Some("takeover"), block_on(Box::pin(finish(params, &saved)))?)
         }
-        (State::TakeoverSettled, Some(saved)) => (Some("put back"), block_on(Box::pin(put_back(params, &saved)))?),
+        (Desired::TakeoverSettled, Some(saved)) => (Some("put back"), block_on(Box::pin(put_back(params, &saved)))?),
         // An earlier release has left the old unit.
-        (State::TakeoverSettled, None) => (former::retire()?.then_some("takeover"), Vec::new()),
+        (Desired::TakeoverSettled, None) => (former::retire()?.then_some("takeover"), Vec::new()),
         _ => (None, Vec::new()),
     };
     Ok(Outcome { warnings, ..outcome_of(action) })
@@ -55,9 +56,7 @@ pub(crate) fn run(params: &Params, context: &Context) -> Result<Outcome, Failure
 
 /// The unit that runs etcd with the member's data.
 fn running_unit(params: &Params) -> Result<Option<String>, Failure> {
-    let Params { data_dir, wal_dir, files: Files { config_file, runtime_dir, .. }, .. } = params;
-    let wanted = Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir };
-    let host = facts::observe(&wanted, &systemd::show(&params.name)?);
+    let host = params.observe_host(&systemd::show(&params.name)?);
     let process = host.processes.known().into_iter().flatten().find(|process| process.place == Place::Here);
     Ok(process.and_then(|process| process.unit.clone()))
 }
@@ -76,12 +75,9 @@ fn prepare(params: &Params) -> Result<(), Failure> {
 
 /// Stops the old unit when the cluster can spare the member, and starts the new one. Returns warnings.
 async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
-    let mut session = params.session()?;
     // When this is dropped, other runs can take a member down.
-    let guarded = restart::prepare(params, "takeover", &mut session).await?;
-    restart::hand_over(&session, &guarded).await?;
-    guarded.proved()?;
-    bound::stop(&params.name, &saved.unit).await?;
+    let clearance = guard::prepare_stop(params, "takeover").await?;
+    old_unit(params, saved).stop(Exit::Rolling).await?;
     let mut chown = programs::command("chown");
     chown.args(["-R", "-H", &format!("{USER}:"), "--"]).args(saved::directories(params));
     programs::run(&mut chown)
@@ -89,30 +85,33 @@ async fn switch(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
         .map_err(|said| Failure::io(format!("give the data to {USER}"), said))?;
     saved.install_unit()?;
     let warnings = finish(params, saved).await?;
-    Ok([guarded.warnings, warnings].concat())
+    Ok([clearance.warnings, warnings].concat())
 }
 
 /// Runs the member with the new unit, or else with the old one again. Returns warnings.
 async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
+    let (old, new) = (old_unit(params, saved), Systemd::new(&params.name));
     let started = async {
-        systemctl(&["daemon-reload"])?;
-        if !systemd::show(&params.name)?.is_enabled() {
-            systemctl(&["enable", "--quiet", &params.name])?;
+        new.reload()?;
+        if new.state()?.is_enabled == Some(false) {
+            new.set_enabled(true)?;
         }
         if saved.unit != unit_file::NAME {
-            systemctl(&["disable", "--quiet", &saved.unit])?;
-            bound::stop(&params.name, &saved.unit).await?;
+            old.set_enabled(false)?;
+            old.stop(Exit::Rolling).await?;
         }
-        serve(params, &params.name).await
+        serve(params, &new).await
     };
+
     let Err(failure) = started.await else {
         let _ = record::write(params);
         former::retire()?;
         // Not earlier: they would start the old unit.
-        let warnings = Vec::from_iter(bound::resume(&params.host, &params.name));
+        let warnings = Vec::from_iter(new.resume_dependents(&params.host));
         return saved.close().map(|()| warnings);
     };
-    bound::stop(&params.name, &params.name).await?;
+
+    new.stop(Exit::Rolling).await?;
     let next = match put_back(params, saved).await {
         Ok(warnings) => format!(
             "{}it runs with its old unit and files again: correct that, and run {}",
@@ -129,22 +128,26 @@ async fn finish(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> 
 
 /// Puts the old files back, and has the member run with them. Returns warnings.
 async fn put_back(params: &Params, saved: &Saved) -> Result<Vec<String>, Failure> {
+    let old = old_unit(params, saved);
     saved.restore_units()?;
-    systemctl(&["daemon-reload"])?;
+    old.reload()?;
     // While that unit still gives the data back to its user.
-    let served = serve(params, &saved.unit).await;
+    let served = serve(params, &old).await;
+
     saved.restore_files()?;
-    systemctl(&["daemon-reload"])?;
-    served.map(|()| Vec::from_iter(bound::resume(&params.host, &params.name)))
+    old.reload()?;
+    served.map(|()| Vec::from_iter(old.resume_dependents(&params.host)))
 }
 
 /// Starts the unit unless it runs, and waits until the member serves.
-async fn serve(params: &Params, name: &str) -> Result<(), Failure> {
-    let unit = systemd::show(name)?;
-    let starts = unit.main_pid == 0;
-    if starts {
-        start::start(params, name, &unit).await?;
-    }
-    let run = if starts { Run::Replaced(&unit.invocation_id) } else { Run::Any };
-    wait::until_serving(params, &params.session()?, run, &|| systemd::show(name)).await.map(drop).map_err(Into::into)
+async fn serve(params: &Params, supervisor: &Systemd) -> Result<(), Failure> {
+    let state = supervisor.state()?;
+    supervisor.start(&state).await?;
+
+    let run = if state.is_down() { Run::Replaced(&state.run) } else { Run::Any };
+    wait::until_serving(params, supervisor, &params.session()?, run).await.map(drop).map_err(Into::into)
+}
+
+fn old_unit(params: &Params, saved: &Saved) -> Systemd {
+    Systemd::replaced_by(&saved.unit, &params.name)
 }

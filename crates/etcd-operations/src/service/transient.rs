@@ -1,6 +1,6 @@
-//! A run of etcd with the member's data and a temporary copy of its configuration, while its unit is stopped.
+//! A run of etcd with the member's data and a temporary copy of its configuration, while the member is stopped.
 
-use crate::service::Params;
+use crate::service::params::Params;
 use ansible_protocol::{Failure, Fault, Object};
 use etcd_advice::refused;
 use etcd_cluster::connection::{Connection, Session};
@@ -8,13 +8,14 @@ use etcd_config::{file, flags};
 use etcd_host::beside::{self, Beside};
 use etcd_host::programs;
 use etcd_pki::throwaway::{self, CERTIFICATE, KEY};
+use etcd_supervisor::{State, Supervisor};
+use etcd_wait::Wait;
 use serde_json::json;
 use std::ffi::OsStr;
 use std::fs::DirBuilder;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
-use tokio::time::Instant;
 
 /// etcd, which listens for clients only on loopback, and only for a new certificate of root.
 /// When this is dropped, etcd is stopped, and that certificate and the copy are deleted.
@@ -30,6 +31,7 @@ impl Transient {
     /// configuration in it, and may use the port, which is free on loopback.
     pub(crate) fn start(
         params: &Params,
+        supervisor: &dyn Supervisor,
         etcd: &Path,
         purpose: &str,
         change: impl FnOnce(&mut Object, u16),
@@ -40,7 +42,7 @@ impl Transient {
         if directory.exists() {
             std::fs::remove_dir_all(&directory).map_err(io(format!("remove {}", directory.display())))?;
         }
-        let mut config = configuration(params, etcd)?;
+        let mut config = configuration(params, supervisor, etcd)?;
         let [client, other] = beside::free_ports().map_err(io("find a free port".into()))?;
         let url = listen_locally(&mut config, client);
         let (certificate, key) = (directory.join(CERTIFICATE), directory.join(KEY));
@@ -61,24 +63,18 @@ impl Transient {
     }
 
     /// Repeats an attempt until it succeeds. If etcd exits or the time is over, returns the last failure with etcd's log.
-    pub(crate) async fn retry<T>(
+    pub(crate) async fn until_ok<T>(
         &mut self,
         session: &Session,
-        period: Duration,
-        mut attempt: impl AsyncFnMut() -> Result<T, Failure>,
+        attempt: impl AsyncFnMut() -> Result<T, Failure>,
     ) -> Result<T, Failure> {
-        let mut poll = etcd_cluster::polling(period);
-        loop {
-            poll.tick().await;
-            match Box::pin(attempt()).await {
-                Err(failure) if self.etcd.ended().is_some() || Instant::now() >= session.deadline() => {
-                    let said = self.etcd.complaint().map(|said| format!("; its log says: {said}")).unwrap_or_default();
-                    return Err(Failure { msg: failure.msg + &said, ..failure });
-                }
-                Err(_) => {}
-                done => return done,
-            }
-        }
+        let wait = Wait::deadline(session.deadline()).every(Duration::from_millis(100));
+        let result = wait.until(attempt, |result| result.is_ok() || self.etcd.ended().is_some()).await;
+
+        result.map_err(|failure| match self.etcd.complaint() {
+            Some(complaint) => Failure { msg: format!("{}; its log says: {complaint}", failure.msg), ..failure },
+            None => failure,
+        })
     }
 
     /// A connection with this process as its only endpoint.
@@ -94,11 +90,22 @@ impl Drop for Transient {
     }
 }
 
-/// The member's settings, as keys of a configuration file for this etcd.
-fn configuration(params: &Params, etcd: &Path) -> Result<Object, Failure> {
-    if let Some(pod) = params.pod() {
-        return Ok(flags::split(programs::etcd_version(etcd), &pod.config()).0);
+/// Refuses a run beside the member's own process.
+pub(super) fn refuse_running(state: &State) -> Result<(), Failure> {
+    if state.may_run() {
+        return Err(
+            refused!(StillRunning; "{} is {}: stop it first, with state=stopped", state.header(), state.status),
+        );
     }
+    Ok(())
+}
+
+/// The member's settings, as keys of a configuration file for this etcd.
+fn configuration(params: &Params, supervisor: &dyn Supervisor, etcd: &Path) -> Result<Object, Failure> {
+    if let Some(settings) = supervisor.settings(&params.data_dir)? {
+        return Ok(flags::split(programs::etcd_version(etcd), &settings).0);
+    }
+
     let path = params.files.config_file.display();
     let text = std::fs::read_to_string(&params.files.config_file)
         .map_err(|error| Failure::io(format_args!("read {path}"), error))?;

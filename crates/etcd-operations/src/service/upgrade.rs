@@ -16,9 +16,10 @@ mod older;
 /// Content of the v2 store.
 mod v2store;
 
-use crate::service::restart::{self, Guarded};
+use super::guard::{self, Clearance};
+use super::params::Params;
+use super::plan::outcome_of;
 use crate::service::wait::{self, Run, Trouble};
-use crate::service::{Params, bound, outcome_of, start};
 use ansible_protocol::{Context, Diff, Failure, Outcome};
 use etcd_advice::{Command, Playbook, Setting, refused};
 use etcd_cluster::connection::Session;
@@ -26,53 +27,17 @@ use etcd_cluster::hex;
 use etcd_cluster::view::{ClusterView, MemberView};
 use etcd_config::version::Version;
 use etcd_host::release::{CURRENT, PROGRAMS, Releases};
-use etcd_host::systemd::{self, Unit, systemctl};
 use etcd_host::{etcdutl, programs};
+use etcd_supervisor::{Exit, State, Supervisor};
+use etcd_wait::Wait;
 use files::{Configuration, UnitFile};
 use nix::fcntl::Flock;
 use std::fs::File;
 use std::path::PathBuf;
-use std::time::Duration;
-use tokio::time::Instant;
-
-const POLL: Duration = Duration::from_millis(200);
-
-/// The member's unit. Tests run etcd without systemd.
-#[expect(async_fn_in_trait, reason = "modules run on one thread")]
-pub trait Control {
-    fn show(&self) -> Result<Unit, Failure>;
-    /// Makes systemd read the unit file again.
-    fn reload(&self) -> Result<(), Failure>;
-    /// Stops the unit, and waits until its process has exited.
-    async fn stop(&self) -> Result<(), Failure>;
-    /// Starts the unit, without waiting until the member serves.
-    async fn start(&self) -> Result<(), Failure>;
-}
-
-/// The unit of systemd.
-pub(crate) struct Systemd<'a>(pub(crate) &'a Params);
-
-impl Control for Systemd<'_> {
-    fn show(&self) -> Result<Unit, Failure> {
-        systemd::show(&self.0.name)
-    }
-
-    fn reload(&self) -> Result<(), Failure> {
-        systemctl(&["daemon-reload"]).map(drop)
-    }
-
-    async fn stop(&self) -> Result<(), Failure> {
-        bound::stop(&self.0.name, &self.0.name).await
-    }
-
-    async fn start(&self) -> Result<(), Failure> {
-        start::start(self.0, &self.0.name, &self.show()?).await
-    }
-}
 
 /// The member before the upgrade.
 struct Found {
-    unit: Unit,
+    state: State,
     file: UnitFile,
     /// The version that the unit would start.
     installed: Option<Version>,
@@ -81,11 +46,11 @@ struct Found {
 }
 
 impl Found {
-    async fn observe(control: &impl Control, session: &Session) -> Result<Self, Failure> {
-        let unit = control.show()?;
-        let file = UnitFile::read(&unit)?;
+    async fn observe(supervisor: &dyn Supervisor, session: &Session) -> Result<Self, Failure> {
+        let state = supervisor.state()?;
+        let file = UnitFile::read(state.configurable()?)?;
         let installed = programs::etcd_version(&file.etcd);
-        Ok(Self { unit, file, installed, serves: own_version(session).await })
+        Ok(Self { state, file, installed, serves: own_version(session).await })
     }
 
     fn is_at(&self, version: Version) -> bool {
@@ -109,7 +74,7 @@ impl Found {
 
     /// Whether the new release is already starting, which may take long.
     fn is_starting(&self, version: Version) -> bool {
-        self.installed == Some(version) && self.serves.is_none() && self.unit.is_running()
+        self.installed == Some(version) && self.serves.is_none() && self.state.may_run()
     }
 
     /// Refuses in check mode what a real run would refuse.
@@ -125,8 +90,8 @@ impl Found {
             v2store::refuse_server(params, to)?;
         }
         if params.wait {
-            restart::guard(params, session).await?;
-        } else if params.check_v2_store && !self.unit.is_running() {
+            guard::check(params, session).await?;
+        } else if params.check_v2_store && !self.state.may_run() {
             // Later, some members of the cluster may have started with the new release.
             let etcdutl = self.etcdutl(&params.releases());
             v2store::has_tool(params, etcdutl.as_deref(), to)?;
@@ -144,7 +109,7 @@ impl Found {
         let mut outcome = outcome_of((!self.is_at(to)).then_some("upgrade"));
         if outcome.changed {
             let before = self.serves.or(self.installed).map(|version| format!("etcd {version}\n"));
-            outcome.diff.push(Diff::of(&self.unit.name, before.unwrap_or_default(), format!("etcd {to}\n")));
+            outcome.diff.push(Diff::of(self.state.header(), before.unwrap_or_default(), format!("etcd {to}\n")));
         }
         outcome
     }
@@ -157,21 +122,21 @@ impl Found {
 ///
 /// Returns the refusal of the guard, before anything is changed. If the member does not serve with the new release, the
 /// message has the cause, and which release it has now.
-pub async fn run(params: &Params, control: &impl Control, context: &Context) -> Result<Outcome, Failure> {
+pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, context: &Context) -> Result<Outcome, Failure> {
     let to = params.release()?;
     let mut session = params.member_session()?;
-    let mut found = Found::observe(control, &session).await?;
+    let mut found = Found::observe(supervisor, &session).await?;
     if context.check_mode {
         found.preview(params, &session, to).await?;
         return Ok(found.outcome(to));
     }
     let _lock = lock(params, &session).await?;
     // When this is dropped, at the end of the function, other runs can take a member down.
-    let mut guarded = None;
+    let mut clearance = None;
     if params.wait && !found.is_at(to) {
-        guarded = Some(restart::prepare(params, "upgrade", &mut session).await?);
+        clearance = Some(guard::lock_and_check(params, "upgrade", &mut session).await?);
         // Another run may have upgraded it while this one waited.
-        found = Found::observe(control, &session).await?;
+        found = Found::observe(supervisor, &session).await?;
     }
     found.refuse_unplanned(params, to)?;
     if found.is_at(to) {
@@ -180,16 +145,16 @@ pub async fn run(params: &Params, control: &impl Control, context: &Context) -> 
         return finish_downgrade(&session, found.outcome(to), to).await;
     }
     // Without a view, the old release is put back if the cluster is too new for this one.
-    if let Some(view) = guarded.as_ref().and_then(|guarded| guarded.view.as_ref()).filter(|_| params.downgrade) {
+    if let Some(view) = clearance.as_ref().and_then(|clearance| clearance.view.as_ref()).filter(|_| params.downgrade) {
         older::prepare(&session, view, to).await?;
     }
-    let upgrade = Upgrade::prepare(params, control, &found, to)?;
+    let upgrade = Upgrade::prepare(params, supervisor, &found, to)?;
     let mut outcome = found.outcome(to);
-    let served = upgrade.carry_out(&found, guarded.as_ref(), &session, &mut outcome.warnings).await;
+    let served = upgrade.carry_out(&found, clearance.as_mut(), &session, &mut outcome.warnings).await;
     let served = served.map_err(|failure| Failure { warnings: outcome.warnings.clone(), ..failure })?;
-    outcome.warnings.extend(guarded.iter().flat_map(|guarded| guarded.warnings.clone()));
+    outcome.warnings.extend(clearance.iter().flat_map(|clearance| clearance.warnings.clone()));
     let Some((view, id)) = served else { return Ok(outcome) };
-    let before = guarded.as_ref().and_then(|guarded| guarded.view.as_ref());
+    let before = clearance.as_ref().and_then(|clearance| clearance.view.as_ref());
     // Another leader would need longer to end a downgrade.
     let led = before.is_some_and(|before| before.leader == Some(id)) && !params.downgrade;
     agreed::until_agreed(&params.member_session()?, &view, to, led.then_some(id)).await?;
@@ -198,20 +163,16 @@ pub async fn run(params: &Params, control: &impl Control, context: &Context) -> 
 
 /// Waits for another run on this host, which continues if its controller was killed. `None` if there are no releases yet.
 async fn lock(params: &Params, session: &Session) -> Result<Option<Flock<File>>, Failure> {
-    let mut poll = etcd_cluster::polling(POLL);
-    loop {
-        poll.tick().await;
-        match params.releases().lock() {
-            Ok(None) if Instant::now() >= session.deadline() => {
-                return Err(refused!(OtherRun, longer = Command::wait_longer();
-                    "another run still changes the release of {}, and may continue after its controller was killed: \
-                     run the same command again; to wait longer: {longer}", params.host));
-            }
-            Ok(None) => {}
-            Ok(lock) => return Ok(lock),
-            Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
-            Err(error) => return Err(Failure::io(format_args!("lock {}", params.release_dir.display()), error)),
-        }
+    match Wait::deadline(session.deadline())
+        .until(async || params.releases().lock(), |lock| !matches!(lock, Ok(None)))
+        .await
+    {
+        Ok(None) => Err(refused!(OtherRun, longer = Command::wait_longer();
+            "another run still changes the release of {}, and may continue after its controller was killed: \
+             run the same command again; to wait longer: {longer}", params.host)),
+        Ok(lock) => Ok(lock),
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(Failure::io(format_args!("lock {}", params.release_dir.display()), error)),
     }
 }
 
@@ -235,9 +196,9 @@ pub(crate) fn finish(params: &Params, served: Option<&MemberView>) {
 }
 
 /// An upgrade whose files are ready.
-struct Upgrade<'a, C> {
+struct Upgrade<'a> {
     params: &'a Params,
-    control: &'a C,
+    supervisor: &'a dyn Supervisor,
     releases: Releases,
     /// The release to go back to. `None` if it is unknown.
     from: Option<Version>,
@@ -246,9 +207,14 @@ struct Upgrade<'a, C> {
     package: Option<PathBuf>,
 }
 
-impl<'a, C: Control> Upgrade<'a, C> {
+impl<'a> Upgrade<'a> {
     /// Makes the unit follow the link to the current release, which stays the installed one. The member still runs.
-    fn prepare(params: &'a Params, control: &'a C, found: &Found, to: Version) -> Result<Self, Failure> {
+    fn prepare(
+        params: &'a Params,
+        supervisor: &'a dyn Supervisor,
+        found: &Found,
+        to: Version,
+    ) -> Result<Self, Failure> {
         let releases = params.releases();
         let directory = params.release_dir.display();
         let failed = |error| Failure::io(format_args!("write to {directory} or {}", params.bin_dir.display()), error);
@@ -270,7 +236,7 @@ impl<'a, C: Control> Upgrade<'a, C> {
             })?;
             releases.link_programs(to).map_err(failed)?;
             if found.file.start_with(&followed)? {
-                control.reload()?;
+                supervisor.reload()?;
                 package = Some(etcd.clone());
             }
             Some(from)
@@ -278,7 +244,7 @@ impl<'a, C: Control> Upgrade<'a, C> {
             return Err(refused!(ReleaseMissing, upgrade = Playbook::Upgrade;
                 "{directory} has no etcd {to}: run {upgrade}, which installs it there first"));
         };
-        let upgrade = Self { params, control, releases, from, to, package };
+        let upgrade = Self { params, supervisor, releases, from, to, package };
         if params.check_v2_store {
             v2store::has_tool(params, upgrade.etcdutl().as_deref(), to)?;
             v2store::refuse_server(params, to)?;
@@ -291,17 +257,16 @@ impl<'a, C: Control> Upgrade<'a, C> {
     async fn carry_out(
         &self,
         found: &Found,
-        guarded: Option<&Guarded>,
+        mut clearance: Option<&mut Clearance>,
         session: &Session,
         warnings: &mut Vec<String>,
     ) -> Result<Option<(ClusterView, u64)>, Failure> {
         let starting = found.is_starting(self.to);
-        if let Some(guarded) = guarded.filter(|_| !starting) {
-            restart::hand_over(session, guarded).await?;
-            guarded.proved()?;
+        if let Some(clearance) = clearance.as_mut().filter(|_| !starting) {
+            clearance.hand_over(session).await?;
         }
-        let view = guarded.and_then(|guarded| guarded.view.as_ref());
-        let served = match self.attempt(&found.unit, starting, view, warnings).await {
+        let view = clearance.and_then(|clearance| clearance.view.as_ref());
+        let served = match self.attempt(&found.state, starting, view, warnings).await {
             Err(Trouble::Loading(cause)) => return Err(cause),
             Err(cause) if self.params.wait => return Err(self.put_back(cause.into()).await),
             served => served?,
@@ -315,26 +280,26 @@ impl<'a, C: Control> Upgrade<'a, C> {
 
     async fn attempt(
         &self,
-        before: &Unit,
+        before: &State,
         starting: bool,
         view: Option<&ClusterView>,
         warnings: &mut Vec<String>,
     ) -> Result<Option<(ClusterView, u64)>, Trouble> {
         if !starting {
-            self.control.stop().await?;
+            self.supervisor.stop(Exit::Rolling).await?;
             if let Some(from) = self.from.filter(|_| self.params.check_v2_store) {
                 let [etcd, etcdctl, etcdutl] = PROGRAMS.map(|name| self.releases.program(from, name));
                 let old = v2store::Programs { etcd, etcdctl, etcdutl: self.etcdutl().unwrap_or(etcdutl) };
-                v2store::clear(self.params, &old, self.to, view, warnings).await?;
+                v2store::clear(self.params, self.supervisor, &old, self.to, view, warnings).await?;
             }
             self.switch(self.to)?;
-            self.control.start().await?;
+            self.supervisor.start(&self.supervisor.state()?).await?;
         }
         if !self.params.wait {
             return Ok(None);
         }
-        let run = if starting { Run::Any } else { Run::Replaced(&before.invocation_id) };
-        self.until_serving(run, self.to).await.map(Some)
+        let run = if starting { Run::Any } else { Run::Replaced(&before.run) };
+        self.await_release(run, self.to).await.map(Some)
     }
 
     /// Switches to a release and its configuration. In between, a reboot starts a release that knows the configuration.
@@ -352,9 +317,8 @@ impl<'a, C: Control> Upgrade<'a, C> {
         if first { Ok(()) } else { config.write() }
     }
 
-    async fn until_serving(&self, run: Run<'_>, version: Version) -> Result<(ClusterView, u64), Trouble> {
-        let state = || self.control.show();
-        let (view, id) = wait::until_serving(self.params, &self.params.session()?, run, &state).await?;
+    async fn await_release(&self, run: Run<'_>, version: Version) -> Result<(ClusterView, u64), Trouble> {
+        let (view, id) = wait::until_serving(self.params, self.supervisor, &self.params.session()?, run).await?;
         let found = view.member(id).and_then(reported);
         if found == Some(version) {
             return Ok((view, id));

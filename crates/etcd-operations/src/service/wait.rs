@@ -1,13 +1,16 @@
 //! Waits until the member serves, or explains why it does not.
 
-use crate::service::{Params, State, own_id, start};
+use super::local::LocalMember;
+use super::params::{Desired, Params};
+use super::quorum;
 use ansible_protocol::{ErrorKind, Failure, Fault};
 use etcd_advice::{Command, refused};
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{self, ClusterView, Health};
 use etcd_facts::Tried;
 use etcd_host::startup;
-use etcd_host::systemd::{self, Unit, systemctl};
+use etcd_supervisor::{Exit, Log, Phase, State, Supervisor};
+use etcd_wait::Wait;
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -17,10 +20,7 @@ const POLL: Duration = Duration::from_millis(50);
 /// How often to look whether a member has to be restarted, which would otherwise serve after 7 s.
 const ANNOUNCES: Duration = Duration::from_millis(300);
 
-/// The number of lines to read from the unit's log.
-const LINES: usize = 200;
-
-/// Which process of the unit to wait for, by systemd's invocation ID.
+/// Which process to wait for, by [`State::run`].
 #[derive(Clone, Copy, Debug)]
 pub enum Run<'a> {
     /// Any process.
@@ -36,7 +36,7 @@ pub enum Run<'a> {
 #[derive(Debug, derive_more::From)]
 pub enum Trouble {
     /// The process that was already starting has exited. It may have read a configuration that was corrected since.
-    EarlierRunEnded(Box<Unit>),
+    EarlierRunEnded(Failure),
     /// The member still loads its data, which must not be interrupted.
     Loading(Failure),
     /// Any other problem.
@@ -46,17 +46,12 @@ pub enum Trouble {
 
 impl From<Trouble> for Failure {
     fn from(trouble: Trouble) -> Self {
-        match trouble {
-            Trouble::Loading(failure) | Trouble::Failed(failure) => failure,
-            Trouble::EarlierRunEnded(unit) => {
-                Self::new(Fault::Io, format!("{} does not stay up (systemd: {})", unit.name, unit.active_state))
-            }
-        }
+        let (Trouble::EarlierRunEnded(failure) | Trouble::Loading(failure) | Trouble::Failed(failure)) = trouble;
+        failure
     }
 }
 
-/// Waits until the member at the session's first endpoint serves. `state` reads the state of the unit, to stop waiting
-/// if its process has failed.
+/// Waits until the member at the session's first endpoint serves. Returns the cluster, and the member's ID.
 ///
 /// # Errors
 ///
@@ -64,54 +59,134 @@ impl From<Trouble> for Failure {
 /// deadline.
 pub async fn until_serving(
     params: &Params,
+    supervisor: &dyn Supervisor,
     session: &Session,
     run: Run<'_>,
-    state: &impl Fn() -> Result<Unit, Failure>,
 ) -> Result<(ClusterView, u64), Trouble> {
-    let mut poll = etcd_cluster::polling(POLL);
+    let start = Start { params, supervisor, run };
+    let wait = Wait::deadline(session.deadline()).every(POLL).sharing_deadline();
     let mut session = session.clone();
-    let mut previous: Option<Failure> = None;
     let mut announcement = Announcement { next: Instant::now() + ANNOUNCES, missing: false, repeated: false };
-    loop {
-        poll.tick().await;
-        let found = tokio::select! {
-            // In a box, because it is large, and an upgrade waits several times.
-            found = Box::pin(attempt(params, &session, run, state)) => found,
+
+    let progress = wait.until(
+        async || start.progress(&mut session, &mut announcement).await,
+        |progress| !matches!(progress, Ok(Progress::Pending(_))),
+    );
+    match progress.await? {
+        Progress::Serving(view, id) => Ok((view, id)),
+        Progress::Pending(cause) => Err(start.too_late(&supervisor.state()?, cause)),
+    }
+}
+
+/// The cluster and the ID of the member, if that serves.
+pub(super) async fn serving(local: &LocalMember, session: &Session) -> Result<(ClusterView, u64), Failure> {
+    let endpoint = session.endpoints().first().map(String::as_str).unwrap_or_default();
+    let view = ClusterView::observe(session).await?;
+    let id = match local.stored_id() {
+        Some(id) => id,
+        None => view::status(&session.connect(endpoint).await?).await?.0,
+    };
+    match view.member(id).map(|member| &member.health) {
+        Some(Health::Healthy) => Ok((view, id)),
+        Some(Health::Unhealthy(kind, reason)) => Err(view::not_serving(*kind, reason)),
+        Some(Health::Unstarted) => {
+            Err(Failure::new(Fault::NoLeader, format!("{endpoint} has not joined its cluster yet")))
+        }
+        None => Err(refused!(RemovedMember; "the member on {endpoint} is not in the member list of its cluster")),
+    }
+}
+
+/// The start that is waited for.
+struct Start<'a> {
+    params: &'a Params,
+    supervisor: &'a dyn Supervisor,
+    run: Run<'a>,
+}
+
+enum Progress {
+    Serving(ClusterView, u64),
+    /// It does not serve yet, for this cause.
+    Pending(Failure),
+}
+
+impl Start<'_> {
+    /// Asks the member once. Fails if waiting does not help.
+    async fn progress(&self, session: &mut Session, announcement: &mut Announcement) -> Result<Progress, Trouble> {
+        let answer = tokio::select! {
+            answer = Box::pin(self.ask(session)) => answer,
             // The member accepts connections and does not answer them yet.
-            () = announcement.lost(params, state) => {
-                if start::is_dispensable(params, &session).await {
-                    systemctl(&["restart", "--no-block", &params.name])?;
+            state = announcement.lost(self.supervisor) => {
+                if quorum::is_dispensable(self.params, session).await {
+                    self.supervisor.restart(&state, Exit::Clean).await?;
                     announcement.repeated = true;
                 }
-                continue;
+                Err(Failure::new(Fault::Timeout, "it has not announced itself to its cluster"))
             }
         };
-        let trouble = match found {
-            Ok(found) => return Ok(found),
-            // The last attempt may have been interrupted by the deadline, so the previous error is more useful.
-            Err(failure) if Instant::now() >= session.deadline() => previous.take().unwrap_or(failure),
-            // Waiting does not help against a wrong password.
+        let cause = match answer {
+            Ok((view, id)) => return Ok(Progress::Serving(view, id)),
             Err(failure) if failure.kind == ErrorKind::Auth => return Err(failure.into()),
             Err(failure) => failure,
         };
-        let state = state()?;
-        let in_time = Instant::now() < session.deadline();
-        if has_ended(&state) {
-            match run {
-                Run::Replaced(before) if state.invocation_id == before && in_time => {}
-                Run::Earlier(before) if state.invocation_id == before && in_time => {
-                    return Err(Trouble::EarlierRunEnded(Box::new(state)));
-                }
-                _ => return Err(failed(params, &state).into()),
-            }
+
+        if view::wants_new_login(&cause.msg) {
+            *session = session.afresh();
         }
-        if !in_time {
-            return Err(too_late(params, &state, trouble));
+        let state = self.supervisor.state()?;
+        match self.run {
+            _ if !state.has_failed => Ok(Progress::Pending(cause)),
+            Run::Replaced(before) if state.run == before => Ok(Progress::Pending(cause)),
+            Run::Earlier(before) if state.run == before => Err(Trouble::EarlierRunEnded(cause)),
+            _ => Err(self.failed(&state).into()),
         }
-        if view::wants_new_login(&trouble.msg) {
-            session = session.afresh();
+    }
+
+    async fn ask(&self, session: &Session) -> Result<(ClusterView, u64), Failure> {
+        if let Run::Replaced(before) = self.run
+            && self.supervisor.state()?.run == before
+        {
+            return Err(Failure::new(Fault::Timeout, "it has not started yet"));
         }
-        previous = Some(trouble);
+        serving(self.params, session).await
+    }
+
+    fn too_late(&self, state: &State, cause: Failure) -> Trouble {
+        if state.has_failed {
+            return self.failed(state).into();
+        }
+        let (name, status) = (self.supervisor.name(), &state.status);
+        let Log { lines, source, .. } = self.supervisor.log(state);
+
+        if let Some(stage) = slow_stage(state.phase, &lines) {
+            let msg = format!(
+                "{name} is {status}: {stage}, which takes longer than {} s; it continues by itself, and the next run \
+                 waits for it again; to wait longer: {}",
+                self.params.connection.timeout,
+                Command::wait_longer()
+            );
+            return Trouble::Loading(tried(Failure::new(Fault::Timeout, msg), false, true));
+        }
+
+        let logged = cause_in_log(&lines, self.advised_host(state));
+        let see = if lines.is_empty() { format!("; see {source}") } else { String::new() };
+        let msg = format!("{name} is {status} but the member does not serve in time: {}{logged}{see}", cause.msg);
+        let kind = if cause.kind == ErrorKind::Unreachable { ErrorKind::Timeout } else { cause.kind };
+        tried(Failure { kind, msg, ..cause }, startup::is_damaged(&lines), false).into()
+    }
+
+    fn failed(&self, state: &State) -> Failure {
+        let (name, status) = (self.supervisor.name(), &state.status);
+        let Log { lines, source, supervisor } = self.supervisor.log(state);
+
+        let logged = cause_in_log(&lines, self.advised_host(state));
+        let msg = format!("{name} does not stay up ({supervisor}: {status}){logged}; see {source}");
+        tried(Failure::new(Fault::Io, msg), startup::is_damaged(&lines), false)
+    }
+
+    /// The host, if runs that change its configuration can be advised. A failed takeover puts the old unit back.
+    fn advised_host(&self, state: &State) -> Option<&str> {
+        let is_takeover = matches!(self.params.state, Desired::TakenOver | Desired::TakeoverSettled);
+        (state.configurable().is_ok() && !is_takeover).then_some(&self.params.host)
     }
 }
 
@@ -126,100 +201,43 @@ struct Announcement {
 
 impl Announcement {
     /// Returns once the message is lost. A restarted member sends it again at once, and no client misses it, because it does not answer yet.
-    async fn lost(&mut self, params: &Params, state: &impl Fn() -> Result<Unit, Failure>) {
+    async fn lost(&mut self, supervisor: &dyn Supervisor) -> State {
         while !self.repeated {
             tokio::time::sleep_until(self.next).await;
             self.next = Instant::now() + ANNOUNCES;
-            let starting = state().ok().filter(|unit| unit.sub_state == "start");
-            let is_missing = starting.is_some_and(|unit| {
-                startup::is_unannounced(&systemd::journal_of_run(&params.name, &unit.invocation_id, LINES))
-            });
+
+            let starting = supervisor.state().ok().filter(|state| state.phase == Phase::Starting);
+            let unannounced = starting.filter(|state| startup::is_unannounced(&supervisor.log(state).lines));
             // Twice, because the message may be on its way.
-            if std::mem::replace(&mut self.missing, is_missing) && is_missing {
-                return;
+            if std::mem::replace(&mut self.missing, unannounced.is_some())
+                && let Some(state) = unannounced
+            {
+                return state;
             }
         }
-        std::future::pending::<()>().await;
+        std::future::pending().await
     }
 }
 
-/// Whether the unit's process has failed, even if systemd will start it again.
-fn has_ended(unit: &Unit) -> bool {
-    unit.active_state == "failed" || unit.is_between_runs() || unit.result_failed()
-}
-
-async fn attempt(
-    params: &Params,
-    session: &Session,
-    run: Run<'_>,
-    state: &impl Fn() -> Result<Unit, Failure>,
-) -> Result<(ClusterView, u64), Failure> {
-    if let Run::Replaced(before) = run {
-        let unit = state()?;
-        if unit.invocation_id == before {
-            let msg = format!("{} has not started yet, it is {}", params.name, unit.active_state);
-            return Err(Failure::new(Fault::Timeout, msg));
-        }
+/// What a member without errors is waiting for before it contacts the other members.
+fn slow_stage(phase: Phase, lines: &[String]) -> Option<&'static str> {
+    match phase {
+        Phase::Preparing => Some("the commands before etcd's start (ExecStartPre) still run"),
+        Phase::Starting | Phase::Running if startup::is_loading(lines) => Some("etcd is still loading its data"),
+        _ => None,
     }
-    serving(params, session).await
-}
-
-/// The cluster and the ID of the member, if that serves.
-pub(super) async fn serving(params: &Params, session: &Session) -> Result<(ClusterView, u64), Failure> {
-    let endpoint = session.endpoints().first().map(String::as_str).unwrap_or_default();
-    let view = ClusterView::observe(session).await?;
-    let id = match own_id(params) {
-        Some(id) => id,
-        None => view::status(&session.connect(endpoint).await?).await?.0,
-    };
-    match view.member(id).map(|member| &member.health) {
-        Some(Health::Healthy) => Ok((view, id)),
-        Some(Health::Unhealthy(kind, reason)) => Err(view::not_serving(*kind, reason)),
-        Some(Health::Unstarted) => {
-            Err(Failure::new(Fault::NoLeader, format!("{endpoint} has not joined its cluster yet")))
-        }
-        None => Err(refused!(RemovedMember; "the member on {endpoint} is not in the member list of its cluster")),
-    }
-}
-
-fn too_late(params: &Params, unit: &Unit, trouble: Failure) -> Trouble {
-    let (name, state) = (&params.name, &unit.active_state);
-    let lines = systemd::journal_of_run(name, &unit.invocation_id, LINES);
-    if let Some(stage) = startup::loading(&unit.sub_state, &lines) {
-        let seconds = params.connection.timeout;
-        let msg = format!(
-            "{name} is {state}: {stage}, which takes longer than {seconds} s; it continues by itself, and the next run waits for it again; to wait longer: {longer}",
-            longer = Command::wait_longer()
-        );
-        return Trouble::Loading(tried(Failure::new(Fault::Timeout, msg), false, true));
-    }
-    let cause = format!("{}{}", trouble.msg, cause_in_log(&lines, &params.host, params.state));
-    let msg = format!("{name} is {state} but the member does not serve in time: {cause}");
-    let kind = if trouble.kind == ErrorKind::Unreachable { ErrorKind::Timeout } else { trouble.kind };
-    tried(Failure { kind, msg, ..trouble }, startup::is_damaged(&lines), false).into()
-}
-
-fn failed(params: &Params, unit: &Unit) -> Failure {
-    let (name, state) = (&params.name, &unit.active_state);
-    let lines = systemd::journal_of_run(name, &unit.invocation_id, LINES);
-    let cause = cause_in_log(&lines, &params.host, params.state);
-    let msg = format!("{name} does not stay up (systemd: {state}){cause}; see journalctl -u {name}");
-    tried(Failure::new(Fault::Io, msg), startup::is_damaged(&lines), false)
 }
 
 /// The failure of a start, with what decides whether the member can be kept.
-pub(super) fn tried(failure: Failure, damaged: bool, loading: bool) -> Failure {
+fn tried(failure: Failure, damaged: bool, loading: bool) -> Failure {
     let msg = failure.msg.clone();
     failure.with_fields(Tried { failed: true, msg, damaged, loading })
 }
 
-/// The cause according to the unit's log: an explanation of a known problem, otherwise the most severe message.
-fn cause_in_log(lines: &[String], host: &str, state: State) -> String {
-    // An explanation advises runs for a member with the collection's unit, and a failed takeover puts the old one back.
-    let is_takeover = matches!(state, State::TakenOver | State::TakeoverSettled);
-    let known = startup::explain(lines, host).filter(|_| !is_takeover).map(|reason| format!("; {reason}"));
-    let quoted = || startup::complaint(lines).map(|said| format!("; its log says: {said}"));
-    known.or_else(quoted).unwrap_or_default()
+/// The explanation of a known problem, which advises runs for the host; otherwise the most severe message.
+fn cause_in_log(lines: &[String], advised_host: Option<&str>) -> String {
+    let known = advised_host.and_then(|host| startup::explain(lines, host)).map(|reason| format!("; {reason}"));
+    known.or_else(|| Some(format!("; its log says: {}", startup::complaint(lines)?))).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -237,17 +255,22 @@ mod tests {
     #[test_case(&[], ""; "no journal")]
     fn known_problems_are_explained_and_others_quoted(lines: &[&str], wanted: &str) {
         let lines: Vec<String> = lines.iter().map(|line| (*line).to_owned()).collect();
-        let cause = cause_in_log(&lines, "10.0.0.1", State::Started);
+        let cause = cause_in_log(&lines, Some("10.0.0.1"));
         assert!(cause.starts_with(wanted) && cause.is_empty() == wanted.is_empty(), "{cause}");
     }
 
     #[test]
     fn a_takeover_advises_no_run_that_is_refused_before_it() {
         let lines = [r#"{"level":"fatal","msg":"no start","error":"open /k: permission denied"}"#.to_owned()];
-        assert!(cause_in_log(&lines, "10.0.0.1", State::Started).contains("-t etcd_dir"));
-        assert_eq!(
-            cause_in_log(&lines, "10.0.0.1", State::TakenOver),
-            "; its log says: no start: open /k: permission denied"
-        );
+        assert!(cause_in_log(&lines, Some("10.0.0.1")).contains("-t etcd_dir"));
+        assert_eq!(cause_in_log(&lines, None), "; its log says: no start: open /k: permission denied");
+    }
+
+    #[test_case(Phase::Preparing, true)]
+    #[test_case(Phase::Starting, true)]
+    #[test_case(Phase::Ready, false)]
+    #[test_case(Phase::BetweenRuns, false)]
+    fn only_a_start_can_be_slow(phase: Phase, wanted: bool) {
+        assert_eq!(slow_stage(phase, &[r#"{"level":"info","msg":"opened backend db"}"#.to_owned()]).is_some(), wanted);
     }
 }

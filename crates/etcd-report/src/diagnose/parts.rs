@@ -2,9 +2,8 @@
 
 use crate::diagnose::Params;
 use etcd_config::file::to_yaml;
-use etcd_host::kubernetes::MemberPod;
 use etcd_host::programs;
-use etcd_host::systemd::Unit;
+use etcd_supervisor::{State, Supervisor};
 
 /// The file names with their contents, and with their sources. A source is a path, or a command. `{pid}` is the
 /// main process, and other words in braces are options.
@@ -55,23 +54,26 @@ pub(crate) const PARTS: [(&str, &str, &[&str]); 10] = [
 /// Reads all parts. Those that cannot be read have the reason instead.
 pub(crate) fn read(
     params: &Params,
-    unit: &Unit,
-    pod: Option<&MemberPod>,
+    supervisor: &dyn Supervisor,
+    state: Option<&State>,
 ) -> impl Iterator<Item = (&'static str, String)> {
-    let pid = pod.map_or(unit.main_pid, |pod| pod.pid().unwrap_or_default());
+    let pid = state.and_then(|state| state.pid).unwrap_or_default();
+    let config = supervisor.settings(params.data_dir.as_ref()).ok().flatten();
     let etcd = programs::etcd(&params.binary).map(|etcd| etcd.display().to_string());
-    let etcd = pod.map(|_| format!("/proc/{pid}/exe")).or(etcd);
+    let etcd = (config.is_some() && pid != 0).then(|| format!("/proc/{pid}/exe")).or(etcd);
     let mut words = vec![
         ("{binary}", etcd.unwrap_or_else(|| params.binary.clone())),
-        ("{unit}", pod.map_or(&params.unit, |_| &unit.name).clone()),
+        ("{unit}", supervisor.unit().to_owned()),
         ("{data_dir}", params.data_dir.clone()),
         ("{config_file}", params.config_file.clone()),
         ("{runtime_dir}", params.runtime_dir.clone()),
         ("{pid}", pid.to_string()),
     ];
     words.extend(params.wal_dir.clone().map(|wal_dir| ("{wal_dir}", wal_dir)));
-    // Not the manifest itself, whose environment may have secrets.
-    let settings = pod.map(|pod| format!("### {}\n{}", pod.path.display(), to_yaml(&pod.config()).unwrap_or_default()));
+    // Not the definition itself, whose environment may have secrets.
+    let fixed = state.filter(|state| state.configurable().is_err()).zip(config);
+    let settings =
+        fixed.map(|(state, config)| format!("### {}\n{}", state.header(), to_yaml(&config).unwrap_or_default()));
     PARTS.iter().map(move |(file, _, sources)| {
         if let Some(settings) = settings.as_ref().filter(|_| *sources == ["{config_file}"]) {
             return (*file, settings.clone());

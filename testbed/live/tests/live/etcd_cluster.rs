@@ -5,8 +5,8 @@ mod auth;
 mod certificates;
 mod connect;
 mod leader;
+mod lock;
 mod snapshot;
-mod turn;
 mod view;
 
 use ansible_protocol::Failure;

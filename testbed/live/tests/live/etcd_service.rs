@@ -11,8 +11,9 @@ use ansible_protocol::{Context, ErrorKind, Failure, Module, Outcome, read_argume
 use etcd_cluster::block_on;
 use etcd_host::systemd::Unit;
 use etcd_modules::EtcdService;
-use etcd_operations::service::restart::{guard, hand_over};
+use etcd_operations::service::guard;
 use etcd_operations::service::{Params, converge};
+use etcd_supervisor::{Exit, Log, State, Supervisor, Systemd};
 use etcd_testbed::{Cluster, Member};
 use serde_json::{Value, json};
 
@@ -34,7 +35,7 @@ fn params(cluster: &Cluster, member: usize, changes: &Value) -> Params {
 /// Runs the guard for this member.
 fn guarded(cluster: &Cluster, member: usize, changes: &Value) -> Result<(), Failure> {
     let params = params(cluster, member, changes);
-    block_on(async { guard(&params, &params.session()?).await.map(drop) })
+    block_on(async { guard::check(&params, &params.session()?).await.map(drop) })
 }
 
 /// Runs the guard, and transfers the member's leadership.
@@ -42,8 +43,10 @@ fn hand_over_from(cluster: &Cluster, member: usize, changes: &Value) -> Result<(
     let params = params(cluster, member, changes);
     block_on(async {
         let session = params.session()?;
-        let guarded = guard(&params, &session).await?;
-        hand_over(&session, &guarded).await
+        let mut clearance = guard::check(&params, &session).await?;
+        clearance.hand_over(&session).await?;
+        assert_eq!(clearance.warnings, Vec::<String>::new());
+        Ok(())
     })
 }
 
@@ -60,10 +63,37 @@ fn unit(member: &Member) -> Unit {
     }
 }
 
+/// A member that only the test starts and stops.
+struct Watched<F>(F);
+
+#[async_trait::async_trait(?Send)]
+impl<F: Fn() -> Unit> Supervisor for Watched<F> {
+    fn name(&self) -> &str {
+        "quorum-etcd-testbed"
+    }
+
+    fn state(&self) -> Result<State, Failure> {
+        Ok(self.0().into())
+    }
+
+    async fn start(&self, state: &State) -> Result<(), Failure> {
+        assert!(!state.is_down(), "the module starts the member");
+        Ok(())
+    }
+
+    async fn stop(&self, _: Exit) -> Result<(), Failure> {
+        panic!("the module stops the member")
+    }
+
+    fn log(&self, state: &State) -> Log {
+        Systemd::new(self.name()).log(state)
+    }
+}
+
 /// Runs the module with this unit instead of one of systemd.
 fn run(cluster: &Cluster, member: usize, changes: &Value, check_mode: bool) -> Result<Outcome, Failure> {
     let context = Context { check_mode, ..Context::default() };
-    converge(&params(cluster, member, changes), unit(cluster.member(member)), &context)
+    converge(&params(cluster, member, changes), &Watched(|| unit(cluster.member(member))), &context)
 }
 
 #[track_caller]

@@ -1,6 +1,6 @@
 //! Checks whether `force-new-cluster` would lose data, which etcd does not report.
 
-use crate::service::Params;
+use crate::service::params::Params;
 use ansible_protocol::Failure;
 use etcd_advice::{Playbook, refused};
 use etcd_config::version::Version;

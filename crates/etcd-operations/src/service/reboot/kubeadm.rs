@@ -1,8 +1,7 @@
 //! What a member in a static pod depends on, and what goes down with it: its kubelet, and the API server beside it.
 
-use super::Params;
 use super::launcher::Launcher;
-use crate::service::own_id;
+use super::params::Params;
 use ansible_protocol::Failure;
 use etcd_cluster::membership::address;
 use etcd_cluster::view::ClusterView;
@@ -12,11 +11,10 @@ use tokio::task::spawn_blocking;
 
 /// One for each API server of another node that is not ready. kubeadm gives it the address of its member.
 pub(super) async fn api_servers_down(params: &Params, launcher: &Launcher) -> Result<Vec<Obstacle>, Failure> {
-    if params.force || !launcher.is_pod() {
+    if params.force || !launcher.has_kubelet() {
         return Ok(Vec::new());
     }
-    let member = params.restart(None);
-    let (view, own) = (ClusterView::observe(&member.session()?).await?, own_id(&member));
+    let (view, own) = (ClusterView::observe(&params.session()?).await?, params.stored_id());
     let others = view.voters().filter(|other| Some(other.id) != own);
     let hosts = Vec::from_iter(others.filter_map(|other| address::host(other.client_urls.first()?)));
     let causes = spawn_blocking(move || control_plane::unready_at(&hosts)).await;
@@ -26,7 +24,7 @@ pub(super) async fn api_servers_down(params: &Params, launcher: &Launcher) -> Re
 
 /// Pods outlive their kubelet, so a member that serves says nothing about it.
 pub(super) async fn kubelet_down(launcher: &Launcher) -> Result<Option<Obstacle>, Failure> {
-    if !launcher.is_pod() {
+    if !launcher.has_kubelet() {
         return Ok(None);
     }
     let cause = spawn_blocking(control_plane::kubelet_trouble).await;

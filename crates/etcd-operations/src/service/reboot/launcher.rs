@@ -1,15 +1,15 @@
 //! How the member is started, whoever has installed it, and whether a boot would start the same again.
 
-use super::Params;
+use super::params::Params;
 use ansible_protocol::Failure;
 use etcd_advice::{Playbook, refused};
 use etcd_facts::Place;
 use etcd_facts::reboot::Obstacle;
-use etcd_host::facts::{self, Wanted};
-use etcd_host::kubernetes::{MemberPod, kubelet};
+use etcd_host::kubernetes::kubelet;
 use etcd_host::process::file_id;
 use etcd_host::programs::{self, etcd_version};
 use etcd_host::systemd;
+use etcd_supervisor::{Supervisor, USUAL_UNIT};
 use serde::{Deserialize, Serialize};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
@@ -30,30 +30,22 @@ pub(super) struct Launcher {
 
 impl Launcher {
     pub(super) fn find(params: &Params) -> Result<Self, Failure> {
-        let (files, usual) = (&params.files, systemd::show("etcd")?);
-        let wanted = Wanted {
-            data_dir: &params.data_dir,
-            wal_dir: params.wal_dir.as_deref(),
-            config_file: &files.config_file,
-            runtime_dir: &files.runtime_dir,
-        };
-        let host = facts::observe(&wanted, &usual);
+        let usual = systemd::show(USUAL_UNIT)?;
+        let host = params.observe_host(&usual);
         let mut processes = host.processes.known().into_iter().flatten();
         let Some(process) = processes.find(|process| process.place == Place::Here) else {
             return Err(refused!(RebootUnsafe, status = Playbook::Status;
                 "no etcd runs with {} on {}: {status} says what it needs", params.data_dir.display(), params.host));
         };
         let pid = process.pid;
-        if let Some(pod) = host.pod {
-            return Ok(Self {
-                unit: Some(kubelet::UNIT.into()),
-                executable: PathBuf::new(),
-                pid,
-                release: pod.version,
-                is_foreign: false,
-                config_file: None,
-            });
+
+        let supervisor = etcd_supervisor::of_host();
+        if supervisor.unit() != USUAL_UNIT {
+            let (unit, executable) = (Some(supervisor.unit().to_owned()), PathBuf::new());
+            let release = supervisor.next_release(&executable).map(|version| version.to_string());
+            return Ok(Self { unit, executable, pid, release, is_foreign: false, config_file: None });
         }
+
         let own = PathBuf::from(format!("/proc/{pid}"));
         let is_on_host = file_id(&own.join("root")) == file_id(Path::new("/"));
         let name = process.command.first().filter(|name| name.starts_with('/')).unwrap_or(&params.binary);
@@ -68,24 +60,26 @@ impl Launcher {
         })
     }
 
-    pub(super) fn is_pod(&self) -> bool {
+    pub(super) fn supervisor(&self) -> Box<dyn Supervisor> {
+        etcd_supervisor::select(self.unit.as_deref().unwrap_or(USUAL_UNIT), None)
+    }
+
+    pub(super) fn has_kubelet(&self) -> bool {
         self.unit.as_deref() == Some(kubelet::UNIT)
     }
 
     pub(super) fn obstacles(&self) -> Result<Vec<Obstacle>, Failure> {
-        let Some(name) = &self.unit else { return Ok(vec![Obstacle::NoUnit]) };
-        let starts = systemd::show(name)?.starts_at_boot();
-        let runtime = if self.is_pod() { kubelet::disabled_runtime()? } else { None };
-        let disabled = (!starts).then(|| name.clone()).into_iter().chain(runtime);
-        Ok(disabled.map(Obstacle::Disabled).chain(self.other_release()).collect())
+        if self.unit.is_none() {
+            return Ok(vec![Obstacle::NoUnit]);
+        }
+        let disabled = self.supervisor().disabled_units()?.into_iter().map(Obstacle::Disabled);
+        Ok(disabled.chain(self.other_release()).collect())
     }
 
     /// A file of another installer that was changed since the start. For our own unit, the plan compares the contents.
     pub(super) fn unapplied(&self) -> Result<Option<Obstacle>, Failure> {
         let Some(name) = self.unit.as_ref().filter(|_| self.is_foreign) else { return Ok(None) };
-        let (unit, listed) =
-            (systemd::show(name)?, systemd::systemctl(&["show", name, "--property=EnvironmentFiles", "--value"])?);
-        let environments = listed.lines().filter_map(|line| Some(PathBuf::from(line.rsplit_once(" (")?.0)));
+        let (unit, environments) = (systemd::show(name)?, systemd::environment_files(name)?.into_iter());
         let mut files =
             environments.chain(self.config_file.clone()).chain(unit.drop_in_paths).chain([unit.fragment_path.into()]);
         let started = (unit.started_at / 1_000_000).cast_signed();
@@ -94,13 +88,11 @@ impl Launcher {
     }
 
     pub(super) fn other_release(&self) -> Option<Obstacle> {
-        let installed = if self.is_pod() {
-            MemberPod::find().and_then(|pod| pod.version())
-        } else if self.executable.is_absolute() {
-            etcd_version(&self.executable)
-        } else {
+        // The image of a container that a unit starts is unknown.
+        if !self.executable.is_absolute() && !self.has_kubelet() {
             return None;
-        };
+        }
+        let installed = self.supervisor().next_release(&self.executable);
         let (running, installed) =
             (self.release.clone()?, installed.map_or_else(|| "none".into(), |version| version.to_string()));
         (running != installed).then_some(Obstacle::Release { running, installed })

@@ -1,14 +1,11 @@
 //! The options.
 
 use super::controller::Controller;
-use crate::service::{self, params::RestartWhen};
-use etcd_cluster::connection::Connection;
-use etcd_cluster::turn::Purpose;
+use crate::service::local::LocalMember;
+use etcd_cluster::lock::Purpose;
 use etcd_facts::reboot::{When, Work};
 use etcd_host::patching::needs;
-use etcd_host::running::Files;
 use serde::Deserialize;
-use std::path::PathBuf;
 
 #[derive(Clone, Copy, Debug, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -22,20 +19,14 @@ pub(super) enum State {
 }
 
 /// The options.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Deserialize, derive_more::Deref)]
 pub struct Params {
     #[serde(flatten)]
-    pub(super) connection: Connection,
-    #[serde(flatten)]
-    pub(super) files: Files,
+    #[deref]
+    pub(super) member: LocalMember,
     #[serde(flatten)]
     pub(super) work: Work,
-    pub(super) data_dir: PathBuf,
-    pub(super) wal_dir: Option<PathBuf>,
     pub(super) state: State,
-    pub(super) host: String,
-    pub(super) binary: String,
-    pub(super) force: bool,
     pub(super) reboot_timeout: u64,
     pub(super) resume: bool,
     pub(super) ignore_second_instances: bool,
@@ -58,34 +49,6 @@ impl Params {
             When::Always => vec!["etcd_reboot_when is always".to_owned()],
             When::Needed => needs::all(),
             When::Never => Vec::new(),
-        }
-    }
-
-    /// The options of a restart of this unit, whose checks a reboot shares.
-    pub(super) fn restart(&self, unit: Option<&str>) -> service::Params {
-        service::Params {
-            connection: self.connection.clone(),
-            name: unit.unwrap_or("etcd").to_owned(),
-            binary: self.binary.clone(),
-            host: self.host.clone(),
-            state: service::State::Restarted,
-            restart_when: RestartWhen::Always,
-            enabled: true,
-            wait: true,
-            data_dir: self.data_dir.clone(),
-            wal_dir: self.wal_dir.clone(),
-            files: self.files.clone(),
-            force: self.force,
-            kill: false,
-            initial_cluster: None,
-            serving_config: None,
-            predicted: Vec::new(),
-            version: None,
-            release_dir: PathBuf::new(),
-            bin_dir: PathBuf::new(),
-            check_v2_store: false,
-            delete_v2_store: false,
-            downgrade: false,
         }
     }
 }

@@ -1,8 +1,8 @@
 //! How far the host has come. The file exists from its turn until the end of a run that has finished all hosts.
 
-use super::Params;
 use super::controller::Run;
 use super::launcher::Launcher;
+use super::params::Params;
 use super::second;
 use ansible_protocol::{Failure, clock};
 use etcd_facts::reboot::{Obstacle, Progress, Work};
@@ -14,7 +14,7 @@ const PATH: &str = "/var/lib/quorum-etcd-reboot.json";
 /// For how many seconds a run skips a host that an interrupted one has finished. Later there may be new patches.
 pub(super) const RESUMABLE: i64 = 24 * 60 * 60;
 
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Record {
     /// The run that may go on.
     pub(super) run: Run,
@@ -46,6 +46,32 @@ pub(super) enum Phase {
     /// The turn has failed without a reboot, and the tasks after it are still due.
     Failed,
     Done,
+}
+
+/// Where the host stands in the present run.
+pub(super) enum Stage {
+    /// This run has not prepared it, or another run has taken it over.
+    Unprepared,
+    /// It holds the lock, and the user's tasks may run.
+    Patching(Record),
+    /// It was told to reboot, and has not yet.
+    ShuttingDown(Record),
+    /// It has rebooted.
+    Returned(Record),
+    /// It has finished or failed, and has released the lock.
+    Ended(Record),
+}
+
+impl Stage {
+    pub(super) fn of(record: Option<Record>, run: &Run) -> Result<Self, Failure> {
+        let Some(record) = record.filter(|record| record.run == *run) else { return Ok(Self::Unprepared) };
+        Ok(match record.phase {
+            Phase::Patching => Self::Patching(record),
+            Phase::Rebooting if record.boot == boot_id()? => Self::ShuttingDown(record),
+            Phase::Rebooting => Self::Returned(record),
+            Phase::Failed | Phase::Done => Self::Ended(record),
+        })
+    }
 }
 
 impl Record {

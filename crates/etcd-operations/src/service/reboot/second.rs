@@ -1,7 +1,6 @@
 //! Second instances: members of other clusters on the host, such as Kubespray's `etcd-events`. A reboot takes them down too.
 
-use super::Params;
-use crate::service::own_id;
+use super::params::Params;
 use ansible_protocol::Failure;
 use etcd_advice::quoted;
 use etcd_cluster::guard;
@@ -33,7 +32,7 @@ pub(super) fn find(params: &Params) -> Result<Vec<SecondInstance>, Failure> {
     if params.ignore_second_instances {
         return Ok(Vec::new());
     }
-    let own = own_id(&params.restart(None));
+    let own = params.stored_id();
     let running = facts::running().map_err(|error| Failure::io("list the processes", error))?;
     let all = running.into_iter().filter_map(SecondInstance::of);
     Ok(all.filter(|found| Some(found.identity.member_id) != own && !found.has_no_spare_member()).collect())

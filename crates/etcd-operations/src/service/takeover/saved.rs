@@ -1,6 +1,6 @@
 //! Copies of the files that a takeover replaces, and the record of an unfinished one.
 
-use crate::service::Params;
+use crate::service::params::Params;
 use ansible_protocol::Failure;
 use etcd_facts::Job;
 use etcd_host::systemd::{UNITS, Unit, systemctl};

@@ -1,13 +1,13 @@
 //! Waits until a cluster uses the version that all of its members have. Before that, etcd supports no further step.
 
-use super::{POLL, older, reported};
+use super::{older, reported};
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::Command;
 use etcd_cluster::connection::Session;
 use etcd_cluster::view::{ClusterView, status};
 use etcd_cluster::{downgrade, leader};
 use etcd_config::version::Version;
-use tokio::time::Instant;
+use etcd_wait::Wait;
 
 /// Waits until all members report that the cluster has agreed on the version, which takes a few seconds, and that no
 /// downgrade is under way. One to an older version is cancelled. Does nothing while a member has another version.
@@ -31,23 +31,15 @@ pub(super) async fn until_agreed(
         // It is not necessary.
         let _ = leader::transfer(&session.with_deadline(session.soon()), view, id).await;
     }
-    let mut poll = etcd_cluster::polling(POLL);
+
     for url in view.members.iter().filter_map(|member| member.reached_at().first()) {
-        loop {
-            let state = match disagreement(session, view, url, version).await {
-                Ok(None) => break,
-                Ok(Some(state)) => state,
-                Err(failure) => failure.msg,
-            };
-            if Instant::now() >= session.deadline() {
-                let (major, minor) = version.series();
-                let msg = format!(
-                    "all members have etcd {major}.{minor}, but {state}: run the same command again; to wait longer: {longer}",
-                    longer = Command::wait_longer()
-                );
-                return Err(Failure::new(Fault::Timeout, msg).with("changed", true));
-            }
-            poll.tick().await;
+        let ask = async || disagreement(session, view, url, version).await.unwrap_or_else(|failure| Some(failure.msg));
+        if let Some(state) = Wait::deadline(session.deadline()).until(ask, Option::is_none).await {
+            let ((major, minor), longer) = (version.series(), Command::wait_longer());
+            let msg = format!(
+                "all members have etcd {major}.{minor}, but {state}: run the same command again; to wait longer: {longer}"
+            );
+            return Err(Failure::new(Fault::Timeout, msg).with("changed", true));
         }
     }
     Ok(())

@@ -1,15 +1,16 @@
 //! Puts the old release back if the member does not serve with the new one.
 
-use super::{Control, Upgrade, reported};
+use super::{Upgrade, reported};
 use crate::service::wait::{Run, Trouble};
 use ansible_protocol::Failure;
 use etcd_advice::Playbook;
 use etcd_cluster::view::ClusterView;
 use etcd_config::version::Version;
 use etcd_snapshots::database;
+use etcd_supervisor::Exit;
 use std::fs::File;
 
-impl<C: Control> Upgrade<'_, C> {
+impl Upgrade<'_> {
     /// Starts the old release again. Returns the failure for the user.
     pub(super) async fn put_back(&self, cause: Failure) -> Failure {
         let (host, to) = (&self.params.host, self.to);
@@ -44,11 +45,11 @@ impl<C: Control> Upgrade<'_, C> {
     }
 
     async fn start_again(&self, from: Version) -> Result<ClusterView, Trouble> {
-        self.control.stop().await?;
-        let before = self.control.show()?;
+        self.supervisor.stop(Exit::Rolling).await?;
+        let before = self.supervisor.state()?;
         self.switch(from)?;
-        self.control.start().await?;
-        self.until_serving(Run::Replaced(&before.invocation_id), from).await.map(|(view, _)| view)
+        self.supervisor.start(&self.supervisor.state()?).await?;
+        self.await_release(Run::Replaced(&before.run), from).await.map(|(view, _)| view)
     }
 
     /// Leaves the new release in place. Returns the message.
@@ -56,8 +57,10 @@ impl<C: Control> Upgrade<'_, C> {
         // It is not needed any more.
         let _ = self.releases.record(None);
         // The failure may have come before the start.
-        if self.control.show().is_ok_and(|unit| !unit.is_running()) {
-            let _ = self.control.start().await;
+        if let Ok(state) = self.supervisor.state()
+            && !state.may_run()
+        {
+            let _ = self.supervisor.start(&state).await;
         }
         let (major, minor) = cluster.series();
         format!(
@@ -90,7 +93,7 @@ impl<C: Control> Upgrade<'_, C> {
     fn copied(&self) -> String {
         let copied = self.package.as_ref().map(|etcd| {
             format!(
-                "; until then, it runs a copy of {} that package updates do not reach (see the README of role etcd_upgrade)",
+                "; until then, it runs a copy of {} that package updates do not reach (see the guide Upgrades)",
                 etcd.display()
             )
         });

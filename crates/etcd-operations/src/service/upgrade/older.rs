@@ -1,7 +1,7 @@
 //! Prepares a cluster for an older version. Before an older release starts anywhere, all members have to convert their data. etcd
 //! ends the downgrade by itself once all members have the older release.
 
-use super::{POLL, reported};
+use super::reported;
 use ansible_protocol::{Failure, Fault};
 use etcd_advice::{Command, Playbook, refused};
 use etcd_cluster::client::MemberClient;
@@ -9,7 +9,7 @@ use etcd_cluster::connection::Session;
 use etcd_cluster::downgrade;
 use etcd_cluster::view::{ClusterView, status};
 use etcd_config::version::Version;
-use tokio::time::Instant;
+use etcd_wait::{Wait, nothing_pending};
 
 /// Waits until all members have converted their data for an older version. After an unfinished upgrade, it still has the
 /// old format.
@@ -18,19 +18,18 @@ use tokio::time::Instant;
 ///
 /// Fails if etcd refuses the downgrade, or with kind `timeout` if the members are not ready by the session's deadline.
 pub(super) async fn prepare(session: &Session, view: &ClusterView, to: Version) -> Result<(), Failure> {
-    let mut poll = etcd_cluster::polling(POLL);
-    while let Some(member) = unprepared(session, view, to).await? {
-        if Instant::now() >= session.deadline() {
-            let msg = format!(
-                "{member} has not converted its data for etcd {to} yet: run the same command again; to wait longer: {longer}; to keep the present release instead, set etcd_version to it, and run {}",
-                Playbook::Upgrade,
-                longer = Command::wait_longer()
-            );
-            return Err(Failure::new(Fault::Timeout, msg).with("changed", true));
-        }
-        poll.tick().await;
-    }
-    Ok(())
+    let wait = Wait::deadline(session.deadline());
+    let Some(member) = wait.until(async || unprepared(session, view, to).await, nothing_pending).await? else {
+        return Ok(());
+    };
+
+    let msg = format!(
+        "{member} has not converted its data for etcd {to} yet: run the same command again; to wait longer: {}; to \
+         keep the present release instead, set etcd_version to it, and run {}",
+        Command::wait_longer(),
+        Playbook::Upgrade
+    );
+    Err(Failure::new(Fault::Timeout, msg).with("changed", true))
 }
 
 /// A member that is not ready. Begins the downgrade if it has not begun.

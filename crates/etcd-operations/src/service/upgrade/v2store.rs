@@ -2,8 +2,8 @@
 //! while the member is stopped.
 
 use super::reported;
+use crate::service::params::Params;
 use crate::service::transient::Transient;
-use crate::service::{Params, own_id};
 use ansible_protocol::{Failure, Fault, clock};
 use etcd_advice::{Playbook, refused};
 use etcd_client::{AlarmAction, AlarmType, Client};
@@ -12,12 +12,10 @@ use etcd_cluster::view::{ClusterView, status};
 use etcd_config::version::Version;
 use etcd_facts::Force;
 use etcd_host::{datadir, files, programs, space};
+use etcd_supervisor::Supervisor;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::time::Duration;
-
-const POLL: Duration = Duration::from_millis(50);
 
 /// Refuses a release without the program that finds such content.
 pub(super) fn has_tool(params: &Params, etcdutl: Option<&Path>, to: Version) -> Result<(), Failure> {
@@ -50,6 +48,7 @@ pub(super) fn check(params: &Params, etcdutl: &Path, to: Version) -> Result<(), 
 /// be stopped. `view` is the cluster before that. The warnings name the copy of deleted keys.
 pub(super) async fn clear(
     params: &Params,
+    supervisor: &dyn Supervisor,
     programs: &Programs,
     to: Version,
     view: Option<&ClusterView>,
@@ -62,7 +61,7 @@ pub(super) async fn clear(
         Some(Obstacle::Newer | Obstacle::NotAllowed) if !content.stored => {}
         _ => return Err(refusal(&content, obstacle, to)),
     }
-    rewrite(params, programs, obstacle.is_none(), warnings).await?;
+    rewrite(params, supervisor, programs, obstacle.is_none(), warnings).await?;
     // What was only in the log may be in the store now.
     find(params, &programs.etcdutl)?.map_or(Ok(()), |content| Err(refusal(&content, obstacle, to)))
 }
@@ -83,7 +82,7 @@ enum Obstacle {
 impl Obstacle {
     fn of(params: &Params, view: Option<&ClusterView>) -> Option<Self> {
         let members = view.map_or(&[][..], |view| &view.members);
-        let own = own_id(params);
+        let own = params.stored_id();
         if !params.wait {
             Some(Self::Stopped)
         } else if members.iter().any(|member| Some(member.id) == own && member.is_learner) {
@@ -145,11 +144,12 @@ fn back_up(params: &Params, etcdctl: &Path) -> Result<PathBuf, Failure> {
 /// keys before, if `deletes`.
 async fn rewrite(
     params: &Params,
+    supervisor: &dyn Supervisor,
     programs: &Programs,
     deletes: bool,
     warnings: &mut Vec<String>,
 ) -> Result<(), Failure> {
-    let mut etcd = Transient::start(params, &programs.etcd, "v2store", |config, _| {
+    let mut etcd = Transient::start(params, supervisor, &programs.etcd, "v2store", |config, _| {
         config.insert("snapshot-count".into(), json!(1));
         config.insert("enable-v2".into(), json!(deletes));
     })?;
@@ -157,7 +157,7 @@ async fn rewrite(
     let session = Session::new(&connection)?;
     // The last entry of the v2 store, which may be the deletion of its keys.
     let mut last = None;
-    let saved = etcd.retry(&session, POLL, async || {
+    let saved = etcd.until_ok(&session, async || {
         let client = session.connect_any().await?;
         client.read_linearizable().await?;
         if last.is_none() {

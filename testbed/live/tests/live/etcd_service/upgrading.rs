@@ -8,7 +8,8 @@ use etcd_host::files::write_atomic;
 use etcd_host::programs;
 use etcd_host::release::{MODE, PROGRAMS, Releases};
 use etcd_host::systemd::Unit;
-use etcd_operations::service::upgrade::{self, Control};
+use etcd_operations::service::converge;
+use etcd_supervisor::{Exit, Log, State, Supervisor};
 use etcd_testbed::{Cluster, Member, Options, Version};
 use serde_json::{Value, json};
 use std::cell::Cell;
@@ -71,27 +72,32 @@ impl<'a> Host<'a> {
         });
         options.as_object_mut().unwrap().extend(changes.as_object().unwrap().clone());
         let params = params(self.cluster, self.member, &options);
-        block_on(upgrade::run(&params, self, context))
+        converge(&params, self, context)
     }
 }
 
-impl Control for Host<'_> {
-    fn show(&self) -> Result<Unit, Failure> {
+#[async_trait::async_trait(?Send)]
+impl Supervisor for Host<'_> {
+    fn name(&self) -> &str {
+        "quorum-etcd-testbed"
+    }
+
+    fn state(&self) -> Result<State, Failure> {
         let fragment_path = self.unit_file().display().to_string();
-        Ok(Unit { fragment_path, invocation_id: self.starts.get().to_string(), ..unit(self.member()) })
+        Ok(Unit { fragment_path, invocation_id: self.starts.get().to_string(), ..unit(self.member()) }.into())
     }
 
-    fn reload(&self) -> Result<(), Failure> {
-        Ok(())
+    fn log(&self, _: &State) -> Log {
+        Log::default()
     }
 
-    async fn stop(&self) -> Result<(), Failure> {
+    async fn stop(&self, _: Exit) -> Result<(), Failure> {
         self.member().stop();
         Ok(())
     }
 
     /// Starts the release that the unit would start.
-    async fn start(&self) -> Result<(), Failure> {
+    async fn start(&self, _: &State) -> Result<(), Failure> {
         let text = std::fs::read_to_string(self.unit_file()).unwrap();
         assert!(text.contains(&format!("ExecStart={}/etcd --config-file", self.releases.bin_dir.display())), "{text}");
         self.starts.set(self.starts.get() + 1);

@@ -17,7 +17,7 @@ const RETRANSMISSIONS: u32 = 3;
 
 /// Ends such connections of a process that is told to exit, in the background, until it is gone. Where that fails, as before
 /// Linux 5.6 and in most containers, the process is killed after the usual timeout.
-pub(super) fn disconnect(pid: u32) {
+pub(crate) fn disconnect(pid: u32) {
     let process = i32::try_from(pid).ok().and_then(Pid::from_raw).map(|pid| pidfd_open(pid, PidfdFlags::empty()));
     let Some(Ok(process)) = process else { return };
     std::thread::spawn(move || {

@@ -2,11 +2,10 @@
 //!
 //! Their names wait in a file, because another task or run may start the member. After a boot, systemd decides what runs.
 
-use crate::service::exit;
 use ansible_protocol::{Failure, listed};
 use etcd_host::files::{existing, read_parsed, remove, unwritten, write_public};
 use etcd_host::programs;
-use etcd_host::systemd::{self, systemctl};
+use etcd_host::systemd::{self, Unit, systemctl};
 use itertools::Itertools;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -50,10 +49,7 @@ impl Record {
 }
 
 /// The running units that would stop with this one.
-pub(super) fn observe(
-    unit: &str,
-    systemctl: &mut impl FnMut(&[&str]) -> Result<String, Failure>,
-) -> Result<Units, Failure> {
+pub(super) fn observe(unit: &str) -> Result<Units, Failure> {
     let mut running = Units::new();
     let mut candidates = names(&systemctl(&["show", unit, "--property=BoundBy"])?);
     while let Some(name) = candidates.pop() {
@@ -65,15 +61,6 @@ pub(super) fn observe(
     Ok(running)
 }
 
-/// The warning of check mode for a stop of this unit.
-pub(super) fn predict(
-    host: &str,
-    unit: &str,
-    systemctl: &mut impl FnMut(&[&str]) -> Result<String, Failure>,
-) -> Result<Option<String>, Failure> {
-    observe(unit, systemctl).map(|units| warning(host, &units))
-}
-
 /// The warning before a stop.
 pub(super) fn warning(host: &str, units: &Units) -> Option<String> {
     let names = listed(&Vec::from_iter(units.keys().map(String::as_str)));
@@ -83,23 +70,14 @@ pub(super) fn warning(host: &str, units: &Units) -> Option<String> {
 }
 
 /// Records the units before `unit` stops. That is the `member`'s unit, or the one from before a takeover.
-pub(super) fn remember(member: &str, unit: &str, mut units: Units) -> Result<(), Failure> {
+pub(super) fn remember(member: &str, unit: &Unit) -> Result<(), Failure> {
+    let mut units = observe(&unit.name)?;
     match Record::read(member)? {
-        Some(earlier) if earlier.is_due || !systemd::show(unit)?.is_active() => units.extend(earlier.units),
+        Some(earlier) if earlier.is_due || !unit.is_active() => units.extend(earlier.units),
         None if units.is_empty() => return Ok(()),
         _ => {}
     }
     Record { units, is_due: false }.write(member)
-}
-
-/// Stops `unit`. Those that require it keep running, and those that are bound to it are recorded.
-pub(super) async fn stop(member: &str, unit: &str) -> Result<(), Failure> {
-    remember(member, unit, observe(unit, &mut systemctl)?)?;
-    exit::before_stop(unit).await?;
-    let unit = unit.to_owned();
-    // In another thread, because this one closes the connections to the member. For an open one, etcd waits a second.
-    let stopped = tokio::task::spawn_blocking(move || systemctl(&["stop", systemd::ALONE, &unit])).await;
-    stopped.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic())).map(drop)
 }
 
 /// Notes that a run starts the member. A failure must not keep the member down; `resume` then names the units.

@@ -4,8 +4,8 @@ use super::{connection, run, session};
 use ansible_protocol::{ErrorKind, Failure};
 use etcd_client::{AlarmAction, AlarmType, Client};
 use etcd_cluster::connection::{Connection, Session};
-use etcd_cluster::turn::reserved::{self, Reservation};
-use etcd_cluster::turn::{self, Asked, Purpose};
+use etcd_cluster::lock::reserved::{self, Reservation};
+use etcd_cluster::lock::{self, Acquired, Lock, Purpose};
 use etcd_testbed::{Cluster, Options, Version, wait_for};
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
@@ -17,8 +17,8 @@ fn purpose(member: &str) -> Purpose<'_> {
     Purpose { operation: "restart", member, avoid: &[] }
 }
 
-async fn take(session: &Session, member: &str) -> Result<Asked, Failure> {
-    turn::take(session, purpose(member)).await
+async fn take(session: &Session, member: &str) -> Result<Acquired<Lock>, Failure> {
+    lock::acquire(session, purpose(member)).await
 }
 
 fn root(cluster: &Cluster, password: &str) -> Connection {
@@ -41,11 +41,11 @@ fn one_run_has_the_turn_at_a_time_and_releases_it() {
                     let session = Session::new(&root(cluster, "secret")).unwrap();
                     let member = format!("etcd-{number}");
                     let asked = run(async { take(&session, &member).await }).unwrap();
-                    let Asked::Mine(turn) = asked else { panic!("{version:?}: the turn was not taken") };
+                    let Acquired::Held(turn) = asked else { panic!("{version:?}: the turn was not taken") };
                     assert_eq!(inside.fetch_add(1, Ordering::SeqCst), 0, "two have the turn");
                     let held = cluster.etcdctl(&["get", "--print-value-only", KEY]);
                     assert!(held.contains(&member) && held.contains("restart"), "{held}");
-                    turn.proved().unwrap();
+                    turn.check_lease().unwrap();
                     inside.fetch_sub(1, Ordering::SeqCst);
                     taken.fetch_add(1, Ordering::SeqCst);
                 });
@@ -60,18 +60,18 @@ fn one_run_has_the_turn_at_a_time_and_releases_it() {
 fn others_can_wait_until_nobody_has_it() {
     let cluster = Cluster::start(Version::Debian, 1, Options::tls());
     let session = Session::new(&connection(&cluster)).unwrap();
-    let Ok(Asked::Mine(turn)) = run(async { take(&session, "etcd-1").await }) else { panic!("it was not taken") };
+    let Ok(Acquired::Held(turn)) = run(async { take(&session, "etcd-1").await }) else { panic!("it was not taken") };
     let over = AtomicBool::new(false);
     std::thread::scope(|scope| {
         let waiting = scope.spawn(|| {
             run(async {
-                turn::until_free(&session).await;
+                lock::until_free(&session).await;
                 Ok(over.load(Ordering::SeqCst))
             })
         });
         let soon = session.with_deadline(Instant::now());
         run(async {
-            turn::until_free(&soon).await;
+            lock::until_free(&soon).await;
             Ok(())
         })
         .unwrap();
@@ -90,8 +90,9 @@ fn the_turn_is_kept_while_its_member_is_down() {
     let mut connection = connection(&cluster);
     connection.endpoints.rotate_left(leader);
     let session = Session::new(&connection).unwrap();
-    let asked = run(async { turn::take(&session, Purpose { avoid: &session.endpoints()[..1], ..purpose("x") }).await });
-    let Asked::Mine(turn) = asked.unwrap() else { panic!("the turn was not taken") };
+    let asked =
+        run(async { lock::acquire(&session, Purpose { avoid: &session.endpoints()[..1], ..purpose("x") }).await });
+    let Acquired::Held(turn) = asked.unwrap() else { panic!("the turn was not taken") };
     cluster.member(leader).kill();
     // Right after an election every lease is renewed once, by the new leader.
     let others = || cluster.members().iter().filter(|member| member.pid().is_some());
@@ -107,7 +108,7 @@ fn the_turn_is_kept_while_its_member_is_down() {
         let now = remaining();
         std::mem::replace(&mut last, now) < now
     });
-    turn.proved().unwrap();
+    turn.check_lease().unwrap();
     cluster.member(leader).spawn();
     cluster.wait_healthy();
     drop(turn);
@@ -130,7 +131,7 @@ fn the_timeout_names_the_run_with_the_turn_and_turns_of_dead_runs_expire() {
         "{failure}"
     );
     let asked = run(async { take(&session(&cluster), "etcd-1").await });
-    assert!(matches!(asked, Ok(Asked::Mine(_))));
+    assert!(matches!(asked, Ok(Acquired::Held(_))));
 }
 
 #[test]
@@ -142,10 +143,10 @@ fn without_quorum_or_space_there_is_no_turn() {
         session.connect(&session.endpoints()[0]).await?.call("raise an alarm", raise).await?;
         take(&session, "etcd-1").await
     });
-    assert!(matches!(asked, Ok(Asked::Untaken { serves: true, .. })));
+    assert!(matches!(asked, Ok(Acquired::Unavailable { serves: true, .. })));
     cluster.member(0).kill();
     let asked = run(async { take(&session, "etcd-2").await });
-    assert!(matches!(asked, Ok(Asked::Untaken { serves: false, .. })));
+    assert!(matches!(asked, Ok(Acquired::Unavailable { serves: false, .. })));
 }
 
 #[test]
@@ -169,11 +170,11 @@ fn a_reserved_turn_counts_until_its_member_is_gone_or_it_is_ended() {
         cancel(id + 1).unwrap();
         let refusal = take_now().map(drop).unwrap_err().msg;
         cluster.etcdctl(&Vec::from_iter(refusal.split_once("etcdctl ").unwrap().1.split(' ')));
-        assert!(matches!(take_now(), Ok(Asked::Mine(_))), "after the suggested command");
+        assert!(matches!(take_now(), Ok(Acquired::Held(_))), "after the suggested command");
         reserve(id);
         cancel(id).unwrap();
-        assert!(matches!(take_now(), Ok(Asked::Mine(_))), "after it was cancelled");
+        assert!(matches!(take_now(), Ok(Acquired::Held(_))), "after it was cancelled");
         reserve(id + 1);
-        assert!(matches!(take_now(), Ok(Asked::Mine(_))), "for a member of another cluster");
+        assert!(matches!(take_now(), Ok(Acquired::Held(_))), "for a member of another cluster");
     }
 }

@@ -1,0 +1,37 @@
+//! The first start of a member whose `initial-cluster` no run can change. That lists the members of the day on which its host joined:
+//! with those, etcd would fail, or create an empty cluster. Once it has data, it ignores them.
+
+use super::params::Params;
+use super::transient::Transient;
+use ansible_protocol::Failure;
+use etcd_advice::{Command, Playbook, refused};
+use etcd_cluster::connection::Session;
+use etcd_cluster::view;
+use etcd_host::files;
+use etcd_supervisor::{State, Supervisor};
+
+/// Gives the member its data, in one run with the present members.
+pub(super) async fn run(params: &Params, supervisor: &dyn Supervisor, state: &State) -> Result<(), Failure> {
+    let Some(members) = params.initial_cluster.as_deref().filter(|_| !state.may_run()) else {
+        return Err(refused!(DataLost, recover = Playbook::Recover;
+            "{} has no data, and {} could create an empty cluster: {recover}",
+            params.data_dir.display(), supervisor.name()));
+    };
+
+    let etcd = params.etcd(supervisor)?;
+    files::create_directories(&params.data_dir, 0o700).map_err(|error| files::unwritten(&params.data_dir, error))?;
+    let mut member = Transient::start(params, supervisor, &etcd, "join", |config, _| {
+        config.insert("initial-cluster".into(), members.into());
+        config.insert("initial-cluster-state".into(), "existing".into());
+    })?;
+
+    let session = Session::new(&member.connection(params))?;
+    // It answers once it has applied its own announcement, and so all that came before.
+    let answered = member.until_ok(&session, async || view::status(&session.connect_any().await?).await).await;
+    answered.map(drop).map_err(|failure| {
+        let (recover, longer) = (Playbook::Recover, Command::wait_longer());
+        let msg =
+            format!("the member has not got its data ({failure}): run {recover} again; for a large database: {longer}");
+        Failure { msg, ..failure }
+    })
+}

@@ -1,0 +1,77 @@
+//! The host's own member: the options that find it, in all tasks that stop or start it.
+
+use ansible_protocol::{Failure, Fault};
+use etcd_cluster::connection::{Connection, Session};
+use etcd_cluster::view;
+use etcd_facts::Host;
+use etcd_host::datadir::{self, DataDir};
+use etcd_host::facts::{self, Wanted};
+use etcd_host::running::{Files, Started};
+use etcd_host::systemd::Unit;
+use etcd_supervisor::Supervisor;
+use serde::Deserialize;
+use std::path::PathBuf;
+
+/// The host's own member. The first endpoint of its connection is its own.
+#[derive(Debug, Deserialize)]
+pub struct LocalMember {
+    #[serde(flatten)]
+    pub(super) connection: Connection,
+    #[serde(flatten)]
+    pub(super) files: Files,
+    pub(super) binary: String,
+    /// The host's name in messages.
+    pub(super) host: String,
+    pub(super) data_dir: PathBuf,
+    pub(super) wal_dir: Option<PathBuf>,
+    /// Whether it goes down even if the cluster cannot spare it.
+    pub(super) force: bool,
+}
+
+impl LocalMember {
+    /// The configuration of the running process.
+    pub(super) fn started(&self) -> Started {
+        Started::read(&self.files)
+    }
+
+    /// The client URLs of the host's own member: the configured one, and those that it was started with.
+    pub(super) fn own_urls(&self) -> Vec<String> {
+        self.connection.endpoints.iter().take(1).cloned().chain(self.started().client_urls).collect()
+    }
+
+    /// A session whose endpoints include the URLs that this member was started with.
+    #[doc(hidden)] // Public for tests/live.
+    pub fn session(&self) -> Result<Session, Failure> {
+        Ok(Session::new(&self.connection)?.beside(&self.started().client_urls))
+    }
+
+    pub(super) fn data(&self) -> DataDir {
+        datadir::observe(&self.data_dir, self.wal_dir.as_deref())
+    }
+
+    /// The ID in its data.
+    pub(super) fn stored_id(&self) -> Option<u64> {
+        self.data().identity().map(|identity| identity.member_id)
+    }
+
+    /// The ID that it reports or, if it is down, the one in its data.
+    pub(super) async fn id(&self, session: &Session) -> Option<u64> {
+        let reported = async {
+            let client = session.connect(session.endpoints().first()?).await.ok()?;
+            view::status(&client).await.ok().map(|(id, _)| id)
+        };
+        reported.await.or_else(|| self.stored_id())
+    }
+
+    /// The facts of its host, which has this unit.
+    pub(super) fn observe_host(&self, unit: &Unit) -> Host {
+        let Self { data_dir, wal_dir, files: Files { config_file, runtime_dir, .. }, .. } = self;
+        facts::observe(&Wanted { data_dir, wal_dir: wal_dir.as_deref(), config_file, runtime_dir }, unit)
+    }
+
+    /// The executable for a run outside of its supervisor.
+    pub(super) fn etcd(&self, supervisor: &dyn Supervisor) -> Result<PathBuf, Failure> {
+        let msg = format!("{} is not installed: install it, then run the same command again", self.binary);
+        supervisor.etcd(&self.binary)?.ok_or_else(|| Failure::new(Fault::Io, msg))
+    }
+}
